@@ -299,3 +299,18 @@ func TestPatch(t *testing.T) {
 		})
 	}
 }
+
+// Release 753dd30 computed this digest.
+func TestASpecKeepsItsReleasedDigest(t *testing.T) {
+	const want = "sha256:cb08957851baa78d30ed7a2c3c9a9254"
+	const spec = `{"project":"shop","revisionHistoryLimit":3,"destination":{"server":"s","name":"n","namespace":"shop"},
+		"source":{"repoURL":"u","path":"p","targetRevision":"main","helm":{"a":1},"kustomize":{"b":2},"directory":{"c":3},"plugin":{}},
+		"syncPolicy":{"automated":{"prune":true,"allowEmpty":true},"syncOptions":["A=b"],"retry":{"limit":1}}}`
+	var a argocd.Application
+	if err := json.Unmarshal([]byte(spec), &a.Spec); err != nil {
+		t.Fatal(err)
+	}
+	if got := specDigest(&a); got != want {
+		t.Errorf("the digest is %s, want %s", got, want)
+	}
+}

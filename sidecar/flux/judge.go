@@ -1,9 +1,6 @@
 package flux
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
 	"fmt"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -171,14 +168,4 @@ func started(op *v1alpha1.Operation, k *kustomizev1.Kustomization) bool {
 func ended(op *v1alpha1.Operation, k *kustomizev1.Kustomization) bool {
 	ready := apimeta.FindStatusCondition(k.Status.Conditions, meta.ReadyCondition)
 	return k.Status.LastHandledReconcileAt == op.Token || traces(op.Before, k) && ready != nil && ready.Status == metav1.ConditionFalse
-}
-
-// SpecDigest identifies what k's spec applies. It leaves out spec.suspend. metadata.generation does not serve, because each
-// suspend changes it.
-func SpecDigest(k *kustomizev1.Kustomization) string {
-	spec := k.Spec
-	spec.Suspend = false
-	text, _ := json.Marshal(spec) // no Kustomization that was read fails
-	sum := sha256.Sum256(text)
-	return "sha256:" + hex.EncodeToString(sum[:16])
 }
