@@ -336,6 +336,9 @@ const (
 	// objects.
 	ReasonEditsNotPushed Reason = "EditsNotPushed"
 
+	// ReasonJournalFailed: gitmirror cannot read or write the journal of a branch. It goes on committing edits.
+	ReasonJournalFailed Reason = "JournalFailed"
+
 	// ReasonEditRefused: an edit cannot be written to Git. The message names the object and the cause.
 	ReasonEditRefused Reason = "EditRefused"
 )

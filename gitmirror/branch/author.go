@@ -9,7 +9,7 @@ import (
 type Author struct {
 	Name  string
 	Email string
-	User  string `json:",omitempty"` // as the API server knows them; "": this is no user
+	User  string // as the API server knows them; "": this is no user
 }
 
 // Unresolved is the author of an edit if no audit event names the user.

@@ -12,7 +12,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
-	kjson "sigs.k8s.io/json"
 )
 
 // maxJournal is the size in bytes at which a journal is written anew. It is empty after each push of all edits, so few grow.
@@ -31,7 +30,7 @@ type journal struct {
 // line is a line of a journal. A later line of the same edit changes what it has.
 type line struct {
 	Kept
-	Settled bool `json:",omitempty"`
+	Settled bool
 }
 
 // state returns what can change of an edit in the journal.
@@ -43,7 +42,8 @@ func (k Kept) state() string {
 }
 
 // openJournal opens the journal at path, and makes it if there is none. It returns the number of the newest edit too. Without a path, and if
-// the file cannot be used, the journal is nil and keeps nothing. Lines that cannot be read are left out and counted in the error.
+// the file cannot be used or has a newer version, the journal is nil and keeps nothing.
+// Lines that cannot be read are left out and counted in the error.
 func openJournal(path string) (j *journal, newest uint64, err error) {
 	if path == "" {
 		return nil, 0, nil
@@ -58,8 +58,11 @@ func openJournal(path string) (j *journal, newest uint64, err error) {
 	j = &journal{path: path, written: map[uint64]string{}}
 	edits, damaged := map[uint64]Kept{}, 0
 	for text := range bytes.Lines(text) {
-		var l line
-		if err := kjson.UnmarshalCaseSensitivePreserveInts(text, &l); err != nil || l.Number == 0 {
+		l, err := loadLine(text)
+		if errors.Is(err, errNewerJournal) {
+			return nil, 0, fmt.Errorf("%s is left untouched, because %w; run that release to push its edits, or delete the file", path, err)
+		}
+		if err != nil || l.Number == 0 {
 			damaged++
 			continue
 		}
@@ -149,7 +152,7 @@ func (j *journal) append(lines []line) error {
 	var text bytes.Buffer
 	to := json.NewEncoder(&text)
 	for _, l := range lines {
-		if err := to.Encode(l); err != nil {
+		if err := to.Encode(storeLine(l)); err != nil {
 			return err
 		}
 	}

@@ -32,11 +32,13 @@ func TellRefused(c client.Client, newID func() string, log logr.Logger) func(con
 		if c.Get(ctx, target, &t) != nil {
 			return
 		}
-		id := refused.Object
-		err := warn(ctx, c, newID(), "GitTarget", &t, refused.Reason, refused.Message, &corev1.ObjectReference{
-			APIVersion: metav1.GroupVersion{Group: id.Group, Version: id.Version}.String(), Kind: id.Kind, Namespace: id.Namespace, Name: id.Name,
-		})
-		if err != nil {
+		var related *corev1.ObjectReference
+		if id := refused.Object; id.Name != "" {
+			related = &corev1.ObjectReference{
+				APIVersion: metav1.GroupVersion{Group: id.Group, Version: id.Version}.String(), Kind: id.Kind, Namespace: id.Namespace, Name: id.Name,
+			}
+		}
+		if err := warn(ctx, c, newID(), "GitTarget", &t, refused.Reason, refused.Message, related); err != nil {
 			log.Error(err, "an Event could not be written", "target", target, "reason", refused.Reason)
 		}
 	}

@@ -6,10 +6,12 @@ import (
 	"encoding/hex"
 	"fmt"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
@@ -38,6 +40,8 @@ type owned struct {
 	cancel  context.CancelFunc
 	targets map[types.NamespacedName]struct{}
 	left    time.Time // when the newest target was removed
+
+	journalErr atomic.Pointer[error] // the newest fault of the worker's journal; nil: there was none
 }
 
 // branch returns the worker of a branch, and starts it if necessary. If the URL has changed, the worker continues at
@@ -70,6 +74,7 @@ func (m *Mirror) branch(key branchKey, url string) (*owned, error) {
 		Journal: m.dataPath("edits-", key.provider.String()+" "+key.branch),
 		Warn: func(err error) {
 			m.opts.Log.Error(err, "edits in hand are not kept for the case of a crash", "branch", key.branch, "provider", key.provider)
+			b.journalErr.Store(&err)
 		},
 		OnChange: func() { m.branchChanged(b) },
 	})
@@ -80,6 +85,21 @@ func (m *Mirror) branch(key branchKey, url string) (*owned, error) {
 		}
 	})
 	return b, nil
+}
+
+// reportJournal tells a target once that the journal of its branch does not work.
+func (m *Mirror) reportJournal(ctx context.Context, name types.NamespacedName) {
+	var fault *error
+	m.mu.Lock()
+	if r := m.targets[name]; r != nil && !r.journalReported {
+		fault = m.branches[r.key].journalErr.Load()
+		r.journalReported = fault != nil
+	}
+	m.mu.Unlock()
+	if fault != nil {
+		m.opts.Refused(ctx, name, Refusal{Reason: v1alpha1.ReasonJournalFailed, Message: fmt.Sprintf(
+			"edits that are not pushed when gitmirror ends may lose their authors: %v", *fault)})
+	}
 }
 
 // reap ends branch workers that have no target and nothing left to push, or that had no target for longer than

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -478,5 +479,20 @@ func TestADeletionFromBeforeTheStartIsCommittedIfItsUserIsKnown(t *testing.T) {
 				t.Errorf("by %s: %s", s.authors(), got)
 			}
 		})
+	}
+}
+
+func TestANewerJournalIsReportedAndEditsGoOn(t *testing.T) {
+	s := begin(t)
+	if err := os.WriteFile(s.mirror.dataPath("edits-", "shop/repo main"), []byte(`{"Version":2}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.set(s.target())
+	s.watched()
+	s.put("new", "1", "a")
+	s.until("the edit to be pushed", func(st State) bool { return st.Pushed != "" })
+	s.ends()
+	if told := s.refusals(); len(told) != 1 || !strings.Contains(told[0], "a newer release") {
+		t.Errorf("told %q", told)
 	}
 }

@@ -35,6 +35,8 @@ type running struct {
 	reported uint64                           // newest refusal that was reported; only tell uses it
 	rejected branch.Author                    // author of the newest rejected commits that were reported; only tell uses it
 
+	journalReported bool // under the mirror's lock
+
 	confirmed int // the newest Target.Confirmed that confirm has seen; only tell uses it
 
 	judged string // newest commit at which edits could be written to the folder; only tell uses it

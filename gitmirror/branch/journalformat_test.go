@@ -1,0 +1,76 @@
+package branch
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
+)
+
+// releasedEdits are the edits that release 753dd30 had in hand when it wrote testdata/journal-753dd30.jsonl. Each stored
+// field has a value in one of them.
+func releasedEdits() []Kept {
+	target := types.NamespacedName{Namespace: "shop", Name: "apps"}
+	web := manifest.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
+	alice := Author{Name: "alice", Email: "alice@example.org", User: "oidc:alice"}
+	edit := func(in manifest.Intent) *Edit {
+		in.Object, in.Resource = web, "deployments"
+		return &Edit{Target: target, Author: alice, Impersonator: "admin", Intent: in, At: time.Unix(1, 0).UTC(), Seen: time.Unix(2, 5).UTC()}
+	}
+	return []Kept{
+		{Number: 2, Base: "b1", Write: "w1", Since: "s1", Edit: edit(manifest.Intent{Changes: []manifest.Change{
+			{Path: manifest.Path{{Key: "spec"}, {Key: "replicas"}}, Old: int64(1<<53 + 1), Value: int64(0), Said: "digest"},
+			{Path: manifest.Path{{Key: "env"}, {Name: "B"}}, Value: map[string]any{"name": "B", "value": "<ü>\n"}, After: "A"},
+			{Path: manifest.Path{{Key: "spec"}, {Key: "paused"}}, Remove: true, Old: false},
+		}}), Save: &Save{
+			ID: "save", Target: target, Author: alice, Impersonator: "admin", Message: "Why\n\nBecause",
+			Next: true, Attach: time.Second, Idle: time.Minute, Max: time.Hour, Empty: true, Again: true,
+		}},
+		{Number: 3, Edit: edit(manifest.Intent{Create: true, Made: true, Whole: map[string]any{"list": []any{1.5, nil}}})},
+		{Number: 4, Edit: edit(manifest.Intent{Gone: true, Kept: "a reason", Foreign: true, Others: []string{"apps/other"}})},
+	}
+}
+
+// releasedJournal returns the path and the text of a copy of the released journal, with more text at its end.
+func releasedJournal(t *testing.T, more string) (path, text string) {
+	t.Helper()
+	released, err := os.ReadFile("testdata/journal-753dd30.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	path, text = filepath.Join(t.TempDir(), "edits"), string(released)+more
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path, text
+}
+
+func TestAReleasedJournalOpensWhole(t *testing.T) {
+	path, _ := releasedJournal(t, "")
+	for _, writer := range []string{"the release", "this code"} { // opening writes the file anew
+		j, newest, err := openJournal(path)
+		if err != nil || newest != 4 {
+			t.Fatalf("written by %s: the newest edit is %d, %v", writer, newest, err)
+		}
+		j.close()
+		if diff := cmp.Diff(releasedEdits(), j.waiting); diff != "" {
+			t.Errorf("written by %s (-want +got):\n%s", writer, diff)
+		}
+	}
+}
+
+func TestAJournalOfANewerVersionIsLeftUntouched(t *testing.T) {
+	path, before := releasedJournal(t, `{"Version":2,"Number":"five"}`+"\n")
+	if j, _, err := openJournal(path); j != nil || !errors.Is(err, errNewerJournal) {
+		t.Errorf("opened %+v, %v", j, err)
+	}
+	if after, err := os.ReadFile(path); err != nil || string(after) != before {
+		t.Errorf("the file is now %q, %v", after, err)
+	}
+}
