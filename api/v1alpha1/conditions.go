@@ -200,7 +200,7 @@ const (
 	// that.
 	ReasonApplierNamespaceNotAllowed Reason = "ApplierNamespaceNotAllowed"
 
-	// ReasonUnsupportedSource: the Kustomization's source is not a GitRepository that follows a branch.
+	// ReasonUnsupportedSource: the applier does not follow one branch of a Git repository, or it applies to another cluster.
 	ReasonUnsupportedSource Reason = "UnsupportedSource"
 
 	// ReasonHeldByAnotherTrigger: another trigger holds the Kustomization, or may hold it first because it is older.

@@ -106,6 +106,11 @@ type GitProviderStatus struct {
 	// +optional
 	AcceptedURL string `json:"acceptedURL,omitempty"`
 
+	// DefaultBranch is the branch that HEAD names in the repository at acceptedURL. gitmirror checks it once a minute. An
+	// Application whose targetRevision is HEAD or empty follows this branch.
+	// +optional
+	DefaultBranch string `json:"defaultBranch,omitempty"`
+
 	// Conditions: Ready, Reconciling, Stalled.
 	// +listType=map
 	// +listMapKey=type

@@ -10,15 +10,17 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// Provider returns the whole status of a GitProvider. found is what gitmirror found when it connected to the server.
-func Provider(p *v1alpha1.GitProvider, found Fault, now time.Time) v1alpha1.GitProviderStatus {
-	accepted := p.Status.AcceptedURL
-	if found.None() {
-		accepted = p.Spec.URL
+// Provider returns the whole status of a GitProvider. found and defaultBranch are what gitmirror found when it connected to
+// the server.
+func Provider(p *v1alpha1.GitProvider, found Fault, defaultBranch string, now time.Time) v1alpha1.GitProviderStatus {
+	accepted := p.Spec.URL
+	if !found.None() {
+		accepted, defaultBranch = p.Status.AcceptedURL, p.Status.DefaultBranch
 	}
 	return v1alpha1.GitProviderStatus{
 		ObservedGeneration: p.Generation,
 		AcceptedURL:        accepted,
+		DefaultBranch:      defaultBranch,
 		Conditions:         on(p.Status.Conditions, p.Generation, now).ready(found, "the repository can be read and pushed with the credentials"),
 	}
 }

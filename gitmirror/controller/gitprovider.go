@@ -32,8 +32,8 @@ type GitProviderReconciler struct {
 	client.Client
 	Secrets client.Reader // uncached, so that no Secret is kept in memory
 	Clock   clock.PassiveClock
-	// Probe connects to the server of a GitProvider and returns errors of gitstore.
-	Probe func(ctx context.Context, provider types.NamespacedName, url string) error
+	// Probe connects to the server of a GitProvider and returns its default branch, or an error of gitstore.
+	Probe func(ctx context.Context, provider types.NamespacedName, url string) (string, error)
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gitproviders,verbs=get;list;watch
@@ -46,8 +46,8 @@ func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err := r.Get(ctx, req.NamespacedName, &p); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	found := r.ask(ctx, &p)
-	next := conditions.Provider(&p, found, r.Clock.Now().UTC())
+	defaultBranch, found := r.ask(ctx, &p)
+	next := conditions.Provider(&p, found, defaultBranch, r.Clock.Now().UTC())
 	res, err := again(writeStatus(ctx, r.Client, "GitProvider", &p, p.Status, next))
 	if err == nil && res.IsZero() {
 		res.RequeueAfter = recheck
@@ -55,17 +55,18 @@ func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	return res, err
 }
 
-// ask returns why the repository cannot be used.
-func (r *GitProviderReconciler) ask(ctx context.Context, p *v1alpha1.GitProvider) conditions.Fault {
+// ask returns the default branch, or why the repository cannot be used.
+func (r *GitProviderReconciler) ask(ctx context.Context, p *v1alpha1.GitProvider) (string, conditions.Fault) {
 	if _, err := Credentials(ctx, r.Secrets, p); err != nil {
-		return conditions.Fault{Reason: v1alpha1.ReasonSecretNotFound, Message: err.Error()}
+		return "", conditions.Fault{Reason: v1alpha1.ReasonSecretNotFound, Message: err.Error()}
 	}
 	if key := p.Spec.Commit.SigningKey; key != nil {
 		if _, err := Signer(ctx, r.Secrets, types.NamespacedName{Namespace: p.Namespace, Name: key.SecretRef.Name}); err != nil {
-			return conditions.Fault{Reason: v1alpha1.ReasonSecretNotFound, Message: "spec.commit.signingKey: " + err.Error()}
+			return "", conditions.Fault{Reason: v1alpha1.ReasonSecretNotFound, Message: "spec.commit.signingKey: " + err.Error()}
 		}
 	}
-	return repositoryFault(r.Probe(ctx, client.ObjectKeyFromObject(p), p.Spec.URL), p)
+	defaultBranch, err := r.Probe(ctx, client.ObjectKeyFromObject(p), p.Spec.URL)
+	return defaultBranch, repositoryFault(err, p)
 }
 
 // CredentialsOf reads the credentials of a provider by its name.

@@ -364,11 +364,14 @@ func TestAProviderIsAskedAgainAfterAMinuteAndItsCredentialsStayAccepted(t *testi
 	p := &v1alpha1.GitProvider{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: v1alpha1.GitProviderSpec{URL: "https://git.example/shop"}}
 	c := holding(t, p)
 	answer, accepted := gitstore.ErrUnreachable, ""
-	r := GitProviderReconciler{Client: c, Secrets: c, Clock: testclock.NewFakePassiveClock(noon), Probe: func(_ context.Context, _ types.NamespacedName, url string) error {
+	r := GitProviderReconciler{Client: c, Secrets: c, Clock: testclock.NewFakePassiveClock(noon), Probe: func(_ context.Context, _ types.NamespacedName, url string) (string, error) {
 		if url != p.Spec.URL {
 			t.Errorf("asked %s", url)
 		}
-		return answer
+		if answer != nil {
+			return "", answer
+		}
+		return "main", nil
 	}}
 	for _, want := range []bool{false, true, false} {
 		if res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil || res.RequeueAfter != time.Minute {
@@ -386,6 +389,9 @@ func TestAProviderIsAskedAgainAfterAMinuteAndItsCredentialsStayAccepted(t *testi
 		}
 		if got.Status.AcceptedURL != accepted {
 			t.Errorf("accepted for %q, want %q", got.Status.AcceptedURL, accepted)
+		}
+		if (got.Status.DefaultBranch == "main") != (accepted != "") {
+			t.Errorf("the default branch is %q", got.Status.DefaultBranch)
 		}
 		if answer = nil; want {
 			answer = gitstore.ErrAuthentication

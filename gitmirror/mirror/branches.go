@@ -136,14 +136,14 @@ func (m *Mirror) dataPath(prefix, key string) string {
 	return filepath.Join(m.opts.DataDir, prefix+hex.EncodeToString(sum[:12]))
 }
 
-// Probe checks whether the server accepts the credentials of a GitProvider for the repository at url. Its errors are
-// those of gitstore.
-func (m *Mirror) Probe(ctx context.Context, provider types.NamespacedName, url string) error {
+// Probe checks whether the server accepts the credentials of a GitProvider for the repository at url. It returns the
+// default branch. Its errors are those of gitstore.
+func (m *Mirror) Probe(ctx context.Context, provider types.NamespacedName, url string) (string, error) {
 	m.mu.Lock()
 	repo, err := m.repository(repoKey{provider, url})
 	m.mu.Unlock()
 	if err != nil {
-		return err
+		return "", err
 	}
 	return repo.Probe(ctx)
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
 
+// Head as the Branch of a Source stands for the default branch of the repository.
+const Head = "HEAD"
+
 // Source is what an applier applies.
 type Source struct {
 	URL    string
@@ -28,6 +31,9 @@ type Candidate struct {
 type Verdict struct {
 	// Bound reports whether at least one GitTarget that names the trigger writes what the applier applies.
 	Bound bool
+
+	// Branch is the branch that these GitTargets write. It is empty unless Bound.
+	Branch string
 
 	// Reason is Succeeded if Bound, else NotReferenced, NotBound or SourceMismatch.
 	Reason v1alpha1.Reason
@@ -52,14 +58,14 @@ type Verdict struct {
 // has held before, because an older gitmirror may have accepted the credentials without recording it.
 func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Verdict {
 	var bound, unknown, wrong []string
-	mismatch := true
+	mismatch, branch := true, ""
 	for _, c := range candidates {
 		if !names(c.Target, trigger) {
 			continue
 		}
 		switch fate, why := judge(c, trigger, source); fate {
 		case fits:
-			bound = append(bound, c.Target.Name)
+			bound, branch = append(bound, c.Target.Name), max(branch, c.Target.Spec.Branch) // they differ only just after HEAD has moved
 		case undecided:
 			unknown = append(unknown, why)
 		default:
@@ -76,7 +82,7 @@ func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Ver
 		if len(all) > 0 {
 			m += "; " + strings.Join(all, "; ")
 		}
-		return Verdict{Bound: true, Reason: v1alpha1.ReasonSucceeded, Message: m}
+		return Verdict{Bound: true, Branch: branch, Reason: v1alpha1.ReasonSucceeded, Message: m}
 	case len(unknown) > 0:
 		return Verdict{Reason: v1alpha1.ReasonNotBound, Message: strings.Join(all, "; ")}
 	case len(wrong) > 0 && mismatch:
@@ -124,7 +130,13 @@ func judge(c Candidate, trigger v1alpha1.Trigger, source *Source) (fate, string)
 	case !repourl.Same(c.Provider.Spec.URL, source.URL):
 		return mismatched, fmt.Sprintf("GitTarget %s writes repository %s (spec.url of GitProvider %s), but the %s applies %s; make a GitTarget for that repository",
 			name, shown(c.Provider.Spec.URL), c.Provider.Name, applier, shown(source.URL))
-	case spec.Branch != source.Branch:
+	case source.Branch == Head && (c.Provider.Status.DefaultBranch == "" || !Accepted(c.Provider)):
+		return undecided, fmt.Sprintf("GitTarget %s waits, because the %s follows HEAD, and GitProvider %s has not found the branch that HEAD names; see its status, or name the branch in the %[2]s",
+			name, applier, c.Provider.Name)
+	case source.Branch == Head && spec.Branch != c.Provider.Status.DefaultBranch:
+		return mismatched, fmt.Sprintf("GitTarget %s writes branch %s (spec.branch), but the %s follows HEAD, which is branch %s; make a GitTarget for that branch",
+			name, spec.Branch, applier, c.Provider.Status.DefaultBranch)
+	case source.Branch != Head && spec.Branch != source.Branch:
 		return mismatched, fmt.Sprintf("GitTarget %s writes branch %s (spec.branch), but the %s applies branch %s; make a GitTarget for that branch",
 			name, spec.Branch, applier, source.Branch)
 	case !Within(spec.Path, source.Path):

@@ -57,6 +57,8 @@ func deleting(c *Candidate) {
 func TestJudge(t *testing.T) {
 	source := &Source{URL: "ssh://git@GIT.example/team/app.git", Branch: "main"}
 	apps := &Source{URL: source.URL, Branch: "main", Path: "apps"}
+	head := &Source{URL: source.URL, Branch: Head}
+	headIsMain := func(c *Candidate) { c.Provider.Status.DefaultBranch = "main" }
 	tests := []struct {
 		name       string
 		source     *Source
@@ -70,6 +72,10 @@ func TestJudge(t *testing.T) {
 		{"an absent kubeProviderRef is default", source, []Candidate{target("a", sameCluster)}, v1alpha1.ReasonSucceeded, false, nil},
 		{"a single target that fits is enough, and the others are named", source, []Candidate{target("b", otherBranch), target("a")}, v1alpha1.ReasonSucceeded, false, []string{"used by GitTarget a", "GitTarget b"}},
 		{"another branch", source, []Candidate{target("a", otherBranch)}, v1alpha1.ReasonSourceMismatch, true, []string{"spec.branch", "dev", "main"}},
+		{"HEAD is the default branch", head, []Candidate{target("a", headIsMain)}, v1alpha1.ReasonSucceeded, false, nil},
+		{"HEAD is no other branch", head, []Candidate{target("a", headIsMain, otherBranch)}, v1alpha1.ReasonSourceMismatch, true, []string{"HEAD, which is branch main"}},
+		{"HEAD waits until the default branch is known", head, []Candidate{target("a")}, v1alpha1.ReasonNotBound, false, []string{"follows HEAD"}},
+		{"the default branch of an earlier URL does not count", head, []Candidate{target("a", headIsMain, notAccepted)}, v1alpha1.ReasonNotBound, false, []string{"follows HEAD"}},
 		{"another repository", source, []Candidate{target("a", otherRepo)}, v1alpha1.ReasonSourceMismatch, true, []string{"spec.url", "git.example/team/other"}},
 		{"another folder", apps, []Candidate{target("a", in("staging"))}, v1alpha1.ReasonSourceMismatch, true, []string{"spec.path", "folder staging", "applies folder apps"}},
 		{"another cluster", source, []Candidate{target("a", otherCluster)}, v1alpha1.ReasonNotBound, true, []string{"spec.kubeProviderRef", "edge"}},

@@ -217,7 +217,7 @@ func TestTheFirstCommitOfAnEmptyRepositoryCreatesTheBranch(t *testing.T) {
 	if _, err := r.Tip(t.Context(), "main"); !errors.Is(err, gitstore.ErrEmptyRepository) {
 		t.Fatalf("tip of an empty repository: %v", err)
 	}
-	if err := r.Probe(t.Context()); err != nil {
+	if _, err := r.Probe(t.Context()); err != nil {
 		t.Errorf("an empty repository is reachable, got %v", err)
 	}
 	tree, err := r.Tree("", "team")

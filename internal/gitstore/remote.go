@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
@@ -32,20 +33,33 @@ const (
 	fetchPattern = "fetching-*"
 )
 
-// Probe returns nil if the server lets these credentials read the repository and push to it. The repository may be empty.
+// Probe checks that the server lets these credentials read the repository and push to it. It returns the branch that HEAD
+// names, or "" if there is none, as in an empty repository.
 // Nothing is pushed: a server checks the credentials before it shows the refs to a client that is going to push.
-func (r *Repository) Probe(ctx context.Context) error {
-	reading, _, _, err := begin(ctx, r, transport.Transport.NewUploadPackSession)
+func (r *Repository) Probe(ctx context.Context) (defaultBranch string, err error) {
+	reading, refs, _, err := begin(ctx, r, transport.Transport.NewUploadPackSession)
 	if err != nil && !errors.Is(err, ErrEmptyRepository) {
-		return fmt.Errorf("list the refs of the repository: %w", err)
+		return "", fmt.Errorf("list the refs of the repository: %w", err)
 	}
 	end(reading)
 	pushing, _, _, err := begin(ctx, r, transport.Transport.NewReceivePackSession)
 	if err != nil {
-		return fmt.Errorf("check whether a push is allowed: %w", err)
+		return "", fmt.Errorf("check whether a push is allowed: %w", err)
 	}
 	end(pushing)
-	return nil
+	return headBranch(refs), nil
+}
+
+// headBranch returns the branch that HEAD names, or "". For a server that does not say it, go-git takes a branch at the same commit.
+func headBranch(refs *packp.AdvRefs) string {
+	if refs == nil {
+		return ""
+	}
+	all, err := refs.AllReferences()
+	if head := all[plumbing.HEAD]; err == nil && head != nil && head.Target().IsBranch() {
+		return strings.TrimPrefix(head.Target().String(), "refs/heads/")
+	}
+	return ""
 }
 
 // Tip returns the full hash of the remote branch and fetches nothing. Errors: ErrEmptyRepository, ErrBranchNotFound, and

@@ -96,7 +96,7 @@ func TestErrorsTellWhatIsWrongAndNeverTheCredentials(t *testing.T) {
 	} {
 		t.Run(row.says, func(t *testing.T) {
 			r := openWith(t, row.url, gitstore.Options{Credentials: fixed(row.creds)})
-			err := r.Probe(t.Context())
+			_, err := r.Probe(t.Context())
 			if !errors.Is(err, row.want) {
 				t.Errorf("Probe() = %v, want %v", err, row.want)
 			}
@@ -111,7 +111,7 @@ func TestCredentialsThatMayReadAndNotPushAreNotAccepted(t *testing.T) {
 	s := gitstoretest.New(t)
 	r := openWith(t, s.URL, gitstore.Options{Credentials: password})
 	s.Git("config", "http.receivepack", "false")
-	if err := r.Probe(t.Context()); !errors.Is(err, gitstore.ErrAuthentication) || !strings.Contains(err.Error(), "push") {
+	if _, err := r.Probe(t.Context()); !errors.Is(err, gitstore.ErrAuthentication) || !strings.Contains(err.Error(), "push") {
 		t.Errorf("Probe() = %v", err)
 	}
 }
@@ -122,15 +122,15 @@ func TestARotatedPasswordIsUsedAtOnce(t *testing.T) {
 	r := openWith(t, s.URL, gitstore.Options{Credentials: func(context.Context) (gitstore.Credentials, error) {
 		return gitstore.Credentials{Username: gitstoretest.Username, Password: current}, nil
 	}})
-	if err := r.Probe(t.Context()); err != nil {
+	if _, err := r.Probe(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	s.SetPassword("rotated")
-	if err := r.Probe(t.Context()); !errors.Is(err, gitstore.ErrAuthentication) {
+	if _, err := r.Probe(t.Context()); !errors.Is(err, gitstore.ErrAuthentication) {
 		t.Errorf("the old password: %v", err)
 	}
 	current = "rotated"
-	if err := r.Probe(t.Context()); err != nil {
+	if _, err := r.Probe(t.Context()); err != nil {
 		t.Errorf("the new password: %v", err)
 	}
 }
@@ -144,7 +144,7 @@ func TestARedirectToAnotherHostIsNotFollowed(t *testing.T) {
 	}))
 	defer first.Close()
 	r := openWith(t, first.URL+"/repo.git", gitstore.Options{Credentials: password})
-	if err := r.Probe(t.Context()); !errors.Is(err, gitstore.ErrUnreachable) || !strings.Contains(err.Error(), "redirects to another host") {
+	if _, err := r.Probe(t.Context()); !errors.Is(err, gitstore.ErrUnreachable) || !strings.Contains(err.Error(), "redirects to another host") {
 		t.Errorf("Probe() = %v", err)
 	}
 	if len(reached) != 0 {
@@ -163,7 +163,7 @@ func TestAServerThatHangsIsLeftAfterTheTimeout(t *testing.T) {
 	defer hung.Close()
 	defer close(release)
 	r := openWith(t, hung.URL+"/repo.git", gitstore.Options{Timeout: 50 * time.Millisecond})
-	err := r.Probe(t.Context())
+	_, err := r.Probe(t.Context())
 	if !errors.Is(err, gitstore.ErrUnreachable) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("Probe() = %v", err)
 	}
@@ -297,4 +297,16 @@ func TestOnlyTheNewestCommitsOfALongHistoryAreFetched(t *testing.T) {
 	tip := fetch(t, r)
 	push(t, r, tip, commit(t, r, tip, map[string]string{"apps/9.yaml": "a: ours\n"}))
 	s.Fsck()
+}
+
+func TestAProbeFindsTheDefaultBranch(t *testing.T) {
+	s := gitstoretest.New(t)
+	s.Push("main", "bob", "start", map[string]string{"a": "1"})
+	s.Git("branch", "release/1", "main")
+	for head, want := range map[string]string{"main": "main", "release/1": "release/1", "missing": ""} {
+		s.Git("symbolic-ref", "HEAD", "refs/heads/"+head)
+		if got, err := open(t, s).Probe(t.Context()); got != want || err != nil {
+			t.Errorf("HEAD is %s: got %q, %v", head, got, err)
+		}
+	}
 }

@@ -23,7 +23,7 @@ func over(t *testing.T, s gitstoretest.SSH) *gitstore.Repository {
 func TestARepositoryIsReadAndWrittenOverSSH(t *testing.T) {
 	s := gitstoretest.New(t)
 	r := over(t, s.SSH(false))
-	if err := r.Probe(t.Context()); err != nil {
+	if _, err := r.Probe(t.Context()); err != nil {
 		t.Fatalf("an empty repository: %v", err)
 	}
 	if _, err := r.Tip(t.Context(), "main"); !errors.Is(err, gitstore.ErrEmptyRepository) {
@@ -85,7 +85,7 @@ func TestSSHErrorsNameTheRemedy(t *testing.T) {
 			r := openWith(t, row.ssh.URL, gitstore.Options{Timeout: 2 * time.Second, Credentials: func(context.Context) (gitstore.Credentials, error) {
 				return gitstore.Credentials{Identity: row.ssh.Identity, KnownHosts: row.ssh.KnownHosts}, nil
 			}})
-			err := r.Probe(t.Context())
+			_, err := r.Probe(t.Context())
 			if !errors.Is(err, row.kind) || !strings.Contains(err.Error(), row.words) || strings.Contains(err.Error(), "s3cret") {
 				t.Errorf("Probe() = %v", err)
 			}

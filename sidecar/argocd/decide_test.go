@@ -161,7 +161,7 @@ func TestDecide(t *testing.T) {
 
 		{"several sources are refused", seen(func(s *Seen) { s.Application.Spec.Sources = make([]argocd.Source, 2) }), hold.Wait, "NotConfigured", "several sources"},
 		{"another cluster is refused", seen(func(s *Seen) { s.Application.Spec.Destination.Server = "https://other.example" }), hold.Wait, "NotConfigured", "another cluster"},
-		{"HEAD is refused, because it does not name the branch", seen(func(s *Seen) { s.Application.Spec.Source.TargetRevision = "HEAD" }), hold.Wait, "NotConfigured", "name the branch"},
+		{"the status names the branch that HEAD stands for", seen(func(s *Seen) { s.Application.Spec.Source.TargetRevision, s.Binding.Branch = "HEAD", "trunk" }), hold.Suspend, "Suspending", `"branch":"trunk"`},
 		{"a Helm repository is refused", seen(func(s *Seen) { s.Application.Spec.Source.Chart = "web" }), hold.Wait, "NotConfigured", "applies no Git repository"},
 		{"an Application that does not exist is named", seen(func(s *Seen) { s.Application = nil }), hold.Wait, "NotConfigured", "which does not exist"},
 

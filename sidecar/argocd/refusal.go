@@ -49,8 +49,6 @@ func unsupported(a *argocd.Application) string {
 		return "keeps no history, which shows whether a sync was complete; set spec.revisionHistoryLimit to 1 or more"
 	case from == nil, from.Chart != "":
 		return "applies no Git repository; name one in spec.source, or delete this trigger"
-	case BoundSource(a) == nil:
-		return "follows HEAD; name the branch in spec.source.targetRevision, such as main"
 	}
 	return ""
 }

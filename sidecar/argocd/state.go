@@ -126,7 +126,7 @@ func (s *State) observe(a *argocd.Application) {
 	to.UID, to.Suspend, to.SpecDigest = string(a.UID), !a.Automates(), specDigest(a)
 	to.Owned = turnedOff(a)
 	to.Marked = to.Owned && s.Adopted() // a trigger that waits in line has turned nothing off
-	to.Source, to.Tip = sourceOf(a), a.Status.Sync.Revision
+	to.Source, to.Tip = sourceOf(a, s.Binding.Branch), a.Status.Sync.Revision
 	if s.WasHeld() {
 		to.Holder = hold.HeldBy(s.ClusterUID, s.Trigger.UID)
 	}
@@ -228,13 +228,14 @@ func turnedOff(a *argocd.Application) bool {
 	return ok
 }
 
-// sourceOf returns what a applies, for the trigger's status; nil if that is no folder of a branch.
-func sourceOf(a *argocd.Application) *v1alpha1.TriggerSource {
+// sourceOf returns what a applies, for the trigger's status; nil if that is no folder of a branch. branch is the one
+// that its GitTargets write, because a may only say HEAD.
+func sourceOf(a *argocd.Application, branch string) *v1alpha1.TriggerSource {
 	source := BoundSource(a)
 	if source == nil {
 		return nil
 	}
-	published := &v1alpha1.TriggerSource{URL: status.Redact(source.URL), Branch: source.Branch, Path: source.Path, Namespace: a.Spec.Destination.Namespace}
+	published := &v1alpha1.TriggerSource{URL: status.Redact(source.URL), Branch: branch, Path: source.Path, Namespace: a.Spec.Destination.Namespace}
 	for _, i := range a.Spec.IgnoreDifferences[:min(len(a.Spec.IgnoreDifferences), maxIgnored)] {
 		published.Ignored = append(published.Ignored, v1alpha1.IgnoredFields{
 			Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name, JSONPointers: i.JSONPointers, ManagedFieldsManagers: i.ManagedFieldsManagers,
@@ -249,10 +250,10 @@ func BoundSource(a *argocd.Application) *binding.Source {
 		return nil
 	}
 	from := a.Spec.Source
-	if from.Chart != "" || from.TargetRevision == "" || from.TargetRevision == "HEAD" {
+	if from.Chart != "" {
 		return nil
 	}
-	return &binding.Source{URL: from.RepoURL, Branch: strings.TrimPrefix(from.TargetRevision, "refs/heads/"), Path: cmp.Or(from.Path, ".")}
+	return &binding.Source{URL: from.RepoURL, Branch: strings.TrimPrefix(cmp.Or(from.TargetRevision, binding.Head), "refs/heads/"), Path: cmp.Or(from.Path, ".")}
 }
 
 // specDigest identifies what a's spec applies. It leaves out what only decides when a syncs on its own.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fluxcd/pkg/apis/meta"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -54,7 +55,8 @@ func TestDecide(t *testing.T) {
 		{"refuses a pinned commit", seen(func(s *Seen) { s.GitRepository.Spec.Reference.Commit = c1 }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a tag", seen(func(s *Seen) { s.GitRepository.Spec.Reference = &sourcev1.GitRepositoryRef{Tag: "v1"} }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a semver range", seen(func(s *Seen) { s.GitRepository.Spec.Reference.SemVer = ">1" }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
-		{"refuses a ref name", seen(func(s *Seen) { s.GitRepository.Spec.Reference.Name = "refs/heads/main" }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
+		{"refuses another cluster", seen(func(s *Seen) { s.Kustomization.Spec.KubeConfig = &meta.KubeConfigReference{} }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
+		{"refuses the name of a tag", seen(func(s *Seen) { s.GitRepository.Spec.Reference.Name = "refs/tags/main" }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a URL that is too long for the status", seen(func(s *Seen) { s.GitRepository.Spec.URL += strings.Repeat("/", 2048) }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a Kustomization that another trigger holds", seen(heldBy(other), otherLives), "Wait 1m0s | " + isRefused("HeldByAnotherTrigger")},
 		{"adopts despite a held-by annotation that a user wrote", seen(finalizer, forged(other), otherLives), "Suspend fresh guarded | " + isSuspending},
@@ -299,6 +301,8 @@ func TestBranchOf(t *testing.T) {
 		{"no ref is master", nil, "master", true},
 		{"an empty ref is master", &sourcev1.GitRepositoryRef{}, "master", true},
 		{"a branch", &sourcev1.GitRepositoryRef{Branch: "feat/x"}, "feat/x", true},
+		{"the name of a branch wins over a tag and a branch", &sourcev1.GitRepositoryRef{Name: "refs/heads/feat/x", Tag: "v1", Branch: "main"}, "feat/x", true},
+		{"a commit wins over a name", &sourcev1.GitRepositoryRef{Name: "refs/heads/main", Commit: c1}, "", false},
 		{"a commit on a branch is pinned", &sourcev1.GitRepositoryRef{Branch: "main", Commit: c1}, "", false},
 	}
 	for _, tt := range tests {

@@ -26,6 +26,8 @@ func (s State) unfit() *hold.Refusal {
 	case k == nil || s.Deleting:
 		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
 			"spec.kustomizationRef names %s, which does not exist or is being deleted; create it, or create a new FluxTrigger that names another one", name)
+	case k.Spec.KubeConfig != nil:
+		return unsupported("%s applies to another cluster (spec.kubeConfig), which would get the edits of this cluster; delete this trigger and its GitTargets", name)
 	case k.Spec.SourceRef.Kind == "":
 		return unsupported("%s has no spec.sourceRef; name the GitRepository it applies", name)
 	case k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind:
@@ -34,7 +36,7 @@ func (s State) unfit() *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
 			"spec.sourceRef of %s names GitRepository %s, which does not exist; create it or correct the reference", name, SourceOf(k))
 	case !followsBranch(g):
-		return unsupported("spec.ref of GitRepository %s/%s pins a commit, name, semver or tag; let it follow a branch", g.Namespace, g.Name)
+		return unsupported("spec.ref of GitRepository %s/%s names a commit, semver, tag or another ref that is no branch; set ref.branch, or ref.name to refs/heads/BRANCH", g.Namespace, g.Name)
 	case len(publicURL(g)) > maxURL:
 		return unsupported("spec.url of GitRepository %s/%s is longer than %d bytes; shorten it", g.Namespace, g.Name, maxURL)
 	}

@@ -36,6 +36,8 @@ func BranchOf(g *sourcev1.GitRepository) (branch string, ok bool) {
 	switch {
 	case ref == nil:
 		return "master", true
+	case ref.Commit == "" && strings.HasPrefix(ref.Name, "refs/heads/"):
+		return strings.TrimPrefix(ref.Name, "refs/heads/"), true
 	case ref.Commit != "" || ref.Name != "" || ref.SemVer != "" || ref.Tag != "":
 		return "", false
 	}

@@ -29,7 +29,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		Expect(t.AwaitReason(ctx, target, v1alpha1.ConditionApplyTriggerReady, v1alpha1.ReasonSourceMismatch)).To(both)
 
 		run := blocks("upgrade.md")
-		Expect(shell(ctx, run[len(run)-1])).To(ContainSubstring("GitTarget due-folder/web writes staging, and Flux applies ./apps\n"))
+		Expect(shell(ctx, run[len(run)-2])).To(ContainSubstring("GitTarget due-folder/web writes staging, and Flux applies ./apps\n"))
 	})
 
 	It("so that pushes wait for edits, but for maxWait at most, however many come", storyBound, func(ctx SpecContext) {

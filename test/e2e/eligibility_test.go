@@ -123,6 +123,15 @@ var _ = Describe("A trigger says what keeps it from holding, and goes on by itse
 				mend: func() { by(ctx, t, "gitrepository", `{"spec":{"ref":{"tag":null}}}`) },
 			},
 			{
+				name: "this cluster", reason: v1alpha1.ReasonUnsupportedSource, says: []string{"spec.kubeConfig"},
+				make: func() {
+					by(ctx, t, "kustomization", `{"spec":{"kubeConfig":{"secretRef":{"name":"edge"}}}}`)
+					run := blocks("upgrade.md")
+					Expect(shell(ctx, run[len(run)-1])).To(Equal(flux + "/" + t.Name + " trigger: " + t.Name + "/web\n"))
+				},
+				mend: func() { by(ctx, t, "kustomization", `{"spec":{"kubeConfig":null}}`) },
+			},
+			{
 				name: "the branch its GitTarget writes", reason: v1alpha1.ReasonSourceMismatch, says: []string{"GitTarget web", "spec.branch", "applies branch side"},
 				make: func() { by(ctx, t, "gitrepository", `{"spec":{"ref":{"branch":"side"}}}`) },
 				mend: func() { by(ctx, t, "gitrepository", `{"spec":{"ref":{"branch":"main"}}}`) },

@@ -39,7 +39,7 @@ var _ = Describe("The chart", Label("install"), Ordered, func() {
 	printed := func(ctx context.Context, block int) {
 		GinkgoHelper()
 		run := blocks("upgrade.md")
-		Expect(run).To(HaveLen(6), "the first three are run on a real node, the last by a story about folders")
+		Expect(run).To(HaveLen(7), "the first three are run on a real node, the last two by stories about what they list")
 		cmd := exec.CommandContext(ctx, "sh", "-eu", "-c", run[block])
 		cmd.Dir = empty.Checkout()
 		cmd.Env = []string{"PATH=" + filepath.Dir(empty.KubectlPath()) + ":" + os.Getenv("PATH"), "HOME=" + empty.Dir, "KUBECONFIG=" + empty.Kubeconfig(cluster.Admin)}

@@ -15,7 +15,7 @@ func upgradeStories() {
 
 	It("leaves what is held as it is, with its commands as they are printed", storyBound, func(ctx SpecContext) {
 		run := blocks("upgrade.md")
-		Expect(run).To(HaveLen(6), "the last three, which need no pods, are run by test/e2e")
+		Expect(run).To(HaveLen(7), "the last four, which need no pods, are run by test/e2e")
 		before := kustomization(ctx, guideTeam)
 		Expect(before.Spec.Suspend).To(BeTrue())
 		old := controllerPod(ctx)

@@ -246,6 +246,11 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              defaultBranch:
+                description: |-
+                  DefaultBranch is the branch that HEAD names in the repository at acceptedURL. gitmirror checks it once a minute. An
+                  Application whose targetRevision is HEAD or empty follows this branch.
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that
                   the conditions describe.
