@@ -319,6 +319,9 @@ const (
 	// ReasonPartialSync: Argo CD reports success, and has synced only some objects of the Application.
 	ReasonPartialSync Reason = "PartialSync"
 
+	// ReasonWouldPruneAll: the commit has no manifests for an Application that prunes and lacks allowEmpty. Nothing was synced.
+	ReasonWouldPruneAll Reason = "WouldPruneAll"
+
 	// ReasonBlockedByWindow: a sync window of the Application's project blocks syncs now.
 	ReasonBlockedByWindow Reason = "BlockedByWindow"
 

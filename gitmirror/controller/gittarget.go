@@ -253,7 +253,8 @@ func lastApply(st v1alpha1.TriggerStatus, t *mirror.Target) {
 	case op != nil && op.AppliedRevision != "" && held:
 		t.Compare, t.AppliedAt = true, op.RequestedAt.Time
 		t.Applied, _ = applied(op)
-		if op.Phase == v1alpha1.OperationFailed {
+		untouched := op.Result == v1alpha1.ReasonWouldPruneAll || op.Result == v1alpha1.ReasonBlockedByWindow
+		if op.Phase == v1alpha1.OperationFailed && !untouched {
 			t.Tried = op.Commit
 		}
 	}

@@ -66,8 +66,9 @@ type SyncPolicy struct {
 
 // Automated says how Argo CD syncs on its own.
 type Automated struct {
-	Prune   bool  `json:"prune,omitempty"`
-	Enabled *bool `json:"enabled,omitempty"` // nil: on
+	Prune      bool  `json:"prune,omitempty"`
+	AllowEmpty bool  `json:"allowEmpty,omitempty"`
+	Enabled    *bool `json:"enabled,omitempty"` // nil: on
 }
 
 // IgnoreDifference names fields of applied objects that Argo CD does not compare.
@@ -83,16 +84,40 @@ type IgnoreDifference struct {
 
 // Status is what the application-controller reports.
 type Status struct {
-	SourceType     string          `json:"sourceType,omitempty"` // Directory, Kustomize, Helm or Plugin
-	Sync           SyncStatus      `json:"sync,omitempty"`
-	OperationState *OperationState `json:"operationState,omitempty"`
-	History        []Revision      `json:"history,omitempty"` // full syncs that succeeded, the newest last
-	Conditions     []Condition     `json:"conditions,omitempty"`
+	SourceType     string           `json:"sourceType,omitempty"` // Directory, Kustomize, Helm or Plugin
+	Sync           SyncStatus       `json:"sync,omitempty"`
+	Resources      []ResourceStatus `json:"resources,omitempty"`   // as of that comparison
+	ReconciledAt   metav1.Time      `json:"reconciledAt,omitzero"` // when the last comparison with the tip began
+	OperationState *OperationState  `json:"operationState,omitempty"`
+	History        []Revision       `json:"history,omitempty"` // full syncs that succeeded, the newest last
+	Conditions     []Condition      `json:"conditions,omitempty"`
 }
 
 // SyncStatus is the result of the last comparison with Git.
 type SyncStatus struct {
-	Revision string `json:"revision,omitempty"`
+	Status     SyncCode   `json:"status,omitempty"`
+	Revision   string     `json:"revision,omitempty"`
+	ComparedTo ComparedTo `json:"comparedTo,omitzero"`
+}
+
+// ComparedTo is the part of the spec that a comparison used.
+type ComparedTo struct {
+	Source *runtime.RawExtension `json:"source,omitempty"`
+}
+
+// SyncCode says whether live objects are as Git has them.
+type SyncCode string
+
+// Results of a comparison that succeeded.
+const (
+	Synced    SyncCode = "Synced"
+	OutOfSync SyncCode = "OutOfSync"
+)
+
+// ResourceStatus is the result of a comparison for one object.
+type ResourceStatus struct {
+	Status          SyncCode `json:"status,omitempty"` // empty for an object that is not compared, such as a hook
+	RequiresPruning bool     `json:"requiresPruning,omitempty"`
 }
 
 // Revision is a full sync that succeeded.

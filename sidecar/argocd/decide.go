@@ -87,7 +87,7 @@ func (s State) recordOther() hold.Action {
 	return act
 }
 
-// serve takes the next request and records its operation. It has no other effect in the pass that records.
+// serve takes the next request and records its operation. In the same pass it asks Argo CD to compare the new commit.
 func (s State) serve() hold.Action {
 	ask, act := s.NextAsk()
 	switch {
@@ -103,7 +103,7 @@ func (s State) serve() hold.Action {
 	op := s.NewOperation(ask.Origin)
 	op.RequestID, op.Reason, op.Commit, op.Message = ask.ID, ask.Reason, ask.Commit, "recorded; to be synced"
 	op.SpecDigest = s.Applier.SpecDigest
-	return hold.Action{Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
+	return hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
 }
 
 // synced reports whether the Application has what the commit says, because the folder has not changed since the last sync. Another sync

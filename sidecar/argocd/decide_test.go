@@ -166,21 +166,21 @@ func TestDecide(t *testing.T) {
 		{"an Application that does not exist is named", seen(func(s *Seen) { s.Application = nil }), hold.Wait, "NotConfigured", "which does not exist"},
 
 		{"a hold begins without a sync", seen(held, catchUp), hold.Wait, "AutomatedSyncOff", `"outcome":"Current"`},
-		{"unless the holder turned automated sync off, which would have synced the commit", seen(held, catchUp, annotated(v1alpha1.AutomatedSyncAnnotation, "null")), hold.Wait, "Applying", "recorded; to be synced"},
+		{"unless the holder turned automated sync off, which would have synced the commit", seen(held, catchUp, annotated(v1alpha1.AutomatedSyncAnnotation, "null")), Wake, "Applying", "recorded; to be synced"},
 		{"and has not", seen(held, catchUp, annotated(v1alpha1.AutomatedSyncAnnotation, "null"), func(s *Seen) {
 			s.Application.Status.History = []argocd.Revision{{Revision: commit}}
 		}), hold.Wait, "AutomatedSyncOff", `"outcome":"Current"`},
 		{"an Application that was created again is synced", seen(held, catchUp, func(s *Seen) {
 			s.Trigger.Status.Operation = &v1alpha1.Operation{ApplierUID: "old", Phase: v1alpha1.OperationSucceeded}
-		}), hold.Wait, "Applying", "recorded; to be synced"},
+		}), Wake, "Applying", "recorded; to be synced"},
 		{"also after its first sync has failed", seen(held, catchUp, func(s *Seen) {
 			s.Trigger.Status.Operation = &v1alpha1.Operation{ApplierUID: "app-uid", Origin: v1alpha1.OriginRequest, Phase: v1alpha1.OperationFailed}
-		}), hold.Wait, "Applying", "recorded; to be synced"},
+		}), Wake, "Applying", "recorded; to be synced"},
 		{"a commit that does not change the folder is not synced", seen(unchanged), hold.Wait, "AutomatedSyncOff", "the folder says the same"},
-		{"unless the Application has changed", seen(unchanged, func(s *Seen) { s.Application.Spec.Source.Path = "other" }), hold.Wait, "Applying", "recorded; to be synced"},
-		{"or the last sync failed", seen(unchanged, func(s *Seen) { s.Trigger.Status.Operation.Phase = v1alpha1.OperationFailed }), hold.Wait, "Applying", "recorded; to be synced"},
-		{"or an edit is to be brought back", seen(unchanged, func(s *Seen) { s.Trigger.Status.Request.Reason = v1alpha1.ApplyRepair }), hold.Wait, "Applying", "recorded; to be synced"},
-		{"a request is recorded before anything is written", seen(held, asked), hold.Wait, "Applying", "recorded; to be synced"},
+		{"unless the Application has changed", seen(unchanged, func(s *Seen) { s.Application.Spec.Source.Path = "other" }), Wake, "Applying", "recorded; to be synced"},
+		{"or the last sync failed", seen(unchanged, func(s *Seen) { s.Trigger.Status.Operation.Phase = v1alpha1.OperationFailed }), Wake, "Applying", "recorded; to be synced"},
+		{"or an edit is to be brought back", seen(unchanged, func(s *Seen) { s.Trigger.Status.Request.Reason = v1alpha1.ApplyRepair }), Wake, "Applying", "recorded; to be synced"},
+		{"a request is recorded before the sync is written", seen(held, asked), Wake, "Applying", "recorded; to be synced"},
 		{"then the sync is written", seen(operating(false)), hold.Resume, "Applying", ""},
 		{"a sync that vanished before it began is written again", seen(operating(true)), hold.Resume, "Applying", ""},
 		{"the application-controller has time to begin the sync", seen(operating(true), written), hold.Wait, "Applying", "waiting for the application-controller"},
@@ -281,8 +281,8 @@ func TestPatch(t *testing.T) {
 			`{"metadata":{"annotations":{"holdfast.dev/automated-sync":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}}}`},
 		{"a sync has the commit, the token and the options of the spec, but never ApplyOutOfSyncOnly", seen(automates(new(false)), func(s *Seen) {
 			s.Application.Spec.SyncPolicy.SyncOptions = []string{"ApplyOutOfSyncOnly=true", "ServerSideApply=true"}
-		}, operating(false)),
-			`{"metadata":{"annotations":{"holdfast.dev/resumed-by":null}},"operation":{"info":[{"name":"Requested by","value":"ArgoCDTrigger team/web"}],"initiatedBy":{"username":"holdfast-t1"},"sync":{"prune":true,"revision":"` + commit + `","syncOptions":["ServerSideApply=true"]}},"status":{"operationState":null}}`},
+		}, operating(false), compared(commit, kept)),
+			`{"metadata":{"annotations":{"holdfast.dev/resumed-by":null}},"operation":{"info":[{"name":"Requested by","value":"ArgoCDTrigger team/web"}],"initiatedBy":{"username":"holdfast-t1"},"sync":{"prune":true,"revision":"` + commit + `","source":{"path":"apps"},"syncOptions":["ServerSideApply=true"]}},"status":{"operationState":null}}`},
 	} {
 		t.Run(row.rule, func(t *testing.T) {
 			body := Patch(row.seen, Decide(row.seen))

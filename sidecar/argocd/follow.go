@@ -11,8 +11,8 @@ import (
 // Terminate ends a sync that is running, as the button Terminate of Argo CD does.
 const Terminate hold.Verb = "Terminate"
 
-// Wake asks for a refresh, so that the application-controller looks at the Application. When it starts, it can miss an operation that
-// was there before.
+// Wake asks for a refresh, so that the application-controller compares the Application with the tip of its branch. A controller that
+// starts can miss an operation that was there before, and finds it then.
 const Wake hold.Verb = "Wake"
 
 // follow continues the operation in flight. Also a trigger that is leaving or refused follows its sync to the end.
@@ -82,6 +82,11 @@ func (s State) start(op v1alpha1.Operation) hold.Action {
 	}
 	if s.Other != nil {
 		return s.awaitOther(s.ReportOn(&op))
+	}
+	if needsComparison(a) {
+		if act, passed := s.checkComparison(op); !passed {
+			return act
+		}
 	}
 	at := hold.Moment(s.Now)
 	op.Phase, op.StartedAt, op.Message = v1alpha1.OperationRunning, &at, "waiting for the application-controller to begin the sync"

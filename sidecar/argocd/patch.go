@@ -24,7 +24,7 @@ func Patch(seen Seen, act hold.Action) map[string]any {
 	case Terminate:
 		return guarded(a, nil, object{"status": object{"operationState": object{"phase": argocd.Terminating}}})
 	case Wake:
-		return guarded(a, object{refreshAnnotation: "normal"}, object{})
+		return guarded(a, object{refreshAnnotation: cmp.Or(a.Annotations[refreshAnnotation], "normal")}, object{}) // a hard refresh stays one
 	case hold.Release, hold.GiveUp:
 		marks := object{v1alpha1.TriggerAnnotation: nil, v1alpha1.ResumedByAnnotation: nil, v1alpha1.AutomatedSyncAnnotation: nil}
 		if act.Verb == hold.GiveUp || !turnedOff(a) || a.Spec.SyncPolicy == nil || a.Spec.SyncPolicy.Automated == nil {
@@ -76,6 +76,9 @@ func operation(seen Seen) object {
 	}
 	if p := a.Spec.SyncPolicy; p != nil && p.Automated != nil && p.Automated.Prune {
 		sync["prune"] = true
+	}
+	if compared := a.Status.Sync.ComparedTo.Source; needsComparison(a) && compared != nil {
+		sync["source"] = compared // a later change of spec.source was not checked
 	}
 	return object{
 		"initiatedBy": object{"username": op.Token},

@@ -1,0 +1,79 @@
+package argocd
+
+import (
+	"strings"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+)
+
+// needsComparison reports whether a sync of a prunes, and must not prune all objects. Argo CD checks allowEmpty only
+// before it starts a sync itself. So the holder checks it, with Argo CD's comparison of the commit.
+func needsComparison(a *argocd.Application) bool {
+	p := a.Spec.SyncPolicy
+	return p != nil && p.Automated != nil && p.Automated.Prune && !p.Automated.AllowEmpty
+}
+
+// checkComparison reports whether the comparison lets op start. If not, it returns what to do instead. The holder asked
+// for the comparison when it recorded op.
+//
+// Argo CD compares only the tip of the branch. If the branch has moved, op takes the compared commit. Otherwise steady
+// pushes would prevent every sync.
+func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed bool) {
+	a := s.Seen.Application
+	compared := a.Status.Sync
+	_, refreshing := a.Annotations[refreshAnnotation]
+	op.Message = "waiting for Argo CD to compare the commit with the cluster"
+	switch {
+	case refreshing:
+		return s.ReportProgress(op), false
+	case compared.Status != argocd.Synced && compared.Status != argocd.OutOfSync:
+		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonSyncFailed, "Argo CD cannot compare the commit: %s", errorsOf(a))), false
+	case compared.Revision != op.Commit && a.Status.ReconciledAt.After(op.RequestedAt.Time):
+		op.Commit = compared.Revision
+		act = s.ReportProgress(op)
+		act.Again = true
+		return act, false
+	case compared.Revision != op.Commit: // the comparison may be older than the commit; times are whole seconds
+		act = s.ReportProgress(op)
+		if left := time.Second - s.Since(op.RequestedAt); left > 0 {
+			act.Recheck = left
+		} else {
+			act.Verb = Wake
+		}
+		return act, false
+	case prunesAll(a.Status.Resources):
+		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonWouldPruneAll,
+			"the commit has no manifests for %s, and a sync would delete all its objects, so nothing was synced. "+
+				"Correct the commit, or set spec.syncPolicy.automated.allowEmpty of the Application", s.Applier.Name)), false
+	}
+	return hold.Action{}, true
+}
+
+// prunesAll reports whether a sync would delete objects and keep none. Hooks have no status, and do not count.
+func prunesAll(resources []argocd.ResourceStatus) bool {
+	prunes := false
+	for _, r := range resources {
+		if r.Status == "" {
+			continue
+		}
+		if !r.RequiresPruning {
+			return false
+		}
+		prunes = true
+	}
+	return prunes
+}
+
+// errorsOf returns the conditions of a that are errors, for a message.
+func errorsOf(a *argocd.Application) string {
+	var all []string
+	for _, c := range a.Status.Conditions {
+		if strings.HasSuffix(c.Type, "Error") {
+			all = append(all, c.Type+": "+c.Message)
+		}
+	}
+	return strings.Join(all, "; ")
+}
