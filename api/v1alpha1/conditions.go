@@ -322,7 +322,8 @@ const (
 	// ReasonWouldPruneAll: the commit has no manifests for an Application that prunes and lacks allowEmpty. Nothing was synced.
 	ReasonWouldPruneAll Reason = "WouldPruneAll"
 
-	// ReasonBlockedByWindow: a sync window of the Application's project blocks syncs now.
+	// ReasonBlockedByWindow: a sync window of the Application's project blocks syncs now. It is also the reason of Held
+	// while a commit waits for the end of that window.
 	ReasonBlockedByWindow Reason = "BlockedByWindow"
 
 	// ReasonSyncedElsewhere: a user or another program synced a held Application, without asking the holder.

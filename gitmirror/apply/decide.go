@@ -123,10 +123,11 @@ func Decide(s Seen) Decision {
 	return s.ask(s.reason(asked))
 }
 
-// TakesCommits reports whether the trigger holds its Kustomization, and neither the trigger nor its source is suspended.
+// TakesCommits reports whether the trigger holds its applier, neither the trigger nor its source is suspended, and no sync
+// window blocks it.
 func TakesCommits(st v1alpha1.TriggerStatus) bool {
 	held := status.Get(st.Conditions, v1alpha1.ConditionHeld)
-	return held != nil && held.Status == metav1.ConditionTrue &&
+	return held != nil && held.Status == metav1.ConditionTrue && held.Reason != string(v1alpha1.ReasonBlockedByWindow) &&
 		held.Reason != string(v1alpha1.ReasonTriggerSuspended) && held.Reason != string(v1alpha1.ReasonSourceSuspended)
 }
 

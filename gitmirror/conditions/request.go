@@ -170,8 +170,11 @@ func (s RequestSeen) applied(st v1alpha1.CommitRequestStatus) []metav1.Condition
 	}
 	pushed := status.Get(st.Conditions, v1alpha1.ConditionPushed).LastTransitionTime.Time
 	op := s.Trigger.Reported().Operation
-	switch {
-	case op == nil || op.FinishedAt == nil || op.Commit != st.Commit && op.RequestedAt.Time.Before(pushed):
+	waits := op == nil || op.FinishedAt == nil || op.Commit != st.Commit && op.RequestedAt.Time.Before(pushed)
+	switch held := status.Get(s.Trigger.Reported().Conditions, v1alpha1.ConditionHeld); {
+	case waits && held != nil && held.Reason == string(v1alpha1.ReasonBlockedByWindow):
+		l.set(v1alpha1.ConditionApplied, Fault{Reason: v1alpha1.ReasonApplyFailed, Message: held.Message}, "")
+	case waits:
 		l.set(v1alpha1.ConditionApplied, Fault{Reason: v1alpha1.ReasonApplying, Message: "waiting for the apply", Unknown: true}, "")
 	case op.Phase == v1alpha1.OperationSucceeded:
 		l.set(v1alpha1.ConditionApplied, Fault{}, "the commit is applied")

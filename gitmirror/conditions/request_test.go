@@ -139,3 +139,13 @@ func TestARequestThatCatchesUpSaysWhenItsCommitIsApplied(t *testing.T) {
 		})
 	}
 }
+
+func TestARequestDoesNotWaitForTheEndOfASyncWindow(t *testing.T) {
+	s := requested(ended(v1alpha1.ReasonCommitted, ""), func(s *RequestSeen) { s.Request.Spec.CatchUp = v1alpha1.CatchUpAfterPush })
+	s.Trigger = &v1alpha1.ArgoCDTrigger{}
+	status.Set(&s.Trigger.Reported().Conditions, v1alpha1.ConditionHeld, metav1.ConditionTrue, v1alpha1.ReasonBlockedByWindow, 0, noon, "a freeze")
+	st, _ := Request(s)
+	if got := status.Get(st.Conditions, v1alpha1.ConditionApplied); got.Status != metav1.ConditionFalse || got.Message != "a freeze" {
+		t.Errorf("Applied is %+v", got)
+	}
+}

@@ -235,7 +235,7 @@ func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, targ
 				case apply.Settled(*t.Reported(), tip): // a user went back to an older commit
 					when = "with the next commit. To stay at the older one, set spec.suspend of this trigger"
 				case !apply.TakesCommits(*t.Reported()):
-					when = "when this trigger holds its applier, and neither the trigger nor its source is suspended"
+					when = "when this trigger holds its applier, and neither the trigger nor its source is suspended or in a sync window"
 				}
 				r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditOvertaken, fmt.Sprintf(
 					"an apply has undone an edit of %s (%s), because the applied commit did not have the edit. The edit is in Git now and is applied again %s", u.Object, u.Field, when))

@@ -274,7 +274,7 @@ func TestNothingIsAskedForWhile(t *testing.T) {
 
 func TestNothingIsAskedForWhileATriggerOrItsSourceIsSuspended(t *testing.T) {
 	a := ask(t)
-	for _, reason := range []v1alpha1.Reason{v1alpha1.ReasonTriggerSuspended, v1alpha1.ReasonSourceSuspended, v1alpha1.ReasonSuspended} {
+	for _, reason := range []v1alpha1.Reason{v1alpha1.ReasonTriggerSuspended, v1alpha1.ReasonSourceSuspended, v1alpha1.ReasonBlockedByWindow, v1alpha1.ReasonSuspended} {
 		f := a.trigger()
 		status.Get(f.Status.Conditions, v1alpha1.ConditionHeld).Reason = string(reason)
 		if err := a.client.Status().Update(t.Context(), f); err != nil {

@@ -1,4 +1,4 @@
-// Package argocd has the fields of an Application that Holdfast reads. Holdfast never writes a whole Application, so it needs no
+// Package argocd has the fields of an Application and its project that Holdfast reads. Holdfast never writes a whole Application, so it needs no
 // others, and a cache keeps no others.
 //
 // +kubebuilder:object:generate=true
@@ -16,7 +16,7 @@ var GroupVersion = schema.GroupVersion{Group: "argoproj.io", Version: "v1alpha1"
 
 // AddToScheme registers the kinds of this package.
 func AddToScheme(s *runtime.Scheme) error {
-	s.AddKnownTypes(GroupVersion, &Application{}, &ApplicationList{})
+	s.AddKnownTypes(GroupVersion, &Application{}, &ApplicationList{}, &AppProject{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 }

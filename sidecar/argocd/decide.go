@@ -14,7 +14,11 @@ func Decide(seen Seen) hold.Action {
 		return hold.Action{}
 	}
 	s := Observe(seen)
-	return s.Write(s.decide())
+	act := s.decide()
+	if s.Applier.Blocked != "" {
+		act.Recheck = recheckWindows
+	}
+	return s.Write(act)
 }
 
 func (s State) decide() hold.Action {
@@ -99,6 +103,8 @@ func (s State) serve() hold.Action {
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the folder says the same as at "+ask.SameAs+", which is synced")
 	case ask.Reason == v1alpha1.ApplyCatchUp && s.begins():
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the hold began without a sync; the next commit is synced, or ask for a sync by annotation")
+	case s.Applier.Blocked != "" && ask.Origin != v1alpha1.OriginManual:
+		return s.postpone(ask)
 	}
 	op := s.NewOperation(ask.Origin)
 	op.RequestID, op.Reason, op.Commit, op.Message = ask.ID, ask.Reason, ask.Commit, "recorded; to be synced"

@@ -118,7 +118,7 @@ func judge(op *v1alpha1.Operation, a *argocd.Application) hold.Verdict {
 	revision := revisionOf(state)
 	switch {
 	case op.Abandoned == v1alpha1.ReasonBlockedByWindow && state.Phase != argocd.Succeeded:
-		return hold.Failed(op.Abandoned, "a sync window of the project blocks syncs; Holdfast tries again")
+		return hold.Failed(op.Abandoned, "a sync window of the project blocks syncs")
 	case state.Phase != argocd.Succeeded:
 		return hold.Failed(v1alpha1.ReasonSyncFailed, "%s", state.Message)
 	case op.Commit != "" && revision != op.Commit:

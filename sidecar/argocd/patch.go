@@ -67,7 +67,8 @@ func automated(enabled any) object {
 	return object{"spec": object{"syncPolicy": object{"automated": object{"enabled": enabled}}}}
 }
 
-// operation returns the sync for the operation that is recorded. The controller does not add the options of the spec.
+// operation returns the sync for the operation that is recorded. The controller does not add the options of the spec. The sync is
+// automated unless a user asked for it, because a sync window may allow manual syncs only.
 func operation(seen Seen) object {
 	op, a := seen.Trigger.Status.Operation, seen.Application
 	sync := object{"revision": cmp.Or(op.Commit, a.Spec.Source.TargetRevision)}
@@ -81,7 +82,7 @@ func operation(seen Seen) object {
 		sync["source"] = compared // a later change of spec.source was not checked
 	}
 	return object{
-		"initiatedBy": object{"username": op.Token},
+		"initiatedBy": argocd.Initiator{Username: op.Token, Automated: op.Origin != v1alpha1.OriginManual},
 		"info":        []any{object{"name": "Requested by", "value": "ArgoCDTrigger " + seen.Trigger.Namespace + "/" + seen.Trigger.Name}},
 		"sync":        sync,
 	}

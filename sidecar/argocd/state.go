@@ -24,6 +24,7 @@ type Seen struct {
 	KubeProvider *v1alpha1.KubeProvider  // nil: there is none of that name
 	Admitted     bool                    // the KubeProvider admits the trigger's namespace
 	Application  *argocd.Application     // nil: there is none
+	Project      *argocd.AppProject      // nil: it is not needed (see NeedsProject), or cannot be read
 	Binding      binding.Verdict
 	Others       []Seen // the other triggers that name the same Application
 	Lease        string // namespace and name of this holder's Lease
@@ -127,6 +128,7 @@ func (s *State) observe(a *argocd.Application) {
 	to.Owned = turnedOff(a)
 	to.Marked = to.Owned && s.Adopted() // a trigger that waits in line has turned nothing off
 	to.Source, to.Tip = sourceOf(a, s.Binding.Branch), a.Status.Sync.Revision
+	to.Blocked = blockingWindow(s.Seen.Project, a, s.Now)
 	if s.WasHeld() {
 		to.Holder = hold.HeldBy(s.ClusterUID, s.Trigger.UID)
 	}
@@ -216,7 +218,7 @@ func identity(state *argocd.OperationState) string {
 
 // initiator returns who started an operation, for messages.
 func initiator(op argocd.Operation) string {
-	if op.InitiatedBy.Automated {
+	if op.InitiatedBy.Automated && op.InitiatedBy.Username == "" {
 		return "automated sync"
 	}
 	return cmp.Or(op.InitiatedBy.Username, "an unknown client")

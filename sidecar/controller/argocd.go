@@ -1,8 +1,10 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -22,6 +24,9 @@ import (
 type ArgoCD struct {
 	// Watched is the only namespace whose Applications Argo CD looks at. Others do not exist for it. Empty: all namespaces.
 	Watched string
+
+	// Namespace is where Argo CD runs, and has its projects.
+	Namespace string
 }
 
 func (ArgoCD) empty() v1alpha1.Trigger    { return &v1alpha1.ArgoCDTrigger{} }
@@ -53,6 +58,13 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 	}
 	if s.Seen, err = mayHoldApplication(ctx, r, s.Seen, named); err != nil {
 		return s, err
+	}
+	if argocd.NeedsProject(s.Seen) {
+		name := types.NamespacedName{Namespace: k.Namespace, Name: cmp.Or(s.Application.Spec.Project, "default")}
+		// A role of an earlier release lacks the right. Argo CD enforces the windows all the same.
+		if s.Project, err = get(ctx, r.Live, name, &application.AppProject{}); err != nil && !apierrors.IsForbidden(err) {
+			return s, err
+		}
 	}
 	others, err := r.others(ctx, trigger)
 	if err != nil {

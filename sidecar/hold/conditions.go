@@ -50,6 +50,8 @@ func (s State) held(r Report) claim {
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSuspending, "waiting until its controller has handled the hold on " + name}
 	case s.Trigger.Suspend: // Ready stays True, as it does for suspended objects of Flux, so that no health check fails
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonTriggerSuspended, "no operation starts until spec.suspend of this trigger is false"}
+	case s.Applier.Blocked != "":
+		return claim{metav1.ConditionTrue, v1alpha1.ReasonBlockedByWindow, s.Applier.Blocked}
 	case s.Applier.Paused != "":
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonSourceSuspended, s.Applier.Paused}
 	}

@@ -83,6 +83,7 @@ type Applier struct {
 	Tip        string // the revision that its source has now; empty if unknown
 	Source     *v1alpha1.TriggerSource
 	Paused     string // why no new revision arrives; empty if nothing prevents it
+	Blocked    string // why a sync window lets it apply only what a user asks for; empty if none does
 }
 
 // HeldBy returns how an applier names a trigger as its holder.

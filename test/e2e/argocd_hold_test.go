@@ -38,11 +38,16 @@ func scaled(ctx context.Context, t *scene.Team, replicas string) {
 	Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal(replicas))
 }
 
-var _ = Describe("An Application of Argo CD", Label("argocd"), Ordered, func() {
-	BeforeAll(func(ctx SpecContext) {
-		Expect(world.StartArgoCD(context.WithoutCancel(ctx))).To(Succeed())
+// runArgoCD starts Argo CD and its holder, unless they run.
+func runArgoCD(ctx SpecContext) {
+	Expect(world.StartArgoCD(context.WithoutCancel(ctx))).To(Succeed())
+	if !world.Running(cluster.ArgoCDHolder) {
 		Expect(world.StartArgoCDHolder(context.WithoutCancel(ctx))).To(Succeed())
-	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+	}
+}
+
+var _ = Describe("An Application of Argo CD", Label("argocd"), Ordered, func() {
+	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("syncs one known commit at a time: an edit becomes its user's commit, and a push is synced too", storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
@@ -151,7 +156,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
 		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonApplyFailed, "web")).To(ContainSubstring("BlockedByWindow: a sync window of the project blocks syncs"))
+		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonBlockedByWindow, "web")).To(ContainSubstring("a sync window of project default denies syncs"))
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"), "a sync that was blocked undoes no edit")
 
 		windows(ctx, "null")
@@ -159,18 +164,22 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		Expect(err).NotTo(HaveOccurred())
 	})
 
-	It("is synced after its application-controller was killed", storyBound, func(ctx SpecContext) {
-		t, _ := heldApplication(ctx, scene.Options{Name: "argo-kill"})
+	DescribeTable("is synced after its application-controller was killed", func(ctx SpecContext, prune bool, waitsIn v1alpha1.OperationPhase) {
+		t, a := heldApplication(ctx, scene.Options{Name: fmt.Sprint("argo-kill-", prune)})
+		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"prune":%t}}}}`, prune)
 		before := head(ctx, t)
 		Expect(world.Kill(cluster.ApplicationController)).To(Succeed())
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
 		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		kubectl(ctx, cluster.Admin, "-n", t.Name, "wait", "argocdtrigger/web", "--for=jsonpath={.status.operation.phase}=Running", "--timeout=60s")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "wait", "argocdtrigger/web", "--for=jsonpath={.status.operation.phase}="+string(waitsIn), "--timeout=60s")
 		Expect(world.Revive(ctx, cluster.ApplicationController)).To(Succeed())
 		_, err = t.AwaitApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
-	})
+	},
+		Entry("before the sync", storyBound, false, v1alpha1.OperationRunning),
+		Entry("before the comparison", storyBound, true, v1alpha1.OperationRequested),
+	)
 
 	It("that was deleted and created again gets its objects back", storyBound, func(ctx SpecContext) {
 		t, a := heldApplication(ctx, scene.Options{Name: "argo-again"})
