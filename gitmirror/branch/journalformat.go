@@ -77,6 +77,7 @@ type storedChange struct {
 	Remove bool         `json:"remove,omitempty"`
 	Old    any          `json:"old,omitempty"`
 	After  string       `json:"after,omitempty"`
+	Keys   []string     `json:"keys,omitempty"`
 	Said   string       `json:"said,omitempty"`
 }
 
@@ -123,7 +124,7 @@ func storeIntent(in manifest.Intent) storedIntent {
 		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others,
 	}
 	for _, c := range in.Changes {
-		change := storedChange{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Said: c.Said}
+		change := storedChange{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}
 		for _, step := range c.Path {
 			change.Path = append(change.Path, storedStep{Key: step.Key, Name: step.Name})
 		}
@@ -170,7 +171,7 @@ func loadIntent(in storedIntent) manifest.Intent {
 		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others,
 	}
 	for _, c := range in.Changes {
-		change := manifest.Change{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Said: c.Said}
+		change := manifest.Change{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}
 		for _, step := range c.Path {
 			change.Path = append(change.Path, manifest.Step{Key: step.Key, Name: step.Name})
 		}

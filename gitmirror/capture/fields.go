@@ -1,12 +1,15 @@
 package capture
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
 )
 
 // owns reports whether an entry of managedFields has the key of the labels or annotations.
@@ -89,4 +92,53 @@ func elementAt(list []any, element string) int {
 		}
 		return true
 	})
+}
+
+// has reports whether a set of fields, in the form of fieldsV1, has the field at p or one below it.
+func has(fields, value any, p manifest.Path) bool {
+	_, found := fieldsAt(fields, value, p)
+	return found
+}
+
+// fieldsAt returns what a set of fields of value has below p, and whether it has that field.
+func fieldsAt(fields, value any, p manifest.Path) (map[string]any, bool) {
+	set, _ := fields.(map[string]any)
+	for _, step := range p {
+		if len(set) == 0 {
+			return nil, set != nil // an element without fields is owned as a whole
+		}
+		next, ok := set["f:"+step.Key]
+		if m, isMap := value.(map[string]any); isMap {
+			value = m[step.Key]
+		}
+		if list, isList := value.([]any); isList && step.Name != "" {
+			next, ok = nil, false
+			for field, below := range set {
+				if i := elementAt(list, field); i >= 0 && list[i].(map[string]any)["name"] == step.Name {
+					next, ok, value = below, true, list[i]
+					break
+				}
+			}
+		}
+		if !ok {
+			return nil, false
+		}
+		set, _ = next.(map[string]any)
+	}
+	return set, true
+}
+
+// listKeys returns the keys that the schema gives the list at p, or nil. The API server names elements by them in
+// managedFields, for custom resources too.
+func listKeys(live *unstructured.Unstructured, p manifest.Path) []string {
+	keys := map[string]any{}
+	for _, entry := range entries(live) {
+		elements, _ := fieldsAt(entry["fieldsV1"], live.Object, p)
+		for element := range elements {
+			if text, byKeys := strings.CutPrefix(element, "k:"); byKeys {
+				_ = json.Unmarshal([]byte(text), &keys) // the API server has checked it
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(keys))
 }

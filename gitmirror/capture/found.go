@@ -40,9 +40,10 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 	now := withoutAutoscaled(manifest.Sanitize(live.Object), live)
 	for _, c := range changesBetween(manifest.Sanitize(was), now, live, ignored) {
 		for _, c := range manifest.Keys(withoutApplied(live, c)) {
+			c, shortened := manifest.RemovesElements(c) // the applier still owns the rest of such a list
 			changed := manifest.Applied(was, c) || !manifest.Has(was, c.Path) && addedSince(live, c, last.At)
 			switch {
-			case manifest.Identifies(c.Path), !changed, ownedByApplier(live, c), c.In(last.Tip), !manifest.Same(last.Applied, last.Tried, c.Path):
+			case manifest.Identifies(c.Path), !changed, !shortened && ownedByApplier(live, c), c.In(last.Tip), !manifest.Same(last.Applied, last.Tried, c.Path):
 			case manifest.Same(last.Own, last.Tip, c.Path):
 				edits = append(edits, c)
 			default:
@@ -213,32 +214,4 @@ func addedSince(live *unstructured.Unstructured, c manifest.Change, then time.Ti
 		}
 	}
 	return false
-}
-
-// has reports whether a set of fields, in the form of fieldsV1, has the field at p or one below it.
-func has(fields, value any, p manifest.Path) bool {
-	set, _ := fields.(map[string]any)
-	for _, step := range p {
-		if len(set) == 0 {
-			return set != nil // an element without fields is owned as a whole
-		}
-		next, ok := set["f:"+step.Key]
-		if m, isMap := value.(map[string]any); isMap {
-			value = m[step.Key]
-		}
-		if list, isList := value.([]any); isList && step.Name != "" {
-			next, ok = nil, false
-			for field, below := range set {
-				if i := elementAt(list, field); i >= 0 && list[i].(map[string]any)["name"] == step.Name {
-					next, ok, value = below, true, list[i]
-					break
-				}
-			}
-		}
-		if !ok {
-			return false
-		}
-		set, _ = next.(map[string]any)
-	}
-	return true
 }

@@ -47,6 +47,11 @@ func (i Ignored) fields(live *unstructured.Unstructured) []any {
 // object live, and live is the new one. changesBetween changes old.
 func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ignored []Ignored) []manifest.Change {
 	changes := manifest.Diff(old, new)
+	for i, c := range changes {
+		if _, isList := c.Value.([]any); isList {
+			changes[i].Keys = listKeys(live, c.Path)
+		}
+	}
 	var sets []any
 	for _, i := range ignored {
 		if i.matches(IdentityOf(live)) {

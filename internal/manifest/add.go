@@ -71,6 +71,12 @@ func (s *source) addElement(sp *spot, value any, after string) (hole, error) {
 	} else if i, err := find(n, Step{Name: after}); err == nil && i >= 0 {
 		prev = i
 	}
+	return s.insertElement(sp, value, prev)
+}
+
+// insertElement puts an element into a list after the one at index prev, -1: in front.
+func (s *source) insertElement(sp *spot, value any, prev int) (hole, error) {
+	n := sp.node
 	if sp.flow || flows(n) {
 		return s.addFlow(n, prev, prev, s.layout.flow(value, style{}))
 	}

@@ -16,6 +16,9 @@ var ErrNoExactHome = errors.New("the document has no exact home for this change;
 type Step struct {
 	Key  string `json:"key,omitempty"`
 	Name string `json:"name,omitempty"`
+
+	// Position names a list element instead, counted from 1. Only Edit uses it, for its own steps.
+	Position int `json:"-"`
 }
 
 // Path leads from the root of an object to a value.
@@ -58,6 +61,9 @@ type Change struct {
 	// After is, for an added list element, the name of the element before it; empty: it is the first. An element that
 	// is not in the document puts the added one at the end.
 	After string `json:"after,omitempty"`
+
+	// Keys are, for a change of a whole list, the fields that identify an element in the schema; empty: there are none.
+	Keys []string `json:"keys,omitempty"`
 
 	// Said is, for a refused change, a digest of what the document says in its place; empty: the object has no one document.
 	Said string `json:"said,omitempty"`
@@ -118,10 +124,11 @@ func contains(p Path, value, part any) bool {
 	return sameMeaning(p, value, part)
 }
 
-// Keys returns the removal of a map as one removal for each key, so that each can be judged. It returns other changes as they are.
+// Keys returns the removal of a map as one removal for each key, so that each can be judged. It returns other changes as they are, also
+// the removal of a list element, whose rest would have no name.
 func Keys(c Change) []Change {
 	old, isMap := c.Old.(map[string]any)
-	if !c.Remove || !isMap || len(old) == 0 {
+	if !c.Remove || !isMap || len(old) == 0 || c.Path[len(c.Path)-1].Name != "" {
 		return []Change{c}
 	}
 	var all []Change

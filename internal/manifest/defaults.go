@@ -62,6 +62,22 @@ func withoutContainerDefaults(c Change) Change {
 	return c
 }
 
+// servicePorts is where a Service has its ports.
+var servicePorts = Path{{Key: "spec"}, {Key: "ports"}}
+
+// withTargetPorts adds the targetPort to each change of a Service's port that was its default. It stays the same in live, the
+// edited value, but would follow the port in a document without it.
+func withTargetPorts(changes []Change, live any) []Change {
+	for _, c := range changes {
+		last := len(c.Path) - 1
+		at := c.Path[:last].with(Step{Key: "targetPort"})
+		if target, set := lookup(live, at); set && c.Path[last].Key == "port" && sameValue(target, c.Old) {
+			changes = append(changes, Change{Path: at, Value: target, Old: target})
+		}
+	}
+	return changes
+}
+
 type fields = map[string]any
 
 // drop removes the fields of m that have their default.

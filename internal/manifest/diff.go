@@ -8,9 +8,12 @@ import (
 // Diff returns the changes that make new out of old, both sanitized, in a fixed order. Lists whose elements all are maps
 // with a name of their own, on both sides, are compared element by element as long as the elements kept also keep their
 // order; any other list is replaced whole. Numbers compare by value, quantities as they are written.
-func Diff(old, new map[string]any) []Change {
+func Diff(old, new map[string]any) []Change { return diffAt(nil, old, new) }
+
+// diffAt is Diff for any two values at p.
+func diffAt(p Path, old, new any) []Change {
 	d := differ{same: func(_ Path, a, b any) bool { return sameValue(a, b) }}
-	d.maps(nil, old, new)
+	d.values(p, old, new)
 	return d.changes
 }
 
@@ -26,7 +29,7 @@ func expand(doc map[string]any, c Change) []Change {
 	case !present:
 		return []Change{c}
 	}
-	c.Value, _ = merge(c.Path, c.Old, c.Value, at)
+	c.Value, _ = merge(c, at)
 	// Diff sets a map only where there was no map before: nothing below it was taken away. A list it sets is whole.
 	_, isMap := c.Value.(map[string]any)
 	d := differ{same: sameMeaning, keep: isMap}

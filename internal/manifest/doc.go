@@ -8,7 +8,7 @@
 // It never reads a cluster, a repository or a clock: files come through Tree, and the result is bytes for the caller to
 // commit. It never writes what it has not verified: after every edit the file is parsed again, and must mean the old
 // document plus the changes while every other document keeps its bytes. A change without an exact home (below an alias,
-// an anchor or a merge key, in a list without names) is refused by name instead of guessed.
+// an anchor or a merge key) is refused by name instead of guessed.
 //
 // Documents mean what Kubernetes clients take them to mean: values are read by sigs.k8s.io/yaml, a YAML 1.1 reader. The
 // places of values in the text come from a second parser, go.yaml.in/yaml/v3; an edit on which the two disagree fails

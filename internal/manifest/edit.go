@@ -66,11 +66,10 @@ func editDocument(text []byte, changes []Change) ([]byte, error) {
 			if work += len(text); work > maxWork {
 				return nil, fmt.Errorf("%d changes are too many for a document of %d bytes", len(changes), len(text))
 			}
-			elements := textChanges(want, c)
 			if _, err := apply(want, c, 0); err != nil {
 				return nil, err
 			}
-			if text, err = spliceEach(text, elements, c); err != nil {
+			if text, err = spliceElements(text, c); err != nil {
 				return nil, err
 			}
 		}
@@ -103,22 +102,6 @@ func checkPath(p Path) error {
 		return noHome(p, "says which object the document is")
 	}
 	return nil
-}
-
-// spliceEach returns text with the changes of single elements made, or with whole, the same change of the list, if that does not work.
-func spliceEach(text []byte, elements []Change, whole Change) (edited []byte, err error) {
-	edited = text
-	for _, c := range elements {
-		if edited, err = splice(edited, c); err != nil {
-			return splice(text, whole)
-		}
-	}
-	if says, err := decode(edited); err == nil && len(elements) > 0 {
-		if list, _ := lookup(says, whole.Path); sameValue(list, whole.Value) {
-			return edited, nil
-		}
-	}
-	return splice(text, whole)
 }
 
 // splice returns text with the one change c made.
@@ -191,6 +174,8 @@ func find(n *yaml.Node, step Step) (int, error) {
 	for i, e := range n.Content {
 		var hit bool
 		switch {
+		case step.Position > 0:
+			hit = n.Kind == yaml.SequenceNode && i == step.Position-1
 		case n.Kind == yaml.MappingNode && step.Name == "":
 			hit = i%2 == 0 && e.Kind == yaml.ScalarNode && e.Value == step.Key
 		case n.Kind == yaml.SequenceNode && step.Name != "":

@@ -54,6 +54,9 @@ func (p *plan) edit(at place, text []byte, s v1alpha1.Substitution, in Intent) (
 	for i, c := range in.Changes {
 		in.Changes[i] = withoutContainerDefaults(c)
 	}
+	if in.Object.Group == "" && in.Object.Kind == "Service" {
+		in.Changes = withTargetPorts(in.Changes, in.Whole)
+	}
 	fit, no, err := p.sift(at, text, s, in)
 	if err != nil {
 		return text, refusal(fmt.Sprintf("%s: %v", at.file, err))
@@ -128,7 +131,7 @@ func (p *plan) sift(at place, text []byte, s v1alpha1.Substitution, in Intent) (
 // now than it said then, and it is neither what c made nor what was live before.
 func overtaken(then, now map[string]any, c Change) error {
 	at, _ := lookup(now, c.Path)
-	if _, ok := merge(c.Path, c.Old, c.Value, at); ok {
+	if _, ok := merge(c, at); ok {
 		return nil
 	}
 	for _, left := range expand(now, c) {

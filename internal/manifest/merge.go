@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// merge makes an edit from old to new in at, the value in the document. Texts are merged by lines and lists by elements. For other
-// values the result is new. It returns false if the document had another value than old in the place of the edit.
-func merge(p Path, old, new, at any) (any, bool) {
+// merge makes the edit c in at, the value in the document. Texts are merged by lines and lists by elements. For other
+// values the result is c.Value. It returns false if the document had another value than c.Old in the place of the edit.
+func merge(c Change, at any) (any, bool) {
+	old, new := c.Old, c.Value
 	oldText, isText1 := old.(string)
 	newText, isText2 := new.(string)
 	atText, isText3 := at.(string)
@@ -20,7 +21,7 @@ func merge(p Path, old, new, at any) (any, bool) {
 	newList, isList2 := new.([]any)
 	atList, isList3 := at.([]any)
 	if isList1 && isList2 && isList3 {
-		return mergeLists(oldList, newList, atList, func(a, b any) bool { return sameMeaning(p, a, b) })
+		return mergeElements(c.Path, c.Keys, oldList, newList, atList)
 	}
 	return new, false
 }
@@ -64,7 +65,7 @@ func mergeStretch[E any](old, new, at []E, same func(a, b E) bool) ([]E, bool) {
 		return len(list) >= len(old) && slices.EqualFunc(list[len(list)-len(old):], old, same)
 	}
 	switch {
-	case slices.EqualFunc(old, new, same), hasChange(old, new, at, same):
+	case slices.EqualFunc(old, new, same), slices.EqualFunc(at, new, same), hasChange(old, new, at, same):
 		return at, true
 	case begins(new):
 		return slices.Concat(at, new[len(old):]), true
