@@ -15,6 +15,9 @@ func Decide(seen Seen) hold.Action {
 	}
 	s := Observe(seen)
 	act := s.decide()
+	if act.Reason != v1alpha1.ReasonBlockedByWindow && !s.wasBlocked() {
+		s.Applier.Blocked = "" // no commit waits for the window
+	}
 	if s.Applier.Blocked != "" {
 		act.Recheck = recheckWindows
 	}

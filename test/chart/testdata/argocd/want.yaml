@@ -429,6 +429,12 @@ rules:
     - patch
     - watch
   - apiGroups:
+    - argoproj.io
+    resources:
+    - appprojects
+    verbs:
+    - get
+  - apiGroups:
     - events.k8s.io
     resources:
     - events
