@@ -262,6 +262,15 @@ func Documents(repo Repository, index *manifest.Index, commit string, t TargetSe
 	return index.Documents(t.Folder, t.Reading, files, ids)
 }
 
+// Templates returns where the objects in the target's folder have variables at a commit.
+func Templates(repo Repository, index *manifest.Index, commit string, t TargetSettings, build bool) (manifest.Templates, error) {
+	files, err := read(repo, commit, t.Folder)
+	if err != nil {
+		return nil, err
+	}
+	return index.Templates(t.Folder, t.Reading, files, build)
+}
+
 // Same reports whether a folder, and all that its kustomizations apply from other folders, is the same at two commits.
 func Same(repo Repository, index *manifest.Index, folder string, r manifest.Reading, old, new string) (bool, error) {
 	seen := map[string]bool{folder: true}

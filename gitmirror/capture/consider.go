@@ -68,6 +68,9 @@ func (c Candidate) Touches(object manifest.Identity, change manifest.Change) boo
 	return c.intent.Object == object && c.intent.Touches(manifest.Intent{Changes: []manifest.Change{change}})
 }
 
+// Applied reports whether the field managers show only appliers as writers.
+func (c Candidate) Applied() bool { return c.writers.onlyAppliers() }
+
 // Consider returns the part of an event that may be an edit, or the reason why no part is. The first rule that matches wins. With
 // PlacedByApplier, it returns the object that was placed.
 func Consider(s Seen) (Candidate, Skip) {

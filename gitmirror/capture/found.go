@@ -44,6 +44,7 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 			changed := manifest.Applied(was, c) || !manifest.Has(was, c.Path) && addedSince(live, c, last.At)
 			switch {
 			case manifest.Identifies(c.Path), !changed, !shortened && ownedByApplier(live, c), c.In(last.Tip), !manifest.Same(last.Applied, last.Tried, c.Path):
+			case PlacedByFlux(live) && !manifest.Has(was, c.Path) && manifest.HasVariable(last.Own, c.Path): // a rename that is committed
 			case manifest.Same(last.Own, last.Tip, c.Path):
 				edits = append(edits, c)
 			default:
@@ -58,6 +59,27 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 		}
 	}
 	return edits, overtaken
+}
+
+// LostVariable returns a field whose document has a variable, and that a user has removed or replaced; or nil. Its value is not
+// known any more, and may be in any text of the found edits. It returns nil if they have no text.
+func LostVariable(last Last, live *unstructured.Unstructured, edits []manifest.Change) manifest.Path {
+	if !slices.ContainsFunc(edits, func(c manifest.Change) bool {
+		_, isNumber := c.Value.(int64)
+		return !c.Remove && !isNumber
+	}) {
+		return nil
+	}
+	doc := last.Applied
+	if doc == nil {
+		doc = last.Own
+	}
+	for _, c := range manifest.Diff(manifest.Sanitize(doc), manifest.Sanitize(live.Object)) {
+		if !manifest.Identifies(c.Path) && manifest.HasVariable(doc, c.Path) && (c.Remove || !ownedByApplier(live, c)) {
+			return c.Path
+		}
+	}
+	return nil
 }
 
 // changedSince returns what a user has set since the last apply to another value than gitmirror has committed. now is the live object.

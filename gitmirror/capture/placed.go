@@ -13,10 +13,15 @@ import (
 // tracking-id of Argo CD, which names the original.
 func placed(obj *unstructured.Unstructured) bool {
 	labels, id := obj.GetLabels(), IdentityOf(obj)
-	_, byFlux := labels["kustomize.toolkit.fluxcd.io/name"]
 	_, byArgoCD := labels["argocd.argoproj.io/instance"]
 	tracked := fmt.Sprintf(":%s/%s:%s/%s", id.Group, id.Kind, id.Namespace, id.Name)
-	return byFlux || byArgoCD || placedByHelm(obj) || strings.HasSuffix(obj.GetAnnotations()["argocd.argoproj.io/tracking-id"], tracked) || labelled(obj)
+	return PlacedByFlux(obj) || byArgoCD || placedByHelm(obj) || strings.HasSuffix(obj.GetAnnotations()["argocd.argoproj.io/tracking-id"], tracked) || labelled(obj)
+}
+
+// PlacedByFlux reports whether obj has the label of an object that kustomize-controller placed.
+func PlacedByFlux(obj *unstructured.Unstructured) bool {
+	_, labelled, _ := unstructured.NestedFieldNoCopy(obj.Object, "metadata", "labels", "kustomize.toolkit.fluxcd.io/name")
+	return labelled
 }
 
 // placedByHelm reports whether obj belongs to a Helm release.

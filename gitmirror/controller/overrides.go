@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -49,6 +50,9 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 			return err
 		}
 		changes = ofKustomization(k.Spec)
+		if p := k.Spec.PostBuild; p != nil {
+			r.Inline, target.InlineOnly = slices.Sorted(maps.Keys(p.Substitute)), len(p.SubstituteFrom) == 0
+		}
 	}
 	if len(changes) == 0 {
 		return nil

@@ -102,7 +102,16 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 		if applied[id] == nil && own[id] == nil {
 			continue
 		}
-		edits, overtaken := capture.Found(capture.Last{Applied: applied[id], Tried: tried[id], Own: own[id], Tip: newest[id], At: t.AppliedAt}, live[id], t.Ignored)
+		last := capture.Last{Applied: applied[id], Tried: tried[id], Own: own[id], Tip: newest[id], At: t.AppliedAt}
+		edits, overtaken := capture.Found(last, live[id], t.Ignored)
+		if t.mayHaveSecrets() {
+			if lost := capture.LostVariable(last, live[id], edits); lost != nil {
+				m.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
+					"%s was edited while gitmirror did not run, and %s has lost the value of its variable. That value may be a secret in another field now, "+
+						"so these edits are not committed; make them in Git", id, lost)})
+				continue
+			}
+		}
 		if len(overtaken) > 0 {
 			m.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
 				"an edit of %s was made while gitmirror did not run, and Git has changed too: %s. Git counts; to have the edited value, set it in Git", id, overtaken[0].Path)})

@@ -176,12 +176,14 @@ func (m *Mirror) Set(t Target) error {
 		return err
 	}
 	b.targets[t.Name] = struct{}{}
-	b.worker.SetTarget(t.Name, t.settings())
 	moved := r == nil || r.target.Load().Compare != t.Compare || r.target.Load().Applied != t.Applied
 	if r == nil {
 		r = m.newRunning(t, key, b.worker)
 		m.targets[t.Name] = r
 	}
+	settings := t.settings()
+	settings.Reading.Secrets = r
+	b.worker.SetTarget(t.Name, settings)
 	r.set(t)
 	if moved && !r.compared.Load() {
 		m.news.add(&t.Name)

@@ -35,6 +35,8 @@ type running struct {
 	reported uint64                           // newest refusal that was reported; only tell uses it
 	rejected branch.Author                    // author of the newest rejected commits that were reported; only tell uses it
 
+	substitutes *substitutes
+
 	journalReported bool // under the mirror's lock
 
 	confirmed int // the newest Target.Confirmed that confirm has seen; only tell uses it
@@ -58,7 +60,7 @@ func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running 
 	ctx, cancel := context.WithCancel(m.ctx)
 	r := &running{
 		name: t.Name, key: key, mirror: m, worker: w, joiner: audit.NewJoiner[capture.Candidate](m.opts.Facts),
-		ctx: ctx, cancel: cancel, subs: map[Resource]*watch.Subscription{},
+		ctx: ctx, cancel: cancel, subs: map[Resource]*watch.Subscription{}, substitutes: newSubstitutes(),
 	}
 	r.target.Store(&t)
 	m.lines.Go(func() {
@@ -123,6 +125,9 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 				r.mirror.news.add(&r.name) // an apply may have undone a refused edit
 			}
 			continue
+		}
+		if t.mayHaveSecrets() {
+			r.substitutes.saw(ev.Old, c)
 		}
 		r.editsLock.Lock()
 		if !c.Initial && !r.compared.Load() {

@@ -50,6 +50,8 @@ type Target struct {
 
 	Reading manifest.Reading // how the applier reads the folder's documents
 
+	InlineOnly bool // the Kustomization takes no variable from a Secret or ConfigMap
+
 	Closed bool // the applier applies nothing from other folders but what kustomizations name
 
 	Suspended   bool // nothing is written to Git

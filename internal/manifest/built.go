@@ -8,7 +8,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 )
 
 // maxBuilt bounds the documents of a build. Builds wait for each other, so that a large one delays other teams. One of 1,000 documents
@@ -175,15 +174,7 @@ func (p *plan) objects(folder string, files map[string][]byte, part map[string]b
 	objects := make(map[Identity]map[string]any, len(list))
 	for _, o := range list {
 		o, _ = copyValue(o).(map[string]any)
-		meta := mapOf(o["metadata"])
-		id := Identity{}
-		id.Kind, _ = o["kind"].(string)
-		id.Name, _ = meta["name"].(string)
-		id.Namespace, _ = meta["namespace"].(string)
-		apiVersion, _ := o["apiVersion"].(string)
-		if group, _, ok := strings.Cut(apiVersion, "/"); ok {
-			id.Group = group
-		}
+		id := identityOfObject(o)
 		if objects[id] != nil {
 			return nil, fmt.Errorf("%s would be there twice", id)
 		}

@@ -49,6 +49,9 @@ func (p *plan) create(in Intent, s v1alpha1.Substitution) (string, []byte, error
 		}
 	}
 	in.Whole = p.withoutSet(file, WithoutDefaults(in.Whole))
+	if err := checkSecrets(p.secrets, nil, in.Whole, in.Object.String()); err != nil {
+		return "", nil, refusal(err.Error())
+	}
 	whole, err := escape(s, in.Whole)
 	if err != nil {
 		return "", nil, refusal(err.Error())

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -102,17 +103,21 @@ func (p *plan) edit(at place, text []byte, s v1alpha1.Substitution, in Intent) (
 
 // sift returns the changes of in as the document must say them, without those that it may not say.
 func (p *plan) sift(at place, text []byte, s v1alpha1.Substitution, in Intent) (fit []Change, no unfit, err error) {
-	if s == "" && p.since == nil && len(at.through) == 0 {
+	if s == "" && p.since == nil && len(at.through) == 0 && len(p.secrets) == 0 && !bytes.Contains(text, []byte("${")) {
 		return in.Changes, no, nil
 	}
 	now, err := document(text, at.Index)
 	if err != nil {
 		return nil, no, err
 	}
+	changes, err := p.withVariables(s, now, in)
+	if err != nil {
+		return nil, no, err
+	}
 	_, then := p.since.said(in.Object)
-	for _, c := range in.Changes {
-		c, err := escapeChange(s, now, c)
-		if err == nil && p.since != nil {
+	for _, c := range changes {
+		var err error
+		if p.since != nil {
 			err = overtaken(then, now, c)
 		}
 		if err == nil {

@@ -1,6 +1,9 @@
 package manifest
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Identity names one Kubernetes object. Documents are matched by everything but Version, since one object can be
 // written in several versions of its group.
@@ -27,5 +30,19 @@ func (id Identity) String() string {
 // unversioned returns id without its version, the key documents are matched by.
 func (id Identity) unversioned() Identity {
 	id.Version = ""
+	return id
+}
+
+// identityOfObject returns the identity of an object, without its version.
+func identityOfObject(o map[string]any) Identity {
+	meta := mapOf(o["metadata"])
+	id := Identity{}
+	id.Kind, _ = o["kind"].(string)
+	id.Name, _ = meta["name"].(string)
+	id.Namespace, _ = meta["namespace"].(string)
+	apiVersion, _ := o["apiVersion"].(string)
+	if group, _, ok := strings.Cut(apiVersion, "/"); ok {
+		id.Group = group
+	}
 	return id
 }

@@ -22,6 +22,7 @@ type Index struct {
 // scanned is what one blob says.
 type scanned struct {
 	docs          []Document
+	templates     Templates
 	kustomization *kustomization // if the file is one
 	err           error
 }
@@ -65,7 +66,9 @@ func (ix *Index) scan(t Tree, f File) (scanned, error) {
 	case isKustomization(f.Path):
 		s.kustomization, s.err = parseKustomization(text)
 	default:
-		s.docs, s.err = Scan(text)
+		if s.docs, s.err = Scan(text); s.err == nil {
+			s.templates = templatesIn(text)
+		}
 	}
 	if key != "" {
 		ix.remember(key, s)

@@ -13,6 +13,8 @@ type leaf struct {
 	text string
 }
 
+func (l leaf) equal(other leaf) bool { return l.text == other.text && slices.Equal(l.path, other.path) }
+
 // leavesOf returns the leaves of the value at p, in a fixed order.
 func leavesOf(p Path, value any) (all []leaf) {
 	mapLeaves(p, value, func(l leaf, value any) any {

@@ -72,6 +72,12 @@ type Reading struct {
 	// Substitution says whether Flux replaces variables.
 	Substitution v1alpha1.Substitution
 
+	// Inline are the variables that spec.postBuild.substitute sets. The values of all others may be secrets.
+	Inline []string
+
+	// Secrets knows such values from the live objects. Nil: only the edited object shows some.
+	Secrets SecretSource
+
 	// Namespace of documents that name none. "": any.
 	Namespace string
 
@@ -118,6 +124,9 @@ func (ix *Index) plan(folder string, r Reading, t, since Tree, intents []Intent,
 	if err == nil && since != nil {
 		p.since, err = ix.survey(folder, r, since)
 	}
+	if err == nil && r.Secrets != nil {
+		p.secrets, err = r.Secrets.Secrets()
+	}
 	if err != nil {
 		return Result{}, false, fmt.Errorf("plan folder %s: %w", folder, err)
 	}
@@ -137,7 +146,7 @@ func (ix *Index) plan(folder string, r Reading, t, since Tree, intents []Intent,
 				refused.Changes = some.changes
 			}
 			refused.Changes = p.refused(in.Object, refused.Changes)
-			result.Refused = append(result.Refused, Refusal{Intent: refused, Reason: string(r)})
+			result.Refused = append(result.Refused, Refusal{Intent: refused, Reason: redact(string(r), p.secrets)})
 		}
 		if file != "" {
 			p.edited[file] = text

@@ -32,7 +32,7 @@ func (ix *Index) Says(folder string, r Reading, t Tree, intents []Intent) ([]boo
 			docs[in.Object] = doc
 		}
 		out[i] = doc != nil && !slices.ContainsFunc(in.Changes, func(c Change) bool {
-			c, err := escapeChange(substitutionOf(r.Substitution, doc), doc, withoutContainerDefaults(c))
+			c, err := escapeChange(substitutionOf(r.Substitution, doc), withoutContainerDefaults(c))
 			return err != nil || !c.In(doc)
 		})
 	}

@@ -40,6 +40,11 @@ type plan struct {
 	together   bool           // comeOut builds the folder, and lost does not
 	unbuilt    []unbuilt      // what lost has left to comeOut
 	since      *plan          // the folder as it was when the edits were made; nil: only they have changed it
+
+	templates      Templates
+	secrets        []Substitute // values that no file may get
+	inline         []string     // Reading.Inline
+	unknownApplier bool         // Flux may replace variables, although Reading does not say so
 }
 
 // survey reads the folder's files, or remembers them.
@@ -62,7 +67,8 @@ func (ix *Index) survey(folder string, r Reading, t Tree) (*plan, error) {
 	p := &plan{folder: folder, tree: t, places: map[Identity][]place{}, unreadable: map[string]error{},
 		spelling: make(map[string]string, len(files)), files: make(map[string]bool, len(files)), namespaces: map[string]bool{r.Namespace: true}, edited: map[string][]byte{},
 		kustomize: kustomizations{in: map[string]*located{}, listedIn: map[string][]*located{}, patches: map[string]*located{}, applied: map[string]bool{}},
-		build:     ix.build, settings: r.Overrides, newFile: r.NewFile, behind: map[string]int{}}
+		build:     ix.build, settings: r.Overrides, newFile: r.NewFile, behind: map[string]int{},
+		templates: Templates{}, inline: r.Inline, unknownApplier: r.Applier == ""}
 	if err := p.kustomize.override(r); err != nil {
 		return nil, err
 	}
@@ -149,6 +155,9 @@ func (ix *Index) scanAll(p *plan, files []File) (found []place, err error) {
 			p.kustomize.add(f.Path, s.kustomization)
 		case s.err != nil:
 			p.unreadable[f.Path] = s.err
+		}
+		for id, t := range s.templates {
+			p.templates[id] = append(p.templates[id], t...)
 		}
 		for _, d := range s.docs {
 			found = append(found, place{file: f.Path, Document: d})

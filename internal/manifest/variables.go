@@ -2,8 +2,8 @@ package manifest
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -34,7 +34,11 @@ func escape(s v1alpha1.Substitution, value any) (any, error) {
 		return value, nil
 	}
 	differs := false
-	out := eachText(value, func(text string) string {
+	out := mapLeaves(nil, value, func(_ leaf, value any) any {
+		text, isText := value.(string)
+		if !isText {
+			return value
+		}
 		return dollars.ReplaceAllStringFunc(text, func(found string) string {
 			differs = true
 			return strings.ReplaceAll(found, "$", "$$")
@@ -47,55 +51,22 @@ func escape(s v1alpha1.Substitution, value any) (any, error) {
 	return out, nil
 }
 
-// escapeChange returns c as doc must say it. It fails if c would replace a variable by the value that Flux gave it, which may be a
-// secret.
-func escapeChange(s v1alpha1.Substitution, doc map[string]any, c Change) (Change, error) {
-	if s == "" {
-		return c, nil
-	}
-	for _, left := range expand(doc, c) {
-		if now, _ := lookup(doc, left.Path); hasVariable(now) {
-			return c, fmt.Errorf("%s has a variable (${…}) that Flux replaces; edit it in Git", left.Path)
-		}
-	}
-	value, err := escape(s, c.Value)
-	if err != nil {
-		return c, fmt.Errorf("%s: %w", c.Path, err)
-	}
-	c.Value = value
+// escapeChange returns c with its values escaped.
+func escapeChange(s v1alpha1.Substitution, c Change) (_ Change, err error) {
 	if old, err := escape(s, c.Old); err == nil {
 		c.Old = old
 	}
-	return c, nil
+	c.Value, err = escape(s, c.Value)
+	return c, err
 }
 
 // hasVariable reports whether a text in value has a variable.
 func hasVariable(value any) bool {
-	found := false
-	eachText(value, func(text string) string {
-		found = found || variable.MatchString(text)
-		return text
-	})
-	return found
+	return slices.ContainsFunc(leavesOf(nil, value), func(l leaf) bool { return variable.MatchString(l.text) })
 }
 
-// eachText returns a copy of value with every text in it replaced; keys stay.
-func eachText(value any, replace func(string) string) any {
-	switch value := value.(type) {
-	case string:
-		return replace(value)
-	case map[string]any:
-		out := make(map[string]any, len(value))
-		for k, v := range value {
-			out[k] = eachText(v, replace)
-		}
-		return out
-	case []any:
-		out := make([]any, len(value))
-		for i, v := range value {
-			out[i] = eachText(v, replace)
-		}
-		return out
-	}
-	return value
+// HasVariable reports whether doc has a variable at or below p.
+func HasVariable(doc map[string]any, p Path) bool {
+	value, _ := lookup(doc, p)
+	return hasVariable(value)
 }

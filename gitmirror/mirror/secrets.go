@@ -1,0 +1,159 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
+)
+
+const (
+	// maxSubstitutes and maxReplaced bound the values and the old states of objects that a target remembers.
+	maxSubstitutes = 10_000
+	maxReplaced    = 256
+
+	// learnWithin is how long a plan waits for the first lists after a start. Then it fails, and is tried again.
+	learnWithin = 5 * time.Second
+	learnEvery  = 5 * time.Millisecond
+)
+
+// substitutes are the values that Flux has put into the objects of a target. They are in memory only.
+type substitutes struct {
+	values   *lru.Cache[manifest.Substitute, struct{}]
+	replaced *lru.Cache[types.UID, *unstructured.Unstructured] // objects before their first edit since the last plan
+
+	mu        sync.Mutex // of learn
+	applied   string     // Target.Applied, also during an operation
+	templates map[templatesKey]manifest.Templates
+}
+
+// templatesKey has what the templates of a folder depend on.
+type templatesKey struct {
+	commit, from, overrides string
+	built                   bool
+}
+
+func newSubstitutes() *substitutes {
+	s := &substitutes{}
+	s.values, _ = lru.New[manifest.Substitute, struct{}](maxSubstitutes) // it fails only for a size below 1
+	s.replaced, _ = lru.New[types.UID, *unstructured.Unstructured](maxReplaced)
+	return s
+}
+
+// saw keeps the state before a change, because the change may take a value out of the cluster. old may be nil.
+func (s *substitutes) saw(old *unstructured.Unstructured, c capture.Candidate) {
+	switch {
+	case old == nil, !capture.PlacedByFlux(old):
+	case c.Applied():
+		s.replaced.Remove(old.GetUID())
+	default:
+		s.replaced.ContainsOrAdd(old.GetUID(), old)
+	}
+}
+
+// mayHaveSecrets reports whether Flux may fill the target's documents from a Secret.
+func (t *Target) mayHaveSecrets() bool {
+	return !t.InlineOnly && (t.Reading.Substitution != "" || !t.Triggered)
+}
+
+// Secrets returns the values that may come from a Secret, of all targets in this one's namespace. Another namespace does
+// not count: a refusal would tell its users that they have guessed a password.
+func (r *running) Secrets() ([]manifest.Substitute, error) {
+	team := []*running{r}
+	r.mirror.mu.Lock()
+	for name, other := range r.mirror.targets {
+		if name.Namespace == r.name.Namespace && other != r {
+			team = append(team, other)
+		}
+	}
+	r.mirror.mu.Unlock()
+
+	ctx, cancel := context.WithTimeout(context.Background(), learnWithin)
+	defer cancel()
+	var all []manifest.Substitute
+	for _, one := range team {
+		t, own := one.target.Load(), one == r
+		if t.mayHaveSecrets() && (own || one.worker.Snapshot().Err == nil) {
+			if err := one.learn(ctx, t, own); err != nil && own {
+				return nil, fmt.Errorf("find the values of Flux's variables: %w", err)
+			}
+		}
+		all = append(all, manifest.WithoutInline(one.substitutes.values.Keys(), t.Reading.Inline)...)
+	}
+	return all, nil
+}
+
+// learn compares the live objects with the templates of the tip and of the applied commit.
+func (r *running) learn(ctx context.Context, t *Target, build bool) error {
+	if err := await(ctx, func() bool { return r.worker.Snapshot().TipKnown }); err != nil {
+		return fmt.Errorf("wait for the first fetch: %w", err)
+	}
+	m, s, tip := r.mirror, r.substitutes, r.worker.Snapshot().Tip
+	m.mu.Lock()
+	repo, subs := m.repos[repoKey{t.Provider, t.URL}], maps.Clone(r.subs)
+	m.mu.Unlock()
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.applied = cmp.Or(t.Applied, s.applied)
+	applied, cached := cmp.Or(s.applied, tip), s.templates
+	s.templates = map[templatesKey]manifest.Templates{}
+	for commit := range map[string]bool{applied: true, tip: true} {
+		key := templatesKey{commit, t.Reading.From, t.Reading.Overrides, build && t.Triggered && commit == applied}
+		templates := cached[key]
+		if templates == nil {
+			var err error
+			templates, err = branch.Templates(repo, m.index, commit, t.settings(), key.built)
+			if err != nil && commit == tip { // a force push may have dropped the applied commit
+				return err
+			}
+		}
+		s.templates[key] = templates
+	}
+
+	replaced := s.replaced.Values()
+	for _, templates := range s.templates {
+		s.add(templates, replaced)
+		for res, sub := range subs {
+			if !templates.HasKind(res.Group, res.Kind) {
+				continue
+			}
+			if err := await(ctx, func() bool { st := sub.Status(); return st.Synced || apierrors.IsForbidden(st.Err) }); err != nil {
+				return fmt.Errorf("wait for the first list of %s: %w", res.GroupResource(), err)
+			}
+			s.add(templates, sub.Objects())
+		}
+	}
+	for _, obj := range replaced {
+		s.replaced.Remove(obj.GetUID())
+	}
+	return nil
+}
+
+// add remembers what objects have in the place of variables.
+func (s *substitutes) add(templates manifest.Templates, objects []*unstructured.Unstructured) {
+	for _, obj := range objects {
+		if capture.PlacedByFlux(obj) {
+			for _, value := range templates.Substitutes(obj.Object) {
+				s.values.Add(value, struct{}{})
+			}
+		}
+	}
+}
+
+// await waits until done returns true, or ctx ends.
+func await(ctx context.Context, done func() bool) error {
+	return wait.PollUntilContextCancel(ctx, learnEvery, true, func(context.Context) (bool, error) { return done(), nil })
+}
