@@ -340,6 +340,12 @@ const (
 	// objects.
 	ReasonEditsNotPushed Reason = "EditsNotPushed"
 
+	// ReasonNotAnEditor: a write is not committed, because spec.editors of the GitTarget leaves its account out.
+	ReasonNotAnEditor Reason = "NotAnEditor"
+
+	// ReasonFieldRewritten: a service account sets one field again and again, as an operator does.
+	ReasonFieldRewritten Reason = "FieldRewritten"
+
 	// ReasonJournalFailed: gitmirror cannot read or write the journal of a branch. It goes on committing edits.
 	ReasonJournalFailed Reason = "JournalFailed"
 

@@ -55,6 +55,11 @@ type GitTargetSpec struct {
 	// +optional
 	ApplyTriggerRef *ApplyTriggerReference `json:"applyTriggerRef,omitempty"`
 
+	// Editors says which service accounts make edits. Without it, all do, except those of Kubernetes' own controllers and of
+	// well-known operators. Users that are no service accounts always make edits.
+	// +optional
+	Editors *Editors `json:"editors,omitempty"`
+
 	// Suspend stops writing to Git. Edits wait until it is false again, and the trigger applies nothing new meanwhile.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
@@ -74,6 +79,30 @@ type GitTargetSpec struct {
 	// +kubebuilder:default=Report
 	// +optional
 	OnRefusal RefusalPolicy `json:"onRefusal,omitempty"`
+}
+
+// Editors says which service accounts make edits.
+type Editors struct {
+	// ServiceAccounts are patterns of the form namespace/name, such as argocd/argocd-server or ci/*. Writes of other service
+	// accounts are not committed. An empty list admits none.
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=317
+	// +kubebuilder:validation:items:XValidation:rule="self.matches('^[a-z0-9*-]+/[a-z0-9*.-]+$')",message="a service account is written as namespace/name, such as argocd/argocd-server or ci/*"
+	// +listType=atomic
+	// +optional
+	ServiceAccounts []string `json:"serviceAccounts,omitempty"`
+}
+
+// LeftOutAccount is a service account whose writes are no edits.
+type LeftOutAccount struct {
+	// ServiceAccount as namespace/name.
+	ServiceAccount string `json:"serviceAccount"`
+
+	// FieldManagers that it has written with. gitmirror knows its writes by them if no audit event names the account, as
+	// after a restart.
+	// +listType=atomic
+	// +optional
+	FieldManagers []string `json:"fieldManagers,omitempty"`
 }
 
 // DeletionPolicy says what happens to the document of an object that a user deletes.
@@ -170,6 +199,11 @@ type GitTargetStatus struct {
 	// +listType=atomic
 	// +optional
 	Refused []RefusedEdit `json:"refused,omitempty"`
+
+	// LeftOut are the first 100 service accounts that have written mirrored objects and are no editors.
+	// +listType=atomic
+	// +optional
+	LeftOut []LeftOutAccount `json:"leftOut,omitempty"`
 
 	// Conditions: Ready, Reconciling, Stalled, Validated, StreamsRunning, Pushed, EditsAccepted, ApplyTriggerReady, EditsApplied.
 	// +listType=map

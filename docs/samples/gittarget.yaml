@@ -16,6 +16,10 @@ spec:
   path: clusters/production/team-a
   # The file for a new object. Without this field, it goes beside the files of similar objects.
   newFilePath: "{kind}-{name}.yaml"
+  # The service accounts whose writes are edits, as namespace/name, with * for any text. People are always editors.
+  # Without this field, all service accounts are, except those of Kubernetes and of well-known operators.
+  editors:
+    serviceAccounts: [argocd/argocd-server]
   # true: nothing is written to Git, and nothing is applied. Edits wait until it is false again. Default: false.
   suspend: false
   commit:

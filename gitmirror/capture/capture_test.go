@@ -99,6 +99,7 @@ func TestConsiderKeepsWhatMayBeAnEdit(t *testing.T) {
 		return []string{`"uid"`, fmt.Sprintf(`"labels":{%q:"shop"},"managedFields":[{"manager":%q,"operation":"Update","apiVersion":"v1","time":"10",`+
 			`"fieldsV1":{"f:data":{".":{},"f:k":{}},"f:metadata":{"f:labels":{".":{},"f:%s":{}}}}}],"uid"`, label, manager, label)}
 	}
+	owned := strings.Replace(cm, `"uid"`, `"ownerReferences":[{"kind":"Cron","name":"c","uid":"u"}],"uid"`, 1)
 	autoscaled := strings.Replace(web, byAutoscaler[0], byAutoscaler[1], 1)
 	const live, initial, replayed = "live", "initial", "replayed"
 	for _, row := range []struct {
@@ -137,7 +138,9 @@ func TestConsiderKeepsWhatMayBeAnEdit(t *testing.T) {
 		{"a new Secret is no edit B55", live, "", kind("v1", "Secret"), nil, SecretNotMirrored, ""},
 		{"the deletion of a Secret is no edit", live, kind("v1", "Secret"), "", nil, SecretNotMirrored, ""},
 		{"an object that a controller made is no edit B56", live, "", strings.Replace(cm, `"uid"`, `"ownerReferences":[{"kind":"Cron","name":"c","uid":"u","controller":true}],"uid"`, 1), nil, Derived, ""},
-		{"an object with an owner that is no controller is an edit", live, "", strings.Replace(cm, `"uid"`, `"ownerReferences":[{"kind":"Cron","name":"c","uid":"u"}],"uid"`, 1), nil, "", "may be made was made"},
+		{"a new object with an owner that is no controller is no edit", live, "", strings.Replace(cm, `"uid"`, `"ownerReferences":[{"kind":"Cron","name":"c","uid":"u"}],"uid"`, 1), nil, Derived, ""},
+		{"an edit of it makes no document", live, owned, owned, []string{`"v"`, `"w"`}, "", "data.k=w"},
+		{"the CA bundle of Istio is no edit", live, "", strings.Replace(cm, `"app"`, `"istio-ca-root-cert"`, 1), nil, Derived, ""},
 		{"the deletion of an object that a controller made is no edit", live, strings.Replace(cm, `"uid"`, `"ownerReferences":[{"controller":true}],"uid"`, 1), "", nil, Derived, ""},
 		{"the CA bundle of every namespace is no edit", live, "", strings.Replace(cm, `"app"`, `"kube-root-ca.crt"`, 1), nil, Derived, ""},
 		{"an Event is no edit", live, "", kind("events.k8s.io/v1", "Event"), nil, Derived, ""},

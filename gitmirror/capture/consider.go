@@ -2,6 +2,7 @@ package capture
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -61,11 +62,22 @@ type Candidate struct {
 	intent   manifest.Intent
 	replayed bool
 	writers  writers
+
+	// live is the newest state of the object. old is the one before a change, and nil if the object is new or deleted.
+	live, old *unstructured.Unstructured
 }
 
 // Touches reports whether c is about the same value of the object as change, or about the whole object.
 func (c Candidate) Touches(object manifest.Identity, change manifest.Change) bool {
 	return c.intent.Object == object && c.intent.Touches(manifest.Intent{Changes: []manifest.Change{change}})
+}
+
+// Manager returns the field manager that made the change, or "" if there is not exactly one.
+func (c Candidate) Manager() string {
+	if len(c.writers) != 1 || c.Applied() {
+		return ""
+	}
+	return c.writers[0]
 }
 
 // Applied reports whether the field managers show only appliers as writers.
@@ -80,20 +92,22 @@ func Consider(s Seen) (Candidate, Skip) {
 		return Candidate{}, SecretNotMirrored
 	case derived[gvk.GroupKind()], manifest.Controlled(obj.Object), inEachNamespace(s, gvk.GroupKind()):
 		return Candidate{}, Derived
+	case s.Old == nil && hasOwner(obj):
+		return Candidate{}, Derived
 	case obj.GetAnnotations()[hookAnnotation] != "" && (s.Initial || s.New == nil):
 		return Candidate{}, Derived // Argo CD makes and deletes the objects of hooks
 	case obj.GetNamespace() != s.Home && placedByAnother(obj, s.Applier), s.Old == nil && placedByHelm(obj):
 		return Candidate{}, AppliedElsewhere
 	case s.New == nil:
 		in := intent(s.Resource, obj)
-		return Candidate{Key: fact.DeletionOf(obj.GetUID()), replayed: s.Replayed, intent: manifest.Intent{Object: in.Object, Resource: in.Resource, Whole: in.Whole, Gone: true}}, ""
+		return Candidate{Key: fact.DeletionOf(obj.GetUID()), live: obj, replayed: s.Replayed, intent: manifest.Intent{Object: in.Object, Resource: in.Resource, Whole: in.Whole, Gone: true}}, ""
 	case obj.GetDeletionTimestamp() != nil:
 		return Candidate{}, BeingDeleted
 	}
 	c := Candidate{
 		Key:     fact.Key{UID: obj.GetUID(), ResourceVersion: obj.GetResourceVersion()},
 		Initial: s.Initial, replayed: s.Replayed,
-		intent: intent(s.Resource, obj),
+		intent: intent(s.Resource, obj), live: obj, old: s.Old,
 	}
 	if s.Old == nil {
 		c.writers = writersBetween(nil, obj)
@@ -107,6 +121,9 @@ func Consider(s Seen) (Candidate, Skip) {
 		return c, ""
 	}
 	c.intent.Foreign = placedByAnother(obj, s.Applier)
+	if c.intent.Create && (hasOwner(s.Old) || hasOwner(obj)) { // it is edited only if Git has it already
+		c.intent.Create, c.intent.Foreign = false, true
+	}
 	c.intent.Changes = changesBetween(withoutAutoscaled(manifest.Sanitize(s.Old.Object), obj), c.intent.Whole, obj, s.Ignored)
 	if len(c.intent.Changes) == 0 {
 		return Candidate{}, Unchanged
@@ -115,11 +132,15 @@ func Consider(s Seen) (Candidate, Skip) {
 	return c, ""
 }
 
-// inEachNamespace reports whether an object is one that Kubernetes makes in each namespace. A user may edit the ServiceAccount.
+// hasOwner reports whether obj belongs to another object. Not every operator marks itself as the controller.
+func hasOwner(obj *unstructured.Unstructured) bool { return len(obj.GetOwnerReferences()) > 0 }
+
+// inEachNamespace reports whether an object is one that Kubernetes, OpenShift or Istio makes in each namespace.
+// A user may edit the ServiceAccount.
 func inEachNamespace(s Seen, kind schema.GroupKind) bool {
 	switch obj := cmp.Or(s.New, s.Old); {
 	case kind == schema.GroupKind{Kind: "ConfigMap"}:
-		return obj.GetName() == "kube-root-ca.crt"
+		return slices.Contains([]string{"kube-root-ca.crt", "openshift-service-ca.crt", "istio-ca-root-cert"}, obj.GetName())
 	case kind == schema.GroupKind{Kind: "ServiceAccount"}:
 		return obj.GetName() == "default" && (s.Old == nil || s.New == nil)
 	}

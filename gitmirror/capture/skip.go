@@ -4,7 +4,8 @@ package capture
 type Skip string
 
 const (
-	// Derived: a controller made the object from another one, such as a ReplicaSet's Pod, an EndpointSlice or a Lease.
+	// Derived: the object is new and has an owner, or a controller made it from another one,
+	// such as a ReplicaSet's Pod, an EndpointSlice or a Lease.
 	Derived Skip = "Derived"
 
 	// SecretNotMirrored: Secrets are not written to Git.
@@ -23,6 +24,16 @@ const (
 	// AppliedElsewhere: another applier placed the object, in another namespace than the GitTarget's. So its document is in another
 	// folder. Or Helm has made the object, which has no document.
 	AppliedElsewhere Skip = "AppliedElsewhere"
+
+	// WrittenByOperator: a controller of Kubernetes or a well-known operator wrote the object. Or no user is known, and the field
+	// manager is that of an account that is no editor.
+	WrittenByOperator Skip = "WrittenByOperator"
+
+	// NotAnEditor: the GitTarget lists its editors, and another service account wrote the object.
+	NotAnEditor Skip = "NotAnEditor"
+
+	// EditorUnproven: the GitTarget lists its editors, no user is known, and the field manager may be that of another account.
+	EditorUnproven Skip = "EditorUnproven"
 
 	// WrittenByApplier: only appliers wrote the object.
 	WrittenByApplier Skip = "WrittenByApplier"

@@ -132,6 +132,11 @@ func (e *Edits) Saw(c Candidate, now time.Time) (turned bool) {
 	return turned
 }
 
+// Forget drops what Saw has remembered of c at c.Seen, because it is no edit.
+func (e *Edits) Forget(c Candidate) {
+	e.kept = slices.DeleteFunc(e.kept, func(k *edited) bool { return k.object == c.intent.Object && k.at.Equal(c.Seen) })
+}
+
 // Judge returns the edits that are undone, with their fate. says reports for each edit whether a commit has it. What is superseded
 // is forgotten.
 func (e *Edits) Judge(b Branch, says func(commit string, edits []manifest.Intent) []bool) []Undone {

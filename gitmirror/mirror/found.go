@@ -112,7 +112,7 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 				continue
 			}
 		}
-		if len(overtaken) > 0 {
+		if overtaken, _ = r.writers.editors().ByManagers(overtaken, live[id]); len(overtaken) > 0 {
 			m.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
 				"an edit of %s was made while gitmirror did not run, and Git has changed too: %s. Git counts; to have the edited value, set it in Git", id, overtaken[0].Path)})
 		}
@@ -199,6 +199,9 @@ func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named b
 			case r.changedSince(id, manifest.Change{}):
 			case named:
 				edit, skip := capture.Deletion(f.intent, &by)
+				if skip == "" && edit.Intent.Kept == "" && r.leaveOut(id, &by, "") {
+					return
+				}
 				r.submitDecided(edit, skip, seen)
 			default:
 				r.mirror.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
@@ -206,12 +209,22 @@ func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named b
 			}
 		}, named
 	}
-	all := capture.Authors(f.intent.Changes, facts.Patches(f.object.GetUID()))
+	all := capture.Authors(capture.Separate(f.intent.Changes, f.object), facts.Patches(f.object.GetUID()))
+	var skip capture.Skip
+	if i := slices.IndexFunc(all, func(a capture.Authored) bool { return a.By == nil }); i >= 0 {
+		all[i].Changes, skip = r.writers.editors().ByManagers(all[i].Changes, f.object)
+	}
+	unnamed := slices.ContainsFunc(all, func(a capture.Authored) bool { return a.By == nil && len(a.Changes) > 0 })
 	return func() {
-		for _, a := range all {
-			r.submitEdits(f.intent, a, seen)
+		if skip == capture.EditorUnproven {
+			r.reportUnproven(f.intent.Object, false)
 		}
-	}, !slices.ContainsFunc(all, func(a capture.Authored) bool { return a.By == nil })
+		for _, a := range all {
+			if a.By == nil || !r.leaveOut(f.intent.Object, a.By, capture.ManagerOf(a.Changes[0], f.object)) {
+				r.submitEdits(f.intent, a, seen)
+			}
+		}
+	}, !unnamed && skip != capture.EditorUnproven
 }
 
 // changedSince reports whether a user has changed the same value again since the start.

@@ -24,7 +24,7 @@ type running struct {
 	key    branchKey
 	mirror *Mirror
 	worker *branch.Worker
-	joiner *audit.Joiner[capture.Candidate]
+	joiner *audit.Joiner[change]
 	ctx    context.Context
 	cancel context.CancelFunc
 
@@ -36,6 +36,8 @@ type running struct {
 	rejected branch.Author                    // author of the newest rejected commits that were reported; only tell uses it
 
 	substitutes *substitutes
+	writers     writers
+	unproven    atomic.Int64 // see maxUnproven
 
 	journalReported bool // under the mirror's lock
 
@@ -52,6 +54,12 @@ type running struct {
 	overridden []string            // objects and fields of edits that the Kustomization overrides; under the mirror's lock
 }
 
+// change is a candidate that waits for its author.
+type change struct {
+	capture.Candidate
+	inHand bool // it counts in running.inHand. A busy operator's changes do not, or no apply would find the branch quiet
+}
+
 // keepLater is how long changes are kept for a comparison. Older ones are in Git, or on their way there.
 const keepLater = time.Minute
 
@@ -59,8 +67,9 @@ const keepLater = time.Minute
 func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running {
 	ctx, cancel := context.WithCancel(m.ctx)
 	r := &running{
-		name: t.Name, key: key, mirror: m, worker: w, joiner: audit.NewJoiner[capture.Candidate](m.opts.Facts),
+		name: t.Name, key: key, mirror: m, worker: w, joiner: audit.NewJoiner[change](m.opts.Facts),
 		ctx: ctx, cancel: cancel, subs: map[Resource]*watch.Subscription{}, substitutes: newSubstitutes(),
+		writers: writers{known: t.Editors},
 	}
 	r.target.Store(&t)
 	m.lines.Go(func() {
@@ -78,6 +87,7 @@ func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running 
 // lock.
 func (r *running) set(t Target) {
 	r.target.Store(&t)
+	r.writers.setList(t.Editors.Listed)
 	wanted := map[Resource]bool{}
 	for _, res := range t.Resources {
 		wanted[res] = true
@@ -138,7 +148,10 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 		}
 		r.editsLock.Unlock()
 		r.remember(c)
-		r.inHand.Add(1)
+		waiting := change{c, c.Initial || !r.writers.editors().Unlikely(c)}
+		if waiting.inHand {
+			r.inHand.Add(1)
+		}
 		hand := r.joiner.Observe
 		if c.Initial {
 			hand = r.joiner.Pass
@@ -147,7 +160,7 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 				continue
 			}
 		}
-		if hand(r.ctx, c.Key, c) != nil {
+		if hand(r.ctx, c.Key, waiting) != nil {
 			return // the target ended
 		}
 	}
@@ -205,8 +218,8 @@ func (r *running) submit(joined <-chan struct{}) {
 	for {
 		select {
 		case a := <-r.joiner.Out():
-			r.decide(a.Payload, a.Fact)
-			if r.inHand.Add(-1) == 0 {
+			r.decide(a.Payload.Candidate, a.Fact)
+			if a.Payload.inHand && r.inHand.Add(-1) == 0 {
 				r.mirror.news.add(&r.name)
 			}
 		case <-joined:
@@ -218,6 +231,9 @@ func (r *running) submit(joined <-chan struct{}) {
 // decide submits a change if it is an edit.
 func (r *running) decide(c capture.Candidate, f *fact.Fact) {
 	edit, skip := capture.Decide(c, f)
+	if skip == "" {
+		edit, skip = r.admit(edit, c, f)
+	}
 	r.submitDecided(edit, skip, c.Seen)
 }
 

@@ -48,7 +48,7 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 	snap := r.worker.Snapshot()
 	own := snap.Targets[name]
 	s := State{
-		Pending: own.Pending, Suspended: own.Suspended, Pushed: own.Pushed, Unpushed: own.Unpushed, Overridden: r.overridden,
+		Pending: own.Pending, Suspended: own.Suspended, Pushed: own.Pushed, Unpushed: own.Unpushed, Overridden: r.overridden, LeftOut: r.writers.editors().LeftOut,
 		Tip: snap.Tip, Busy: snap.Busy || inHand > 0, QuietSince: snap.QuietSince, ForeignMoves: snap.ForeignMoves,
 	}
 	if inHand == 0 {

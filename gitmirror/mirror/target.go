@@ -46,6 +46,8 @@ type Target struct {
 
 	Applier v1alpha1.ApplierReference // of the folder; empty if it is not known
 
+	Editors capture.Editors // its LeftOut counts only when the target starts
+
 	Ignored []capture.Ignored // fields whose changes are no edits, because the applier ignores them
 
 	Reading manifest.Reading // how the applier reads the folder's documents
@@ -87,6 +89,8 @@ type State struct {
 
 	Unpushed []manifest.Identity    // objects whose edits an apply waits for or may undo
 	Refused  []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
+
+	LeftOut []v1alpha1.LeftOutAccount
 
 	Overridden []string // objects and fields of edits that the Kustomization overrides
 

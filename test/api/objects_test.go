@@ -43,6 +43,7 @@ spec:
   branch: main
   parentBranch: main
   path: apps
+  editors: {serviceAccounts: [ci/deployer]}
   newFilePath: "{name}.yaml"
   suspend: true
   commit: {idleTimeout: 5s, maxDuration: 30s, message: {liveTemplate: "{subject}", requestTemplate: "{message}"}}
@@ -53,6 +54,7 @@ spec:
 status:
   observedGeneration: 1
   commit: c0ffee
+  leftOut: [{serviceAccount: db/operator, fieldManagers: [db]}]
   refusedCount: 1
   refused: [{object: ConfigMap team-a/app, reason: "", at: "2030-01-02T03:04:05Z"}]
   conditions:

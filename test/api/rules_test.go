@@ -37,6 +37,7 @@ const (
 	aFrame      = "requestTemplate must have {message} in it, and may have {subject}, {objects}, {author} and {email}"
 	aMessage    = "message must have text, and no control characters but line breaks"
 	aNewFile    = "newFilePath must be a path such as {kind}/{name}.yaml, with {name} in it, and without a point at the start of a name"
+	anAccount   = "a service account is written as namespace/name, such as argocd/argocd-server or ci/*"
 	aPath       = "path must be a folder of the repository, written as apps/web: without ./ in front, without / at either end, and without .. or .git"
 	aLabel      = "a label's key has at most 317 characters and its value at most 63"
 	noSecrets   = "secrets cannot be mirrored: their values would reach Git unencrypted"

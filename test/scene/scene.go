@@ -29,6 +29,7 @@ type Options struct {
 	NoApply bool              // the GitTarget names no trigger
 	Labels  map[string]string // of the Kustomization
 	ArgoCD  bool              // an Application of Argo CD applies the repository, and no Kustomization of Flux
+	Editors *v1alpha1.Editors // of the target
 }
 
 // Team is a team with its objects.
@@ -125,7 +126,7 @@ func (t *Team) flux() []client.Object {
 func (t *Team) Holdfast() []client.Object {
 	in := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: t.Name, Name: name} }
 	target := &v1alpha1.GitTarget{ObjectMeta: in("web"), Spec: v1alpha1.GitTargetSpec{
-		GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: t.Path,
+		GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: t.Path, Editors: t.Editors,
 		Commit: v1alpha1.GitTargetCommit{IdleTimeout: &metav1.Duration{Duration: t.Idle}},
 	}}
 	common := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{Duration: t.Quiet}}

@@ -183,6 +183,26 @@ spec:
                 - Mirror
                 - Keep
                 type: string
+              editors:
+                description: |-
+                  Editors says which service accounts make edits. Without it, all do, except those of Kubernetes' own controllers and of
+                  well-known operators. Users that are no service accounts always make edits.
+                properties:
+                  serviceAccounts:
+                    description: |-
+                      ServiceAccounts are patterns of the form namespace/name, such as argocd/argocd-server or ci/*. Writes of other service
+                      accounts are not committed. An empty list admits none.
+                    items:
+                      maxLength: 317
+                      type: string
+                      x-kubernetes-validations:
+                      - message: a service account is written as namespace/name, such
+                          as argocd/argocd-server or ci/*
+                        rule: self.matches('^[a-z0-9*-]+/[a-z0-9*.-]+$')
+                    maxItems: 100
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               gitProviderRef:
                 description: GitProviderRef names the GitProvider in this namespace
                   whose repository gitmirror writes. Immutable.
@@ -338,6 +358,29 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              leftOut:
+                description: LeftOut are the first 100 service accounts that have
+                  written mirrored objects and are no editors.
+                items:
+                  description: LeftOutAccount is a service account whose writes are
+                    no edits.
+                  properties:
+                    fieldManagers:
+                      description: |-
+                        FieldManagers that it has written with. gitmirror knows its writes by them if no audit event names the account, as
+                        after a restart.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    serviceAccount:
+                      description: ServiceAccount as namespace/name.
+                      type: string
+                  required:
+                  - serviceAccount
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that
                   the conditions describe.

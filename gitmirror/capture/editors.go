@@ -1,0 +1,127 @@
+package capture
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+)
+
+// operator is a well-known program that writes into users' objects. docs/editors.md lists them.
+type operator struct {
+	account string // a pattern, as in GitTarget.spec.editors
+	manager string
+}
+
+var operators = []operator{
+	{"*/argo-rollouts", "rollouts-controller"},
+	{"*/cert-manager-cainjector", "cert-manager-cainjector"},
+	{"*/flagger", "flagger"},
+	{"*/helm-controller", "helm-controller"},
+	{"*/istiod", "pilot-discovery"},
+	{"*/keda-operator", "keda"},
+	{"*/reloader", "Reloader"},
+	{"*/reloader-reloader", "Reloader"},
+	{"*/trust-manager", "trust-manager"},
+	{"openshift-service-ca/service-ca", "service-ca-operator"},
+}
+
+// controllerManager is the field manager and the user agent of Kubernetes' own controllers.
+const controllerManager = "kube-controller-manager"
+
+// Editors says whose writes are edits. The zero Editors leaves out only Kubernetes itself and well-known operators.
+type Editors struct {
+	// Listed is spec.editors of the GitTarget, or nil.
+	Listed *v1alpha1.Editors
+
+	// LeftOut are the accounts whose writes were left out. Their field managers stand for them if no audit event names a user.
+	LeftOut []v1alpha1.LeftOutAccount
+}
+
+// AccountOf returns the service account of a username as namespace/name, or "" for another user.
+func AccountOf(username string) string {
+	rest, is := strings.CutPrefix(username, "system:serviceaccount:")
+	if !is {
+		return ""
+	}
+	return strings.Replace(rest, ":", "/", 1)
+}
+
+// Excludes returns why the request of f is no edit, or "".
+func (e Editors) Excludes(f *fact.Fact) Skip {
+	if byKubernetes(f) {
+		return WrittenByOperator
+	}
+	return e.excludesAccount(AccountOf(f.Username))
+}
+
+func (e Editors) excludesAccount(account string) Skip {
+	matches := func(pattern string) bool {
+		ok, _ := path.Match(pattern, account) // the schema allows only valid patterns
+		return ok
+	}
+	switch {
+	case account == "":
+	case slices.ContainsFunc(operators, func(o operator) bool { return matches(o.account) }):
+		return WrittenByOperator
+	case e.Listed != nil && !slices.ContainsFunc(e.Listed.ServiceAccounts, matches):
+		return NotAnEditor
+	}
+	return ""
+}
+
+// excludesManager reports whether a field manager is known to write for an account that is no editor.
+func (e Editors) excludesManager(manager string) bool {
+	return manager == controllerManager || slices.ContainsFunc(operators, func(o operator) bool { return o.manager == manager }) ||
+		slices.ContainsFunc(e.LeftOut, func(a v1alpha1.LeftOutAccount) bool { return slices.Contains(a.FieldManagers, manager) })
+}
+
+// byKubernetes reports whether a part of Kubernetes made the request. People and programs have accounts in kube-system too.
+// A controller with an account of its own puts that at the end of its user agent, whatever the program is called.
+func byKubernetes(f *fact.Fact) bool {
+	if account := AccountOf(f.Username); strings.HasPrefix(account, "kube-system/") {
+		return account == "kube-system/horizontal-pod-autoscaler" ||
+			strings.HasPrefix(f.UserAgent, controllerManager+"/") || strings.Contains(f.UserAgent, "/system:serviceaccount:kube-system:")
+	}
+	return slices.ContainsFunc(controlPlane, func(prefix string) bool { return strings.HasPrefix(f.Username, prefix) })
+}
+
+// isKubectl reports whether a field manager or a user agent is kubectl's, which people and scripts share.
+func isKubectl(name string) bool { return strings.HasPrefix(name, "kubectl") }
+
+// hasOwnManager reports whether the user of f is known to write with another field manager than kubectl's.
+func (e Editors) hasOwnManager(f *fact.Fact) bool {
+	return !isKubectl(f.UserAgent) && slices.ContainsFunc(e.LeftOut, func(a v1alpha1.LeftOutAccount) bool {
+		return a.ServiceAccount == AccountOf(f.Username) && len(a.FieldManagers) > 0 && !slices.ContainsFunc(a.FieldManagers, isKubectl)
+	})
+}
+
+// WithList returns e with another spec.editors. It forgets the accounts that are editors now.
+func (e Editors) WithList(listed *v1alpha1.Editors) Editors {
+	e.Listed = listed
+	e.LeftOut = slices.DeleteFunc(slices.Clone(e.LeftOut), func(a v1alpha1.LeftOutAccount) bool { return e.excludesAccount(a.ServiceAccount) == "" })
+	return e
+}
+
+// Bounds of Editors.LeftOut, which the status of a GitTarget keeps.
+const maxLeftOut, maxManagers = 100, 10
+
+// Learn returns e with the account of a write that was left out, and reports whether that is news. manager is the field
+// manager of the write, or "" if it is not known.
+func (e Editors) Learn(f *fact.Fact, manager string) (Editors, bool) {
+	account := AccountOf(f.Username)
+	i := slices.IndexFunc(e.LeftOut, func(a v1alpha1.LeftOutAccount) bool { return a.ServiceAccount == account })
+	if byKubernetes(f) || i < 0 && len(e.LeftOut) == maxLeftOut {
+		return e, false
+	}
+	news := i < 0
+	if e.LeftOut = slices.Clone(e.LeftOut); news {
+		i, e.LeftOut = len(e.LeftOut), append(e.LeftOut, v1alpha1.LeftOutAccount{ServiceAccount: account})
+	}
+	if known := e.LeftOut[i].FieldManagers; manager != "" && len(known) < maxManagers && !slices.Contains(known, manager) {
+		e.LeftOut[i].FieldManagers, news = append(slices.Clip(known), manager), true
+	}
+	return e, news
+}

@@ -1,0 +1,171 @@
+package capture
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
+)
+
+// Admit returns the part of an edit that an editor has made, or the reason why there is none. Decide has made the edit of
+// c and f. An edit that is left out keeps its Username if that is the reason.
+func (e Editors) Admit(edit Edit, c Candidate, f *fact.Fact) (Edit, Skip) {
+	if edit.Username != "" && e.Excludes(f) != "" {
+		switch {
+		case c.intent.Gone && byKubernetes(f): // a refusal says that the document stays
+		case c.old != nil && isKubectl(c.Manager()) && e.hasOwnManager(f):
+			edit = Edit{Intent: edit.Intent} // an operator's request that changed nothing was answered with this version
+		default:
+			return edit, e.Excludes(f)
+		}
+	}
+	in, proven := &edit.Intent, edit.Username != ""
+	var skip Skip
+	switch {
+	case in.Gone:
+		if in.Kept != "" && !placed(c.live) && (hasOwner(c.live) || e.foreign(c.live, false) == WrittenByOperator) {
+			return Edit{}, WrittenByOperator
+		}
+		return edit, ""
+	case in.Made && proven: // the field managers of a copy may be those of its original
+		return edit, ""
+	case len(in.Changes) == 0:
+		skip = e.foreign(c.live, c.Initial && !proven)
+	case !proven:
+		if in.Changes, skip = e.ByManagers(in.Changes, c.live); len(in.Changes) > 0 {
+			skip = ""
+		}
+	}
+	if skip != "" {
+		return Edit{Intent: c.intent}, skip
+	}
+	if c.old != nil && e.foreign(c.old, true) != "" {
+		in.Create = false // one edit does not make the whole object a user's
+	}
+	if in.Create {
+		in.Whole = e.withoutExcluded(in.Whole, c.live)
+	}
+	return edit, ""
+}
+
+// Unlikely reports whether the field managers say that c is no edit. No apply needs to wait for its author then.
+func (e Editors) Unlikely(c Candidate) bool {
+	edit, skip := Decide(c, nil)
+	if skip == "" {
+		_, skip = e.Admit(edit, c, nil)
+	}
+	return skip == WrittenByOperator
+}
+
+// foreign returns why an object is not one of an editor, by its field managers; or "". An operator may label or scale an
+// editor's object. With doubt and a list of editors, each manager but kubectl may be an operator's.
+func (e Editors) foreign(live *unstructured.Unstructured, doubt bool) Skip {
+	var ofContent, ofRest Skip
+	editor := false
+	for key, entry := range entries(live) {
+		if key.subresource != "" || appliers[key.manager] || bookkeeping[key.manager] {
+			continue
+		}
+		skip := e.skipOf(key.manager)
+		if skip == "" && doubt && e.Listed != nil && !isKubectl(key.manager) {
+			skip = EditorUnproven
+		}
+		fields, _ := entry["fieldsV1"].(map[string]any)
+		switch _, marks := fields["f:metadata"]; {
+		case skip == "":
+			editor = true
+		case key.manager == controllerManager, marks && len(fields) == 1:
+			ofRest = surer(ofRest, skip)
+		default:
+			ofContent = surer(ofContent, skip)
+		}
+	}
+	if editor {
+		return ofContent
+	}
+	return surer(ofContent, ofRest)
+}
+
+// surer returns the one of two reasons that leaves less doubt.
+func surer(a, b Skip) Skip {
+	if a == "" || b == WrittenByOperator {
+		return b
+	}
+	return a
+}
+
+// skipOf returns why a write of a field manager is no edit if its user is not known, or "".
+func (e Editors) skipOf(manager string) Skip {
+	switch {
+	case !e.excludesManager(manager):
+		return ""
+	case isKubectl(manager):
+		return EditorUnproven
+	}
+	return WrittenByOperator
+}
+
+// withoutExcluded returns a copy of a sanitized object without the fields that operators own in live.
+func (e Editors) withoutExcluded(whole map[string]any, live *unstructured.Unstructured) map[string]any {
+	for key, entry := range entries(live) {
+		if key.subresource != "status" && e.excludesManager(key.manager) {
+			whole = manifest.Sanitize(whole) // a copy
+			removeFields(whole, entry["fieldsV1"])
+		}
+	}
+	return whole
+}
+
+// ByManagers is for changes without a proven author. It leaves out the fields that only operators own in live. The Skip is
+// EditorUnproven if a person may have written one of those, and "" if nothing is left out.
+func (e Editors) ByManagers(changes []manifest.Change, live *unstructured.Unstructured) (kept []manifest.Change, skip Skip) {
+	for _, c := range Separate(changes, live) {
+		switch owners := ownersOf(c, live); {
+		case len(owners) == 0, slices.ContainsFunc(owners, func(manager string) bool { return !e.excludesManager(manager) }):
+			kept = append(kept, c)
+		case slices.ContainsFunc(owners, isKubectl):
+			skip = EditorUnproven
+		default:
+			skip = cmp.Or(skip, WrittenByOperator)
+		}
+	}
+	return kept, skip
+}
+
+// Separate splits each added map that several field managers have written, such as annotations, into its keys.
+func Separate(changes []manifest.Change, live *unstructured.Unstructured) (all []manifest.Change) {
+	for _, c := range changes {
+		added, _ := c.Value.(map[string]any)
+		if len(added) == 0 || c.Old != nil || c.Path[len(c.Path)-1].Name != "" || len(ownersOf(c, live)) < 2 {
+			all = append(all, c)
+			continue
+		}
+		for _, key := range slices.Sorted(maps.Keys(added)) {
+			part := manifest.Change{Path: append(slices.Clone(c.Path), manifest.Step{Key: key}), Value: added[key]}
+			all = append(all, Separate([]manifest.Change{part}, live)...)
+		}
+	}
+	return all
+}
+
+// ManagerOf returns the field manager that has made a change of live, or "" if there is not exactly one.
+func ManagerOf(c manifest.Change, live *unstructured.Unstructured) string {
+	if owners := ownersOf(c, live); len(owners) == 1 {
+		return owners[0]
+	}
+	return ""
+}
+
+// ownersOf returns the field managers, other than appliers, that own what c has set in live. A removal has none.
+func ownersOf(c manifest.Change, live *unstructured.Unstructured) (managers []string) {
+	for key, entry := range entries(live) {
+		if !c.Remove && key.subresource != "status" && !appliers[key.manager] && has(entry["fieldsV1"], live.Object, c.Path) {
+			managers = append(managers, key.manager)
+		}
+	}
+	return managers
+}
