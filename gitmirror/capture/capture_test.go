@@ -550,3 +550,23 @@ func TestEditsFromBeforeTheStartGetTheirAuthorsFromPatches(t *testing.T) {
 		}
 	}
 }
+
+func TestAVariableIsLostIfAUserTookItsFieldFromTheApplier(t *testing.T) {
+	last := Last{Applied: object(t, web, `"paused":true`, `"paused":"${P}"`).Object}
+	for _, row := range []struct {
+		says   string
+		change []string
+		edit   any
+		want   string
+	}{
+		{"Flux has filled it", nil, "text", ""},
+		{"its value was empty", unpaused[:2], "text", ""},
+		{"a user has replaced it", unpaused[2:], "text", "spec.paused"},
+		{"a user has removed it", unpaused, "text", "spec.paused"},
+		{"a scale has no text", unpaused, int64(3), ""},
+	} {
+		if got := LostVariable(last, object(t, web, row.change...), []manifest.Change{{Value: row.edit}}); got.String() != row.want {
+			t.Errorf("%s: lost %q", row.says, got)
+		}
+	}
+}

@@ -75,11 +75,23 @@ func LostVariable(last Last, live *unstructured.Unstructured, edits []manifest.C
 		doc = last.Own
 	}
 	for _, c := range manifest.Diff(manifest.Sanitize(doc), manifest.Sanitize(live.Object)) {
-		if !manifest.Identifies(c.Path) && manifest.HasVariable(doc, c.Path) && (c.Remove || !ownedByApplier(live, c)) {
+		switch {
+		case manifest.Identifies(c.Path), !manifest.HasVariable(doc, c.Path):
+		case c.Remove && !appliedEmpty(live, c.Path), !c.Remove && !ownedByApplier(live, c):
 			return c.Path
 		}
 	}
 	return nil
+}
+
+// appliedEmpty reports whether an applier owns a field that live lacks. The API server drops most empty values.
+func appliedEmpty(live *unstructured.Unstructured, p manifest.Path) bool {
+	for key, entry := range entries(live) {
+		if field, _ := fieldsAt(entry["fieldsV1"], live.Object, p); field != nil && appliers[key.manager] {
+			return true
+		}
+	}
+	return false
 }
 
 // changedSince returns what a user has set since the last apply to another value than gitmirror has committed. now is the live object.

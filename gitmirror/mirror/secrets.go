@@ -136,8 +136,10 @@ func (r *running) learn(ctx context.Context, t *Target, build bool) error {
 			s.add(templates, sub.Objects())
 		}
 	}
-	for _, obj := range replaced {
-		s.replaced.Remove(obj.GetUID())
+	if build { // else a build may find more in them
+		for _, obj := range replaced {
+			s.replaced.Remove(obj.GetUID())
+		}
 	}
 	return nil
 }

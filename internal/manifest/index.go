@@ -27,6 +27,22 @@ type scanned struct {
 	err           error
 }
 
+// documentBytes is about how much memory the name of a document takes at worst.
+const documentBytes = 300
+
+// weight returns how many documents s counts as. A text with a variable can be a whole dashboard.
+func (s scanned) weight() int {
+	n := len(s.docs)
+	for _, t := range s.templates {
+		for _, field := range t {
+			for _, text := range field.texts {
+				n += 1 + len(text)/documentBytes
+			}
+		}
+	}
+	return n
+}
+
 // Build returns the objects that kustomize makes of a folder. read returns the content of a file by its path from the repository's root,
 // and fs.ErrNotExist if there is none.
 type Build func(folder string, read func(file string) ([]byte, error)) ([]map[string]any, error)
@@ -34,7 +50,7 @@ type Build func(folder string, read func(file string) ([]byte, error)) ([]map[st
 // NewIndex returns an Index of at most maxFiles blobs; it panics when maxFiles is not positive.
 func NewIndex(maxFiles int, build Build) *Index {
 	ix := &Index{build: build}
-	seen, err := simplelru.NewLRU(maxFiles, func(_ string, s scanned) { ix.documents -= len(s.docs) })
+	seen, err := simplelru.NewLRU(maxFiles, func(_ string, s scanned) { ix.documents -= s.weight() })
 	if err != nil {
 		panic(err)
 	}
@@ -82,7 +98,7 @@ func (ix *Index) remember(hash string, s scanned) {
 	if ix.seen.Contains(hash) {
 		return
 	}
-	ix.documents += len(s.docs)
+	ix.documents += s.weight()
 	ix.seen.Add(hash, s)
 	for ix.documents > maxIndexed && ix.seen.Len() > 1 {
 		ix.seen.RemoveOldest()
