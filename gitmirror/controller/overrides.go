@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
 )
 
 // +kubebuilder:rbac:groups=kustomize.toolkit.fluxcd.io,resources=kustomizations,verbs=get
@@ -35,7 +36,7 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 		}
 		r.Flat = !recurses(a.Spec.Source)
 		r.ClientSide = a.Spec.SyncPolicy == nil || !slices.Contains(a.Spec.SyncPolicy.SyncOptions, "ServerSideApply=true")
-		target.Closed = closed(a)
+		target.Closed, r.Guard = closed(a), pruneGuard(a, t.Reported().Operation)
 		if n := len(a.Status.History); n > 0 && t.Reported().Operation == nil && !target.Unheld {
 			// The hold began without a sync. The next one would undo edits that Argo CD has left alone.
 			last := a.Status.History[n-1]
@@ -60,6 +61,17 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 	text, err := json.Marshal(changes)
 	r.Overrides = string(text)
 	return err
+}
+
+// pruneGuard returns whether an Application keeps its objects if a commit has no manifests. last may be nil.
+func pruneGuard(a *argocd.Application, last *v1alpha1.Operation) manifest.PruneGuard {
+	switch {
+	case !a.RefusesEmpty(), len(a.Status.Resources) == 0:
+		return manifest.GuardOff
+	case last != nil && last.Result == v1alpha1.ReasonWouldPruneAll:
+		return manifest.GuardTripped
+	}
+	return manifest.GuardOn
 }
 
 // closed reports whether an Application applies nothing but its folder, and what kustomizations name.

@@ -194,3 +194,9 @@ func (a *Application) Automates() bool {
 	p := a.Spec.SyncPolicy
 	return p != nil && p.Automated != nil && (p.Automated.Enabled == nil || *p.Automated.Enabled)
 }
+
+// RefusesEmpty reports whether a sync of the Application prunes, and must not prune all objects.
+func (a *Application) RefusesEmpty() bool {
+	p := a.Spec.SyncPolicy
+	return p != nil && p.Automated != nil && p.Automated.Prune && !p.Automated.AllowEmpty
+}

@@ -26,6 +26,9 @@ func (p *plan) create(in Intent, s v1alpha1.Substitution) (string, []byte, error
 	if was, then := p.since.said(in.Object); then != nil {
 		return "", nil, refusal(fmt.Sprintf("%s was deleted in Git at the same time as this edit or later, and Git counts; to have the object, put it back", was.file))
 	}
+	if p.liftsGuard() {
+		return "", nil, errLiftsGuard
+	}
 	file, err := NewFilePath(p.folder, in.Object, in.Resource)
 	if err != nil {
 		return "", nil, refusal(err.Error())

@@ -96,6 +96,9 @@ type Reading struct {
 	// Flat reports whether Applier reads no folders below the folder, unless that has a kustomization.
 	Flat bool
 
+	// Guard says whether Applier keeps its objects only as long as the folder has no manifests.
+	Guard PruneGuard
+
 	// ClientSide reports whether Applier keeps each object in an annotation of itself, which may have 256 KiB.
 	ClientSide bool
 }

@@ -24,6 +24,7 @@ type Document struct {
 	Index  int  // its place among all documents of the file, for Edit
 	Sealed bool // encrypted by SOPS: a plain edit would break its seal
 	Listed bool // an item of a List, which has no document of its own
+	Hook   bool // a hook of Argo CD
 }
 
 // Scan returns the Kubernetes objects of a YAML or JSON file. Documents that are none, and those without a name, are
@@ -142,7 +143,8 @@ func identify(root *yaml.Node) ([]Document, error) {
 		if id.Name == "" {
 			return nil, nil
 		}
-		return []Document{{Identity: id, Sealed: sealed}}, nil
+		hook := child(child(child(root, "metadata"), "annotations"), "argocd.argoproj.io/hook") != nil
+		return []Document{{Identity: id, Sealed: sealed, Hook: hook}}, nil
 	}
 	var docs []Document
 	for _, item := range items.Content {

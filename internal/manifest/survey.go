@@ -41,6 +41,7 @@ type plan struct {
 	unbuilt    []unbuilt      // what lost has left to comeOut
 	since      *plan          // the folder as it was when the edits were made; nil: only they have changed it
 
+	guard          PruneGuard
 	templates      Templates
 	secrets        []Substitute // values that no file may get
 	inline         []string     // Reading.Inline
@@ -68,7 +69,7 @@ func (ix *Index) survey(folder string, r Reading, t Tree) (*plan, error) {
 		spelling: make(map[string]string, len(files)), files: make(map[string]bool, len(files)), namespaces: map[string]bool{r.Namespace: true}, edited: map[string][]byte{},
 		kustomize: kustomizations{in: map[string]*located{}, listedIn: map[string][]*located{}, patches: map[string]*located{}, applied: map[string]bool{}},
 		build:     ix.build, settings: r.Overrides, newFile: r.NewFile, behind: map[string]int{},
-		templates: Templates{}, inline: r.Inline, unknownApplier: r.Applier == ""}
+		guard: r.Guard, templates: Templates{}, inline: r.Inline, unknownApplier: r.Applier == ""}
 	if err := p.kustomize.override(r); err != nil {
 		return nil, err
 	}

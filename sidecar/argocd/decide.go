@@ -31,7 +31,7 @@ func (s State) decide() hold.Action {
 	case s.Leaving():
 		return s.leave()
 	case refusal != nil:
-		return s.ReportRefusal(*refusal)
+		return s.refuse(*refusal)
 	case !s.Adopted():
 		return hold.Action{Verb: hold.AddFinalizer, Reason: v1alpha1.ReasonSuspending}
 	case s.Applier.Hold == hold.ResumedByOther:

@@ -83,7 +83,7 @@ func (s State) start(op v1alpha1.Operation) hold.Action {
 	if s.Other != nil {
 		return s.awaitOther(s.ReportOn(&op))
 	}
-	if needsComparison(a) {
+	if a.RefusesEmpty() {
 		if act, passed := s.checkComparison(op); !passed {
 			return act
 		}

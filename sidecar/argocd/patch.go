@@ -78,7 +78,7 @@ func operation(seen Seen) object {
 	if p := a.Spec.SyncPolicy; p != nil && p.Automated != nil && p.Automated.Prune {
 		sync["prune"] = true
 	}
-	if compared := a.Status.Sync.ComparedTo.Source; needsComparison(a) && compared != nil {
+	if compared := a.Status.Sync.ComparedTo.Source; a.RefusesEmpty() && compared != nil {
 		sync["source"] = compared // a later change of spec.source was not checked
 	}
 	return object{

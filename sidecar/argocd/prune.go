@@ -9,12 +9,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-// needsComparison reports whether a sync of a prunes, and must not prune all objects. Argo CD checks allowEmpty only
-// before it starts a sync itself. So the holder checks it, with Argo CD's comparison of the commit.
-func needsComparison(a *argocd.Application) bool {
-	p := a.Spec.SyncPolicy
-	return p != nil && p.Automated != nil && p.Automated.Prune && !p.Automated.AllowEmpty
-}
+// Argo CD checks allowEmpty only before it starts a sync itself. So the holder checks it, with Argo CD's comparison of
+// the commit.
 
 // checkComparison reports whether the comparison lets op start. If not, it returns what to do instead. The holder asked
 // for the comparison when it recorded op.
@@ -47,9 +43,20 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 	case prunesAll(a.Status.Resources):
 		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonWouldPruneAll,
 			"the commit has no manifests for %s, and a sync would delete all its objects, so nothing was synced. "+
-				"Correct the commit, or set spec.syncPolicy.automated.allowEmpty of the Application", s.Applier.Name)), false
+				"Correct the commit or spec.source, or set spec.syncPolicy.automated.allowEmpty of the Application", s.Applier.Name)), false
 	}
 	return hold.Action{}, true
+}
+
+// refuse says why the Application is not held. If HEAD has moved to another branch, the last operation may have taken a
+// commit from there. Its request is rejected after all, so that gitmirror asks again when the branches agree.
+func (s State) refuse(refusal hold.Refusal) hold.Action {
+	act := s.ReportRefusal(refusal)
+	req, op := s.Trigger.Status.Request, s.Trigger.Status.Operation
+	if refusal.Reason == v1alpha1.ReasonSourceMismatch && req != nil && op != nil && op.RequestID == req.ID && op.Commit != req.Commit {
+		act.Report.Answer = &v1alpha1.HandledRequest{ID: req.ID, Outcome: v1alpha1.OutcomeRejected, Message: refusal.Message}
+	}
+	return act
 }
 
 // prunesAll reports whether a sync would delete objects and keep none. Hooks have no status, and do not count.

@@ -119,6 +119,8 @@ var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), 
 		})
 		Expect(application{w.alone.Name}.field(ctx, "{.status.conditions}")).To(ContainSubstring("wipe out all resources"))
 		Expect(w.held.AwaitEvent(ctx, v1alpha1.ReasonApplyFailed, "web")).To(ContainSubstring("WouldPruneAll"))
+		kubectl(ctx, cluster.Alice, "-n", w.held.Name, "create", "configmap", "debug")
+		Expect(w.held.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")).To(ContainSubstring("delete all its other objects"))
 		Expect(w.agree(ctx)).To(ContainSubstring("ConfigMap"))
 
 		for _, t := range []*scene.Team{w.held, w.alone} {
@@ -174,10 +176,22 @@ var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), 
 		scaled(ctx, t, "3")
 
 		Expect(world.Git.Commit(ctx, t.Name, "next", bob, "Begin", scene.Web(t.Name))).NotTo(BeEmpty())
-		Expect(exec.CommandContext(ctx, "git", "-C", filepath.Join(world.Git.Dir(), t.Name+".git"), "symbolic-ref", "HEAD", "refs/heads/next").Run()).To(Succeed())
+		setHead := func(branch string) {
+			Expect(exec.CommandContext(ctx, "git", "-C", filepath.Join(world.Git.Dir(), t.Name+".git"), "symbolic-ref", "HEAD", "refs/heads/"+branch).Run()).To(Succeed())
+		}
+		setHead("next")
+		commit := pushLevel(ctx, t, "trace")
+		Eventually(func() string {
+			return fieldOf(ctx, t.Name, "argocdtrigger/web", "{.status.conditions[*].reason}") + application{t.Name}.level(ctx)
+		}, time.Minute, 200*time.Millisecond).Should(MatchRegexp("SourceMismatch|info"), "until gitmirror sees the new HEAD, a sync follows it")
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "gitprovider/repo", "check=now")
 		trigger, err := t.AnyTrigger(ctx)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(t.AwaitReason(ctx, trigger, v1alpha1.ConditionConfigured, v1alpha1.ReasonSourceMismatch)).To(ContainSubstring("HEAD, which is branch next"))
+		Expect(t.AwaitReason(ctx, trigger, v1alpha1.ConditionHeld, v1alpha1.ReasonNotConfigured)).NotTo(BeEmpty())
+
+		setHead("main")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "gitprovider/repo", "check-")
+		Expect(t.AwaitApplied(ctx, commit)).NotTo(BeNil())
 	})
 })
