@@ -200,6 +200,11 @@ type GitTargetStatus struct {
 	// +optional
 	Refused []RefusedEdit `json:"refused,omitempty"`
 
+	// Withheld are the live objects that get no file, because they had the value of a variable that may come from a Secret.
+	// +listType=atomic
+	// +optional
+	Withheld []string `json:"withheld,omitempty"`
+
 	// LeftOut are the first 100 service accounts that have written mirrored objects and are no editors.
 	// +listType=atomic
 	// +optional

@@ -672,6 +672,11 @@ func (in *GitTargetStatus) DeepCopyInto(out *GitTargetStatus) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.Withheld != nil {
+		in, out := &in.Withheld, &out.Withheld
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.LeftOut != nil {
 		in, out := &in.LeftOut, &out.LeftOut
 		*out = make([]LeftOutAccount, len(*in))

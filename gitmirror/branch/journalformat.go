@@ -61,6 +61,7 @@ type storedIntent struct {
 	Kept     string         `json:"Kept,omitempty"`
 	Foreign  bool           `json:"Foreign,omitempty"`
 	Others   []string       `json:"Others,omitempty"`
+	Withheld bool           `json:"Withheld,omitempty"`
 }
 
 type storedIdentity struct {
@@ -121,7 +122,7 @@ func storeLine(l line) storedLine {
 func storeIntent(in manifest.Intent) storedIntent {
 	out := storedIntent{
 		Object: storedIdentity(in.Object), Resource: in.Resource, Whole: in.Whole,
-		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others,
+		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others, Withheld: in.Withheld,
 	}
 	for _, c := range in.Changes {
 		change := storedChange{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}
@@ -168,7 +169,7 @@ func loadLine(text []byte) (line, error) {
 func loadIntent(in storedIntent) manifest.Intent {
 	out := manifest.Intent{
 		Object: manifest.Identity(in.Object), Resource: in.Resource, Whole: in.Whole,
-		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others,
+		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others, Withheld: in.Withheld,
 	}
 	for _, c := range in.Changes {
 		change := manifest.Change{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}

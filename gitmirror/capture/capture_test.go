@@ -552,21 +552,23 @@ func TestEditsFromBeforeTheStartGetTheirAuthorsFromPatches(t *testing.T) {
 }
 
 func TestAVariableIsLostIfAUserTookItsFieldFromTheApplier(t *testing.T) {
-	last := Last{Applied: object(t, web, `"paused":true`, `"paused":"${P}"`).Object}
+	doc := object(t, web, `"paused":true`, `"paused":"${P}"`).Object
 	for _, row := range []struct {
 		says   string
 		change []string
 		edit   any
-		want   string
+		lost   string
+		safe   int
 	}{
-		{"Flux has filled it", nil, "text", ""},
-		{"its value was empty", unpaused[:2], "text", ""},
-		{"a user has replaced it", unpaused[2:], "text", "spec.paused"},
-		{"a user has removed it", unpaused, "text", "spec.paused"},
-		{"a scale has no text", unpaused, int64(3), ""},
+		{"Flux has filled it", nil, "text", "", 1},
+		{"its value was empty", unpaused[:2], "text", "", 1},
+		{"a user has replaced it", unpaused[2:], "text", "spec.paused", 0},
+		{"a user has removed it", unpaused, "text", "spec.paused", 0},
+		{"a scale has no text", unpaused, int64(3), "spec.paused", 1},
 	} {
-		if got := LostVariable(last, object(t, web, row.change...), []manifest.Change{{Value: row.edit}}); got.String() != row.want {
-			t.Errorf("%s: lost %q", row.says, got)
+		lost, safe := LostVariable(Last{Applied: doc, Own: doc}, object(t, web, row.change...), []manifest.Change{{Value: row.edit}})
+		if lost.String() != row.lost || len(safe) != row.safe {
+			t.Errorf("%s: lost %q, safe %v", row.says, lost, safe)
 		}
 	}
 }

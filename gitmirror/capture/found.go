@@ -3,6 +3,7 @@ package capture
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -62,26 +63,26 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 }
 
 // LostVariable returns a field whose document has a variable, and that a user has removed or replaced; or nil. Its value is not
-// known any more, and may be in any text of the found edits. It returns nil if they have no text.
-func LostVariable(last Last, live *unstructured.Unstructured, edits []manifest.Change) manifest.Path {
-	if !slices.ContainsFunc(edits, func(c manifest.Change) bool {
-		_, isNumber := c.Value.(int64)
-		return !c.Remove && !isNumber
-	}) {
-		return nil
-	}
+// known any more, and may be in any text of the found edits. So it also returns the edits that are safe.
+func LostVariable(last Last, live *unstructured.Unstructured, edits []manifest.Change) (lost manifest.Path, safe []manifest.Change) {
 	doc := last.Applied
 	if doc == nil {
 		doc = last.Own
 	}
-	for _, c := range manifest.Diff(manifest.Sanitize(doc), manifest.Sanitize(live.Object)) {
+	numbers := slices.DeleteFunc(slices.Clone(edits), func(c manifest.Change) bool {
+		_, isNumber := c.Value.(int64)
+		return !isNumber
+	})
+	changes, _ := Editors{}.ByManagers(manifest.Diff(manifest.Sanitize(doc), manifest.Sanitize(live.Object)), live)
+	for _, c := range changes {
 		switch {
-		case manifest.Identifies(c.Path), !manifest.HasVariable(doc, c.Path):
+		case manifest.Identifies(c.Path), !manifest.HasVariable(doc, c.Path), strings.Contains(c.Path.String(), "${"):
+		case len(numbers) == len(edits) && !manifest.Same(doc, last.Own, c.Path): // that edit is committed
 		case c.Remove && !appliedEmpty(live, c.Path), !c.Remove && !ownedByApplier(live, c):
-			return c.Path
+			return c.Path, numbers
 		}
 	}
-	return nil
+	return nil, edits
 }
 
 // appliedEmpty reports whether an applier owns a field that live lacks. The API server drops most empty values.

@@ -39,6 +39,7 @@ type TargetSeen struct {
 	Refused    []v1alpha1.RefusedEdit // edits that are live and cannot be written to Git, the newest first
 	Overridden []string               // objects and fields of edits that the applier overrides
 	LeftOut    []v1alpha1.LeftOutAccount
+	Withheld   []string
 }
 
 // Validate returns why a GitTarget cannot be mirrored at all, judged by the objects that it refers to.
@@ -82,6 +83,7 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 		RefusedCount:       int32(len(s.Refused)),
 		Refused:            newest(s.Refused),
 		LeftOut:            s.LeftOut,
+		Withheld:           s.Withheld,
 		Conditions:         l.ready(worst(validated, unless(pushed.Passing || s.Target.Spec.Suspend, pushed), trigger, edits, streams), "edits are mirrored"),
 	}
 	notice := refused

@@ -105,7 +105,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		}
 		seen.Pending, seen.Pushed = state.Pending, state.Pushed
 		seen.PushErr, seen.PathErr, seen.Refused = state.PushErr, state.PathErr, state.Refused
-		seen.Overridden, seen.LeftOut = state.Overridden, state.LeftOut
+		seen.Overridden, seen.LeftOut, seen.Withheld = state.Overridden, state.LeftOut, state.Withheld
 	}
 	if seen.Pushed == "" {
 		seen.Pushed = t.Status.Commit
@@ -116,7 +116,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 
 // observe reads the objects that the target refers to, and the resources that its WatchRules name.
 func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget) (conditions.TargetSeen, []mirror.Resource, error) {
-	seen := conditions.TargetSeen{Now: r.Clock.Now().UTC(), Target: t, LeftOut: t.Status.LeftOut}
+	seen := conditions.TargetSeen{Now: r.Clock.Now().UTC(), Target: t, LeftOut: t.Status.LeftOut, Withheld: t.Status.Withheld}
 	var err error
 	if seen.Provider, err = get(ctx, r, t.Namespace, t.Spec.GitProviderRef.Name, &v1alpha1.GitProvider{}); err != nil {
 		return seen, nil, err
@@ -210,6 +210,7 @@ func mirrored(s conditions.TargetSeen, resources []mirror.Resource) mirror.Targe
 		Resources: resources,
 		Triggered: spec.ApplyTriggerRef != nil,
 
+		Withheld:    s.Target.Status.Withheld,
 		Suspended:   spec.Suspend || !conditions.Unsigned(s).None(),
 		KeepDeleted: spec.Deletions == v1alpha1.DeletionKeep,
 

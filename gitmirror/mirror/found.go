@@ -105,11 +105,11 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 		last := capture.Last{Applied: applied[id], Tried: tried[id], Own: own[id], Tip: newest[id], At: t.AppliedAt}
 		edits, overtaken := capture.Found(last, live[id], t.Ignored)
 		if t.mayHaveSecrets() {
-			if lost := capture.LostVariable(last, live[id], edits); lost != nil {
+			var lost manifest.Path
+			if lost, edits = capture.LostVariable(last, live[id], edits); lost != nil {
 				m.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
-					"%s was edited while gitmirror did not run, and %s has lost the value of its variable. That value may be a secret in another field now, "+
-						"so these edits are not committed; make them in Git", id, lost)})
-				continue
+					"%s was edited before gitmirror started, and %s has a variable whose value is not known any more. It may be a secret, "+
+						"so of these edits only numbers in other fields are committed; make the rest in Git", id, lost)})
 			}
 		}
 		if overtaken, _ = r.writers.editors().ByManagers(overtaken, live[id]); len(overtaken) > 0 {

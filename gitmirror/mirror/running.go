@@ -39,7 +39,8 @@ type running struct {
 	writers     writers
 	unproven    atomic.Int64 // see maxUnproven
 
-	journalReported bool // under the mirror's lock
+	withheldBefore  []string // Target.Withheld at the start; under the mirror's lock
+	journalReported bool     // under the mirror's lock
 
 	confirmed int // the newest Target.Confirmed that confirm has seen; only tell uses it
 
@@ -69,7 +70,7 @@ func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running 
 	r := &running{
 		name: t.Name, key: key, mirror: m, worker: w, joiner: audit.NewJoiner[change](m.opts.Facts),
 		ctx: ctx, cancel: cancel, subs: map[Resource]*watch.Subscription{}, substitutes: newSubstitutes(),
-		writers: writers{known: t.Editors},
+		writers: writers{known: t.Editors}, withheldBefore: slices.Clone(t.Withheld),
 	}
 	r.target.Store(&t)
 	m.lines.Go(func() {
@@ -247,6 +248,7 @@ func (r *running) submitDecided(edit capture.Edit, skip capture.Skip, seen time.
 	if edit.Intent.Create && r.mirror.elsewhere(t, edit.Intent) {
 		edit.Intent.Create, edit.Intent.Foreign = false, true
 	}
+	edit.Intent.Withheld = r.wasWithheld(edit.Intent)
 	edit.Intent.Others = r.mirror.folders(t, edit.Intent)
 	if edit.Intent.Gone && t.KeepDeleted {
 		edit.Intent.Kept = "spec.deletions of the GitTarget is Keep"

@@ -78,7 +78,7 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 		s.Streams = append(s.Streams, stream)
 	}
 	s.Blind = s.Blind || m.stopping || r.target.Load().Compare && !r.compared.Load()
-	s.Refused = r.standing(own.Refused)
+	s.Refused, s.Withheld = r.standing(own.Refused), r.withheldObjects(own.Refused, s.Blind)
 	return s, true
 }
 

@@ -52,7 +52,8 @@ type Target struct {
 
 	Reading manifest.Reading // how the applier reads the folder's documents
 
-	InlineOnly bool // the Kustomization takes no variable from a Secret or ConfigMap
+	Withheld   []string // as in the GitTarget's status; it counts only when the target starts
+	InlineOnly bool     // the Kustomization takes no variable from a Secret or ConfigMap
 
 	Closed bool // the applier applies nothing from other folders but what kustomizations name
 
@@ -90,7 +91,8 @@ type State struct {
 	Unpushed []manifest.Identity    // objects whose edits an apply waits for or may undo
 	Refused  []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
 
-	LeftOut []v1alpha1.LeftOutAccount
+	Withheld []string
+	LeftOut  []v1alpha1.LeftOutAccount
 
 	Overridden []string // objects and fields of edits that the Kustomization overrides
 

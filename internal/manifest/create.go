@@ -17,6 +17,9 @@ const maxAnnotations = 256 << 10
 
 // create returns the new file of an object that has no document.
 func (p *plan) create(in Intent, s v1alpha1.Substitution) (string, []byte, error) {
+	if err := p.withhold(in); err != nil {
+		return "", nil, err
+	}
 	if err := p.refuseUnreadable(); err != nil {
 		return "", nil, err
 	}
@@ -52,9 +55,6 @@ func (p *plan) create(in Intent, s v1alpha1.Substitution) (string, []byte, error
 		}
 	}
 	in.Whole = p.withoutSet(file, WithoutDefaults(in.Whole))
-	if err := checkSecrets(p.secrets, nil, in.Whole, in.Object.String()); err != nil {
-		return "", nil, refusal(err.Error())
-	}
 	whole, err := escape(s, in.Whole)
 	if err != nil {
 		return "", nil, refusal(err.Error())

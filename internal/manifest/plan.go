@@ -43,6 +43,7 @@ type Intent struct {
 	Kept     string         // why its document stays although it was deleted; "": the document goes too
 	Foreign  bool           // another applier has placed the object, so its document may be in another folder
 	Others   []string       // folders whose documents others write
+	Withheld bool           // the object had a secret that may be forgotten now, so it gets no new file
 }
 
 // Touches reports whether i and another intent about the same object change the same fields. One without changes is about all of it.
@@ -144,6 +145,7 @@ func (ix *Index) plan(folder string, r Reading, t, since Tree, intents []Intent,
 		}
 		if err != nil {
 			refused := in
+			refused.Withheld = errors.As(err, new(withheld))
 			var some partly
 			if errors.As(err, &some) {
 				refused.Changes = some.changes

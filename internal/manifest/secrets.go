@@ -56,8 +56,28 @@ func checkSecrets(secrets []Substitute, p Path, value, public any) error {
 	leaves := leavesOf(p, value)
 	for _, s := range secrets {
 		if i := slices.IndexFunc(leaves, s.in); i >= 0 && !slices.ContainsFunc(leavesOf(nil, public), s.in) {
-			return fmt.Errorf("%s has the value of %s, which may come from a Secret; write that variable into the file in Git", leaves[i].path, s.Variable)
+			return fmt.Errorf("%s has the value of %s, which may come from a Secret; write that variable into the file in Git, "+
+				"or set it in spec.postBuild.substitute if it is no secret", leaves[i].path, s.Variable)
 		}
+	}
+	return nil
+}
+
+// withheld is the refusal of a new file, because its object has a secret.
+type withheld struct{ refusal }
+
+func (w withheld) Unwrap() error { return w.refusal }
+
+// withhold returns an error if the object of in may get no new file because of a secret.
+func (p *plan) withhold(in Intent) error {
+	if !in.Create || len(p.secrets) == 0 && !in.Withheld {
+		return nil
+	}
+	if err := checkSecrets(p.secrets, nil, WithoutDefaults(in.Whole), in.Object.String()); err != nil {
+		return withheld{refusal(err.Error())}
+	}
+	if in.Withheld {
+		return withheld{"it had the value of a variable that may come from a Secret; write its file in Git, or delete it and create it without that value"}
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 		stopGitmirror(true)
 		renameGreeting(ctx, t)
 		runGitmirror(ctx)
-		awaitEventLine(ctx, t, `env\[GREETING\] has lost the value of its variable`)
+		awaitEventLine(ctx, t, `env\[GREETING\] has a variable whose value is not known`)
 	})
 
 	It("if it is removed and added again, also without a trigger", storyBound, func(ctx SpecContext) {
@@ -103,5 +103,17 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 		Expect(t.AwaitCommit(ctx, before, cluster.Alice)).NotTo(BeZero())
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "env", "deployment/web", "DB_PASSWORD="+databasePassword)
 		awaitEventLine(ctx, t, `env\[DB_PASSWORD\].value has the value of \$\{PASSWORD\}`)
+
+		By("a copy that outlives the variable, and a restart")
+		kubectl(ctx, cluster.Alice, "-n", t.Name, "create", "configmap", "copy", "--from-literal=p="+databasePassword)
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "wait", "gittarget/web", "--for=jsonpath={.status.withheld[0]}", "--timeout=60s")
+		stopGitmirror(false)
+		runGitmirror(ctx)
+		awaitEventLine(ctx, t, `copy .* it had the value of a variable`)
+
+		before = head(ctx, t)
+		kubectl(ctx, cluster.Bob, "-n", t.Name, "delete", "configmap", "copy")
+		kubectl(ctx, cluster.Bob, "-n", t.Name, "create", "configmap", "copy")
+		Expect(t.AwaitCommit(ctx, before, cluster.Bob)).NotTo(BeZero())
 	})
 })

@@ -417,6 +417,13 @@ spec:
                   starts from 0 when gitmirror restarts.
                 format: int32
                 type: integer
+              withheld:
+                description: Withheld are the live objects that get no file, because
+                  they had the value of a variable that may come from a Secret.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         required:
         - spec
