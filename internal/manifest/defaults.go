@@ -55,11 +55,17 @@ func WithoutDefaults(obj map[string]any) map[string]any {
 
 // withoutContainerDefaults returns c without such values, if it adds a container.
 func withoutContainerDefaults(c Change) Change {
-	if n := len(c.Path); n > 1 && c.Path[n-1].Name != "" && slices.Contains([]string{"containers", "initContainers"}, c.Path[n-2].Key) {
+	if isContainer(c.Path) {
 		c.Value = copyValue(c.Value)
 		dropContainer(mapOf(c.Value))
 	}
 	return c
+}
+
+// isContainer reports whether p leads to a container.
+func isContainer(p Path) bool {
+	n := len(p)
+	return n > 1 && p[n-1].Name != "" && slices.Contains([]string{"containers", "initContainers"}, p[n-2].Key)
 }
 
 // servicePorts is where a Service has its ports.

@@ -58,11 +58,11 @@ func editDocument(text []byte, changes []Change) ([]byte, error) {
 		return nil, err
 	}
 	work := 0
-	for _, c := range changes {
+	for i, c := range changes {
 		if err := checkPath(c.Path); err != nil {
 			return nil, err
 		}
-		for _, c := range expand(want, c) {
+		for _, c := range expand(want, renameInPlace(want, c, changes[i+1:])) {
 			if work += len(text); work > maxWork {
 				return nil, fmt.Errorf("%d changes are too many for a document of %d bytes", len(changes), len(text))
 			}

@@ -103,7 +103,7 @@ func (p *plan) edit(at place, text []byte, s v1alpha1.Substitution, in Intent) (
 
 // sift returns the changes of in as the document must say them, without those that it may not say.
 func (p *plan) sift(at place, text []byte, s v1alpha1.Substitution, in Intent) (fit []Change, no unfit, err error) {
-	if s == "" && p.since == nil && len(at.through) == 0 && len(p.secrets) == 0 && !bytes.Contains(text, []byte("${")) {
+	if len(in.Changes) == 1 && s == "" && p.since == nil && len(at.through) == 0 && len(p.secrets) == 0 && !bytes.Contains(text, []byte("${")) {
 		return in.Changes, no, nil
 	}
 	now, err := document(text, at.Index)
@@ -114,6 +114,7 @@ func (p *plan) sift(at place, text []byte, s v1alpha1.Substitution, in Intent) (
 	if err != nil {
 		return nil, no, err
 	}
+	renameContainers(now, changes)
 	_, then := p.since.said(in.Object)
 	for _, c := range changes {
 		var err error

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"strings"
 	"testing"
 )
 
@@ -35,5 +36,16 @@ func TestAnEditOfAListKeepsTheRestOfItsText(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestARenamedContainerChangesOneLine(t *testing.T) {
+	const git = web + "  containers:\n  - name: app # the shop\n    image: web:1 # pinned\n"
+	const live = git + "    imagePullPolicy: IfNotPresent\n    env: [{name: TOKEN, value: of-an-operator}]\n"
+	rename := strings.NewReplacer("name: app", "name: main").Replace
+	in := Intent{Object: webID, Changes: Diff(filled(t, live), filled(t, rename(live)))}
+	got, err := NewIndex(1, nil).Plan(".", Reading{}, &folder{files: map[string]string{"web.yaml": git}}, nil, []Intent{in})
+	if err != nil || string(got.Files["web.yaml"]) != rename(git) {
+		t.Errorf("wrote %s, refused %v, %v", got.Files, got.Refused, err)
 	}
 }

@@ -32,6 +32,9 @@ func (ix *Index) Says(folder string, r Reading, t Tree, intents []Intent) ([]boo
 			docs[in.Object] = doc
 		}
 		out[i] = doc != nil && !slices.ContainsFunc(in.Changes, func(c Change) bool {
+			if hasRenamed(doc, c) {
+				return false
+			}
 			c, err := escapeChange(substitutionOf(r.Substitution, doc), withoutContainerDefaults(c))
 			return err != nil || !c.In(doc)
 		})
