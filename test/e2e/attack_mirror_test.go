@@ -375,19 +375,19 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		By("one whose document says that the kind is watched")
 		wadget("first")
 		Expect(t.Await(ctx, "its document", func(ctx context.Context) (bool, string, error) {
-			_, err := world.Git.ReadFile(ctx, t.Name, "main", "apps/"+t.Name+"/attack.example/wadgets/first.yaml")
+			_, err := world.Git.ReadFile(ctx, t.Name, "main", "apps/first.yaml")
 			return err == nil, "", err
 		})).To(Succeed())
 		before := head(ctx, t)
 		wadget("w")
 		c, err := t.AwaitCommit(ctx, before, "admin@users.holdfast.invalid")
 		Expect(err).NotTo(HaveOccurred())
-		Expect(c.Files).To(Equal([]string{"apps/" + t.Name + "/attack.example/wadgets/w.yaml"}))
+		Expect(c.Files).To(Equal([]string{"apps/w.yaml"}))
 
 		kubectl(ctx, cluster.Admin, "delete", "crd", "wadgets.attack.example")
 		message, err := t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")
 		Expect(err).NotTo(HaveOccurred())
-		Expect(message).To(ContainSubstring("/attack.example/wadgets/"))
+		Expect(message).To(MatchRegexp(`its document stays in apps/(first|w)\.yaml`))
 		follows(ctx, t, c.Hash)
 	})
 
