@@ -303,6 +303,9 @@ const (
 	// ReasonApplyFailed: an operation ended Failed.
 	ReasonApplyFailed Reason = "ApplyFailed"
 
+	// ReasonTakenBack: gitmirror took the request back before the run started, because of a new edit.
+	ReasonTakenBack Reason = "TakenBack"
+
 	// ReasonNothingRan: the Kustomization was suspended again, and kustomize-controller had applied nothing.
 	ReasonNothingRan Reason = "NothingRan"
 

@@ -22,6 +22,9 @@ const (
 	// there while that suspend is the holder's newest write.
 	ResumedByAnnotation = "holdfast.dev/resumed-by"
 
+	// RoundAnnotation is on a GitRepository while the holder has suspended it for a round. It says when the round began.
+	RoundAnnotation = "holdfast.dev/round"
+
 	// RequestedAtAnnotation on a trigger asks for an apply of the branch's tip. Each new value asks once.
 	RequestedAtAnnotation = "holdfast.dev/requestedAt"
 

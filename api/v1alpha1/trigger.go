@@ -17,20 +17,25 @@ type TriggerSpec struct {
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
 
-	// QuietPeriod is how long the branch must be quiet before Holdfast applies its newest commit. Default: 30s.
-	// Maximum: 1h.
+	// QuietPeriod is how long Holdfast waits after the last edit or commit that touches what the applier applies.
+	// Default: 30s. Maximum: 1h.
 	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('1h')",message="quietPeriod must be between 0s and 1h"
 	// +optional
 	QuietPeriod *metav1.Duration `json:"quietPeriod,omitempty"`
 
-	// MaxWait is how long a commit may wait for its apply while the branch is not quiet. After that, Holdfast pushes
+	// MaxWait is how long a commit may wait for its apply while the applier is not quiet. After that, Holdfast pushes
 	// the edits it has collected and applies the newest commit. Default: 5m. Maximum: 24h. If quietPeriod is longer,
 	// quietPeriod counts.
 	// +kubebuilder:default="5m"
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('24h')",message="maxWait must be between 0s and 24h"
 	// +optional
 	MaxWait *metav1.Duration `json:"maxWait,omitempty"`
+
+	// DriftCorrection set to Enabled corrects drift when the applier would do so alone: at the interval of a Kustomization,
+	// or when an Application with selfHeal is OutOfSync. It waits until all edits are in Git. Default: Disabled.
+	// +optional
+	DriftCorrection DriftCorrection `json:"driftCorrection,omitempty"`
 }
 
 // Cluster returns the name of the KubeProvider.

@@ -3,7 +3,7 @@ package v1alpha1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // ApplyReason says why Holdfast applies a commit. If there are several reasons, the strongest is named.
-// +kubebuilder:validation:Enum=Manual;Repair;Refusal;ForeignCommit;Publish;CatchUp
+// +kubebuilder:validation:Enum=Manual;Repair;Refusal;ForeignCommit;Publish;CatchUp;SpecChanged;Dependency;Drift
 type ApplyReason string
 
 // Reasons to apply, strongest first.
@@ -26,6 +26,15 @@ const (
 
 	// ApplyCatchUp: the trigger has begun to hold, and the newest commit may not be applied yet.
 	ApplyCatchUp ApplyReason = "CatchUp"
+
+	// ApplySpecChanged: the applier's spec has changed, or a ConfigMap, Secret or include that it reads.
+	ApplySpecChanged ApplyReason = "SpecChanged"
+
+	// ApplyDependency: another Kustomization depends on this one, and Flux wants both at the same commit.
+	ApplyDependency ApplyReason = "Dependency"
+
+	// ApplyDrift: spec.driftCorrection is Enabled, and the applier would correct drift now if it were alone.
+	ApplyDrift ApplyReason = "Drift"
 )
 
 // ChangesLive reports whether an apply for this reason is meant to change live objects. It runs even if its commit is
@@ -41,12 +50,15 @@ func (r ApplyReason) Explained() string {
 		ApplyForeignCommit: "a new commit was pushed by others",
 		ApplyPublish:       "gitmirror pushed live edits",
 		ApplyCatchUp:       "the first apply since the trigger holds",
+		ApplySpecChanged:   "the spec or an input of the applier changed",
+		ApplyDependency:    "another Kustomization depends on it",
+		ApplyDrift:         "it corrects what differs from Git",
 	}
 	return string(r) + ": " + meaning[r]
 }
 
 // ApplyRequest is what gitmirror asks the holder to apply. A newer request replaces an older one that no operation has
-// begun.
+// begun. gitmirror takes a request back by removing it.
 type ApplyRequest struct {
 	// ID of the request; a handled id never runs again.
 	// +kubebuilder:validation:MinLength=1
@@ -65,9 +77,25 @@ type ApplyRequest struct {
 	Revision string `json:"revision"`
 
 	// SameAs is a commit at which the applied folder says the same, if that was applied last. An Application is then not
-	// synced again, because each sync runs its hooks. Absent if the folder has changed.
+	// synced again, because each sync runs its hooks. A Kustomization does not run for the live edits of others. Absent
+	// if the folder has changed.
 	// +optional
 	SameAs string `json:"sameAs,omitempty"`
+
+	// OrNewer lets a Kustomization apply a newer commit of the branch, if its source has fetched one. Flux cannot fetch an
+	// older commit, so steady pushes would otherwise make each request Stale.
+	// +optional
+	OrNewer bool `json:"orNewer,omitempty"`
+
+	// EditedSince is the commit that was applied last, if only live edits have changed the applied folder since.
+	// +optional
+	EditedSince string `json:"editedSince,omitempty"`
+
+	// Objects are the objects of these edits. An Application syncs only them, without hooks.
+	// +kubebuilder:validation:MaxItems=200
+	// +listType=atomic
+	// +optional
+	Objects []ObjectReference `json:"objects,omitempty"`
 
 	// RequestedAt is when the request was made, UTC.
 	RequestedAt metav1.Time `json:"requestedAt"`
@@ -141,7 +169,8 @@ type Baseline struct {
 	// +optional
 	HistoryStatus string `json:"historyStatus,omitempty"`
 
-	// HistoryTotal is totalReconciliations in the first entry of status.history.
+	// HistoryTotal is totalReconciliations in the first entry of status.history. For an Application, it counts the full
+	// syncs.
 	// +optional
 	HistoryTotal int64 `json:"historyTotal,omitempty"`
 
@@ -154,6 +183,14 @@ type Baseline struct {
 type Rest struct {
 	// ApplierUID is the Kustomization's uid.
 	ApplierUID string `json:"applierUID"`
+
+	// Commit is the commit that was applied last. An Application's own history lacks the syncs of single objects.
+	// +optional
+	Commit string `json:"commit,omitempty"`
+
+	// FirstSpecDigest identifies the applier's spec when the hold began.
+	// +optional
+	FirstSpecDigest string `json:"firstSpecDigest,omitempty"`
 
 	Baseline `json:",inline"`
 }
@@ -196,8 +233,7 @@ type Operation struct {
 	// ApplierUID is the Kustomization's uid.
 	ApplierUID string `json:"applierUID"`
 
-	// SourceRef is namespace and name of the GitRepository that has the commit. Other operations on this GitRepository
-	// wait until kustomize-controller has read it for this operation.
+	// SourceRef is namespace and name of the GitRepository that has the commit.
 	// +optional
 	SourceRef string `json:"sourceRef,omitempty"`
 
@@ -210,6 +246,26 @@ type Operation struct {
 	// if the spec changed during the operation, because it is not known then which spec was applied.
 	// +optional
 	SpecDigest string `json:"specDigest,omitempty"`
+
+	// InputsDigest identifies the versions of the ConfigMaps, Secrets and includes that the Kustomization reads, and not
+	// their content. Absent if it reads none.
+	// +optional
+	InputsDigest string `json:"inputsDigest,omitempty"`
+
+	// Objects are the only objects that the operation syncs. Absent if it is about all.
+	// +kubebuilder:validation:MaxItems=200
+	// +listType=atomic
+	// +optional
+	Objects []ObjectReference `json:"objects,omitempty"`
+
+	// Repeats is how many syncs in a row before this one failed with the same commit, or corrected drift.
+	// +optional
+	Repeats int32 `json:"repeats,omitempty"`
+
+	// Retry says when a failed operation is tried again. Absent if the applier's settings do not cover the failure;
+	// gitmirror then waits 15 seconds, and twice as long each time, up to ten minutes.
+	// +optional
+	Retry *Retry `json:"retry,omitempty"`
 
 	// Generation is the Kustomization's metadata.generation when the operation was recorded. While it is the same, the
 	// Kustomization has not been resumed. Absent if the operation was not recorded beforehand.
@@ -256,7 +312,7 @@ type Operation struct {
 }
 
 // RequestOutcome is the answer to a request.
-// +kubebuilder:validation:Enum=Succeeded;Failed;Current;Stale;Rejected;RequestFailed
+// +kubebuilder:validation:Enum=Succeeded;Failed;Current;Stale;Rejected;RequestFailed;Deferred
 type RequestOutcome string
 
 // Answers to a request.
@@ -279,6 +335,9 @@ const (
 
 	// OutcomeRequestFailed: the apply could not be started. gitmirror asks again later.
 	OutcomeRequestFailed RequestOutcome = "RequestFailed"
+
+	// OutcomeDeferred: Flux applied nothing, because a dependency was not ready. gitmirror asks again after 15 seconds.
+	OutcomeDeferred RequestOutcome = "Deferred"
 )
 
 // HandledRequest is the answer to the newest request that has one.
@@ -350,6 +409,17 @@ type TriggerSource struct {
 	// +listType=atomic
 	// +optional
 	Ignored []IgnoredFields `json:"ignored,omitempty"`
+
+	// OtherConsumers are the first 20 users of the GitRepository that no trigger holds: Kustomizations, and the HelmCharts
+	// of HelmReleases. They apply each commit that it fetches.
+	// +kubebuilder:validation:MaxItems=20
+	// +listType=atomic
+	// +optional
+	OtherConsumers []ObjectReference `json:"otherConsumers,omitempty"`
+
+	// Prefetch is true if there are no other consumers. The GitRepository then fetches a push during the quiet period.
+	// +optional
+	Prefetch bool `json:"prefetch,omitempty"`
 }
 
 // IgnoredFields selects fields of applied objects, as an entry of an Application's spec.ignoreDifferences does.
@@ -381,7 +451,7 @@ type IgnoredFields struct {
 }
 
 // TriggerStatus is the status of every kind of trigger. gitmirror and the holder talk to each other through it: gitmirror
-// writes request, repairPending and the condition HolderAvailable; the holder writes the rest.
+// writes request, repairPending, prefetch, clearance and the condition HolderAvailable; the holder writes the rest.
 type TriggerStatus struct {
 	// ObservedGeneration is the generation of the spec that the conditions describe.
 	// +optional
@@ -401,6 +471,22 @@ type TriggerStatus struct {
 	// and applied at once.
 	// +optional
 	RepairPending bool `json:"repairPending,omitempty"`
+
+	// Prefetch is a pushed commit that gitmirror will ask for after the quiet period.
+	// +optional
+	Prefetch string `json:"prefetch,omitempty"`
+
+	// Due is why the applier would run now if it were alone, without a new commit. gitmirror asks for that at a safe moment.
+	// +optional
+	Due ApplyReason `json:"due,omitempty"`
+
+	// ClearanceRequest is there while a user's request or a hand-back waits.
+	// +optional
+	ClearanceRequest *ClearanceRequest `json:"clearanceRequest,omitempty"`
+
+	// Clearance is gitmirror's answer to it.
+	// +optional
+	Clearance *Clearance `json:"clearance,omitempty"`
 
 	// Source is what the Kustomization applies.
 	// +optional

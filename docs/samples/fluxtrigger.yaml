@@ -13,10 +13,12 @@ spec:
     name: team-a
   # true pauses: no operation starts until it is false again. Default: false.
   suspend: false
-  # How long the branch must be quiet before its newest commit is applied. Default: 30s. Maximum: 1h.
+  # How long to wait after the last edit or commit that touches the Kustomization. Default: 30s. Maximum: 1h.
   quietPeriod: 30s
   # How long a commit may wait if there are always new edits. Default: 5m.
   maxWait: 5m
+  # Also applies at the Kustomization's interval, once all edits are in Git. Default: Disabled.
+  driftCorrection: Enabled
   # What happens to the applied objects when the Kustomization is deleted while it is held. Resume (default): Flux does
   # what its deletionPolicy and prune say. Orphan: all objects stay.
   onDelete: Resume

@@ -67,7 +67,7 @@ func TestKubectlExplainsAField(t *testing.T) {
 		"gitprovider.spec.secretRef":                     "SecretRef names a Secret in this namespace with the credentials: keys username and password, or bearerToken.",
 		"gittarget.spec.branch":                          "Branch to write. The GitProvider's allowedBranches must allow it.",
 		"watchrule.spec.rules.apiGroups":                 `APIGroups of the resources. "" is the core group.`,
-		"fluxtrigger.spec.quietPeriod":                   "QuietPeriod is how long the branch must be quiet before Holdfast applies its newest commit. Default: 30s. Maximum: 1h.",
+		"fluxtrigger.spec.quietPeriod":                   "QuietPeriod is how long Holdfast waits after the last edit or commit that touches what the applier applies. Default: 30s. Maximum: 1h.",
 		"fluxtrigger.status.operation":                   "Operation is the newest apply.",
 		"fluxtrigger":                                    "FluxTrigger holds one Kustomization: it stays suspended, and the holder resumes it to apply one commit at a time.",
 	} {

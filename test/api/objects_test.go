@@ -110,10 +110,15 @@ const triggerStatus = `status:
   conditions:
     - {type: Ready, status: "False", reason: ApplyFailed, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
     - {type: Held, status: "True", reason: Suspended, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
-  request: {id: r1, reason: Publish, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, revision: "main@sha1:c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff", requestedAt: "2030-01-02T03:04:05Z"}
-  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, ignored: [{kind: Deployment}]}
+  due: Drift
+  clearanceRequest: {id: hand-back, since: "2030-01-02T03:04:05Z"}
+  clearance: {id: hand-back, token: t4}
+  request: {objects: &objects [{kind: ConfigMap, name: settings}], id: r1, reason: Publish, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, revision: "main@sha1:c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff", requestedAt: "2030-01-02T03:04:05Z"}
+  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, ignored: [{kind: Deployment}], otherConsumers: *objects}
   operation: &operation
     requestID: r1
+    objects: *objects
+    retry: {after: 5s}
     origin: Request
     by: field manager flux (Update)
     sourceRef: flux-system/app

@@ -12,8 +12,10 @@ spec:
     name: team-a
   # Turns automated sync off while the trigger holds the Application. Default: Refuse.
   automatedSync: TurnOff
-  # A commit is synced when the branch has been quiet for this time, or when it has waited for maxWait.
+  # A commit is synced when nothing has touched the folder for this time, or when it has waited for maxWait.
   quietPeriod: 30s
   maxWait: 5m
+  # Does what selfHeal of the Application would do, once all edits are in Git. Default: Disabled.
+  driftCorrection: Enabled
   # true pauses the trigger: nothing is synced.
   suspend: false

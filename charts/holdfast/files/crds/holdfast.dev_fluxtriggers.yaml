@@ -66,6 +66,14 @@ spec:
             description: FluxTriggerSpec says which Kustomization to hold, and when
               to apply.
             properties:
+              driftCorrection:
+                description: |-
+                  DriftCorrection set to Enabled corrects drift when the applier would do so alone: at the interval of a Kustomization,
+                  or when an Application with selfHeal is OutOfSync. It waits until all edits are in Git. Default: Disabled.
+                enum:
+                - Enabled
+                - Disabled
+                type: string
               kubeProviderRef:
                 default:
                   name: default
@@ -101,7 +109,7 @@ spec:
               maxWait:
                 default: 5m
                 description: |-
-                  MaxWait is how long a commit may wait for its apply while the branch is not quiet. After that, Holdfast pushes
+                  MaxWait is how long a commit may wait for its apply while the applier is not quiet. After that, Holdfast pushes
                   the edits it has collected and applies the newest commit. Default: 5m. Maximum: 24h. If quietPeriod is longer,
                   quietPeriod counts.
                 type: string
@@ -121,8 +129,8 @@ spec:
               quietPeriod:
                 default: 30s
                 description: |-
-                  QuietPeriod is how long the branch must be quiet before Holdfast applies its newest commit. Default: 30s.
-                  Maximum: 1h.
+                  QuietPeriod is how long Holdfast waits after the last edit or commit that touches what the applier applies.
+                  Default: 30s. Maximum: 1h.
                 type: string
                 x-kubernetes-validations:
                 - message: quietPeriod must be between 0s and 1h
@@ -153,7 +161,7 @@ spec:
           status:
             description: |-
               TriggerStatus is the status of every kind of trigger. gitmirror and the holder talk to each other through it: gitmirror
-              writes request, repairPending and the condition HolderAvailable; the holder writes the rest.
+              writes request, repairPending, prefetch, clearance and the condition HolderAvailable; the holder writes the rest.
             properties:
               atRest:
                 description: |-
@@ -162,6 +170,14 @@ spec:
                 properties:
                   applierUID:
                     description: ApplierUID is the Kustomization's uid.
+                    type: string
+                  commit:
+                    description: Commit is the commit that was applied last. An Application's
+                      own history lacks the syncs of single objects.
+                    type: string
+                  firstSpecDigest:
+                    description: FirstSpecDigest identifies the applier's spec when
+                      the hold began.
                     type: string
                   historyDigest:
                     description: HistoryDigest is the digest in the first entry of
@@ -172,8 +188,9 @@ spec:
                       status.history.
                     type: string
                   historyTotal:
-                    description: HistoryTotal is totalReconciliations in the first
-                      entry of status.history.
+                    description: |-
+                      HistoryTotal is totalReconciliations in the first entry of status.history. For an Application, it counts the full
+                      syncs.
                     format: int64
                     type: integer
                   readyReason:
@@ -198,6 +215,39 @@ spec:
                   applied.
                 format: date-time
                 type: string
+              clearance:
+                description: Clearance is gitmirror's answer to it.
+                properties:
+                  id:
+                    description: ID of the ClearanceRequest.
+                    type: string
+                  obstacle:
+                    description: Obstacle says why the holder must wait. Absent if
+                      it may go on.
+                    type: string
+                  token:
+                    description: Token is new each time that an obstacle ends. The
+                      holder fetches the branch after it has seen the token.
+                    type: string
+                required:
+                - id
+                type: object
+              clearanceRequest:
+                description: ClearanceRequest is there while a user's request or a
+                  hand-back waits.
+                properties:
+                  id:
+                    description: ID of the user's request, or of the hand-back.
+                    type: string
+                  since:
+                    description: Since is when the holder asked, UTC. Without an answer
+                      in ten seconds, it takes gitmirror for stopped.
+                    format: date-time
+                    type: string
+                required:
+                - id
+                - since
+                type: object
               conditions:
                 description: 'Conditions: Ready, Reconciling, Stalled, Configured,
                   Held, HolderAvailable.'
@@ -259,6 +309,20 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              due:
+                description: Due is why the applier would run now if it were alone,
+                  without a new commit. gitmirror asks for that at a safe moment.
+                enum:
+                - Manual
+                - Repair
+                - Refusal
+                - ForeignCommit
+                - Publish
+                - CatchUp
+                - SpecChanged
+                - Dependency
+                - Drift
+                type: string
               history:
                 description: History is the last 20 operations that changed something
                   or failed, newest first.
@@ -290,8 +354,9 @@ spec:
                             of status.history.
                           type: string
                         historyTotal:
-                          description: HistoryTotal is totalReconciliations in the
-                            first entry of status.history.
+                          description: |-
+                            HistoryTotal is totalReconciliations in the first entry of status.history. For an Application, it counts the full
+                            syncs.
                           format: int64
                           type: integer
                         readyReason:
@@ -339,11 +404,42 @@ spec:
                         Kustomization has not been resumed. Absent if the operation was not recorded beforehand.
                       format: int64
                       type: integer
+                    inputsDigest:
+                      description: |-
+                        InputsDigest identifies the versions of the ConfigMaps, Secrets and includes that the Kustomization reads, and not
+                        their content. Absent if it reads none.
+                      type: string
                     message:
                       description: Message says why the operation failed, or what
                         it waits for.
                       maxLength: 1024
                       type: string
+                    objects:
+                      description: Objects are the only objects that the operation
+                        syncs. Absent if it is about all.
+                      items:
+                        description: ObjectReference names an object of any kind.
+                        properties:
+                          group:
+                            description: Group of the object. Optional.
+                            type: string
+                          kind:
+                            description: Kind of the object.
+                            type: string
+                          name:
+                            description: Name of the object.
+                            type: string
+                          namespace:
+                            description: Namespace of the object. Absent if it has
+                              none.
+                            type: string
+                        required:
+                        - kind
+                        - name
+                        type: object
+                      maxItems: 200
+                      type: array
+                      x-kubernetes-list-type: atomic
                     origin:
                       description: Origin says where the operation comes from.
                       enum:
@@ -371,7 +467,15 @@ spec:
                       - ForeignCommit
                       - Publish
                       - CatchUp
+                      - SpecChanged
+                      - Dependency
+                      - Drift
                       type: string
+                    repeats:
+                      description: Repeats is how many syncs in a row before this
+                        one failed with the same commit, or corrected drift.
+                      format: int32
+                      type: integer
                     requestID:
                       description: RequestID is the id of the request that this operation
                         carries out. Absent if there was no request.
@@ -386,10 +490,19 @@ spec:
                         Absent until the operation has ended.
                       maxLength: 64
                       type: string
-                    sourceRef:
+                    retry:
                       description: |-
-                        SourceRef is namespace and name of the GitRepository that has the commit. Other operations on this GitRepository
-                        wait until kustomize-controller has read it for this operation.
+                        Retry says when a failed operation is tried again. Absent if the applier's settings do not cover the failure;
+                        gitmirror then waits 15 seconds, and twice as long each time, up to ten minutes.
+                      properties:
+                        after:
+                          description: After is the time from the end of the operation
+                            to the next try. Absent if the applier would not try again.
+                          type: string
+                      type: object
+                    sourceRef:
+                      description: SourceRef is namespace and name of the GitRepository
+                        that has the commit.
                       type: string
                     specDigest:
                       description: |-
@@ -446,6 +559,7 @@ spec:
                     - Stale
                     - Rejected
                     - RequestFailed
+                    - Deferred
                     type: string
                   token:
                     description: Token of the operation that carried out the request.
@@ -475,6 +589,7 @@ spec:
                     - Stale
                     - Rejected
                     - RequestFailed
+                    - Deferred
                     type: string
                   token:
                     description: Token of the operation that carried out the request.
@@ -516,8 +631,9 @@ spec:
                           of status.history.
                         type: string
                       historyTotal:
-                        description: HistoryTotal is totalReconciliations in the first
-                          entry of status.history.
+                        description: |-
+                          HistoryTotal is totalReconciliations in the first entry of status.history. For an Application, it counts the full
+                          syncs.
                         format: int64
                         type: integer
                       readyReason:
@@ -565,11 +681,41 @@ spec:
                       Kustomization has not been resumed. Absent if the operation was not recorded beforehand.
                     format: int64
                     type: integer
+                  inputsDigest:
+                    description: |-
+                      InputsDigest identifies the versions of the ConfigMaps, Secrets and includes that the Kustomization reads, and not
+                      their content. Absent if it reads none.
+                    type: string
                   message:
                     description: Message says why the operation failed, or what it
                       waits for.
                     maxLength: 1024
                     type: string
+                  objects:
+                    description: Objects are the only objects that the operation syncs.
+                      Absent if it is about all.
+                    items:
+                      description: ObjectReference names an object of any kind.
+                      properties:
+                        group:
+                          description: Group of the object. Optional.
+                          type: string
+                        kind:
+                          description: Kind of the object.
+                          type: string
+                        name:
+                          description: Name of the object.
+                          type: string
+                        namespace:
+                          description: Namespace of the object. Absent if it has none.
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    maxItems: 200
+                    type: array
+                    x-kubernetes-list-type: atomic
                   origin:
                     description: Origin says where the operation comes from.
                     enum:
@@ -597,7 +743,15 @@ spec:
                     - ForeignCommit
                     - Publish
                     - CatchUp
+                    - SpecChanged
+                    - Dependency
+                    - Drift
                     type: string
+                  repeats:
+                    description: Repeats is how many syncs in a row before this one
+                      failed with the same commit, or corrected drift.
+                    format: int32
+                    type: integer
                   requestID:
                     description: RequestID is the id of the request that this operation
                       carries out. Absent if there was no request.
@@ -611,10 +765,19 @@ spec:
                       Absent until the operation has ended.
                     maxLength: 64
                     type: string
-                  sourceRef:
+                  retry:
                     description: |-
-                      SourceRef is namespace and name of the GitRepository that has the commit. Other operations on this GitRepository
-                      wait until kustomize-controller has read it for this operation.
+                      Retry says when a failed operation is tried again. Absent if the applier's settings do not cover the failure;
+                      gitmirror then waits 15 seconds, and twice as long each time, up to ten minutes.
+                    properties:
+                      after:
+                        description: After is the time from the end of the operation
+                          to the next try. Absent if the applier would not try again.
+                        type: string
+                    type: object
+                  sourceRef:
+                    description: SourceRef is namespace and name of the GitRepository
+                      that has the commit.
                     type: string
                   specDigest:
                     description: |-
@@ -642,6 +805,10 @@ spec:
                 - requestedAt
                 - token
                 type: object
+              prefetch:
+                description: Prefetch is a pushed commit that gitmirror will ask for
+                  after the quiet period.
+                type: string
               releasingSince:
                 description: |-
                   ReleasingSince is when the holder began to hand the Kustomization back, UTC. After ten minutes the holder leaves
@@ -660,11 +827,45 @@ spec:
                     description: Commit to apply, as a full hash.
                     pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
                     type: string
+                  editedSince:
+                    description: EditedSince is the commit that was applied last,
+                      if only live edits have changed the applied folder since.
+                    type: string
                   id:
                     description: ID of the request; a handled id never runs again.
                     maxLength: 64
                     minLength: 1
                     type: string
+                  objects:
+                    description: Objects are the objects of these edits. An Application
+                      syncs only them, without hooks.
+                    items:
+                      description: ObjectReference names an object of any kind.
+                      properties:
+                        group:
+                          description: Group of the object. Optional.
+                          type: string
+                        kind:
+                          description: Kind of the object.
+                          type: string
+                        name:
+                          description: Name of the object.
+                          type: string
+                        namespace:
+                          description: Namespace of the object. Absent if it has none.
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    maxItems: 200
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  orNewer:
+                    description: |-
+                      OrNewer lets a Kustomization apply a newer commit of the branch, if its source has fetched one. Flux cannot fetch an
+                      older commit, so steady pushes would otherwise make each request Stale.
+                    type: boolean
                   reason:
                     description: Reason is the strongest reason for the request.
                     enum:
@@ -674,6 +875,9 @@ spec:
                     - ForeignCommit
                     - Publish
                     - CatchUp
+                    - SpecChanged
+                    - Dependency
+                    - Drift
                     type: string
                   requestedAt:
                     description: RequestedAt is when the request was made, UTC.
@@ -686,7 +890,8 @@ spec:
                   sameAs:
                     description: |-
                       SameAs is a commit at which the applied folder says the same, if that was applied last. An Application is then not
-                      synced again, because each sync runs its hooks. Absent if the folder has changed.
+                      synced again, because each sync runs its hooks. A Kustomization does not run for the live edits of others. Absent
+                      if the folder has changed.
                     type: string
                 required:
                 - commit
@@ -768,10 +973,40 @@ spec:
                       the applier does not say it.
                     maxLength: 63
                     type: string
+                  otherConsumers:
+                    description: |-
+                      OtherConsumers are the first 20 users of the GitRepository that no trigger holds: Kustomizations, and the HelmCharts
+                      of HelmReleases. They apply each commit that it fetches.
+                    items:
+                      description: ObjectReference names an object of any kind.
+                      properties:
+                        group:
+                          description: Group of the object. Optional.
+                          type: string
+                        kind:
+                          description: Kind of the object.
+                          type: string
+                        name:
+                          description: Name of the object.
+                          type: string
+                        namespace:
+                          description: Namespace of the object. Absent if it has none.
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    maxItems: 20
+                    type: array
+                    x-kubernetes-list-type: atomic
                   path:
                     description: Path of the folder that the applier applies, from
                       the root of the repository. "." is the root itself.
                     type: string
+                  prefetch:
+                    description: Prefetch is true if there are no other consumers.
+                      The GitRepository then fetches a push during the quiet period.
+                    type: boolean
                   substitution:
                     description: Substitution says whether Flux replaces variables
                       in the documents. Absent if it does not.

@@ -1,0 +1,64 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// DriftCorrection says whether Holdfast corrects live objects that differ from Git although no user edited them.
+// +kubebuilder:validation:Enum=Enabled;Disabled
+type DriftCorrection string
+
+// Values of DriftCorrection.
+const (
+	DriftCorrectionEnabled  DriftCorrection = "Enabled"
+	DriftCorrectionDisabled DriftCorrection = "Disabled"
+)
+
+// MaxObjects is how many objects a request or an operation can name.
+const MaxObjects = 200
+
+// ObjectReference names an object of any kind.
+type ObjectReference struct {
+	// Group of the object. Optional.
+	// +optional
+	Group string `json:"group,omitempty"`
+
+	// Kind of the object.
+	Kind string `json:"kind"`
+
+	// Namespace of the object. Absent if it has none.
+	// +optional
+	Namespace string `json:"namespace,omitempty"`
+
+	// Name of the object.
+	Name string `json:"name"`
+}
+
+// Retry is what the applier's own settings say about the next try after a failed operation.
+type Retry struct {
+	// After is the time from the end of the operation to the next try. Absent if the applier would not try again.
+	// +optional
+	After *metav1.Duration `json:"after,omitempty"`
+}
+
+// ClearanceRequest asks gitmirror whether all edits are in Git. The holder asks before it serves a user's request, and
+// before it hands the applier back.
+type ClearanceRequest struct {
+	// ID of the user's request, or of the hand-back.
+	ID string `json:"id"`
+
+	// Since is when the holder asked, UTC. Without an answer in ten seconds, it takes gitmirror for stopped.
+	Since metav1.Time `json:"since"`
+}
+
+// Clearance is gitmirror's answer to a ClearanceRequest. A new edit changes it.
+type Clearance struct {
+	// ID of the ClearanceRequest.
+	ID string `json:"id"`
+
+	// Obstacle says why the holder must wait. Absent if it may go on.
+	// +optional
+	Obstacle string `json:"obstacle,omitempty"`
+
+	// Token is new each time that an obstacle ends. The holder fetches the branch after it has seen the token.
+	// +optional
+	Token string `json:"token,omitempty"`
+}
