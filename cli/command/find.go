@@ -119,7 +119,7 @@ func (r *releaser) everything(ctx context.Context) ([]held, error) {
 		h := held{trigger: &listed.Items[i], appliedBy: appliedBy(&listed.Items[i])}
 		work = append(work, h)
 		named[h.kustomization()], known[string(h.trigger.UID)] = true, true
-		if op := h.trigger.Status.Operation; op != nil {
+		if op := h.trigger.Status.Operation; op != nil && op.FreezeToken != "" {
 			used[op.SourceRef] = true
 		}
 	}

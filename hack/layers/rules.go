@@ -64,6 +64,7 @@ var Holdfast = Rules{
 		"sidecar/argocd",
 		"sidecar/flux",
 		"sidecar/hold",
+		"sidecar/round",
 		"sidecar/leader/state.go",
 		"sidecar/statuspage/build.go",
 		"sidecar/statuspage/document.go",

@@ -49,7 +49,10 @@ type Applier interface {
 	// Freeze suspends the source, so that what was fetched stays; its controller records token once it has seen that.
 	Freeze(ctx context.Context, source Target, token string) error
 
-	// Thaw gives up what Freeze applied.
+	// FreezeRound suspends the source for a round, and leaves its token as it is.
+	FreezeRound(ctx context.Context, source Target, mark string) error
+
+	// Thaw gives up what Freeze or FreezeRound applied.
 	Thaw(ctx context.Context, source Target) error
 
 	// Fetch makes the source be fetched anew; its controller records token once it has done so.

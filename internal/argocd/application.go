@@ -62,11 +62,26 @@ type Destination struct {
 type SyncPolicy struct {
 	Automated   *Automated `json:"automated,omitempty"`
 	SyncOptions []string   `json:"syncOptions,omitempty"`
+	Retry       *Retry     `json:"retry,omitempty"`
+}
+
+// Retry says how often a failed sync is tried again.
+type Retry struct {
+	Limit   int64   `json:"limit,omitempty"` // negative: without end
+	Backoff Backoff `json:"backoff,omitzero"`
+}
+
+// Backoff says how long to wait before each retry.
+type Backoff struct {
+	Duration    string `json:"duration,omitempty"`
+	Factor      int64  `json:"factor,omitempty"`
+	MaxDuration string `json:"maxDuration,omitempty"`
 }
 
 // Automated says how Argo CD syncs on its own.
 type Automated struct {
 	Prune      bool  `json:"prune,omitempty"`
+	SelfHeal   bool  `json:"selfHeal,omitempty"`
 	AllowEmpty bool  `json:"allowEmpty,omitempty"`
 	Enabled    *bool `json:"enabled,omitempty"` // nil: on
 }
@@ -116,12 +131,14 @@ const (
 
 // ResourceStatus is the result of a comparison for one object.
 type ResourceStatus struct {
+	Resource        `json:",inline"`
 	Status          SyncCode `json:"status,omitempty"` // empty for an object that is not compared, such as a hook
 	RequiresPruning bool     `json:"requiresPruning,omitempty"`
 }
 
 // Revision is a full sync that succeeded.
 type Revision struct {
+	ID              int64       `json:"id"` // counts from 0
 	Revision        string      `json:"revision,omitempty"`
 	DeployStartedAt metav1.Time `json:"deployStartedAt,omitempty"`
 	InitiatedBy     Initiator   `json:"initiatedBy,omitempty"`
@@ -154,8 +171,10 @@ type SyncOperation struct {
 
 // Resource is one applied object.
 type Resource struct {
-	Kind string `json:"kind"`
-	Name string `json:"name"`
+	Group     string `json:"group,omitempty"`
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
 }
 
 // OperationState is the newest operation that the application-controller has begun.
@@ -197,6 +216,13 @@ func (a *Application) Automates() bool {
 
 // RefusesEmpty reports whether a sync of the Application prunes, and must not prune all objects.
 func (a *Application) RefusesEmpty() bool {
-	p := a.Spec.SyncPolicy
-	return p != nil && p.Automated != nil && p.Automated.Prune && !p.Automated.AllowEmpty
+	return a.Automation().Prune && !a.Automation().AllowEmpty
+}
+
+// Automation returns the settings of automated sync, also if that is off.
+func (a *Application) Automation() Automated {
+	if p := a.Spec.SyncPolicy; p != nil && p.Automated != nil {
+		return *p.Automated
+	}
+	return Automated{}
 }

@@ -23,6 +23,11 @@ func ResumedBy(o metav1.Object) string {
 	return annotation(o, v1alpha1.ResumedByAnnotation)
 }
 
+// Round returns the mark of the round for which a holder has suspended the GitRepository o, or "".
+func Round(o metav1.Object) string {
+	return annotation(o, v1alpha1.RoundAnnotation)
+}
+
 // Token returns the newest token on o. It is empty if another client than a holder wrote the token.
 func Token(o metav1.Object) string {
 	return annotation(o, meta.ReconcileRequestAnnotation)

@@ -19,7 +19,7 @@ func Decide(seen Seen) hold.Action {
 		s.Applier.Blocked = "" // no commit waits for the window
 	}
 	if s.Applier.Blocked != "" {
-		act.Recheck = recheckWindows
+		act.RecheckWithin(recheckWindows)
 	}
 	return s.Write(act)
 }
@@ -100,27 +100,36 @@ func (s State) serve() hold.Action {
 	switch {
 	case ask == nil:
 		return act
+	case s.Due() == v1alpha1.ApplySpecChanged:
 	case ask.Reason == v1alpha1.ApplyCatchUp && hold.IsAt(s.Applier.Applied, ask.Commit):
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the commit is synced already")
 	case s.synced(ask):
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the folder says the same as at "+ask.SameAs+", which is synced")
 	case ask.Reason == v1alpha1.ApplyCatchUp && s.begins():
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the hold began without a sync; the next commit is synced, or ask for a sync by annotation")
-	case s.Applier.Blocked != "" && ask.Origin != v1alpha1.OriginManual:
+	}
+	if s.Applier.Blocked != "" && ask.Origin != v1alpha1.OriginManual {
 		return s.postpone(ask)
 	}
 	op := s.NewOperation(ask.Origin)
 	op.RequestID, op.Reason, op.Commit, op.Message = ask.ID, ask.Reason, ask.Commit, "recorded; to be synced"
-	op.SpecDigest = s.Applier.SpecDigest
+	op.SpecDigest, op.Objects = s.Applier.SpecDigest, s.editedObjects(ask)
+	switch { // what differs is drift only if the commit and the spec were synced before
+	case op.Reason != v1alpha1.ApplyDrift:
+	case s.Due() == v1alpha1.ApplySpecChanged:
+		op.Reason = v1alpha1.ApplySpecChanged
+	case !hold.IsAt(s.Applier.Applied, ask.SameAs):
+		op.Reason = v1alpha1.ApplyCatchUp
+	}
 	return hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
 }
 
 // synced reports whether the Application has what the commit says, because the folder has not changed since the last sync. Another sync
 // would only run its hooks again.
 func (s State) synced(ask *hold.Ask) bool {
-	last := s.Trigger.Status.Operation
-	return last != nil && !ask.Reason.ChangesLive() && hold.IsAt(s.Applier.Applied, ask.SameAs) && s.OnApplier(last) &&
-		last.Phase == v1alpha1.OperationSucceeded && last.SpecDigest == s.Applier.SpecDigest
+	last := s.Last()
+	return !ask.Reason.ChangesLive() && ask.Reason != v1alpha1.ApplyDrift && hold.IsAt(s.Applier.Applied, ask.SameAs) &&
+		(last == nil || last.Phase == v1alpha1.OperationSucceeded)
 }
 
 // begins reports whether the hold begins without a sync, because a sync runs hooks, and the user may have left the newest commit

@@ -280,10 +280,10 @@ func TestPatch(t *testing.T) {
 			`{"metadata":{"annotations":{"holdfast.dev/automated-sync":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}}}`},
 		{"a hand-back leaves what the user had turned off", seen(leaving, automates(new(false))),
 			`{"metadata":{"annotations":{"holdfast.dev/automated-sync":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}}}`},
-		{"a sync has the commit, the token and the options of the spec, but never ApplyOutOfSyncOnly", seen(automates(new(false)), func(s *Seen) {
+		{"a sync has the commit, the token and the options of the spec", seen(automates(new(false)), func(s *Seen) {
 			s.Application.Spec.SyncPolicy.SyncOptions = []string{"ApplyOutOfSyncOnly=true", "ServerSideApply=true"}
 		}, operating(false), compared(commit, kept)),
-			`{"metadata":{"annotations":{"holdfast.dev/resumed-by":null}},"operation":{"info":[{"name":"Requested by","value":"ArgoCDTrigger team/web"}],"initiatedBy":{"username":"holdfast-t1","automated":true},"sync":{"prune":true,"revision":"` + commit + `","source":{"path":"apps"},"syncOptions":["ServerSideApply=true"]}},"status":{"operationState":null}}`},
+			`{"metadata":{"annotations":{"holdfast.dev/resumed-by":null}},"operation":{"info":[{"name":"Requested by","value":"ArgoCDTrigger team/web"}],"initiatedBy":{"username":"holdfast-t1","automated":true},"sync":{"prune":true,"revision":"` + commit + `","source":{"path":"apps"},"syncOptions":["ApplyOutOfSyncOnly=true","ServerSideApply=true"]}},"status":{"operationState":null}}`},
 	} {
 		t.Run(row.rule, func(t *testing.T) {
 			body := Patch(row.seen, Decide(row.seen))

@@ -15,7 +15,7 @@
 //
 //	Run     Recorded ── write ──► Asked ──► Syncing ──► Ended
 //
-// If the sync prunes, the write waits until Argo CD has compared the commit, so that no sync deletes all objects.
+// The write of a full sync waits until Argo CD has compared the commit. The sync may be needless, or delete all objects.
 //
 // Each write requires that the Application has not changed since it was read. So a write that arrives late does no harm, and the
 // holder can repeat one whose answer was lost.

@@ -2,6 +2,7 @@ package argocd
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -46,9 +47,26 @@ func (s State) follow() hold.Action {
 		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonSyncFailed, "another client removed .operation from %s during the sync", s.Applier.Name))
 	case Ended:
 		v := judge(&op, s.Seen.Application)
-		return s.RecordVerdict(op, v)
+		return s.end(op, v)
 	}
 	return s.Await(op)
+}
+
+// end records the verdict on a sync, with what Argo CD would do next.
+func (s State) end(op v1alpha1.Operation, v hold.Verdict) hold.Action {
+	op.Phase = v.Phase
+	op.Repeats = s.repeats(op)
+	switch {
+	case v.Phase == v1alpha1.OperationSucceeded:
+		s.Applier.Applied = op.Commit // the history has only full syncs
+	case v.Reason == v1alpha1.ReasonSyncFailed:
+		op.Commit = cmp.Or(op.Commit, revisionOf(s.Seen.Application.Status.OperationState))
+		op.Retry = retry(s.Seen.Application, op)
+		if op.Retry.After == nil {
+			v.Message = fmt.Sprintf("%.850s; no retry is left, so the next sync needs a new commit or a request by annotation", v.Message)
+		}
+	}
+	return s.RecordVerdict(op, v)
 }
 
 // await waits until the application-controller begins the sync, and wakes it from time to time.
@@ -83,10 +101,8 @@ func (s State) start(op v1alpha1.Operation) hold.Action {
 	if s.Other != nil {
 		return s.awaitOther(s.ReportOn(&op))
 	}
-	if a.RefusesEmpty() {
-		if act, passed := s.checkComparison(op); !passed {
-			return act
-		}
+	if act, ready := s.scope(op); !ready {
+		return act
 	}
 	at := hold.Moment(s.Now)
 	op.Phase, op.StartedAt, op.Message = v1alpha1.OperationRunning, &at, "waiting for the application-controller to begin the sync"
@@ -106,12 +122,12 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 	case op.SpecDigest != s.Applier.SpecDigest:
 		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, Message: "the spec of the Application changed after the operation was recorded"}
 	}
-	return nil
+	return s.TakenBack(op)
 }
 
 // judge returns the verdict on a sync that has ended. It enters the commit if the request was for the newest one.
 //
-// Argo CD up to 3.5.1 can turn a full sync into an earlier partial one and report success. So a sync succeeded only if it names no
+// Argo CD up to 3.5.1 can turn a full sync into an earlier partial one and report success. So a full sync succeeded only if it names no
 // resources and has its own entry in status.history, which partial syncs do not get.
 func judge(op *v1alpha1.Operation, a *argocd.Application) hold.Verdict {
 	state := a.Status.OperationState
@@ -123,6 +139,10 @@ func judge(op *v1alpha1.Operation, a *argocd.Application) hold.Verdict {
 		return hold.Failed(v1alpha1.ReasonSyncFailed, "%s", state.Message)
 	case op.Commit != "" && revision != op.Commit:
 		return hold.Failed(v1alpha1.ReasonRevisionMismatch, "Argo CD synced %q, and the commit is %q", revision, op.Commit)
+	case len(op.Objects) > 0:
+		v := applied(revision)
+		v.Message = fmt.Sprintf("synced %d of its objects to %s, without hooks", len(op.Objects), revision)
+		return v
 	case len(state.Operation.Sync.Resources) > 0, entryOf(op, a) == nil:
 		return hold.Failed(v1alpha1.ReasonPartialSync, "Argo CD reports success, but it has synced only some of the objects")
 	}

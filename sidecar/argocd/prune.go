@@ -25,9 +25,14 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 	switch {
 	case refreshing:
 		return s.ReportProgress(op), false
+	case compared.Revision != op.Commit && !a.RefusesEmpty() && op.Reason != v1alpha1.ApplyDrift && op.Reason != v1alpha1.ApplySpecChanged:
+		// The sync needs no check, so it keeps its commit.
 	case compared.Status != argocd.Synced && compared.Status != argocd.OutOfSync:
 		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonSyncFailed, "Argo CD cannot compare the commit: %s", errorsOf(a))), false
 	case compared.Revision != op.Commit && a.Status.ReconciledAt.After(op.RequestedAt.Time):
+		if op.Reason == v1alpha1.ApplyDrift { // what differs may be a push
+			return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeStale, Message: "the branch is at " + compared.Revision}), false
+		}
 		op.Commit = compared.Revision
 		act = s.ReportProgress(op)
 		act.Again = true
@@ -40,7 +45,7 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 			act.Verb = Wake
 		}
 		return act, false
-	case prunesAll(a.Status.Resources):
+	case a.RefusesEmpty() && prunesAll(a.Status.Resources):
 		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonWouldPruneAll,
 			"the commit has no manifests for %s, and a sync would delete all its objects, so nothing was synced. "+
 				"Correct the commit or spec.source, or set spec.syncPolicy.automated.allowEmpty of the Application", s.Applier.Name)), false

@@ -2,7 +2,6 @@ package argocd
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -75,13 +74,4 @@ func (s State) automates(a *argocd.Application) string {
 		return fmt.Sprintf("the holder has turned it off, and it is on again. Find the client that turns it on, and set %s. Before version 3.1, Argo CD cannot turn it off", off)
 	}
 	return ""
-}
-
-// syncOptions returns the options for a sync. It leaves out ApplyOutOfSyncOnly, with which Argo CD trusts its cache and may not look
-// at an object that was edited just before.
-func syncOptions(a *argocd.Application) []string {
-	if a.Spec.SyncPolicy == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(a.Spec.SyncPolicy.SyncOptions), func(o string) bool { return strings.HasPrefix(o, "ApplyOutOfSyncOnly") })
 }

@@ -106,7 +106,7 @@ func Observe(seen Seen) State {
 	ref := t.Spec.ApplicationRef
 	s := State{Seen: seen, State: hold.State{
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin), Lease: seen.Lease,
-		Trigger: hold.Trigger{ObjectMeta: t.ObjectMeta, Kind: "ArgoCDTrigger", Suspend: t.Spec.Suspend, Status: t.Status},
+		Trigger: hold.TriggerOf(t, t.ObjectMeta),
 		Binding: seen.Binding,
 		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
 		Applier: hold.Applier{Name: "Application " + ref.Namespace + "/" + ref.Name, Rest: v1alpha1.ReasonAutomatedSyncOff, Halted: "without automated sync"},
@@ -132,9 +132,6 @@ func (s *State) observe(a *argocd.Application) {
 	if s.WasHeld() {
 		to.Holder = hold.HeldBy(s.ClusterUID, s.Trigger.UID)
 	}
-	if n := len(a.Status.History); n > 0 {
-		to.Applied = a.Status.History[n-1].Revision
-	}
 	op, state := s.Trigger.Status.Operation, a.Status.OperationState
 	if s.InFlight() && s.OnApplier(op) {
 		s.Run = runOf(op, a, s.Now)
@@ -150,7 +147,13 @@ func (s *State) observe(a *argocd.Application) {
 		to.Baseline = v1alpha1.Baseline{Sync: identity(state)}
 		to.Ready = state.Phase == argocd.Succeeded
 	}
-	to.Hold = s.holdOf(a)
+	if n := len(a.Status.History); n > 0 {
+		to.Applied, to.Baseline.HistoryTotal = a.Status.History[n-1].Revision, a.Status.History[n-1].ID+1
+	}
+	if last := s.Last(); last != nil && last.Before.HistoryTotal == to.Baseline.HistoryTotal { // no full sync came since
+		to.Applied = last.AppliedRevision
+	}
+	to.Hold, to.DriftAfter = s.holdOf(a), s.healAfter(a)
 }
 
 // holdOf returns how far the trigger's hold on a is. The refresh that begins a hold leaves no trace on a. So the trigger's status
@@ -264,7 +267,7 @@ func specDigest(a *argocd.Application) string {
 	spec.IgnoreDifferences = nil
 	if spec.SyncPolicy != nil {
 		policy := *spec.SyncPolicy
-		policy.Automated = nil
+		policy.Automated, policy.Retry = nil, nil
 		spec.SyncPolicy = &policy
 	}
 	text, _ := json.Marshal(spec) // no Application that was read fails

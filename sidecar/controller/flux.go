@@ -53,6 +53,12 @@ type Flux struct {
 
 	// Namespace is the namespace of that controller.
 	Namespace string
+
+	// WakeTrigger and WakeSource have Reconcile and ReconcileSource called. SetupWithManager sets them.
+	WakeTrigger, WakeSource Wake
+
+	rounds rounds
+	inputs inputs
 }
 
 // Leader says which kustomize-controller leads.
@@ -88,11 +94,17 @@ func (s fluxSeen) denied(a hold.Action, why string, forbidden bool) hold.Action 
 }
 
 func (s fluxSeen) perform(ctx context.Context, a hold.Action) error {
+	if a.Verb == hold.Fetch {
+		s.flux.rounds.with(client.ObjectKeyFromObject(s.GitRepository), func(l *line) { l.Fetching(a.Token) })
+	}
 	return perform.Action(ctx, s.client, s.flux.Applier, s.Seen, a)
 }
 
 func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.NamespacedName, live bool) (seen, error) {
 	s, err := f.see(ctx, r, trigger, live)
+	if err == nil {
+		err = f.join(ctx, r, trigger, &s)
+	}
 	return fluxSeen{s, f, r.Client}, err
 }
 
@@ -155,9 +167,7 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 		if s.GitRepository, err = get(ctx, read, flux.SourceOf(k), &sourcev1.GitRepository{}); err != nil {
 			return s, err
 		}
-		if s.SourceBusy, err = r.inUse(ctx, flux.SourceOf(k).String(), trigger); err != nil {
-			return s, err
-		}
+		s.InputVersions = f.inputs.versions(ctx, r, flux.Inputs(k), live && !inFlight(trigger))
 	}
 	if op := trigger.Status.Operation; op != nil && op.FreezeToken != "" && !op.Phase.Final() {
 		if s.Frozen, err = get(ctx, read, nameOf(op.SourceRef), &sourcev1.GitRepository{}); err != nil {

@@ -8,7 +8,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -104,92 +103,5 @@ func TestAHandBackThatTheServerNeverTakesEnds(t *testing.T) {
 	}
 	if err := s.store.Get(t.Context(), key, f); !apierrors.IsNotFound(err) {
 		t.Errorf("the trigger still exists after ten minutes (%v); writes: %v", err, s.writes)
-	}
-}
-
-func TestASourceIsClaimedUntilItsRecordIsSeen(t *testing.T) {
-	const source = "team/repo"
-	a, b := types.UID("a-uid"), types.UID("b-uid")
-	nameOfA := types.NamespacedName{Namespace: "team", Name: "a"}
-	s := newStage(t)
-	m := &s.r.memory
-	inUse := func() string {
-		t.Helper()
-		by, err := s.r.inUse(t.Context(), source, &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "b", UID: b}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return by
-	}
-	if !m.take(source, nameOfA, a) {
-		t.Fatal("a free source cannot be reserved")
-	}
-	if m.take(source, types.NamespacedName{Namespace: "team", Name: "b"}, b) {
-		t.Error("two triggers have reserved it")
-	}
-	if by := inUse(); by != "team/a" {
-		t.Errorf("while the record is being written, the source is in use by %q", by)
-	}
-	if !m.take(source, nameOfA, a) {
-		t.Error("its trigger cannot reserve it again after a conflict")
-	}
-	m.written(source, a)
-	s.live = 0
-	if by := inUse(); by != "" || s.live != 1 {
-		t.Errorf("there is no record, and the source is in use by %q after %d reads", by, s.live)
-	}
-	if !m.take(source, types.NamespacedName{Namespace: "team", Name: "b"}, b) {
-		t.Error("a reservation without a record stays")
-	}
-	m.drop(source, b)
-	if m.take(source, nameOfA, a) {
-		t.Error("a reservation ended while its record was being written")
-	}
-}
-
-func TestAnOperationUsesItsSourceUntilItsRunHasReadIt(t *testing.T) {
-	for _, tt := range []struct {
-		name string
-		op   *v1alpha1.Operation
-		want string
-	}{
-		{"no operation", nil, ""},
-		{"recorded", &v1alpha1.Operation{Phase: v1alpha1.OperationRequested}, "team/repo"},
-		{"resumed", &v1alpha1.Operation{Phase: v1alpha1.OperationRunning}, "team/repo"},
-		{"started, and suspended for that", &v1alpha1.Operation{Phase: v1alpha1.OperationSettling, SuspendToken: "t2"}, ""},
-		{"waiting for health since long", &v1alpha1.Operation{Phase: v1alpha1.OperationUnresolved, SuspendToken: "t2"}, ""},
-		{"the source is frozen until the end", &v1alpha1.Operation{Phase: v1alpha1.OperationSettling, SuspendToken: "t2", FreezeToken: "f"}, "team/repo"},
-		{"over", &v1alpha1.Operation{Phase: v1alpha1.OperationSucceeded}, ""},
-	} {
-		if tt.op != nil {
-			tt.op.SourceRef = "team/repo"
-		}
-		if got := uses(&v1alpha1.FluxTrigger{Status: v1alpha1.TriggerStatus{Operation: tt.op}}); got != tt.want {
-			t.Errorf("%s: %q, want %q", tt.name, got, tt.want)
-		}
-	}
-}
-
-func TestOnlyANewOperationReservesItsSource(t *testing.T) {
-	next := func(phase v1alpha1.OperationPhase) *v1alpha1.TriggerStatus {
-		return &v1alpha1.TriggerStatus{Operation: &v1alpha1.Operation{Phase: phase, SourceRef: "team/repo"}}
-	}
-	inFlight := &v1alpha1.FluxTrigger{Status: *next(v1alpha1.OperationRequested)}
-	for _, tt := range []struct {
-		name string
-		was  *v1alpha1.FluxTrigger
-		next *v1alpha1.TriggerStatus
-		want string
-	}{
-		{"a record", &v1alpha1.FluxTrigger{}, next(v1alpha1.OperationRequested), "team/repo"},
-		{"a record after a finished operation", &v1alpha1.FluxTrigger{Status: *next(v1alpha1.OperationFailed)}, next(v1alpha1.OperationRequested), "team/repo"},
-		{"an operation in flight has it already", inFlight, next(v1alpha1.OperationRequested), ""},
-		{"a resume by another client", &v1alpha1.FluxTrigger{}, next(v1alpha1.OperationUnresolved), ""},
-		{"no operation", &v1alpha1.FluxTrigger{}, &v1alpha1.TriggerStatus{}, ""},
-		{"no status", &v1alpha1.FluxTrigger{}, nil, ""},
-	} {
-		if got := records(tt.was, tt.next); got != tt.want {
-			t.Errorf("%s: %q, want %q", tt.name, got, tt.want)
-		}
 	}
 }

@@ -5,10 +5,7 @@ import (
 	"slices"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
-	sourcev1 "github.com/fluxcd/source-controller/api/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -29,7 +26,7 @@ func (r *Reconciler) ofApplier(ctx context.Context, o client.Object) []reconcile
 // ofSource returns the triggers whose Kustomization fetches from a GitRepository.
 func (r *Reconciler) ofSource(ctx context.Context, o client.Object) []reconcile.Request {
 	var appliers kustomizev1.KustomizationList
-	err := r.Client.List(ctx, &appliers, client.MatchingFields{appliersBySource: client.ObjectKeyFromObject(o).String()})
+	err := r.Client.List(ctx, &appliers, client.MatchingFields{appliersBySource: client.ObjectKeyFromObject(o).String()}, client.UnsafeDisableDeepCopy)
 	if err != nil {
 		log.FromContext(ctx).Error(err, "list Kustomizations of a GitRepository")
 		return nil
@@ -39,6 +36,24 @@ func (r *Reconciler) ofSource(ctx context.Context, o client.Object) []reconcile.
 		all = append(all, r.ofApplier(ctx, &appliers.Items[i])...)
 	}
 	return all
+}
+
+// sourceChanged reconciles the triggers of a GitRepository, and the bystanders among them later.
+func (f *Flux) sourceChanged(r *Reconciler) handler.EventHandler {
+	wake := func(ctx context.Context, g client.Object, q queue) {
+		for _, req := range r.ofSource(ctx, g) {
+			if f.rounds.isBystander(req.NamespacedName) {
+				q.AddAfter(req, unhurried)
+			} else {
+				q.Add(req)
+			}
+		}
+	}
+	return handler.Funcs{
+		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) { wake(ctx, e.Object, q) },
+		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) { wake(ctx, e.ObjectNew, q) },
+		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) { wake(ctx, e.Object, q) },
+	}
 }
 
 // ofTarget returns the trigger that a GitTarget names, if it is of this kind.
@@ -80,21 +95,11 @@ func (r *Reconciler) all(ctx context.Context, _ client.Object) []reconcile.Reque
 	return r.triggers(ctx)
 }
 
-// siblings reconciles the triggers that wait for another trigger: because both name the same applier, or because its
-// operation uses the source that they need.
+// siblings reconciles the triggers that wait for another trigger, because both name the same applier.
 func (r *Reconciler) siblings() handler.EventHandler {
-	type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 	line := func(ctx context.Context, t v1alpha1.Trigger, q queue) {
 		for _, req := range r.triggers(ctx, client.MatchingFields{triggersByApplier: types.NamespacedName(t.Applier().NamespacedReference).String()}) {
 			if req.NamespacedName != client.ObjectKeyFromObject(t) {
-				q.Add(req)
-			}
-		}
-	}
-	source := func(ctx context.Context, t v1alpha1.Trigger, q queue) {
-		if used := uses(t); used != "" {
-			key := nameOf(used)
-			for _, req := range r.ofSource(ctx, &sourcev1.GitRepository{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}) {
 				q.Add(req)
 			}
 		}
@@ -105,13 +110,9 @@ func (r *Reconciler) siblings() handler.EventHandler {
 		},
 		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) {
 			line(ctx, e.Object.(v1alpha1.Trigger), q)
-			source(ctx, e.Object.(v1alpha1.Trigger), q)
 		},
 		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) {
 			was, is := e.ObjectOld.(v1alpha1.Trigger), e.ObjectNew.(v1alpha1.Trigger)
-			if uses(was) != uses(is) {
-				source(ctx, was, q)
-			}
 			if inFlight(was) != inFlight(is) || !slices.Equal(was.GetFinalizers(), is.GetFinalizers()) ||
 				was.GetDeletionTimestamp().IsZero() != is.GetDeletionTimestamp().IsZero() {
 				line(ctx, is, q)
@@ -122,7 +123,7 @@ func (r *Reconciler) siblings() handler.EventHandler {
 
 func (r *Reconciler) triggers(ctx context.Context, opts ...client.ListOption) []reconcile.Request {
 	list := r.Kind.List()
-	if err := r.Client.List(ctx, list, opts...); err != nil {
+	if err := r.Client.List(ctx, list, append(opts, client.UnsafeDisableDeepCopy)...); err != nil {
 		log.FromContext(ctx).Error(err, "list the triggers of an object")
 		return nil
 	}

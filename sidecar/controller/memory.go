@@ -13,7 +13,6 @@ import (
 type memory struct {
 	mu       sync.Mutex
 	followed map[types.UID]string // token of the operation this process follows, by trigger
-	claims   map[string]claim     // by namespace/name of a GitRepository
 
 	waiting map[types.NamespacedName]wait // the newest token that kustomize-controller has not handled, by trigger
 }
@@ -22,13 +21,6 @@ type memory struct {
 type wait struct {
 	token string
 	since time.Time
-}
-
-// claim reserves a source for the operation of one trigger until its record can be read from the API.
-type claim struct {
-	trigger types.NamespacedName
-	uid     types.UID
-	writing bool // the record is being written
 }
 
 // follows reports whether this process follows the trigger's operation.
@@ -68,45 +60,4 @@ func (m *memory) waited(trigger types.NamespacedName, token string, now time.Tim
 		m.waiting[trigger] = wait{token, now}
 	}
 	return now.Sub(m.waiting[trigger].since)
-}
-
-// take reserves the source for trigger, which then writes its record. It returns false if another trigger has the source.
-func (m *memory) take(source string, trigger types.NamespacedName, uid types.UID) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.claims == nil {
-		m.claims = map[string]claim{}
-	}
-	if c, taken := m.claims[source]; taken && c.uid != uid {
-		return false
-	}
-	m.claims[source] = claim{trigger: trigger, uid: uid, writing: true}
-	return true
-}
-
-// written notes that the API server has answered the write of the record, with success or with an error.
-func (m *memory) written(source string, uid types.UID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if c, taken := m.claims[source]; taken && c.uid == uid {
-		c.writing = false
-		m.claims[source] = c
-	}
-}
-
-// claimed returns the claim of the source, and whether it belongs to another trigger than uid.
-func (m *memory) claimed(source string, uid types.UID) (claim, bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	c, taken := m.claims[source]
-	return c, taken && c.uid != uid
-}
-
-// drop ends the claim of uid, unless its record is being written again.
-func (m *memory) drop(source string, uid types.UID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if c, taken := m.claims[source]; taken && c.uid == uid && !c.writing {
-		delete(m.claims, source)
-	}
 }

@@ -82,7 +82,7 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 // answers are all outcomes of a request. Their counters start at 0.
 var answers = []v1alpha1.RequestOutcome{
 	v1alpha1.OutcomeSucceeded, v1alpha1.OutcomeFailed, v1alpha1.OutcomeCurrent,
-	v1alpha1.OutcomeStale, v1alpha1.OutcomeRejected, v1alpha1.OutcomeRequestFailed,
+	v1alpha1.OutcomeStale, v1alpha1.OutcomeRejected, v1alpha1.OutcomeRequestFailed, v1alpha1.OutcomeDeferred,
 }
 
 // count returns the number of triggers in the cache whose status matches.

@@ -89,6 +89,14 @@ type seen interface {
 
 // Reconcile performs the next actions of one trigger, until it has to wait or there is nothing to do.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	result, err := r.reconcile(ctx, req)
+	if f, ok := r.Kind.(*Flux); ok && err != nil {
+		f.failed(req.NamespacedName)
+	}
+	return result, err
+}
+
+func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	live := false
 	var moved error
 	var s seen

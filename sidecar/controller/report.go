@@ -2,14 +2,12 @@ package controller
 
 import (
 	"context"
-	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/applier"
 	"github.com/holdfast-gitops/holdfast/internal/report"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -32,16 +30,10 @@ func (r *Reconciler) report(ctx context.Context, s seen, a hold.Action) error {
 	return nil
 }
 
-// write writes the status of the action. An operation that is recorded needs its source for itself.
+// write writes the status of the action.
 func (r *Reconciler) write(ctx context.Context, t v1alpha1.Trigger, a hold.Action) error {
 	if a.Status == nil {
 		return nil
-	}
-	if source := records(t, a.Status); source != "" {
-		if !r.memory.take(source, client.ObjectKeyFromObject(t), t.GetUID()) {
-			return errSourceTaken
-		}
-		defer r.memory.written(source, t.GetUID())
 	}
 	kind, now, next := v1alpha1.KindOf(t), hold.Own(*t.Reported()), hold.Own(*a.Status)
 	err := report.Status(ctx, r.Client, v1alpha1.HolderFieldManager, kind, t, now, next)
@@ -59,9 +51,6 @@ func (r *Reconciler) write(ctx context.Context, t v1alpha1.Trigger, a hold.Actio
 	r.memory.follow(t.GetUID(), next.Operation)
 	return nil
 }
-
-// errSourceTaken means that another trigger has begun to record an operation on the same source since this pass read the cache.
-var errSourceTaken = fmt.Errorf("another trigger is about to use the same source: %w", applier.ErrMoved)
 
 // changes reports whether the action's status differs from what the holder wrote before.
 func changes(s seen, a hold.Action) bool {

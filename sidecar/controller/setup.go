@@ -3,6 +3,7 @@ package controller
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -45,7 +46,6 @@ const (
 	targetsByProvider  = "spec.gitProviderRef"  // name, in the same namespace
 	appliersBySource   = "spec.sourceRef"       // namespace/name of a GitRepository
 	triggersByProvider = "spec.kubeProviderRef" // name
-	triggersBySource   = "status.operation"     // namespace/name of the GitRepository an operation in flight uses
 )
 
 // workers is how many triggers are reconciled at the same time.
@@ -75,8 +75,8 @@ func ClusterUID(ctx context.Context, live client.Reader) (string, error) {
 	return string(ns.UID), nil
 }
 
-// SetupWithManager registers the reconciler, its indexes and its watches. It watches every object that a decision depends on,
-// so a trigger at rest needs no timer.
+// SetupWithManager registers the reconciler, its indexes and its watches. A trigger at rest needs a timer only for its
+// inputs and for drift correction.
 func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) error {
 	if err := addIndexes(ctx, mgr, indexes(r.Kind)); err != nil {
 		return err
@@ -106,9 +106,10 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 func (f *Flux) watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, b *builder.Builder) error {
 	each := handler.EnqueueRequestsFromMapFunc
 	b.Watches(&kustomizev1.Kustomization{}, each(r.ofApplier)).
-		Watches(&sourcev1.GitRepository{}, each(r.ofSource)).
+		Watches(&sourcev1.GitRepository{}, f.sourceChanged(r)).
+		WatchesRawSource(f.connect(&f.WakeTrigger)).
 		WatchesRawSource(source.Channel(f.Changes, each(r.all)))
-	return addIndexes(ctx, mgr, fluxIndexes)
+	return errors.Join(addIndexes(ctx, mgr, fluxIndexes), f.setUpSources(r, mgr))
 }
 
 func addIndexes(ctx context.Context, mgr ctrl.Manager, all []index) error {
@@ -147,12 +148,6 @@ func indexes(k Kind) []index {
 }
 
 var fluxIndexes = []index{
-	{&v1alpha1.FluxTrigger{}, triggersBySource, func(o client.Object) []string {
-		if source := uses(o.(*v1alpha1.FluxTrigger)); source != "" {
-			return []string{source}
-		}
-		return nil
-	}},
 	{&kustomizev1.Kustomization{}, appliersBySource, func(o client.Object) []string {
 		k := o.(*kustomizev1.Kustomization)
 		if k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind {

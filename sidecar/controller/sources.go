@@ -2,66 +2,124 @@ package controller
 
 import (
 	"context"
-	"fmt"
+	"time"
 
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/applier"
+	"github.com/holdfast-gitops/holdfast/sidecar/flux"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
-// One operation at a time uses a source. The status of the triggers says which one does. Two triggers that are reconciled at the
-// same instant do not see each other's record in the cache yet, so the claims of this process decide between them.
+// +kubebuilder:rbac:groups=source.toolkit.fluxcd.io,resources=helmcharts,verbs=list
 
-// inUse returns the trigger whose operation uses source now, other than t; empty if there is none.
-func (r *Reconciler) inUse(ctx context.Context, source string, t *v1alpha1.FluxTrigger) (string, error) {
-	var triggers v1alpha1.FluxTriggerList
-	if err := r.Client.List(ctx, &triggers, client.MatchingFields{triggersBySource: source}); err != nil {
-		return "", fmt.Errorf("list FluxTriggers with an operation on GitRepository %s: %w", source, err)
+// chartsLast is how long a list of HelmCharts is used.
+const chartsLast = time.Minute
+
+type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+
+// charts are the HelmCharts of one GitRepository. helm-controller makes one for each HelmRelease.
+type charts struct {
+	names  []v1alpha1.ObjectReference
+	known  bool // false if they could not be listed
+	readAt time.Time
+}
+
+// ReconcileSource does with one GitRepository what its round needs: it freezes, thaws or prefetches. It also runs for a
+// source without triggers, which a holder may have left frozen.
+func (f *Flux) ReconcileSource(ctx context.Context, r *Reconciler, name types.NamespacedName) (ctrl.Result, error) {
+	g, plan, err := f.planSource(ctx, r, name, chartsLast)
+	if plan.Prefetch { // a HelmRelease may be new
+		g, plan, err = f.planSource(ctx, r, name, 0)
 	}
-	for i := range triggers.Items {
-		if o := &triggers.Items[i]; o.UID != t.UID {
-			return o.Namespace + "/" + o.Name, nil
+	if err != nil || g == nil {
+		return ctrl.Result{}, err
+	}
+	target := applier.Target{NamespacedName: name, UID: g.UID, ResourceVersion: g.ResourceVersion}
+	switch {
+	case plan.Thaw:
+		err = f.Applier.Thaw(ctx, target)
+	case plan.Freeze != "":
+		err = f.Applier.FreezeRound(ctx, target, plan.Freeze)
+	case plan.Prefetch:
+		if err = f.Applier.Fetch(ctx, target, r.NewToken()); err == nil {
+			f.rounds.with(name, func(l *line) { l.Prefetched() })
 		}
 	}
-	c, taken := r.memory.claimed(source, t.UID)
-	switch {
-	case !taken:
-		return "", nil
-	case c.writing:
-		return c.trigger.String(), nil
+	if err != nil && !isMoved(err) { // the watch reports a source that has changed
+		return ctrl.Result{}, err
 	}
-	o, err := get(ctx, r.Live, c.trigger, &v1alpha1.FluxTrigger{})
+	return ctrl.Result{RequeueAfter: plan.Recheck}, nil
+}
+
+// planSource steps the line of a source, with a list of HelmCharts that is younger than maxAge.
+func (f *Flux) planSource(ctx context.Context, r *Reconciler, name types.NamespacedName, maxAge time.Duration) (g *sourcev1.GitRepository, plan round.Plan, err error) {
+	var listed charts
+	var members int
+	f.rounds.with(name, func(l *line) { listed, members = l.charts, l.Len() })
+	if members > 0 && r.Now().Sub(listed.readAt) >= maxAge {
+		listed = listCharts(ctx, r, name)
+	}
+	f.rounds.with(name, func(l *line) {
+		l.charts = listed
+		if g, plan, err = f.step(ctx, r, name, l); g == nil && l.Len() == 0 {
+			delete(f.rounds.lines, name)
+		}
+	})
+	return g, plan, err
+}
+
+func listCharts(ctx context.Context, r *Reconciler, source types.NamespacedName) charts {
+	var list sourcev1.HelmChartList
+	err := r.Live.List(ctx, &list, client.InNamespace(source.Namespace))
 	if err != nil {
-		return "", err
+		log.FromContext(ctx).V(1).Info("cannot list HelmCharts, so the source is not prefetched", "error", err.Error())
 	}
-	if o != nil && o.UID == c.uid && uses(o) == source {
-		return c.trigger.String(), nil
+	found := charts{known: err == nil, readAt: r.Now()}
+	for _, c := range list.Items {
+		if ref := c.Spec.SourceRef; ref.Kind == sourcev1.GitRepositoryKind && ref.Name == source.Name {
+			found.names = append(found.names, v1alpha1.ObjectReference{Kind: sourcev1.HelmChartKind, Namespace: c.Namespace, Name: c.Name})
+		}
 	}
-	r.memory.drop(source, c.uid)
-	return "", nil
+	return found
 }
 
-// uses returns the source that kustomize-controller is to read for the trigger's operation; empty if there is none. It reads the
-// source before it reports that a run has started, and the holder suspends the Kustomization then. The run may wait for health long
-// after that. A source that is frozen for an operation stays in use until the operation ends.
-func uses(t v1alpha1.Trigger) string {
-	op := t.Reported().Operation
-	if !inFlight(t) || op.SuspendToken != "" && op.FreezeToken == "" {
-		return ""
-	}
-	return op.SourceRef
+// setUpSources registers ReconcileSource.
+func (f *Flux) setUpSources(r *Reconciler, mgr ctrl.Manager) error {
+	return ctrl.NewControllerManagedBy(mgr).Named("round").
+		For(&sourcev1.GitRepository{}).
+		Watches(&kustomizev1.Kustomization{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
+			return []reconcile.Request{{NamespacedName: flux.SourceOf(o.(*kustomizev1.Kustomization))}}
+		})).
+		WatchesRawSource(f.connect(&f.WakeSource)).
+		WithOptions(controller.Options{
+			MaxConcurrentReconciles: workers,
+			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](50*time.Millisecond, 5*time.Second),
+		}).
+		Complete(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+			return f.ReconcileSource(ctx, r, req.NamespacedName)
+		}))
 }
 
-// inFlight reports whether the trigger has an operation that is not over.
-func inFlight(t v1alpha1.Trigger) bool {
-	op := t.Reported().Operation
-	return op != nil && !op.Phase.Final()
-}
-
-// records returns the source of the operation that the next status records for a request; empty if it records none.
-func records(t v1alpha1.Trigger, next *v1alpha1.TriggerStatus) string {
-	if next == nil || next.Operation == nil || next.Operation.Phase != v1alpha1.OperationRequested || uses(t) != "" {
-		return ""
+// connect returns a source of events that points wake to the queue of its controller.
+func (f *Flux) connect(wake *Wake) source.Func {
+	return func(_ context.Context, q queue) error {
+		f.rounds.mu.Lock()
+		defer f.rounds.mu.Unlock()
+		*wake = func(name types.NamespacedName, after time.Duration) {
+			q.AddAfter(reconcile.Request{NamespacedName: name}, after)
+		}
+		return nil
 	}
-	return next.Operation.SourceRef
 }

@@ -223,6 +223,10 @@ func (a *stageApplier) Freeze(context.Context, applier.Target, string) error {
 	return (*stage)(a).note("freeze")
 }
 
+func (a *stageApplier) FreezeRound(ctx context.Context, t applier.Target, mark string) error {
+	return a.Freeze(ctx, t, mark)
+}
+
 func (a *stageApplier) Thaw(context.Context, applier.Target) error {
 	return (*stage)(a).note("thaw")
 }

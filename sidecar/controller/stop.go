@@ -6,11 +6,14 @@ import (
 	"fmt"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/perform"
@@ -30,6 +33,23 @@ func (f *Flux) Stop(ctx context.Context, r *Reconciler) error {
 	for i := range triggers.Items {
 		if err := f.stopOne(ctx, r, &triggers.Items[i]); err != nil {
 			failed = append(failed, err)
+		}
+	}
+	return errors.Join(append(failed, f.endRounds(ctx, r))...)
+}
+
+// endRounds resumes the sources that this holder has frozen for a round.
+func (f *Flux) endRounds(ctx context.Context, r *Reconciler) error {
+	var sources sourcev1.GitRepositoryList
+	if err := r.Live.List(ctx, &sources); err != nil {
+		return fmt.Errorf("stop: list GitRepositories: %w", err)
+	}
+	var failed []error
+	for i := range sources.Items {
+		g, own := &sources.Items[i], false
+		name := client.ObjectKeyFromObject(g)
+		if f.rounds.with(name, func(l *line) { own = l.Froze(ownership.Round(g)) }); own {
+			failed = append(failed, f.Applier.Thaw(ctx, applier.Target{NamespacedName: name, UID: g.UID}))
 		}
 	}
 	return errors.Join(failed...)

@@ -8,13 +8,24 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
+// lagsFor is how long observedGeneration may lag before the holder sends a new token. After a change of the spec, it
+// lags for a moment.
+const lagsFor = 2 * time.Second
+
 // Decide returns the next action. The first case that matches wins; the package comment explains the order.
 func Decide(seen Seen) hold.Action {
 	if seen.Trigger == nil || seen.ClusterUID == "" || seen.FreshToken == "" {
 		return hold.Action{}
 	}
 	s := Observe(seen)
-	return s.Write(s.decide())
+	act := s.Write(s.decide())
+	if len(seen.InputVersions) > 0 && s.acts() {
+		act.RecheckWithin(RecheckInputs)
+	}
+	if s.Applier.Hold == hold.Held && lags(seen.Kustomization) {
+		act.RecheckWithin(lagsFor - seen.Waited)
+	}
+	return act
 }
 
 func (s State) decide() hold.Action {
@@ -42,6 +53,8 @@ func (s State) decide() hold.Action {
 		return s.awaitHold()
 	case s.Trace == RunTrace:
 		return s.recordUnseen()
+	case lags(s.Seen.Kustomization) && s.Seen.Waited >= lagsFor:
+		return s.suspend()
 	}
 	return s.serve()
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
 func TestAUsersRequest(t *testing.T) {
@@ -46,19 +47,19 @@ func TestAUsersRequest(t *testing.T) {
 	}
 }
 
-func TestOneOperationAtATimeUsesASource(t *testing.T) {
-	busy := func(s *Seen) { s.SourceBusy = "team/other" }
+func TestARequestWaitsForItsTurn(t *testing.T) {
+	busy := func(s *Seen) { s.Turn.Permit = round.Wait }
 	check(t, []row{
-		{"a request waits, and is checked again after ten seconds", seen(held, request("r1", c1), busy), "Wait 10s | " + atRest},
-		{"a request for another commit does not fetch", seen(held, request("r1", c2), busy), "Wait 10s | " + atRest},
-		{"a user's request waits", seen(held, annotated("a"), busy), "Wait 10s | " + atRest},
+		{"a request waits, and is checked again after five seconds", seen(held, request("r1", c1), busy), "Wait 5s | " + atRest},
+		{"a request for another commit does not fetch", seen(held, request("r1", c2), busy), "Wait 5s | " + atRest},
+		{"a user's request waits", seen(held, annotated("a"), busy), "Wait 5s | " + atRest},
 		{"a request for the applied commit does not wait", seen(held, succeeded, request("r1", c1), busy), "Wait | " + atRest + " | Request Succeeded | answer r1 Current"},
 		{"a trigger without a request sets no timer", seen(held, busy), "Wait | " + atRest},
 		{"an operation in flight continues", seen(held, operation("Requested"), busy), "Resume holdfast-t1 guarded 5m0s | Ready=True/Succeeded Held=True/Applying | Request Running"},
 	})
 	a := Decide(seen(held, request("r1", c1), busy))
-	if c := a.Status.Conditions[1]; c.Type != "Reconciling" || !strings.Contains(c.Message, "FluxTrigger team/other") {
-		t.Errorf("does not name the other trigger: %+v", c)
+	if c := a.Status.Conditions[1]; c.Type != "Reconciling" || !strings.Contains(c.Message, "GitRepository team/repo") {
+		t.Errorf("does not name the source: %+v", c)
 	}
 }
 

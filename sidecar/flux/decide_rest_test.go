@@ -166,7 +166,9 @@ func TestBehindSinceIsWhenTheSourceWasFirstAhead(t *testing.T) {
 func TestAnUnchangedConditionKeepsItsTransitionTime(t *testing.T) {
 	for name, e := range map[string]edit{"at rest": held, "in an operation": all(held, operation("Running"), resumedWith(t1)), "without a Kustomization": noKustomization} {
 		s := seen(e)
+		request := s.Trigger.Status.Request
 		s.Trigger.Status = *Decide(s).Status
+		s.Trigger.Status.Request = request
 		later(7 * time.Second)(&s)
 		got := Decide(s).Status
 		for i, c := range got.Conditions {

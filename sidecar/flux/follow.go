@@ -128,6 +128,10 @@ func (s State) follow() hold.Action {
 		if !s.Seen.Followed && s.Since(resumedAt(&op)) >= unwatched {
 			return s.abandonUnfollowed(op)
 		}
+		if s.Run == Resumed && s.TakenBack(op) != nil { // it waits for a worker of kustomize-controller
+			op.Abandoned = v1alpha1.ReasonTakenBack
+			break
+		}
 		// Flux prunes a resumed Kustomization that is being deleted, so that one is suspended at once.
 		if !s.enough(op) && !s.Leaving() && !s.Deleting {
 			return s.awaitStart(op)

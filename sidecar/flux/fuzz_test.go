@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
 // pieces are the parts of a fuzzed Seen. Each bit of the input selects one of them, in this order.
@@ -32,7 +33,7 @@ var pieces = []edit{
 	func(s *Seen) { s.KubeProvider = nil },
 	func(s *Seen) { s.Kustomization.Spec.Path = "./other" },
 	func(s *Seen) { s.Trigger.Spec.OnDelete = v1alpha1.OnDeleteOrphan },
-	func(s *Seen) { s.SourceBusy = "team/other" },
+	func(s *Seen) { s.Turn.Permit = round.Wait },
 	func(s *Seen) { s.Kustomization.Finalizers = nil },
 	kDeleting(ours), kDeleting(ours, fluxs),
 	func(s *Seen) { s.GitRepository = nil },
@@ -136,7 +137,7 @@ func checkRecord(t *testing.T, s State, a hold.Action) {
 		if !s.InFlight() && a.Verb != hold.Wait && op.Origin != v1alpha1.OriginExternal {
 			t.Errorf("%s in the same pass as the record", a.Verb)
 		}
-		if !s.InFlight() && op.Origin != v1alpha1.OriginExternal && op.Origin != v1alpha1.OriginDeletion && s.SourceBusy != "" {
+		if !s.InFlight() && op.Origin != v1alpha1.OriginExternal && op.Origin != v1alpha1.OriginDeletion && !s.Seen.Turn.May(round.Start) {
 			t.Error("recorded an operation while the source is busy")
 		}
 	}

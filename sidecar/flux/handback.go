@@ -15,6 +15,12 @@ func (s State) leave() hold.Action {
 	if why := s.mustStay(); why != "" {
 		return s.giveUp("it is being deleted and kept suspended (" + why + "), and kustomize-controller does not remove its finalizer")
 	}
+	if last, g := s.LastEdits(), s.Seen.GitRepository; last.Fetch != nil && g != nil &&
+		!s.Seen.Turn.Fetched && g.Status.LastHandledReconcileAt != fetchToken(last.Fetch) {
+		act := s.fetch(last.Fetch)
+		act.RecheckWithin(last.Left)
+		return act
+	}
 	return s.HandBack()
 }
 

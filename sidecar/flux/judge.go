@@ -20,10 +20,17 @@ func (s State) finish(op v1alpha1.Operation) hold.Action {
 	if s.neverRan(op) {
 		return s.Withdraw(op, s.whyWithdrawn(op))
 	}
-	if op.Abandoned == v1alpha1.ReasonForbidden {
-		op.Abandoned = "" // the API server accepted a resume after all
+	if op.Abandoned == v1alpha1.ReasonForbidden || op.Abandoned == v1alpha1.ReasonTakenBack {
+		op.Abandoned = "" // it ran after all
+	}
+	if s.isDeferred(op) {
+		ready := apimeta.FindStatusCondition(s.Seen.Kustomization.Status.Conditions, meta.ReadyCondition)
+		return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeDeferred, Message: ready.Message})
 	}
 	verdict := s.judge(&op)
+	if verdict.Reason == v1alpha1.ReasonNotReady && op.Origin != v1alpha1.OriginExternal {
+		op.Retry = retry(s.Seen.Kustomization)
+	}
 	act := s.RecordVerdict(op, verdict)
 	if op.Abandoned == v1alpha1.ReasonSuspendOwnedElsewhere {
 		act.Event = hold.Warn(op.Abandoned, "%s", s.ownedElsewhere().Message)
@@ -31,11 +38,31 @@ func (s State) finish(op v1alpha1.Operation) hold.Action {
 	return act
 }
 
+// isDeferred reports whether Flux applied nothing for gitmirror's request, because a dependency was not ready.
+func (s State) isDeferred(op v1alpha1.Operation) bool {
+	return s.Run != Gone && op.Origin == v1alpha1.OriginRequest && op.Abandoned == "" && op.By == "" &&
+		awaitsDependency(s.Seen.Kustomization) && !historyMoved(op.Before, s.Applier.Baseline)
+}
+
+// retry returns when Flux would run k again after a failed run. It is nil if k's settings do not decide that.
+func retry(k *kustomizev1.Kustomization) *v1alpha1.Retry {
+	switch reason := readyReason(k); {
+	case apimeta.IsStatusConditionTrue(k.Status.Conditions, meta.StalledCondition):
+		return &v1alpha1.Retry{}
+	case !apimeta.IsStatusConditionFalse(k.Status.Conditions, meta.ReadyCondition),
+		reason == meta.ArtifactFailedReason, reason == meta.DependencyNotReadyReason, reason == meta.HealthCheckCanceledReason:
+		return nil
+	}
+	return &v1alpha1.Retry{After: &metav1.Duration{Duration: k.GetRetryInterval()}}
+}
+
 // neverRan reports whether op left no trace: an operation of the holder that was never resumed, or a resume by another
 // client that was taken back in time. A resume by a manager that applies spec.suspend is kept, because the manager will do
 // it again.
 func (s State) neverRan(op v1alpha1.Operation) bool {
 	switch {
+	case op.Abandoned == v1alpha1.ReasonTakenBack:
+		return s.Run != Gone && s.Trace != RunTrace
 	case s.Run == Gone, s.Trace == RunTrace, op.Origin == v1alpha1.OriginDeletion, op.Abandoned != "" && op.Abandoned != v1alpha1.ReasonForbidden:
 		return false
 	case op.Origin == v1alpha1.OriginExternal:
@@ -66,6 +93,8 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 		return answer(v1alpha1.OutcomeRejected, "the trigger hands its Kustomization back")
 	case refusal != nil:
 		return answer(v1alpha1.OutcomeRejected, refusal.Message)
+	case s.TakenBack(op) != nil:
+		return s.TakenBack(op)
 	case !hold.IsAt(s.Applier.Tip, op.Commit):
 		return answer(v1alpha1.OutcomeStale, "the source went on to "+s.Applier.Tip)
 	case op.SpecDigest != "" && op.SpecDigest != s.Applier.SpecDigest:

@@ -1,15 +1,18 @@
 package flux
 
 import (
+	"fmt"
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/fluxcd/pkg/apis/meta"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
 // Seen is what was read for one decision about a FluxTrigger.
@@ -30,13 +33,19 @@ type Seen struct {
 	// Appliers are all Kustomizations if this one is being deleted, else nil.
 	Appliers []kustomizev1.Kustomization
 
-	// SourceBusy is the trigger whose operation uses the same source now. Empty: none.
-	SourceBusy string
+	// Turn is what the round on the source lets the trigger do.
+	Turn round.Turn
+
+	// Consumers says what else uses the source.
+	Consumers Consumers
+
+	// InputVersions are the resourceVersions of the Kustomization's Inputs.
+	InputVersions []string
 
 	// Frozen is the GitRepository that the operation in flight must freeze, or has frozen. Nil: there is none.
 	Frozen *sourcev1.GitRepository
 
-	// Waited is how long this process has seen the newest token on the Kustomization without it being handled.
+	// Waited is how long this process has seen what Unhandled returns now.
 	Waited time.Duration
 
 	// Followed: this process has followed the operation in flight before.
@@ -101,10 +110,22 @@ func requested(k *kustomizev1.Kustomization) string {
 	return k.Annotations[meta.ReconcileRequestAnnotation]
 }
 
-// Unhandled returns the newest token on k if kustomize-controller has not handled it, else "". k may be nil.
+// Unhandled returns the newest token or generation of k if kustomize-controller has not handled it, else "". k may be nil.
 func Unhandled(k *kustomizev1.Kustomization) string {
-	if k == nil || k.Status.LastHandledReconcileAt == requested(k) {
+	switch {
+	case k == nil:
 		return ""
+	case k.Status.LastHandledReconcileAt != requested(k):
+		return requested(k)
+	case lags(k):
+		return fmt.Sprint(requested(k), " ", k.Generation)
 	}
-	return requested(k)
+	return ""
+}
+
+// lags reports whether k is Ready for an old generation. kustomize-controller leaves it so if its cache lacked the end of
+// the run when it handled the suspend. Flux then runs no dependent of k.
+func lags(k *kustomizev1.Kustomization) bool {
+	observed := k.Status.ObservedGeneration
+	return observed != 0 && observed < k.Generation && apimeta.IsStatusConditionTrue(k.Status.Conditions, meta.ReadyCondition)
 }

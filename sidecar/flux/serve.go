@@ -9,7 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
 // fetchPrefix starts every token with which a holder asks for a fetch. The id of the request follows, so a later pass
@@ -19,16 +21,22 @@ const fetchPrefix = "holdfast-fetch-"
 // serve takes the next request, brings the GitRepository to its commit, and records the operation. It has no other effect in
 // the pass that records.
 func (s State) serve() hold.Action {
-	ask, act := s.NextAsk()
+	ask, act := s.nextAsk()
 	if ask == nil {
 		return act
 	}
 	commit := hold.CommitOf(s.Applier.Tip)
-	if ask.Tip && s.Seen.GitRepository.Status.LastHandledReconcileAt == fetchPrefix+ask.ID && s.fetched().Outcome == v1alpha1.OutcomeStale {
-		ask.Commit = commit // the fetch brought the newest commit, whichever that is
-	}
-	if ask.Commit == "" || ask.Commit != commit {
+	switch {
+	case commit != "" && commit == ask.Commit:
+	case !s.hasFetched(ask):
 		return s.fetch(ask)
+	case !ask.Tip && !ask.OrNewer:
+		return s.Answer(ask, v1alpha1.OutcomeStale, "the branch is at "+s.Applier.Tip)
+	case s.Satisfies(ask, commit):
+		return s.Answer(ask, v1alpha1.OutcomeCurrent, s.Applier.Applied+" is applied already")
+	}
+	if !s.Seen.Turn.May(round.Start) {
+		return s.awaitTurn()
 	}
 	op := s.NewOperation(ask.Origin)
 	op.RequestID, op.Reason, op.Commit, op.Message = ask.ID, ask.Reason, commit, "recorded; to be resumed"
@@ -40,14 +48,34 @@ func (s State) serve() hold.Action {
 	return hold.Action{Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
 }
 
-// fetch asks source-controller to fetch the branch, once for each request, and answers if that did not bring the commit. It
+// nextAsk returns what needs a run. Flux alone runs for each push, and a commit of others' live edits is no push.
+func (s State) nextAsk() (*hold.Ask, hold.Action) {
+	ask, act := s.NextAsk()
+	if ask != nil && ask.Reason != v1alpha1.ApplyForeignCommit && s.Satisfies(ask, ask.SameAs) {
+		return nil, s.Answer(ask, v1alpha1.OutcomeCurrent, "the folder says the same as at "+ask.SameAs+", which is applied")
+	}
+	return ask, act
+}
+
+// fetchToken returns the token of the fetch for ask.
+func fetchToken(ask *hold.Ask) string { return fetchPrefix + ask.ID + ask.Clearance }
+
+// hasFetched reports whether the source has a commit that is not older than ask.
+func (s State) hasFetched(ask *hold.Ask) bool {
+	own := s.Seen.GitRepository.Status.LastHandledReconcileAt == fetchToken(ask) && s.fetchFailure() == ""
+	return s.Applier.Tip != "" && (own || s.Seen.Turn.Fetched)
+}
+
+// fetch asks source-controller to fetch the branch, once for each request, and answers if that failed. It
 // waits for the fetch of another holder, because that holder would not recognise another token.
 func (s State) fetch(ask *hold.Ask) hold.Action {
 	g := s.Seen.GitRepository
-	token, newest, handled := fetchPrefix+ask.ID, g.Annotations[meta.ReconcileRequestAnnotation], g.Status.LastHandledReconcileAt
+	token, newest, handled := fetchToken(ask), g.Annotations[meta.ReconcileRequestAnnotation], g.Status.LastHandledReconcileAt
 	if handled == token {
-		answer := s.fetched()
-		return s.Answer(ask, answer.Outcome, answer.Message)
+		return s.Answer(ask, v1alpha1.OutcomeRequestFailed, s.fetchFailure())
+	}
+	if !s.Seen.Turn.May(round.Fetch) || ownership.Round(g) != "" {
+		return s.awaitTurn()
 	}
 	what := "commit " + ask.Commit
 	if ask.Tip {
@@ -63,22 +91,17 @@ func (s State) fetch(ask *hold.Ask) hold.Action {
 	return act
 }
 
-// fetched returns the answer to a request whose fetch is over and did not bring its commit: RequestFailed if the fetch
-// failed, Stale if the branch has another commit.
-func (s State) fetched() v1alpha1.HandledRequest {
+// fetchFailure returns why the last fetch brought nothing, or "". A round freezes a source only between fetches.
+func (s State) fetchFailure() string {
 	g := s.Seen.GitRepository
 	name := "GitRepository " + g.Namespace + "/" + g.Name
-	ready := apimeta.FindStatusCondition(g.Status.Conditions, meta.ReadyCondition)
-	failed := func(why string) v1alpha1.HandledRequest {
-		return v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, Message: name + why}
-	}
-	switch {
-	case g.Spec.Suspend:
-		return failed(" is suspended and fetches nothing; resume it (spec.suspend)")
+	switch ready := apimeta.FindStatusCondition(g.Status.Conditions, meta.ReadyCondition); {
+	case g.Spec.Suspend && ownership.Round(g) == "":
+		return name + " is suspended and fetches nothing; resume it (spec.suspend)"
 	case ready != nil && ready.Status == metav1.ConditionFalse:
-		return failed(": " + ready.Reason + ": " + strings.ReplaceAll(ready.Message, g.Spec.URL, publicURL(g)))
+		return name + ": " + ready.Reason + ": " + strings.ReplaceAll(ready.Message, g.Spec.URL, publicURL(g))
 	case s.Applier.Tip == "":
-		return failed(" has no artifact")
+		return name + " has no artifact"
 	}
-	return v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeStale, Message: "the branch is at " + s.Applier.Tip}
+	return ""
 }

@@ -45,13 +45,12 @@ func Observe(seen Seen) State {
 	ref := t.Spec.KustomizationRef
 	s := State{Seen: seen, State: hold.State{
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin),
-		Trigger: hold.Trigger{ObjectMeta: t.ObjectMeta, Kind: "FluxTrigger", Suspend: t.Spec.Suspend, Status: t.Status},
+		Trigger: hold.TriggerOf(t, t.ObjectMeta),
 		Binding: seen.Binding,
 		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
 		Applier: hold.Applier{
 			Name: "Kustomization " + ref.Namespace + "/" + ref.Name, Tip: artifactRevision(g), Rest: v1alpha1.ReasonSuspended, Halted: "suspended",
 		},
-		SourceBusy: seen.SourceBusy,
 	}}
 	if s.acts() {
 		s.Lease = seen.Controller.Heartbeat
@@ -75,6 +74,10 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 	a.Baseline, a.SpecDigest, a.Applied = BaselineOf(k), SpecDigest(k), k.Status.LastAppliedRevision
 	a.Ready = apimeta.IsStatusConditionTrue(k.Status.Conditions, meta.ReadyCondition)
 	a.Source, a.Paused = publishedSource(k, s.Seen.GitRepository), paused(s.Seen.GitRepository)
+	if a.Source != nil {
+		a.Source.OtherConsumers, a.Source.Prefetch = s.Seen.Consumers.Others, s.Seen.Consumers.AllHeld
+	}
+	a.InputsDigest, a.Needed, a.DriftAfter = inputsDigest(s.Seen.InputVersions, s.Seen.GitRepository), s.Seen.Turn.Needed, k.Spec.Interval.Duration
 	a.Hold = s.holdOf(k)
 	s.Deleting = !k.DeletionTimestamp.IsZero()
 	s.Contested = a.Manager != "" && s.contested()

@@ -91,6 +91,7 @@ func (s State) progress(r Report, configured, held claim) string {
 // apply that would create the GitTarget.
 func (s State) ready(r Report, configured, held claim) claim {
 	last, op := r.lastFinished(), r.following()
+	due, _ := s.due(r)
 	switch {
 	case configured.reason == v1alpha1.ReasonNotReferenced:
 		return claim{metav1.ConditionTrue, configured.reason, configured.message}
@@ -102,9 +103,9 @@ func (s State) ready(r Report, configured, held claim) claim {
 		return held
 	case last != nil && last.Phase == v1alpha1.OperationFailed:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, sentence(*last)}
-	case op == nil && last != nil && last.SpecDigest != "" && s.OnApplier(last) && last.SpecDigest != s.Applier.SpecDigest:
+	case due == v1alpha1.ApplySpecChanged:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSpecNotApplied, fmt.Sprintf(
-			"the spec of %s changed, and no operation has applied it; the next one will, or: kubectl -n %s annotate --overwrite %s %s %s=\"$(date)\"",
+			"the spec or an input of %s changed, and is applied at the next quiet moment. To apply it now: kubectl -n %s annotate --overwrite %s %s %s=\"$(date)\"",
 			s.Applier.Name, s.Trigger.Namespace, strings.ToLower(s.Trigger.Kind), s.Trigger.Name, v1alpha1.RequestedAtAnnotation)}
 	}
 	return claim{metav1.ConditionTrue, v1alpha1.ReasonSucceeded, s.Applier.Name + " is held"}

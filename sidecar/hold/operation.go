@@ -15,10 +15,6 @@ const (
 	// recheckRefused is after how long to check a refusal again, because no watch reports every reason.
 	recheckRefused = time.Minute
 
-	// recheckBusy is after how long to check again whether the source is in use. No watch reports an operation that another
-	// trigger was about to record and then did not.
-	recheckBusy = 10 * time.Second
-
 	// MaxHistory is how many finished operations are kept.
 	MaxHistory = 20
 
@@ -41,12 +37,13 @@ func Failed(r v1alpha1.Reason, format string, args ...any) Verdict {
 // NewOperation returns an operation that begins now. The FreshToken identifies it.
 func (s State) NewOperation(origin v1alpha1.OperationOrigin) v1alpha1.Operation {
 	return v1alpha1.Operation{
-		Origin:      origin,
-		Phase:       v1alpha1.OperationRequested,
-		Token:       s.FreshToken,
-		ApplierUID:  s.Applier.UID,
-		Before:      s.Applier.Baseline,
-		RequestedAt: Moment(s.Now),
+		Origin:       origin,
+		Phase:        v1alpha1.OperationRequested,
+		Token:        s.FreshToken,
+		ApplierUID:   s.Applier.UID,
+		InputsDigest: s.Applier.InputsDigest,
+		Before:       s.Applier.Baseline,
+		RequestedAt:  Moment(s.Now),
 	}
 }
 
@@ -133,6 +130,7 @@ func changesNothing(op v1alpha1.Operation, history []v1alpha1.Operation) bool {
 	last := history[0]
 	return op.Phase == v1alpha1.OperationSucceeded && last.Phase == v1alpha1.OperationSucceeded &&
 		op.Origin == last.Origin && op.Origin == v1alpha1.OriginRequest && !op.Reason.ChangesLive() &&
+		len(op.Objects) == 0 && op.InputsDigest == last.InputsDigest &&
 		op.ApplierUID == last.ApplierUID && op.SpecDigest == last.SpecDigest && op.AppliedRevision == last.AppliedRevision
 }
 
@@ -143,11 +141,21 @@ func (s State) Withdraw(op v1alpha1.Operation, answer v1alpha1.HandledRequest) A
 		before = &h[0]
 	}
 	r := s.ReportOn(before)
-	if op.Origin != v1alpha1.OriginManual || answer.Outcome != v1alpha1.OutcomeStale { // a user gets the newest commit from the next operation
+	req := s.Trigger.Status.Request
+	takesNewer := op.Origin == v1alpha1.OriginManual || req != nil && req.ID == op.RequestID && req.OrNewer
+	if !takesNewer || answer.Outcome != v1alpha1.OutcomeStale { // else the next operation has the newer commit
 		answer.ID = op.RequestID
 		r.handle(op.Origin, answer)
 	}
 	return Action{Reason: v1alpha1.ReasonApplying, Report: r}
+}
+
+// TakenBack returns the answer to the request of op if gitmirror has taken that back, else nil.
+func (s State) TakenBack(op v1alpha1.Operation) *v1alpha1.HandledRequest {
+	if op.Origin != v1alpha1.OriginRequest || s.Trigger.Status.Request != nil && op.Abandoned != v1alpha1.ReasonTakenBack {
+		return nil
+	}
+	return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "gitmirror took the request back"}
 }
 
 // tellVerdict returns the Event for the end of an operation, or nil. If several requests fail one after the other, only the
@@ -163,6 +171,8 @@ func (s State) tellVerdict(op v1alpha1.Operation, v Verdict) *Event {
 		return nil // there was an Event when the holder found it
 	case v.Reason == v1alpha1.ReasonApplierDeleted:
 		return Warn(v.Reason, "%s", v.Message)
+	case op.Reason == v1alpha1.ApplyDrift && changesNothing(op, h):
+		return nil // it comes at each interval, and Flux has an Event of its own if it changed an object
 	case v.Phase == v1alpha1.OperationSucceeded:
 		return &Event{Reason: v1alpha1.ReasonApplied, Message: fmt.Sprintf("%s: %s (%s)", s.Applier.Name, v.Message, why)}
 	case len(h) > 0 && h[0].Phase == v1alpha1.OperationFailed && h[0].Origin != v1alpha1.OriginExternal && h[0].RequestID != op.RequestID && op.Abandoned == "":

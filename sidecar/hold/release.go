@@ -44,6 +44,9 @@ func (s State) HandBack() Action {
 		if heir := s.heir(); heir != nil {
 			return s.handOver(heir, r)
 		}
+		if wait := s.LastEdits().Wait; wait != nil {
+			return *wait
+		}
 		return s.release(r)
 	case s.awaitsHeir() && s.Adopted() && !s.Overdue():
 		return Action{Reason: v1alpha1.ReasonReleasing, Report: r}
@@ -69,6 +72,10 @@ func (s State) release(r *Report) Action {
 		}
 	}
 	act.Event = &Event{Reason: v1alpha1.ReasonReleased, Message: fmt.Sprintf("%s is handed back: %s", s.Applier.Name, left)}
+	if c := s.Trigger.Status.Clearance; act.Verb == Release && c != nil && c.ID == handBackID && c.Obstacle != "" {
+		act.Event.Warning = true
+		act.Event.Message += ". It may undo edits, because " + c.Obstacle
+	}
 	return act
 }
 

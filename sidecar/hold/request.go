@@ -3,7 +3,6 @@ package hold
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -18,7 +17,14 @@ type Ask struct {
 	Reason v1alpha1.ApplyReason
 	Commit string // if Tip is set: empty until the fetch is over
 	Tip    bool   // the newest commit of the branch, after a fetch
-	SameAs string // as in v1alpha1.ApplyRequest
+
+	Clearance string // the token of gitmirror's clearance; empty if there is none
+
+	// As in v1alpha1.ApplyRequest.
+	SameAs      string
+	OrNewer     bool
+	EditedSince string
+	Objects     []v1alpha1.ObjectReference
 }
 
 // Pending returns gitmirror's request if it has neither an answer nor an operation, else nil.
@@ -33,16 +39,24 @@ func (s State) Pending() *v1alpha1.ApplyRequest {
 	return st.Request
 }
 
-// next returns what to apply next, or nil. A user's annotation is before gitmirror's request.
-func (s State) next() *Ask {
+// next returns what to apply next, or nil and how to wait. A user's annotation is before gitmirror's request.
+func (s State) next() (*Ask, Action) {
+	act := Action{Reason: v1alpha1.ReasonSuspended, Report: s.Report()}
 	st := s.Trigger.Status
 	if id := ManualID(s.Trigger.UID, s.Trigger.Annotations[v1alpha1.RequestedAtAnnotation]); id != "" && (st.LastHandledManual == nil || st.LastHandledManual.ID != id) {
-		return &Ask{ID: id, Origin: v1alpha1.OriginManual, Reason: v1alpha1.ApplyManual, Tip: true}
+		var token string
+		var waits bool
+		if act, token, waits = s.awaitClearance(); !waits {
+			return &Ask{ID: id, Origin: v1alpha1.OriginManual, Reason: v1alpha1.ApplyManual, Tip: true, Clearance: token}, Action{}
+		}
 	}
 	if req := s.Pending(); req != nil {
-		return &Ask{ID: req.ID, Origin: v1alpha1.OriginRequest, Reason: req.Reason, Commit: req.Commit, SameAs: req.SameAs}
+		return &Ask{
+			ID: req.ID, Origin: v1alpha1.OriginRequest, Reason: req.Reason, Commit: req.Commit,
+			SameAs: req.SameAs, OrNewer: req.OrNewer, EditedSince: req.EditedSince, Objects: req.Objects,
+		}, Action{}
 	}
-	return nil
+	return nil, act
 }
 
 // ManualID returns the id of the request that a user makes with a value of the annotation requestedAt, or "" for no value.
@@ -62,23 +76,28 @@ func (s State) NextAsk() (*Ask, Action) {
 		r.reject(s.Pending(), "spec.suspend of this trigger is true")
 		return nil, Action{Reason: v1alpha1.ReasonTriggerSuspended, Report: r}
 	}
-	ask := s.next()
+	ask, wait := s.next()
 	if ask == nil {
-		return nil, Action{Reason: v1alpha1.ReasonSuspended, Report: r}
+		return nil, wait
 	}
 	// A user may set an old value of the annotation again, so only a request of gitmirror is answered from the history.
 	if old := s.ranBefore(ask.ID); old != nil && ask.Origin == v1alpha1.OriginRequest && !s.repeat(*old) {
 		r.answer(*old)
 		return nil, Action{Reason: v1alpha1.ReasonSuspended, Report: r}
 	}
-	if !ask.Tip && !ask.Reason.ChangesLive() && s.isCurrent(ask.Commit) {
+	if s.Satisfies(ask, ask.Commit) {
 		return nil, s.Answer(ask, v1alpha1.OutcomeCurrent, s.Applier.Applied+" is applied already")
 	}
-	if s.SourceBusy != "" { // a fetch now could change what the other operation applies
-		r.Progress = fmt.Sprintf("waiting for the operation of %s %s, which uses the same source", s.Trigger.Kind, s.SourceBusy)
-		return nil, Action{Reason: v1alpha1.ReasonProgressing, Report: r, Recheck: recheckBusy}
-	}
 	return ask, Action{}
+}
+
+// Satisfies reports whether ask needs no operation, because commit is applied and nothing else is due.
+func (s State) Satisfies(ask *Ask, commit string) bool {
+	due := s.Due()
+	if due == v1alpha1.ApplyDrift && ask.Reason != due { // gitmirror asks for that separately, with stricter rules
+		due = ""
+	}
+	return !ask.Tip && !ask.Reason.ChangesLive() && due == "" && s.isCurrent(commit)
 }
 
 // isCurrent reports whether the newest operation of the holder applied commit with the present spec, and nothing has run since.

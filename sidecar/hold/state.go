@@ -24,9 +24,8 @@ type State struct {
 	Granted bool            // the trigger may name an applier in that namespace
 	Unfit   *Refusal        // why the trigger may not hold the applier, even if it is the only trigger; nil if it may
 
-	Applier    Applier
-	Others     []State // the other triggers that name the same applier
-	SourceBusy string  // the trigger whose operation uses the same source now; empty if none
+	Applier Applier
+	Others  []State // the other triggers that name the same applier
 
 	// HandBackWithin is how long a hand-back may take. After that, the applier is left as it is.
 	HandBackWithin time.Duration
@@ -38,6 +37,17 @@ type Trigger struct {
 	Kind    string // such as FluxTrigger
 	Suspend bool   // spec.suspend
 	Status  v1alpha1.TriggerStatus
+
+	CorrectsDrift bool // spec.driftCorrection
+}
+
+// TriggerOf returns what the rules need of a trigger.
+func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
+	spec := t.Common()
+	return Trigger{
+		ObjectMeta: meta, Kind: v1alpha1.KindOf(t), Status: *t.Reported(),
+		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection == v1alpha1.DriftCorrectionEnabled,
+	}
 }
 
 // String returns the trigger for messages.
@@ -84,6 +94,10 @@ type Applier struct {
 	Source     *v1alpha1.TriggerSource
 	Paused     string // why no new revision arrives; empty if nothing prevents it
 	Blocked    string // why a sync window lets it apply only what a user asks for; empty if none does
+
+	InputsDigest string        // identifies what it reads besides its commit and its spec
+	Needed       bool          // a dependent waits until it has applied Tip
+	DriftAfter   time.Duration // how long after an operation it would correct drift if it were alone; 0: it would not
 }
 
 // HeldBy returns how an applier names a trigger as its holder.

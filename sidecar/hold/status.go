@@ -1,7 +1,9 @@
 package hold
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -84,6 +86,7 @@ var own = []v1alpha1.ConditionType{
 func Own(st v1alpha1.TriggerStatus) v1alpha1.TriggerStatus {
 	all := st.Conditions
 	st.Request, st.RepairPending, st.Conditions = nil, false, nil
+	st.Prefetch, st.Clearance = "", nil
 	for _, t := range own {
 		if c := status.Get(all, t); c != nil {
 			st.Conditions = append(st.Conditions, *c)
@@ -119,6 +122,12 @@ func (s State) Write(a Action) Action {
 		st.Holder = s.Lease
 	}
 	s.remember(&st, r, held)
+	st.Due, st.ClearanceRequest = "", s.clearanceRequest(r)
+	if held.status == metav1.ConditionTrue {
+		var wait time.Duration
+		st.Due, wait = s.due(r)
+		a.RecheckWithin(wait)
+	}
 
 	conditions := map[v1alpha1.ConditionType]claim{
 		v1alpha1.ConditionReady:       s.ready(r, configured, held),
@@ -160,7 +169,14 @@ func (s State) remember(st *v1alpha1.TriggerStatus, r Report, held claim) {
 	atRest := held.status == metav1.ConditionTrue && held.reason != v1alpha1.ReasonApplying
 	switch {
 	case atRest, ended, !s.InFlight() && !s.WasHeld() && s.Applier.Hold == Held:
-		st.AtRest = &v1alpha1.Rest{ApplierUID: s.Applier.UID, Baseline: s.Applier.Baseline}
+		rest := v1alpha1.Rest{ApplierUID: s.Applier.UID, Baseline: s.Applier.Baseline, Commit: CommitOf(s.Applier.Applied), FirstSpecDigest: s.Applier.SpecDigest}
+		if ended {
+			rest.Commit = CommitOf(op.AppliedRevision)
+		}
+		if s.WasHeld() {
+			rest.FirstSpecDigest = cmp.Or(st.AtRest.FirstSpecDigest, rest.FirstSpecDigest)
+		}
+		st.AtRest = &rest
 	case !s.WasHeld(), held.reason == v1alpha1.ReasonReleasing && !s.InFlight(), held.reason == v1alpha1.ReasonNotReferenced:
 		st.AtRest = nil
 	}
@@ -179,8 +195,9 @@ func (s State) remember(st *v1alpha1.TriggerStatus, r Report, held claim) {
 	}
 }
 
-// answeredCurrent reports whether a request for tip was answered without an apply, because nothing is to be applied.
+// answeredCurrent reports whether a request for tip has left nothing to apply, although another commit was applied last.
 func (s State) answeredCurrent(tip string, st *v1alpha1.TriggerStatus) bool {
 	ask, answer := s.Trigger.Status.Request, st.LastHandledRequest
-	return ask != nil && answer != nil && answer.ID == ask.ID && answer.Outcome == v1alpha1.OutcomeCurrent && IsAt(tip, ask.Commit)
+	return ask != nil && answer != nil && answer.ID == ask.ID && IsAt(tip, ask.Commit) &&
+		(answer.Outcome == v1alpha1.OutcomeCurrent || answer.Outcome == v1alpha1.OutcomeSucceeded && ask.Reason == v1alpha1.ApplyDependency)
 }

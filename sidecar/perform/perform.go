@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -35,6 +36,11 @@ func Action(ctx context.Context, c client.Client, to applier.Applier, s flux.See
 		// Flux now applies what its source has. Without a fetch, that may be an old commit, which undoes edits that are in
 		// Git already.
 		if g := s.GitRepository; g != nil {
+			if ownership.Round(g) != "" { // the holder of that round may be gone
+				if err := to.Thaw(ctx, target(g, hold.Action{})); err != nil {
+					log.FromContext(ctx).Error(err, "cannot resume the source before the hand-back")
+				}
+			}
 			if err := to.Fetch(ctx, target(g, hold.Action{}), s.FreshToken); err != nil {
 				log.FromContext(ctx).Error(err, "cannot ask for a fetch before the hand-back")
 			}

@@ -103,6 +103,12 @@ func because(op v1alpha1.Operation) string {
 		return "which publishes captured edits"
 	case v1alpha1.ApplyCatchUp:
 		return "to catch up with the branch"
+	case v1alpha1.ApplySpecChanged:
+		return "after a change of the spec or of an input"
+	case v1alpha1.ApplyDependency:
+		return "because another Kustomization depends on it"
+	case v1alpha1.ApplyDrift:
+		return "to correct drift"
 	}
 	return "because gitmirror asked for it"
 }

@@ -13,6 +13,7 @@
 //   - An operation that says Succeeded applied that commit, in full, while it was the operation's turn.
 //   - Nothing stays resumed and unwatched.
 //   - Handing back ends, whatever became of everything else.
+//   - Each round ends, and takes no commit that is older than a request. A chain of dependencies is applied.
 //
 // The simulated controller records what it really applied. The checks use this record, never a status. If a seed breaks
 // a promise, the test prints all steps; `-sim.seed=N` runs it again.

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -27,29 +28,43 @@ import (
 // holder is one process of the real holder: its own reconciler on a client and a cache of the simulated API server. What
 // controller-runtime does around Reconcile is done here.
 type holder struct {
-	w      *World
-	pod    string
-	dead   bool
-	name   string    // of the process, in its pod
-	sees   identity  // who leads, as far as it knows
-	since  time.Time // when it saw that
-	r      *controller.Reconciler
-	flux   *controller.Flux
-	cache  *apiserver.Cache
+	w       *World
+	pod     string
+	dead    bool
+	name    string    // of the process, in its pod
+	sees    identity  // who leads, as far as it knows
+	since   time.Time // when it saw that
+	r       *controller.Reconciler
+	flux    *controller.Flux
+	cache   *apiserver.Cache
+	workers []*worker // one for each trigger, then one for the source
+	*worker           // the one that has its turn
+	doomed  bool      // killed at the pause it is at
+	tokens  int
+}
+
+// worker reconciles one object of a holder.
+type worker struct {
+	key    types.NamespacedName
+	source bool       // the object is the GitRepository, and no trigger
 	pass   *turn.Task // nil: none runs
 	pause  turn.Pause
-	due    map[types.NamespacedName]time.Time // of the next pass for each trigger
+	due    time.Time // of the next pass; zero: none is due
 	fails  int
-	doomed bool // killed at the pause it is at
-	tokens int
 	over   map[*simflux.Run]bool // when it read the Kustomization from the API server last
+}
+
+func (k *worker) add(at time.Time) {
+	if k.due.IsZero() || at.Before(k.due) {
+		k.due = at
+	}
 }
 
 // start starts a process, which lists what there is and looks at each trigger once.
 func (h *holder) start() {
 	w := h.w
 	w.processes++
-	*h = holder{w: w, pod: h.pod, name: fmt.Sprintf("holder-%d", w.processes), sees: w.leads, since: w.now, due: map[types.NamespacedName]time.Time{}}
+	*h = holder{w: w, pod: h.pod, name: fmt.Sprintf("holder-%d", w.processes), sees: w.leads, since: w.now}
 	kinds := []*apiserver.Kind{
 		w.kind(v1alpha1.GroupVersion.WithKind("FluxTrigger")), w.kind(kustomizev1.GroupVersion.WithKind(kustomizev1.KustomizationKind)),
 		w.kind(sourcev1.GroupVersion.WithKind(sourcev1.GitRepositoryKind)), w.kind(v1alpha1.GroupVersion.WithKind("GitTarget")),
@@ -68,8 +83,21 @@ func (h *holder) start() {
 	if w.without != nil {
 		w.without(h)
 	}
-	for _, o := range h.cache.List(kinds[0]) {
-		h.due[types.NamespacedName{Namespace: o.GetNamespace(), Name: o.GetName()}] = w.now
+	for _, m := range w.mirrors {
+		h.workers = append(h.workers, &worker{key: m.trigger, due: w.now})
+	}
+	h.workers = append(h.workers, &worker{key: repo, source: true, due: w.now})
+	h.flux.WakeTrigger, h.flux.WakeSource = h.waker(false), h.waker(true)
+}
+
+// waker returns what wakes the worker of a trigger, or of the source.
+func (h *holder) waker(source bool) controller.Wake {
+	return func(name types.NamespacedName, after time.Duration) {
+		for _, k := range h.workers {
+			if k.source == source && k.key == name {
+				k.add(h.w.now.Add(after))
+			}
+		}
 	}
 }
 
@@ -91,61 +119,81 @@ func (h *holder) steps() []simflux.Step {
 			steps = append(steps, simflux.Step{What: h.name + " sees a change of a " + k.GVK.Kind, Do: func() { h.deliver(k) }})
 		}
 	}
-	if h.pass != nil {
-		if h.pass.ReadyAt(h.w.now) {
-			steps = append(steps, simflux.Step{What: h.name + " " + h.pass.Next(), Do: h.goOn})
+	for _, k := range h.workers {
+		who := h.name + " for " + k.key.Name
+		if k.source {
+			who = h.name + " for the source"
 		}
-		return steps
-	}
-	if at, ok := h.due[app]; ok && !at.After(h.w.now) {
-		steps = append(steps, simflux.Step{What: h.name + " begins a pass", Do: h.begin})
+		switch {
+		case k.pass != nil && k.pass.ReadyAt(h.w.now):
+			steps = append(steps, simflux.Step{What: who + " " + k.pass.Next(), Do: func() { h.worker = k; h.goOn() }})
+		case k.pass == nil && !k.due.IsZero() && !k.due.After(h.w.now):
+			steps = append(steps, simflux.Step{What: who + " begins a pass", Do: func() { h.worker = k; h.begin() }})
+		}
 	}
 	return steps
 }
 
 // wake returns when the next pass is due; zero: when something changes.
 func (h *holder) wake() time.Time {
-	if h.pass != nil {
-		return h.pass.Until()
+	var next worker
+	for _, k := range h.workers {
+		if k.pass == nil && k.due.After(h.w.now) {
+			next.add(k.due)
+		}
 	}
-	return h.due[app]
+	return next.due
 }
 
-// deliver takes in one change. Every change wakes the trigger: which watch maps what is the manager's, and tested with it.
+// deliver takes in one change. It wakes all workers, unless it is about one member of the chain: which watch maps what is
+// the manager's, and tested with it.
 func (h *holder) deliver(k *apiserver.Kind) {
-	if _, ok := h.cache.Advance(k); ok {
+	switch c, ok := h.cache.Advance(k); {
+	case !ok:
+	case slices.Contains(chain, c.Key):
+		h.flux.WakeTrigger(c.Key, 0)
+		h.flux.WakeSource(repo, 0)
+	default:
 		h.enqueue(h.w.now)
 	}
 }
 
 func (h *holder) enqueue(at time.Time) {
-	if was, there := h.due[app]; !there || at.Before(was) {
-		h.due[app] = at
+	for _, k := range h.workers {
+		k.add(at)
 	}
 }
 
 // begin starts a pass.
 func (h *holder) begin() {
-	delete(h.due, app)
-	seen := h.w.promises.passBegins(h)
-	h.pass = turn.Begin("starts", func(pause turn.Pause) {
-		h.pause = pause
-		ctx := log.IntoContext(context.Background(), logr.New(ear{w: h.w}))
-		res, err := h.r.Reconcile(ctx, ctrl.Request{NamespacedName: app})
+	k, seen := h.worker, ""
+	if k.due = (time.Time{}); k == h.workers[0] {
+		seen = h.w.promises.passBegins(h)
+	}
+	k.pass = turn.Begin("starts", func(pause turn.Pause) {
+		k.pause = pause
+		res, err := h.reconcile(log.IntoContext(context.Background(), logr.New(ear{w: h.w})), k)
 		switch {
 		case err != nil:
-			h.enqueue(h.w.now.Add(min(50*time.Millisecond<<min(h.fails, 10), 30*time.Second)))
-			h.fails++
+			k.add(h.w.now.Add(min(50*time.Millisecond<<min(k.fails, 10), 30*time.Second)))
+			k.fails++
 			h.w.told.add(h.w, fmt.Sprintf("%s's pass fails: %v", h.name, err))
 		case res.RequeueAfter > 0:
-			h.fails = 0
-			h.enqueue(h.w.now.Add(res.RequeueAfter))
+			k.fails = 0
+			k.add(h.w.now.Add(res.RequeueAfter))
 		default:
-			h.fails = 0
+			k.fails = 0
 		}
 		h.w.promises.passEnds(h, seen, err)
 	})
 	h.goOn()
+}
+
+func (h *holder) reconcile(ctx context.Context, k *worker) (ctrl.Result, error) {
+	if k.source {
+		return h.flux.ReconcileSource(ctx, h.r, k.key)
+	}
+	return h.r.Reconcile(ctx, ctrl.Request{NamespacedName: k.key})
 }
 
 func (h *holder) goOn() {
@@ -160,10 +208,12 @@ func (h *holder) goOn() {
 
 // kill is kill -9.
 func (h *holder) kill() {
-	if h.pass != nil {
-		h.pass.Kill()
+	for _, k := range h.workers {
+		if k.pass != nil {
+			k.pass.Kill()
+		}
 	}
-	h.dead, h.doomed, h.pass = true, false, nil
+	h.dead, h.doomed, h.workers = true, false, nil
 }
 
 // read is one read from the API server.

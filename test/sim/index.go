@@ -20,12 +20,6 @@ var indexes = []apiserver.Index{
 	{Of: v1alpha1.GroupVersion.WithKind("FluxTrigger"), Field: "spec.kubeProviderRef", Keys: func(o client.Object) []string {
 		return []string{o.(*v1alpha1.FluxTrigger).Spec.KubeProviderRef.Name}
 	}},
-	{Of: v1alpha1.GroupVersion.WithKind("FluxTrigger"), Field: "status.operation", Keys: func(o client.Object) []string {
-		if op := o.(*v1alpha1.FluxTrigger).Status.Operation; op != nil && !op.Phase.Final() {
-			return []string{op.SourceRef}
-		}
-		return nil
-	}},
 	{Of: v1alpha1.GroupVersion.WithKind("GitTarget"), Field: "spec.applyTriggerRef", Keys: func(o client.Object) []string {
 		if ref := o.(*v1alpha1.GitTarget).Spec.ApplyTriggerRef; ref != nil {
 			return []string{ref.Name}

@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -18,6 +20,9 @@ const retry = 30 * time.Second
 // failure.
 type mirror struct {
 	w       *World
+	trigger types.NamespacedName
+	ofChain bool // it accepts newer commits, and asks for what the holder says is due
+	follows bool // it asks for each push
 	asked   int
 	wants   bool      // there was a push or an edit since its last request
 	again   time.Time // when it asks again for what did not come off; zero: it does not
@@ -26,7 +31,7 @@ type mirror struct {
 
 // step returns what gitmirror can do now, or nil.
 func (m *mirror) step() func() {
-	f := m.w.trigger()
+	f := m.w.triggerNamed(m.trigger)
 	if f == nil || !f.DeletionTimestamp.IsZero() {
 		return nil
 	}
@@ -35,7 +40,12 @@ func (m *mirror) step() func() {
 	}
 	req, h := f.Status.Request, f.Status.LastHandledRequest
 	answered := req != nil && h != nil && h.ID == req.ID
-	if !answered || !m.again.IsZero() || m.retries == 0 || h.Outcome == v1alpha1.OutcomeSucceeded || h.Outcome == v1alpha1.OutcomeCurrent {
+	applied := answered && (h.Outcome == v1alpha1.OutcomeSucceeded || h.Outcome == v1alpha1.OutcomeCurrent)
+	behind := req == nil || answered && req.Commit != m.w.Repo.Head().Hash
+	if m.ofChain && (f.Status.Due != "" && (behind || applied) || m.follows && behind) {
+		return func() { m.wants = true }
+	}
+	if !answered || !m.again.IsZero() || m.retries == 0 || applied {
 		return nil
 	}
 	return func() {
@@ -52,8 +62,8 @@ func (m *mirror) ask(f *v1alpha1.FluxTrigger) {
 	}
 	m.asked++
 	u := &apiserver.Object{Object: map[string]any{"status": map[string]any{"request": map[string]any{
-		"id": fmt.Sprintf("request-%d", m.asked), "reason": string(v1alpha1.ApplyForeignCommit), "commit": head.Hash, "revision": head.Revision(),
-		"requestedAt": m.w.now.UTC().Format(time.RFC3339),
+		"id": fmt.Sprintf("%s-%d", f.Name, m.asked), "reason": string(cmp.Or(f.Status.Due, v1alpha1.ApplyForeignCommit)), "commit": head.Hash, "revision": head.Revision(),
+		"orNewer": m.ofChain, "requestedAt": m.w.now.UTC().Format(time.RFC3339),
 	}}}}
 	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("FluxTrigger"))
 	u.SetNamespace(f.Namespace)

@@ -80,6 +80,12 @@ func (p *promises) breaks(format string, args ...any) {
 // changed is told of every change there is.
 func (p *promises) changed(c apiserver.Change) {
 	p.w.told.change(p.w, c)
+	if slices.Contains(chain, c.Key) {
+		if c.Kind.GVK.Kind == "FluxTrigger" {
+			p.chainChanged(apiserver.As[v1alpha1.FluxTrigger](c.New))
+		}
+		return
+	}
 	switch c.Kind.GVK.Kind {
 	case kustomizev1.KustomizationKind:
 		p.applierChanged(c)
@@ -212,7 +218,7 @@ func (p *promises) verdict(f *v1alpha1.FluxTrigger, op *v1alpha1.Operation) {
 		}
 		// Somebody else may have resumed it before the operation did; applied is applied. What ended before the record is not.
 		since := op.Origin == v1alpha1.OriginExternal || !p.sent[op.Token][r]
-		done = done || since && r.Full && r.Revision == op.AppliedRevision
+		done = done || since && !slices.Contains(chain, r.Key) && r.Full && r.Revision == op.AppliedRevision
 	}
 	if op.Phase == v1alpha1.OperationSucceeded && !done && op.Origin != v1alpha1.OriginDeletion {
 		p.breaks("Succeeded means applied: operation %s of %s/%s says %q, and no run since its record applied %q in full",
@@ -222,6 +228,9 @@ func (p *promises) verdict(f *v1alpha1.FluxTrigger, op *v1alpha1.Operation) {
 
 // runBegins is told of each run before its first write to a workload.
 func (p *promises) runBegins(r *flux.Run) {
+	if slices.Contains(chain, r.Key) {
+		return
+	}
 	var by *resume
 	for i := range p.resumes {
 		if c := &p.resumes[i]; c.uid == r.UID && c.rv <= r.SeenRV {

@@ -32,6 +32,7 @@ type plan struct {
 	named  map[string]fate // planned, for the first effect of that name
 	quick  bool            // nothing lags: what can happen at once does, in order
 	slow   string          // an actor that only moves if no other actor can
+	chain  bool            // more Kustomizations share the source
 	gate   bool            // CancelHealthCheckOnNewRevision
 
 	without func(*holder) // takes a guard out of each holder that starts; nil: the holder is whole
@@ -45,6 +46,11 @@ func run(p plan, v *Visits, tell bool) (*World, error) {
 	}
 	w.told.on, w.gate, w.orderly, w.without = tell, p.gate, p.quick, p.without
 	w.faults = faults{chance: p.chance, planned: p.fates, named: maps.Clone(p.named)}
+	if p.chain {
+		if err := w.furnishChain(); err != nil {
+			return nil, err
+		}
+	}
 	s := newScheduler(w, p)
 	s.trouble()
 	s.peace()
@@ -75,7 +81,7 @@ type actor struct {
 // trouble goes on until all deeds are done and nothing can happen at once, or for long enough.
 func (s *scheduler) trouble() {
 	w, left := s.w, s.plan.deeds
-	for w.steps < maxTrouble && w.promises.broken == nil {
+	for w.steps < maxTrouble*len(w.mirrors)*len(w.mirrors) && w.promises.broken == nil {
 		actors := s.actors()
 		switch {
 		case len(left) > 0 && s.due(left[0], actors):
@@ -113,8 +119,11 @@ func (s *scheduler) peace() {
 	w.faults = faults{}
 	w.unhealthy = false
 	w.source.Down(false)
+	for _, m := range w.mirrors[1:] {
+		m.retries = 3 // the real gitmirror never gives up
+	}
 	w.told.add(w, "PEACE")
-	until, limit := w.now.Add(peace), w.steps+maxPeace
+	until, limit := w.now.Add(peace), w.steps+maxPeace*len(w.mirrors)
 	for w.promises.broken == nil {
 		actors := s.actors()
 		switch {
@@ -124,6 +133,7 @@ func (s *scheduler) peace() {
 			s.one(actors)
 		case !s.skip(until):
 			w.promises.settled()
+			w.promises.roundsSettled()
 			return
 		}
 	}
@@ -150,8 +160,10 @@ func (s *scheduler) actors() []actor {
 	}
 	add("source", w.source.Steps())
 	add("late", w.lateSteps())
-	if step := w.mirror.step(); step != nil {
-		add("mirror", []flux.Step{{What: "gitmirror looks", Do: step}})
+	for _, m := range w.mirrors {
+		if step := m.step(); step != nil {
+			add("mirror", []flux.Step{{What: "gitmirror looks", Do: step}})
+		}
 	}
 	return all
 }
@@ -228,7 +240,9 @@ func (s *scheduler) skip(until time.Time) bool {
 		earlier(z)
 	}
 	earlier(w.source.Wake())
-	earlier(w.mirror.again)
+	for _, m := range w.mirrors {
+		earlier(m.again)
+	}
 	if wake.IsZero() || wake.After(until) {
 		return false
 	}

@@ -23,7 +23,7 @@ func planOf(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 1))
 	p := plan{
 		seed: seed, often: []float64{0.01, 0.03, 0.1}[r.IntN(3)], chance: []float64{0, 0.05, 0.15}[r.IntN(3)],
-		deeds: []deed{deedNamed("a request to apply")},
+		deeds: []deed{deedNamed("a request to apply")}, chain: seed%8 == 0,
 	}
 	for range 1 + r.IntN(7) {
 		p.deeds = append(p.deeds, deeds[r.IntN(len(deeds))])

@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/sim/flux"
 )
 
-// app names the one Kustomization of the world and its trigger, repo the GitRepository and the GitProvider.
+// app names the Kustomization that users act on and its trigger, repo the GitRepository and the GitProvider.
 var (
 	app  = types.NamespacedName{Namespace: "team", Name: "app"}
 	repo = types.NamespacedName{Namespace: "team", Name: "app"}
@@ -37,8 +37,9 @@ type World struct {
 	revives   time.Time         // when the killed leader's pod gets the lease again; zero: the last one lives
 	leads     identity          // whom the Lease names
 	source    *flux.Source
-	holders   []*holder // one a pod, dead or alive
-	mirror    *mirror
+	holders   []*holder   // one a pod, dead or alive
+	mirror    *mirror     // of app
+	mirrors   []*mirror   // of all triggers
 	late      []*late     // requests that are still on their way
 	arriving  bool        // one of them arrives in this step
 	zombies   []time.Time // until when each process that has lost its lease may still write
@@ -85,7 +86,8 @@ func newWorld(seed uint64, v *Visits) (*World, error) {
 	}
 	w.source = flux.NewSource(w.env())
 	w.lead("pod-1")
-	w.mirror = &mirror{w: w}
+	w.mirror = &mirror{w: w, trigger: app}
+	w.mirrors = []*mirror{w.mirror}
 	return w, nil
 }
 
@@ -145,8 +147,10 @@ func fluxTrigger() *v1alpha1.FluxTrigger {
 }
 
 // trigger returns the trigger as it is; nil when it is gone.
-func (w *World) trigger() *v1alpha1.FluxTrigger {
-	o := w.object(v1alpha1.GroupVersion.WithKind("FluxTrigger"), app)
+func (w *World) trigger() *v1alpha1.FluxTrigger { return w.triggerNamed(app) }
+
+func (w *World) triggerNamed(name types.NamespacedName) *v1alpha1.FluxTrigger {
+	o := w.object(v1alpha1.GroupVersion.WithKind("FluxTrigger"), name)
 	if o == nil {
 		return nil
 	}

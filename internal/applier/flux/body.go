@@ -16,6 +16,7 @@ type fields struct {
 	heldBy    string // empty: the annotation is given up
 	trigger   string // empty: the annotations are given up
 	token     string // empty: the annotation is given up
+	round     string // empty: the annotation is given up
 	resumedBy string // empty: the annotation is given up
 }
 
@@ -39,6 +40,9 @@ func body(gvk schema.GroupVersionKind, t applier.Target, f fields) *unstructured
 	}
 	if f.resumedBy != "" {
 		annotations[v1alpha1.ResumedByAnnotation] = f.resumedBy
+	}
+	if f.round != "" {
+		annotations[v1alpha1.RoundAnnotation] = f.round
 	}
 	if len(annotations) > 0 {
 		metadata["annotations"] = annotations

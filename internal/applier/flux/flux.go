@@ -74,6 +74,12 @@ func (a Applier) Freeze(ctx context.Context, source applier.Target, token string
 	return err
 }
 
+// FreezeRound applies spec.suspend true and the mark to a GitRepository.
+func (a Applier) FreezeRound(ctx context.Context, source applier.Target, mark string) error {
+	_, err := a.apply(ctx, "freeze", gitRepositoryKind, source, fields{suspend: new(true), round: mark})
+	return err
+}
+
 // Thaw gives both fields up. The source stays suspended where somebody else suspended it too.
 func (a Applier) Thaw(ctx context.Context, source applier.Target) error {
 	_, err := a.apply(ctx, "thaw", gitRepositoryKind, source, fields{})

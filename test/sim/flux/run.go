@@ -100,6 +100,12 @@ func (r *run) body() result {
 		r.ready(metav1.ConditionFalse, meta.ArtifactFailedReason, "Source artifact not found, retrying in 30s")
 		return result{after: dependencyRequeue}
 	}
+	for _, d := range obj.Spec.DependsOn {
+		if !r.isReady(d.Name, source.Status.Artifact.Revision) {
+			r.ready(metav1.ConditionFalse, meta.DependencyNotReadyReason, "dependency '"+d.Name+"' is not ready")
+			return result{after: dependencyRequeue}
+		}
+	}
 	err := r.apply(source.Status.Artifact.Revision)
 	switch {
 	case errors.Is(err, errCanceled):
@@ -109,6 +115,18 @@ func (r *run) body() result {
 		return result{after: retryInterval(obj)}
 	}
 	return result{after: obj.Spec.Interval.Duration}
+}
+
+// isReady is checkDependencies, for a dependency with the same namespace and source. It reads from the API server.
+func (r *run) isReady(name, revision string) bool {
+	r.pause("reads its dependency", turn.When{})
+	o, err := r.Client.Server.Get(r.kustomizations, types.NamespacedName{Namespace: r.key.Namespace, Name: name})
+	if err != nil {
+		return false
+	}
+	d := apiserver.As[kustomizev1.Kustomization](o)
+	ready := find(d, meta.ReadyCondition)
+	return ready != nil && ready.Status == metav1.ConditionTrue && d.Status.ObservedGeneration == d.Generation && d.Status.LastAppliedRevision == revision
 }
 
 // apply is KustomizationReconciler.reconcile.

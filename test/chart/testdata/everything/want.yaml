@@ -635,6 +635,12 @@ rules:
   - apiGroups:
     - ""
     resources:
+    - configmaps
+    verbs:
+    - get
+  - apiGroups:
+    - ""
+    resources:
     - namespaces
     verbs:
     - get
@@ -706,6 +712,12 @@ rules:
     - list
     - patch
     - watch
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - helmcharts
+    verbs:
+    - list
 # ==== holder/clusterrolebinding.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

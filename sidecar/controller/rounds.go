@@ -1,0 +1,190 @@
+package controller
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/sidecar/flux"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
+)
+
+// unhurried is how long news waits that only changes the status of an idle trigger. So the status writes of a hundred
+// triggers do not delay the one that has something to apply.
+const unhurried = 3 * time.Second
+
+// rounds has the line of each GitRepository. Each pass of a trigger updates its member there. Under the lock, only the
+// cache is read. The zero value is ready for use.
+type rounds struct {
+	mu     sync.Mutex
+	lines  map[types.NamespacedName]*line // by GitRepository
+	places map[types.NamespacedName]place // by trigger
+}
+
+// line is a round.Line with what else the holder knows about its source.
+type line struct {
+	round.Line
+	triggers  map[string]types.NamespacedName // by member
+	charts    charts
+	consumers flux.Consumers
+}
+
+// place is where a trigger is a member.
+type place struct {
+	source types.NamespacedName
+	member string // its Kustomization
+}
+
+// Wake has an object reconciled after a delay. It must not block.
+type Wake func(name types.NamespacedName, after time.Duration)
+
+func (w Wake) call(name types.NamespacedName, after time.Duration) {
+	if w != nil {
+		w(name, after)
+	}
+}
+
+// line returns the line of a source, and makes it if necessary. The caller holds the lock.
+func (rs *rounds) line(source types.NamespacedName) *line {
+	if rs.lines == nil {
+		rs.lines, rs.places = map[types.NamespacedName]*line{}, map[types.NamespacedName]place{}
+	}
+	if rs.lines[source] == nil {
+		rs.lines[source] = &line{triggers: map[string]types.NamespacedName{}}
+	}
+	return rs.lines[source]
+}
+
+// with calls use with the line of a source, under the lock.
+func (rs *rounds) with(source types.NamespacedName, use func(*line)) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	use(rs.line(source))
+}
+
+// isBystander reports whether the trigger shares its source with others, and has nothing to apply.
+func (rs *rounds) isBystander(trigger types.NamespacedName) bool {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	at, known := rs.places[trigger]
+	return known && rs.line(at.source).Len() > 1 && rs.line(at.source).Phase(at.member) == round.Idle
+}
+
+// join updates the trigger's member in the line of its source, and adds its turn to s.
+func (f *Flux) join(ctx context.Context, r *Reconciler, trigger types.NamespacedName, s *flux.Seen) error {
+	if s.GitRepository == nil {
+		f.leave(trigger)
+		return nil
+	}
+	at := place{client.ObjectKeyFromObject(s.GitRepository), client.ObjectKeyFromObject(s.Kustomization).String()}
+	var before place
+	f.rounds.with(at.source, func(l *line) { s.Turn, before = l.Turn(at.member), f.rounds.places[trigger] })
+	member, holds := flux.MemberOf(*s)
+	if !holds || before != at {
+		f.leave(trigger)
+	}
+	if !holds {
+		return nil
+	}
+	var err error
+	f.rounds.with(at.source, func(l *line) {
+		f.rounds.places[trigger], l.triggers[at.member] = at, trigger
+		changed := l.Join(at.member, member, s.Now)
+		if changed || member.Ask != "" {
+			_, _, err = f.step(ctx, r, at.source, l)
+			f.WakeSource.call(at.source, 0)
+		}
+		s.Turn, s.Consumers = l.Turn(at.member), l.consumers
+	})
+	return err
+}
+
+// leave takes the trigger out of its line.
+func (f *Flux) leave(trigger types.NamespacedName) {
+	f.rounds.mu.Lock()
+	defer f.rounds.mu.Unlock()
+	at, known := f.rounds.places[trigger]
+	delete(f.rounds.places, trigger)
+	if l := f.rounds.lines[at.source]; known && l != nil && l.triggers[at.member] == trigger { // else its heir has the place
+		l.Leave(at.member)
+		delete(l.triggers, at.member)
+		f.WakeSource.call(at.source, 0)
+	}
+}
+
+// failed gives the place of a waiting trigger to the others, because its next pass may fail too.
+func (f *Flux) failed(trigger types.NamespacedName) {
+	f.rounds.mu.Lock()
+	at, known := f.rounds.places[trigger]
+	waits := known && f.rounds.line(at.source).Phase(at.member) == round.Waiting
+	f.rounds.mu.Unlock()
+	if waits {
+		f.leave(trigger)
+	}
+}
+
+// step steps a line, and wakes the triggers for which there is news. It returns the source that the plan is for, or nil
+// if it does not exist. The caller holds the lock.
+func (f *Flux) step(ctx context.Context, r *Reconciler, source types.NamespacedName, l *line) (*sourcev1.GitRepository, round.Plan, error) {
+	g, err := get(ctx, r.Client, source, &sourcev1.GitRepository{})
+	if err != nil || g == nil {
+		return nil, round.Plan{}, err
+	}
+	seen := round.Seen{Now: r.Now(), Source: flux.RoundSource(g), Serial: f.CancelsHealthChecks}
+	if seen.Kustomizations, err = kustomizationsOf(ctx, r.Client, g); err != nil {
+		return nil, round.Plan{}, err
+	}
+	if consumers := flux.ConsumersOf(seen.Kustomizations, l.charts.names, l.charts.known); !consumers.Equal(l.consumers) {
+		l.consumers = consumers
+		for _, trigger := range l.triggers {
+			f.WakeTrigger.call(trigger, unhurried)
+		}
+	}
+	seen.Source.Prefetches = l.consumers.AllHeld && !g.Spec.Suspend
+	plan := l.Step(seen)
+	for _, member := range plan.Turned {
+		f.WakeTrigger.call(l.triggers[member], 0)
+	}
+	return g, plan, nil
+}
+
+// kustomizationsOf returns the Kustomizations of g, and their dependencies.
+func kustomizationsOf(ctx context.Context, cache client.Reader, g *sourcev1.GitRepository) (map[string]round.Kustomization, error) {
+	var list kustomizev1.KustomizationList
+	source := client.ObjectKeyFromObject(g)
+	if err := cache.List(ctx, &list, client.MatchingFields{appliersBySource: source.String()}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the Kustomizations of GitRepository %s: %w", source, err)
+	}
+	all := make(map[string]round.Kustomization, len(list.Items))
+	var dependencies []round.Dependency
+	for i := range list.Items {
+		k := flux.RoundKustomization(&list.Items[i], g)
+		all[client.ObjectKeyFromObject(&list.Items[i]).String()], dependencies = k, append(dependencies, k.DependsOn...)
+	}
+	for _, d := range dependencies {
+		if _, known := all[d.Name]; known {
+			continue
+		}
+		k, err := get(ctx, cache, nameOf(d.Name), &kustomizev1.Kustomization{})
+		if err != nil {
+			return nil, err
+		}
+		if k != nil {
+			all[d.Name] = flux.RoundKustomization(k, g)
+		}
+	}
+	return all, nil
+}
+
+// inFlight reports whether the trigger has an operation that is not over.
+func inFlight(t v1alpha1.Trigger) bool {
+	op := t.Reported().Operation
+	return op != nil && !op.Phase.Final()
+}

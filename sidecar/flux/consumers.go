@@ -1,0 +1,38 @@
+package flux
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
+)
+
+// maxConsumers is how many other consumers a trigger's status names.
+const maxConsumers = 20
+
+// Consumers says what else uses a GitRepository.
+type Consumers struct {
+	Others  []v1alpha1.ObjectReference // those that no trigger holds
+	AllHeld bool                       // it is known that there are none
+}
+
+// Equal reports whether both say the same.
+func (c Consumers) Equal(other Consumers) bool {
+	return c.AllHeld == other.AllHeld && slices.Equal(c.Others, other.Others)
+}
+
+// ConsumersOf returns the consumers of a source. chartsKnown reports whether its HelmCharts could be listed.
+func ConsumersOf(kustomizations map[string]round.Kustomization, charts []v1alpha1.ObjectReference, chartsKnown bool) Consumers {
+	others := slices.Clone(charts)
+	for key, k := range kustomizations {
+		if namespace, name, _ := strings.Cut(key, "/"); !k.Held && !k.Outside {
+			others = append(others, v1alpha1.ObjectReference{Kind: "Kustomization", Namespace: namespace, Name: name})
+		}
+	}
+	slices.SortFunc(others, func(a, b v1alpha1.ObjectReference) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
+	})
+	return Consumers{Others: others[:min(len(others), maxConsumers)], AllHeld: chartsKnown && len(others) == 0}
+}

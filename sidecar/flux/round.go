@@ -1,0 +1,127 @@
+package flux
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	"github.com/fluxcd/pkg/apis/meta"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
+)
+
+const (
+	// reportLineAfter is how long a request waits in line before the status says so. Most wait for a moment only.
+	reportLineAfter = 10 * time.Second
+
+	// recheckLine is how often a member that waits checks its dependencies, which may have other sources.
+	recheckLine = 5 * time.Second
+)
+
+// MemberOf returns what the trigger wants of its source, and false if it holds no Kustomization there.
+func MemberOf(seen Seen) (round.Member, bool) {
+	s := Observe(seen)
+	if seen.GitRepository == nil || !s.HeldByThis() {
+		return round.Member{}, false
+	}
+	m := round.Member{Elsewhere: !s.acts(), Prefetch: s.Trigger.Status.Prefetch}
+	switch op := s.Trigger.Status.Operation; {
+	case s.InFlight():
+		m.Phase, m.Commit = round.Running, op.Commit
+		if op.SourceRef != "" && (op.SuspendToken == "" || op.FreezeToken != "") {
+			m.Phase = round.Starting
+		}
+	case s.Leaving():
+		if ask := s.LastEdits().Fetch; ask != nil {
+			m.Phase, m.Ask, m.Priority = round.Leaving, fetchToken(ask), round.Repair
+		}
+	case s.Refusal() == nil && s.Applier.Hold == hold.Held:
+		if ask, _ := s.nextAsk(); ask != nil {
+			m.Phase, m.Ask, m.Commit, m.Priority = round.Waiting, fetchToken(ask), ask.Commit, s.priority(ask)
+			m.AnyCommit = ask.Reason == v1alpha1.ApplyDependency && hold.IsAt(s.Applier.Applied, ask.SameAs)
+		}
+	}
+	return m, true
+}
+
+func (s State) priority(ask *hold.Ask) round.Priority {
+	switch {
+	case ask.Reason == v1alpha1.ApplyRepair:
+		return round.Repair
+	case ask.SameAs != "" && !ask.Reason.ChangesLive() && s.Due() != v1alpha1.ApplySpecChanged:
+		return round.Unchanged
+	}
+	return round.Changed
+}
+
+// awaitTurn waits for the other Kustomizations of the source.
+func (s State) awaitTurn() hold.Action {
+	turn, source, r := s.Seen.Turn, SourceOf(s.Seen.Kustomization), s.Report()
+	act := hold.Action{Reason: v1alpha1.ReasonProgressing, Report: r, Recheck: recheckLine}
+	switch {
+	case turn.Dependency != "":
+		r.Progress = fmt.Sprintf("waiting until its dependency, Kustomization %s, is ready and up to date", turn.Dependency)
+	case s.Now.Sub(turn.Since) < reportLineAfter:
+		act.Report = nil
+	case turn.Fetched:
+		r.Progress = fmt.Sprintf("waiting for its turn among the Kustomizations of GitRepository %s", source)
+	default:
+		r.Progress = fmt.Sprintf("waiting for the next fetch of GitRepository %s, which other Kustomizations use too", source)
+	}
+	return act
+}
+
+// RoundSource returns what a round must know of g.
+func RoundSource(g *sourcev1.GitRepository) round.Source {
+	token, failed := g.Annotations[meta.ReconcileRequestAnnotation], apimeta.IsStatusConditionFalse(g.Status.Conditions, meta.ReadyCondition)
+	s := round.Source{
+		Commit: hold.CommitOf(artifactRevision(g)), Frozen: ownership.Round(g),
+		Freezable: !g.Spec.Suspend && ownership.Applier(g) == "",
+	}
+	if !g.Spec.Suspend {
+		s.Fetching = token != "" && token != g.Status.LastHandledReconcileAt || !failed && g.Status.ObservedGeneration != g.Generation
+	}
+	if !failed && (!g.Spec.Suspend || s.Frozen != "") {
+		s.Fetched = g.Status.LastHandledReconcileAt
+	}
+	return s
+}
+
+// RoundKustomization returns what a round on g must know of k.
+func RoundKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) round.Kustomization {
+	revision, st := artifactRevision(g), &k.Status
+	out := round.Kustomization{
+		Held: k.Annotations[v1alpha1.HeldByAnnotation] != "", Suspended: k.Spec.Suspend,
+		Ready:   apimeta.IsStatusConditionTrue(st.Conditions, meta.ReadyCondition) && st.ObservedGeneration == k.Generation,
+		Outside: k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind || SourceOf(k) != types.NamespacedName{Namespace: g.Namespace, Name: g.Name},
+		Current: st.LastAppliedRevision == revision,
+		Failed: apimeta.IsStatusConditionFalse(st.Conditions, meta.ReadyCondition) && !awaitsDependency(k) &&
+			(st.LastAttemptedRevision == revision || readyReason(k) == meta.ArtifactFailedReason),
+	}
+	if out.Outside {
+		return out
+	}
+	for _, d := range k.Spec.DependsOn {
+		out.DependsOn = append(out.DependsOn, round.Dependency{Name: cmp.Or(d.Namespace, k.Namespace) + "/" + d.Name, Custom: d.ReadyExpr != ""})
+	}
+	return out
+}
+
+// awaitsDependency reports whether Flux did not run k, because of a dependency.
+func awaitsDependency(k *kustomizev1.Kustomization) bool {
+	return readyReason(k) == meta.DependencyNotReadyReason
+}
+
+func readyReason(k *kustomizev1.Kustomization) string {
+	if ready := apimeta.FindStatusCondition(k.Status.Conditions, meta.ReadyCondition); ready != nil {
+		return ready.Reason
+	}
+	return ""
+}

@@ -1,0 +1,60 @@
+package hold
+
+import (
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// Due returns why the applier would run now if it were alone, although no commit asks for it; or "".
+func (s State) Due() v1alpha1.ApplyReason {
+	reason, _ := s.due(*s.Report())
+	return reason
+}
+
+// due is Due after the report. If nothing is due, wait is the time until drift correction is; 0 if it never is.
+func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
+	a, last := s.Applier, r.lastFinished()
+	if last != nil && !s.OnApplier(last) {
+		last = nil
+	}
+	switch {
+	case !s.WasHeld(), r.following() != nil:
+		return "", 0
+	case s.specChanged(last):
+		return v1alpha1.ApplySpecChanged, 0
+	case a.Needed && a.Tip != a.Applied && (last == nil || !IsAt(a.Tip, last.Commit)):
+		return v1alpha1.ApplyDependency, 0
+	case !s.Trigger.CorrectsDrift, a.DriftAfter == 0, last != nil && last.Phase == v1alpha1.OperationFailed:
+		return "", 0
+	case last != nil && last.FinishedAt != nil && s.Since(*last.FinishedAt) < a.DriftAfter:
+		return "", a.DriftAfter - s.Since(*last.FinishedAt)
+	}
+	return v1alpha1.ApplyDrift, 0
+}
+
+// specChanged reports whether the applier's spec or inputs differ from those of the last operation. If last is nil, the
+// spec at the beginning of the hold counts.
+func (s State) specChanged(last *v1alpha1.Operation) bool {
+	if last == nil {
+		first := s.Trigger.Status.AtRest.FirstSpecDigest
+		return first != "" && first != s.Applier.SpecDigest
+	}
+	return last.SpecDigest != "" && (last.SpecDigest != s.Applier.SpecDigest || last.InputsDigest != s.Applier.InputsDigest)
+}
+
+// Last returns the newest operation on this applier that has ended, or nil.
+func (s State) Last() *v1alpha1.Operation {
+	st := s.Trigger.Status
+	if last := (Report{Operation: st.Operation, History: st.History}).lastFinished(); last != nil && s.OnApplier(last) {
+		return last
+	}
+	return nil
+}
+
+// RecheckWithin makes the holder decide again after wait at the latest. A wait of 0 changes nothing.
+func (a *Action) RecheckWithin(wait time.Duration) {
+	if wait > 0 && (a.Recheck == 0 || wait < a.Recheck) {
+		a.Recheck = wait
+	}
+}

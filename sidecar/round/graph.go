@@ -1,0 +1,107 @@
+package round
+
+import "slices"
+
+// graph answers questions about dependencies, for one Step.
+type graph struct {
+	Seen
+	members map[string]*entry
+
+	// awaited has each Kustomization that a dependent waits for, with the priority that it gets from that.
+	awaited map[string]Priority
+	hopes   map[string]bool
+}
+
+func newGraph(s Seen, members map[string]*entry) graph {
+	g := graph{Seen: s, members: members, awaited: map[string]Priority{}, hopes: map[string]bool{}}
+	for name, k := range s.Kustomizations {
+		switch m := members[name]; {
+		case m != nil && m.Phase == Waiting && (m.fetched || m.Elsewhere):
+			priority := min(m.Priority, awaited)
+			if m.passedOver {
+				priority = min(priority, unfinished)
+			}
+			g.await(name, priority)
+		case !k.Held && !k.Suspended && !k.Outside:
+			g.await(name, awaited)
+		}
+	}
+	return g
+}
+
+// await notes that name waits for its dependencies, and for theirs.
+func (g graph) await(name string, priority Priority) {
+	for _, d := range g.Kustomizations[name].DependsOn {
+		if was, known := g.awaited[d.Name]; !g.isReady(d.Name) && (!known || priority < was) {
+			g.awaited[d.Name] = priority
+			g.await(d.Name, priority)
+		}
+	}
+}
+
+// isReady reports whether Flux accepts name as a dependency, and no operation is about to change that.
+func (g graph) isReady(name string) bool {
+	k, m := g.Kustomizations[name], g.members[name]
+	busy := m != nil && (m.Phase == Running || m.isStarting())
+	return k.Ready && (k.Current || k.Outside) && !busy
+}
+
+// blocks reports whether a dependent must wait for d.
+func (g graph) blocks(d Dependency) bool {
+	if d.Custom || g.isReady(d.Name) {
+		return g.members[d.Name] != nil && g.mayRun(d.Name)
+	}
+	return true
+}
+
+// blocker returns the first dependency that name must wait for, or "".
+func (g graph) blocker(name string) string {
+	all := g.Kustomizations[name].DependsOn
+	if i := slices.IndexFunc(all, g.blocks); i >= 0 {
+		return all[i].Name
+	}
+	return ""
+}
+
+// mayRun reports whether name runs with the source's commit, or can do so in this round.
+func (g graph) mayRun(name string) bool {
+	if hope, known := g.hopes[name]; known {
+		return hope
+	}
+	g.hopes[name] = false // a cycle never runs
+	k, exists := g.Kustomizations[name]
+	unblocked := func() bool {
+		return !slices.ContainsFunc(k.DependsOn, func(d Dependency) bool { return g.blocks(d) && !g.mayRun(d.Name) })
+	}
+	switch m := g.members[name]; {
+	case m == nil:
+		g.hopes[name] = exists && !k.Outside && !k.Suspended && !k.Failed && unblocked()
+	case m.Phase == Starting, m.Phase == Running:
+		g.hopes[name] = m.Commit == g.Source.Commit
+	case m.Phase == Waiting:
+		g.hopes[name] = m.fetched && unblocked()
+	}
+	return g.hopes[name]
+}
+
+// priority returns the place of a member that waits.
+func (g graph) priority(m *entry) Priority {
+	priority := m.Priority
+	if inherited, ok := g.awaited[m.name]; ok {
+		priority = min(priority, inherited)
+	}
+	switch {
+	case m.passedOver && len(g.Kustomizations[m.name].DependsOn) > 0:
+		return min(priority, unfinished)
+	case m.passedOver:
+		return min(priority, passedOver)
+	}
+	return priority
+}
+
+// isChecked reports whether one of the starting members depends on name. A resume of name would fail that member.
+func (g graph) isChecked(name string, starting []*entry) bool {
+	return slices.ContainsFunc(starting, func(m *entry) bool {
+		return slices.ContainsFunc(g.Kustomizations[m.name].DependsOn, func(d Dependency) bool { return d.Name == name })
+	})
+}

@@ -1,0 +1,193 @@
+package round
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+const (
+	// Bound is how long a round may keep its source still.
+	Bound = 30 * time.Second
+
+	// fetchWithin is how long a round waits for a fetch. After that, it begins with the commit that the source has.
+	fetchWithin = 10 * time.Second
+
+	// atOnce is how many members may be resumed and not started. More would wait in the queue of kustomize-controller,
+	// which keeps no order of ours.
+	atOnce = 8
+)
+
+// Plan is what to do with the source. At most one of Freeze, Thaw and Prefetch is set.
+type Plan struct {
+	Freeze   string // suspend the source, with this mark
+	Thaw     bool
+	Prefetch bool // fetch ahead of the requests
+
+	Turned  []string      // the members whose Turn has changed
+	Recheck time.Duration // step again after this time; 0: when an object changes
+}
+
+// queue is the members of one Step, by what they can do.
+type queue struct {
+	starting  []*entry // admitted, and not started
+	hopeful   []*entry // can start in this round
+	ready     []*entry // can start now, the most urgent first
+	unfetched []*entry
+}
+
+// Step ends or begins a round, and gives each member its Turn.
+func (l *Line) Step(s Seen) Plan {
+	for _, e := range l.members {
+		has := e.AnyCommit || e.Commit == s.Source.Commit || s.Source.Fetched != "" && (e.fetch == s.Source.Fetched || e.Ask == s.Source.Fetched)
+		e.fetched = e.Ask != "" && s.Source.Commit != "" && (e.fetched || has)
+	}
+	g := newGraph(s, l.members)
+	q := l.sort(g)
+	if l.isOpen() && l.isOver(s, q) {
+		l.end(s, q)
+	}
+	if !l.isOpen() && l.mayBegin(s, q) {
+		l.began, l.started, l.paused, l.hasFetched = s.Now, 0, time.Time{}, false
+	}
+	if l.isOpen() && !l.yields(q) {
+		l.admit(g, &q)
+	}
+	plan := l.plan(s, q)
+	plan.Turned = l.tell(g, q)
+	return plan
+}
+
+func (l *Line) isOpen() bool { return !l.began.IsZero() }
+
+// sort returns the members by what they can do.
+func (l *Line) sort(g graph) queue {
+	q := queue{unfetched: l.where((*entry).needsFetch)}
+	for _, e := range l.where(func(e *entry) bool { return e.Phase == Waiting || e.Phase == Starting }) {
+		switch {
+		case e.isStarting():
+			if g.Serial || g.Now.Sub(e.admitted) < Bound {
+				q.starting = append(q.starting, e)
+			}
+		case !e.Elsewhere && g.mayRun(e.name):
+			if q.hopeful = append(q.hopeful, e); g.blocker(e.name) == "" {
+				q.ready = append(q.ready, e)
+			}
+		}
+	}
+	slices.SortStableFunc(q.ready, func(a, b *entry) int { return cmp.Compare(g.priority(a), g.priority(b)) })
+	return q
+}
+
+// yields reports whether the round admits no more members, because a Repair or a hand-back needs a newer commit.
+func (l *Line) yields(q queue) bool {
+	return (l.started > 0 || len(q.ready) == 0) && slices.ContainsFunc(q.unfetched, func(e *entry) bool { return e.Priority == Repair })
+}
+
+// isOver reports whether the open round has started all that it can, or has reached the Bound.
+func (l *Line) isOver(s Seen, q queue) bool {
+	return s.Now.Sub(l.began) >= Bound || len(q.starting) == 0 && (len(q.hopeful) == 0 || l.yields(q))
+}
+
+func (l *Line) end(s Seen, q queue) {
+	if s.Now.Sub(l.began) >= Bound {
+		l.expired = s.Source.Commit
+	}
+	l.began = time.Time{}
+	for _, e := range q.hopeful {
+		e.passedOver = true
+	}
+}
+
+// mayBegin reports whether a round begins. The source fetches first, unless all that need a fetch came during the last
+// one. A round that only waits for a dependency is tried once for each commit.
+func (l *Line) mayBegin(s Seen, q queue) bool {
+	if len(q.ready) == 0 && (len(q.hopeful) == 0 || l.expired == s.Source.Commit || l.yields(q)) || s.Serial && len(q.starting) > 0 {
+		l.paused = time.Time{}
+		return false
+	}
+	l.paused = cmp.Or(l.paused, s.Now)
+	wantsFetch := slices.ContainsFunc(q.unfetched, func(e *entry) bool { return !l.hasFetched || e.fetch != "" })
+	moves := len(l.members) > 1 && s.Source.Fetching
+	return !wantsFetch && !moves && !l.Froze(s.Source.Frozen) || s.Now.Sub(l.paused) >= fetchWithin
+}
+
+// admit gives the permit Start to as many members as may start at once.
+func (l *Line) admit(g graph, q *queue) {
+	for _, e := range q.ready {
+		if len(q.starting) >= atOnce || g.Serial && len(q.starting) > 0 {
+			return
+		}
+		if !g.isChecked(e.name, q.starting) {
+			e.admitted, q.starting = g.Now, append(q.starting, e)
+			q.hopeful = slices.DeleteFunc(q.hopeful, func(other *entry) bool { return other == e })
+			l.started++
+		}
+	}
+}
+
+// plan returns what to do with the source. A round of one member does not freeze it.
+func (l *Line) plan(s Seen, q queue) Plan {
+	var p Plan
+	source, mark := s.Source, l.began.UTC().Format(time.RFC3339Nano)
+	switch {
+	case l.isOpen():
+		p.Recheck = l.began.Add(Bound).Sub(s.Now)
+	case !l.paused.IsZero():
+		p.Recheck = l.paused.Add(fetchWithin).Sub(s.Now)
+	}
+	switch {
+	case l.Froze(source.Frozen):
+		p.Thaw = source.Frozen != mark
+	case source.Frozen != "":
+		left := l.leftOf(source.Frozen, s.Now)
+		if p.Thaw = left <= 0; !p.Thaw {
+			p.Recheck = min(left, cmp.Or(p.Recheck, left))
+		}
+	case source.Fetching: // a suspended source would report the fetch as handled
+	case l.isOpen():
+		if source.Freezable && !s.Serial && (len(q.hopeful) > 0 || len(q.starting) > 1) {
+			l.mark, p.Freeze = mark, mark
+		}
+	case source.Prefetches && len(q.starting)+len(q.hopeful)+len(q.unfetched) == 0:
+		p.Prefetch = len(l.where(func(e *entry) bool {
+			return e.Prefetch != "" && e.Prefetch != e.prefetched && e.Prefetch != source.Commit && !e.Elsewhere
+		})) > 0
+	}
+	return p
+}
+
+// leftOf returns how long the freeze of another holder may still last. That holder may have crashed, and its clock may
+// be ahead.
+func (l *Line) leftOf(mark string, now time.Time) time.Duration {
+	if l.found != mark {
+		l.found, l.foundAt = mark, now
+		if began, err := time.Parse(time.RFC3339Nano, mark); err == nil && began.Before(now) {
+			l.foundAt = began
+		}
+	}
+	return l.foundAt.Add(Bound).Sub(now)
+}
+
+// tell sets the Turn of each member, and returns the members for which it is new. One member fetches for all.
+func (l *Line) tell(g graph, q queue) (turned []string) {
+	inUse := slices.ContainsFunc(q.starting, func(e *entry) bool { return g.Serial || e.Elsewhere })
+	mayFetch := !l.isOpen() && !inUse && g.Source.Frozen == "" && len(q.unfetched) > 0
+	for name, e := range l.members {
+		turn := Turn{Permit: Wait, Fetched: e.fetched, Since: e.since}
+		_, turn.Needed = g.awaited[name]
+		switch {
+		case e.isStarting():
+			turn.Permit = Start
+		case mayFetch && e == q.unfetched[0]:
+			turn.Permit = Fetch
+		case e.Phase == Waiting && e.fetched:
+			turn.Dependency = g.blocker(name)
+		}
+		if turn != e.turn {
+			e.turn, turned = turn, append(turned, name)
+		}
+	}
+	slices.Sort(turned)
+	return turned
+}

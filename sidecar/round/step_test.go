@@ -1,0 +1,202 @@
+package round
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+// stage is a Line whose source has the commit c1.
+type stage struct {
+	Line
+	Seen
+	t *testing.T
+}
+
+func newStage(t *testing.T) *stage {
+	return &stage{t: t, Seen: Seen{Now: time.Now(), Source: Source{Commit: "c1", Freezable: true}, Kustomizations: map[string]Kustomization{}}}
+}
+
+// held adds an idle member that has applied an older commit.
+func (s *stage) held(name string, dependsOn ...string) {
+	k := Kustomization{Held: true, Suspended: true, Ready: true}
+	for _, d := range dependsOn {
+		k.DependsOn = append(k.DependsOn, Dependency{Name: d})
+	}
+	s.Kustomizations[name] = k
+	s.Join(name, Member{}, s.Now)
+}
+
+func (s *stage) asks(name, commit string, p Priority, dependsOn ...string) {
+	s.held(name, dependsOn...)
+	s.Join(name, Member{Phase: Waiting, Ask: name + commit, Commit: commit, Priority: p}, s.Now)
+}
+
+func (s *stage) runs(name string) {
+	s.Join(name, Member{Phase: Running, Commit: s.Source.Commit}, s.Now)
+}
+
+func (s *stage) ends(name string, ready bool) {
+	k := s.Kustomizations[name]
+	k.Ready, k.Current, k.Failed = ready, ready, !ready
+	s.Kustomizations[name] = k
+	s.Join(name, Member{}, s.Now)
+}
+
+// step carries out a plan, and checks it together with the permits.
+func (s *stage) step(want string) {
+	s.t.Helper()
+	var got []string
+	switch plan := s.Step(s.Seen); {
+	case plan.Freeze != "":
+		got, s.Source.Frozen = append(got, "freeze"), plan.Freeze
+	case plan.Thaw:
+		got, s.Source.Frozen = append(got, "thaw"), ""
+	case plan.Prefetch:
+		got = append(got, "prefetch")
+		s.Prefetched()
+	}
+	for _, e := range s.where(func(e *entry) bool { return e.turn.Permit != Wait }) {
+		got = append(got, map[Permit]string{Fetch: "fetch ", Start: "start "}[e.turn.Permit]+e.name)
+	}
+	if text := strings.Join(got, ", "); text != want {
+		s.t.Fatalf("got %q, want %q", text, want)
+	}
+}
+
+func TestOneFetchServesTheRequestsThatCameBeforeIt(t *testing.T) {
+	s := newStage(t)
+	s.asks("a", "c2", Changed)
+	s.asks("b", "c2", Changed)
+	s.step("fetch a")
+	s.Fetching("token")
+	s.asks("late", "c4", Changed)
+	s.Source.Commit, s.Source.Fetched = "c3", "token"
+	s.step("freeze, start a, start b")
+	s.runs("a")
+	s.runs("b")
+	s.step("thaw")
+	s.step("fetch late")
+}
+
+func TestTheFetchOfAHolderThatCrashedCounts(t *testing.T) {
+	s := newStage(t)
+	s.asks("a", "c2", Changed)
+	s.Source.Commit, s.Source.Fetched = "c3", "ac2"
+	s.step("start a")
+}
+
+func TestTheOrderOfARound(t *testing.T) {
+	s := newStage(t)
+	s.Serial = true
+	s.asks("rest", "c1", Unchanged)
+	s.asks("changed", "c1", Changed)
+	s.asks("dependent", "c1", Changed, "base")
+	s.asks("base", "c1", Unchanged)
+	s.asks("repair", "c1", Repair)
+	for _, next := range []string{"repair", "base", "changed", "dependent", "rest"} {
+		s.step("start " + next)
+		s.ends(next, true)
+	}
+}
+
+func TestOnlySomeStartAtOnce(t *testing.T) {
+	s := newStage(t)
+	for i := range 2 * atOnce {
+		s.asks(strconv.Itoa(i), "c1", Changed)
+	}
+	s.Step(s.Seen)
+	s.runs("0")
+	if plan := s.Step(s.Seen); len(s.where((*entry).isStarting)) != atOnce || !slices.Contains(plan.Turned, strconv.Itoa(atOnce)) {
+		t.Errorf("the free place did not go to the next in line: %+v", plan)
+	}
+}
+
+// inChain returns a stage on which base runs, and app waits for it.
+func inChain(t *testing.T) *stage {
+	t.Helper()
+	s := newStage(t)
+	s.asks("base", "c1", Changed)
+	s.asks("app", "c1", Changed, "base")
+	s.step("freeze, start base")
+	s.runs("base")
+	return s
+}
+
+func TestASlowDependencyDelaysOthersByTheBoundAndItsChainGoesFirstThen(t *testing.T) {
+	s := inChain(t)
+	s.asks("other", "c2", Changed)
+	s.step("")
+	s.Now = s.Now.Add(Bound)
+	s.step("thaw")
+	s.step("fetch other")
+	s.Source.Commit, s.Serial = "c2", true
+	s.asks("base", "c2", Unchanged)
+	s.step("start base")
+	s.ends("base", true)
+	s.step("start app")
+}
+
+func TestAFailedDependencyEndsTheRound(t *testing.T) {
+	s := inChain(t)
+	s.ends("base", false)
+	s.step("thaw")
+	if got := s.Turn("app").Dependency; got != "base" {
+		t.Errorf("app waits for %q", got)
+	}
+}
+
+func TestARepairDoesNotWaitForAChain(t *testing.T) {
+	s := inChain(t)
+	s.asks("repair", "c2", Repair)
+	s.step("thaw")
+	s.step("fetch repair")
+}
+
+func TestWhatCanNeverRunFreezesNothing(t *testing.T) {
+	s := newStage(t)
+	s.asks("hen", "c1", Changed, "egg")
+	s.asks("egg", "c1", Changed, "hen")
+	s.asks("orphan", "c1", Changed, "missing")
+	s.step("")
+}
+
+func TestADependentThatIsNotHeldNeedsItsWholeChain(t *testing.T) {
+	s := newStage(t)
+	s.held("base")
+	s.held("db", "base")
+	s.held("other")
+	s.Kustomizations["free"] = Kustomization{DependsOn: []Dependency{{Name: "db"}}}
+	s.step("")
+	if got := []bool{s.Turn("base").Needed, s.Turn("db").Needed, s.Turn("other").Needed}; !slices.Equal(got, []bool{true, true, false}) {
+		t.Errorf("needed: %v", got)
+	}
+}
+
+func TestASuspendOfAnotherClientIsLeftAlone(t *testing.T) {
+	s := newStage(t)
+	s.Source.Freezable = false
+	s.asks("a", "c1", Changed)
+	s.asks("b", "c1", Changed)
+	s.step("start a, start b")
+}
+
+func TestTheRoundOfAnotherHolderEndsAtTheBoundEvenIfItsClockIsAhead(t *testing.T) {
+	s := newStage(t)
+	s.Source.Frozen = s.Now.Add(time.Hour).Format(time.RFC3339)
+	s.asks("a", "c2", Changed)
+	s.step("")
+	s.Now = s.Now.Add(Bound)
+	s.step("thaw")
+}
+
+func TestAPushIsPrefetchedOnceIfAllConsumersAreHeld(t *testing.T) {
+	s := newStage(t)
+	s.Join("a", Member{Prefetch: "c2"}, s.Now)
+	s.step("")
+	s.Source.Prefetches = true
+	s.step("prefetch")
+	s.step("")
+}
