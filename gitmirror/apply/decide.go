@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,6 +19,13 @@ const (
 // pushWithin is how long a late apply waits for the edits in hand to be pushed.
 const pushWithin = 10 * time.Second
 
+// lineWithin is how long no edit takes a late request back. It covers two rounds of the holder.
+const lineWithin = time.Minute
+
+// bystanderDelay is added to the quiet period of an applier that a commit of live edits does not concern. Its request
+// only brings the status up to date, and must not delay the others.
+const bystanderDelay = 5 * time.Second
+
 // Branch is the state of a trigger's branch. Fold makes it.
 type Branch struct {
 	Name         string    // short name, such as main
@@ -25,7 +33,9 @@ type Branch struct {
 	Busy         bool      // an edit is in hand
 	Blind        bool      // a resource is not watched, so gitmirror may miss an edit
 	Suspended    bool      // edits are not written to Git, so an apply would undo them
-	QuietSince   time.Time // time of the last edit, push or foreign commit, UTC
+	Stuck        bool      // edits cannot be pushed, and delay no commit any more
+	EditedAt     time.Time // when the newest edit of what the applier applies came or was pushed, UTC
+	MovedAt      time.Time // when the tip last moved, UTC
 	ForeignMoves int       // how many pushes of others were seen since the start
 	RefusedAt    time.Time // time of the newest refused edit that an apply must undo; zero if there is none
 }
@@ -37,6 +47,7 @@ type Seen struct {
 	Held        bool // the trigger holds its Kustomization, by its status
 	Missing     bool // no holder is running, so the trigger's status is out of date
 	Operation   *v1alpha1.Operation
+	Started     bool // the applier has begun to apply the newest request
 	Recreated   bool // the Kustomization was created again since that operation
 	QuietPeriod time.Duration
 	MaxWait     time.Duration
@@ -47,23 +58,27 @@ type Seen struct {
 	Saving      bool                     // a user is saving edits, and decides when their commit is complete
 	RepairSince time.Time                // since when an edit is undone that the tip has; zero if there is none
 	NewID       string                   // the id for a new request
+	Due         v1alpha1.ApplyReason     // why the applier would run alone, as the holder says
+	SameAs      string                   // the applied commit, if the applier provably reads the same at the tip
 }
 
 // Decision is what to do. The zero Decision waits for an event.
 type Decision struct {
-	Ask  *v1alpha1.ApplyRequest // write this request
-	Push bool                   // push the edits in hand, then decide again
-	Wait time.Duration          // decide again after this time; 0 means at the next event
+	Ask      *v1alpha1.ApplyRequest // write this request
+	TakeBack bool                   // remove the request that waits
+	Push     bool                   // push the edits in hand, then decide again
+	Wait     time.Duration          // decide again after this time; 0 means at the next event
 }
 
 // Decide returns the next action for a trigger. The first matching rule wins:
 //
+//	a request waits, and an edit is newer                                      take it back, unless it is late
 //	the trigger does not hold, the tip is unknown, edits could go unseen,
 //	or they are not written to Git                                             nothing
-//	another operation than gitmirror's is in flight                            nothing
-//	the tip is asked for                                                       nothing
+//	an operation is in flight                                                  nothing
+//	a request waits, and nothing has changed for the applier since             nothing
 //	a refused edit is to be put back, and no edit is in hand                   ask, once in a quiet period
-//	the tip is applied                                                         nothing
+//	the tip is applied, and nothing else is due                                nothing
 //	the last apply of the tip failed                                           wait for the next try
 //	a commit has waited for MaxWait, or an edit is undone that the tip
 //	brings back and no user is saving edits, and                               (it is late)
@@ -74,14 +89,16 @@ type Decision struct {
 //	the quiet period is not over, and no user waits for the apply              the same
 //	else                                                                       ask
 func Decide(s Seen) Decision {
+	if d, overtaken := s.takeBack(); overtaken {
+		return d
+	}
 	if !s.Held || s.Missing || s.Branch.Tip == "" || s.Branch.Blind || s.Branch.Suspended {
 		return Decision{}
 	}
-	if InFlight(s.Operation) && s.Operation.Origin != v1alpha1.OriginRequest {
+	if InFlight(s.Operation) {
 		return Decision{} // its result decides what is still to be applied
 	}
-	asked := s.Request != nil && s.Request.Commit == s.Branch.Tip
-	if asked && !s.answered() {
+	if s.unanswered() && (s.asked() || !s.Memory.touchedAt.After(s.Memory.askedAt)) {
 		return Decision{}
 	}
 	if !s.Branch.Busy && s.Branch.RefusedAt.After(s.Memory.refusedAt) {
@@ -91,36 +108,115 @@ func Decide(s Seen) Decision {
 		}
 		return s.ask(v1alpha1.ApplyRefusal)
 	}
-	if asked {
-		switch s.Handled.Outcome {
-		case v1alpha1.OutcomeSucceeded, v1alpha1.OutcomeCurrent:
-			if !s.Recreated {
-				return Decision{}
-			}
-		case v1alpha1.OutcomeRejected:
-			// A holder rejects a request only if its trigger does not hold. The trigger holds now, so ask again.
-		default:
-			if wait := s.Memory.failedAt.Add(Backoff(s.Memory.failures)).Sub(s.Now); wait > 0 {
-				return Decision{Wait: wait}
-			}
-		}
-	}
-	late := s.Now.Sub(s.Memory.behindSince.Add(max(s.MaxWait, s.QuietPeriod)))
-	if !s.RepairSince.IsZero() && !s.Saving {
-		late = max(late, s.Now.Sub(s.RepairSince), 0)
-	}
-	quiet := s.Branch.QuietSince.Add(s.QuietPeriod).Sub(s.Now)
+	next, wanted := s.nextTry()
 	switch {
-	case late >= 0 && s.Request != nil && !s.answered():
+	case !wanted:
+		return Decision{}
+	case next.After(s.Now):
+		return Decision{Wait: next.Sub(s.Now)}
+	}
+	late, quiet := s.late(next), s.quietAt().Sub(s.Now)
+	pushing := min(late, s.Now.Sub(cmp.Or(s.Memory.pushingSince, s.Now)))
+	switch {
+	case late >= 0 && s.unanswered():
 		return Decision{} // a newer request would delay the apply again
-	case late >= 0 && late < pushWithin && s.Branch.Busy:
-		return Decision{Push: true, Wait: pushWithin - late}
+	case late >= 0 && pushing < pushWithin && s.Branch.Busy:
+		return Decision{Push: true, Wait: pushWithin - pushing}
 	case late < 0 && s.Branch.Busy:
 		return Decision{Wait: -late}
 	case late < 0 && quiet > 0 && !s.Hurry:
 		return Decision{Wait: min(quiet, -late)}
+	case s.reason() == v1alpha1.ApplyDrift && (s.Branch.Busy || s.Branch.Stuck): // the drift may be these edits
+		return Decision{}
 	}
-	return s.ask(s.reason(asked))
+	return s.ask(s.reason())
+}
+
+// takeBack reports whether a request would start over a newer edit, and what to do about it.
+func (s Seen) takeBack() (Decision, bool) {
+	edited := s.Branch.Busy || s.Branch.EditedAt.After(s.Memory.askedAt)
+	if !s.unanswered() || !edited || s.Started {
+		return Decision{}, false
+	}
+	left := s.Request.RequestedAt.Add(lineWithin).Sub(s.Now)
+	if left > 0 && s.Memory.askedLate && !s.Branch.Suspended {
+		return Decision{Wait: left}, true
+	}
+	return Decision{TakeBack: true}, true
+}
+
+// nextTry reports whether the tip needs an apply, and the earliest time for it.
+func (s Seen) nextTry() (at time.Time, wanted bool) {
+	if op := s.failure(); op != nil {
+		if op.Retry.After == nil {
+			return at, false
+		}
+		return op.FinishedAt.Add(op.Retry.After.Duration), true
+	}
+	if !s.asked() {
+		return at, true
+	}
+	switch s.Handled.Outcome {
+	case v1alpha1.OutcomeSucceeded, v1alpha1.OutcomeCurrent:
+		return at, s.Recreated || s.Due != ""
+	case v1alpha1.OutcomeRejected: // the trigger did not hold, and holds now
+		return at, true
+	case v1alpha1.OutcomeDeferred:
+		return s.Memory.failedAt.Add(firstRetry), true
+	case v1alpha1.OutcomeFailed:
+		if s.Due != "" { // it is not the same apply
+			return at, true
+		}
+	case v1alpha1.OutcomeStale, v1alpha1.OutcomeRequestFailed:
+	}
+	return s.Memory.failedAt.Add(Backoff(s.Memory.failures)), true
+}
+
+// failure returns the last operation if it failed with the tip, and the applier's settings decide about the next try.
+func (s Seen) failure() *v1alpha1.Operation {
+	op := s.Operation
+	switch {
+	case op == nil, op.Retry == nil, op.FinishedAt == nil, s.Due != "", s.Recreated:
+	case s.asked() && s.Request.ID == op.RequestID:
+		return op
+	case op.Commit == s.Branch.Tip && (!s.asked() || !s.Request.RequestedAt.After(op.RequestedAt.Time)):
+		return op
+	}
+	return nil
+}
+
+// late returns how much longer than it may the apply has waited. from is the earliest time for it.
+func (s Seen) late(from time.Time) time.Duration {
+	late := s.Now.Sub(later(s.Memory.behindSince, from).Add(max(s.MaxWait, s.QuietPeriod)))
+	if !s.RepairSince.IsZero() && !s.Saving {
+		late = max(late, s.Now.Sub(s.RepairSince), 0)
+	}
+	return late
+}
+
+// quietAt returns when the quiet period ends. Commits that change nothing for the applier do not extend it. They are
+// collected for one period, so they come together with the commits of the appliers that they concern.
+func (s Seen) quietAt() time.Time {
+	since := s.quietSince()
+	if s.SameAs != "" && s.Due == "" && !s.asked() {
+		collecting := s.Memory.behindSince
+		if s.reason() == v1alpha1.ApplyPublish {
+			collecting = collecting.Add(bystanderDelay)
+		}
+		since = later(since, collecting)
+	}
+	return since.Add(s.QuietPeriod)
+}
+
+// quietSince returns the time of the last edit or commit that touched what the applier applies.
+func (s Seen) quietSince() time.Time { return later(s.Branch.EditedAt, s.Memory.touchedAt) }
+
+// Prefetch returns the tip if it has a push that waits for the quiet period, else "".
+func Prefetch(s Seen, d Decision) string {
+	if d.Wait > 0 && s.Held && s.SameAs == "" && s.Branch.ForeignMoves > s.Memory.foreign {
+		return s.Branch.Tip
+	}
+	return ""
 }
 
 // TakesCommits reports whether the trigger holds its applier, neither the trigger nor its source is suspended, and no sync
@@ -138,24 +234,42 @@ func (s Seen) ask(reason v1alpha1.ApplyReason) Decision {
 		Reason:      reason,
 		Commit:      s.Branch.Tip,
 		Revision:    s.Branch.Name + "@sha1:" + s.Branch.Tip,
+		SameAs:      s.SameAs,
+		OrNewer:     true,
 		RequestedAt: metav1.NewTime(s.Now),
 	}}
 }
 
-// answered reports whether the newest request has its answer.
-func (s Seen) answered() bool { return s.Handled != nil && s.Handled.ID == s.Request.ID }
+// asked reports whether the newest request is for the tip.
+func (s Seen) asked() bool { return s.Request != nil && s.Request.Commit == s.Branch.Tip }
 
-// reason returns the strongest reason to ask. A repeated request keeps its reason, unless there is a stronger one.
-func (s Seen) reason(again bool) v1alpha1.ApplyReason {
+// unanswered reports whether there is a request without an answer.
+func (s Seen) unanswered() bool {
+	return s.Request != nil && (s.Handled == nil || s.Handled.ID != s.Request.ID)
+}
+
+// reason returns the strongest reason to ask. A request that repeats or replaces another keeps its reason, unless there
+// is a stronger one.
+func (s Seen) reason() v1alpha1.ApplyReason {
+	open := s.unanswered() || s.asked() && !Applied(s.Handled.Outcome)
 	switch {
 	case !s.RepairSince.IsZero():
 		return v1alpha1.ApplyRepair
+	case s.unanswered() && s.Request.Reason == v1alpha1.ApplyRefusal:
+		return v1alpha1.ApplyRefusal
 	case s.Branch.ForeignMoves > s.Memory.foreign:
 		return v1alpha1.ApplyForeignCommit
 	case s.Recreated:
 		return v1alpha1.ApplyCatchUp
-	case again:
+	case s.Due == v1alpha1.ApplySpecChanged, s.Due == v1alpha1.ApplyDrift && s.asked() && !open:
+		return s.Due
+	// For this reason the holder takes any commit that the source has, so all since the applied one must be the same.
+	case s.Due == v1alpha1.ApplyDependency && !s.quietSince().After(s.Memory.appliedAt):
+		return s.Due
+	case open && (s.asked() || s.Request.Reason == v1alpha1.ApplyForeignCommit):
 		return s.Request.Reason
+	case s.failure() != nil:
+		return s.Operation.Reason
 	case s.Request == nil && s.Branch.Tip == s.Memory.first:
 		return v1alpha1.ApplyCatchUp
 	default:

@@ -20,11 +20,11 @@ var (
 func due(change ...func(*Seen)) Seen {
 	s := Seen{
 		Now:         noon,
-		Branch:      Branch{Name: "main", Tip: tip, QuietSince: noon.Add(-time.Minute)},
+		Branch:      Branch{Name: "main", Tip: tip, EditedAt: noon.Add(-time.Minute)},
 		Held:        true,
 		QuietPeriod: 30 * time.Second,
 		MaxWait:     5 * time.Minute,
-		Memory:      Memory{behindSince: noon.Add(-time.Minute)},
+		Memory:      Memory{behindSince: noon.Add(-time.Minute), askedAt: noon.Add(-time.Minute)},
 		Request:     &v1alpha1.ApplyRequest{ID: "r1", Commit: old, Reason: v1alpha1.ApplyCatchUp},
 		Handled:     &v1alpha1.HandledRequest{ID: "r1", Outcome: v1alpha1.OutcomeSucceeded},
 		NewID:       "r2",
@@ -38,7 +38,7 @@ func due(change ...func(*Seen)) Seen {
 // ask is the request the rows expect.
 func ask(reason v1alpha1.ApplyReason) Decision {
 	return Decision{Ask: &v1alpha1.ApplyRequest{
-		ID: "r2", Reason: reason, Commit: tip, Revision: "main@sha1:" + tip, RequestedAt: metav1.NewTime(noon),
+		ID: "r2", Reason: reason, Commit: tip, Revision: "main@sha1:" + tip, OrNewer: true, RequestedAt: metav1.NewTime(noon),
 	}}
 }
 
@@ -56,13 +56,17 @@ func askedFor(outcome v1alpha1.RequestOutcome, failures int, last time.Time) fun
 
 // late makes the tip wait for so much longer than it may.
 func late(by time.Duration) func(*Seen) {
-	return func(s *Seen) { s.Memory.behindSince = noon.Add(-5*time.Minute - by) }
+	return func(s *Seen) {
+		s.Memory.behindSince, s.Memory.pushingSince = noon.Add(-5*time.Minute-by), noon.Add(-by)
+	}
 }
 
 func editing(s *Seen) { s.Branch.Busy = true }
 
 // undone is an edit that an apply has undone a second ago.
-func undone(s *Seen) { s.RepairSince = noon.Add(-time.Second) }
+func undone(s *Seen) {
+	s.RepairSince, s.Memory.pushingSince = noon.Add(-time.Second), noon.Add(-time.Second)
+}
 
 // running has an operation of that origin in flight.
 func running(origin v1alpha1.OperationOrigin) func(*Seen) {
@@ -72,7 +76,7 @@ func running(origin v1alpha1.OperationOrigin) func(*Seen) {
 }
 
 // refused has an edit that was refused a moment ago and is to be put back.
-func refused(s *Seen) { s.Branch.RefusedAt, s.Branch.QuietSince = noon, noon }
+func refused(s *Seen) { s.Branch.RefusedAt, s.Branch.EditedAt = noon, noon }
 
 func TestDecide(t *testing.T) {
 	for _, row := range []struct {
@@ -93,7 +97,7 @@ func TestDecide(t *testing.T) {
 		{"asks nothing while a person's apply runs", due(running(v1alpha1.OriginManual)), Decision{}},
 		{"nor while the holder follows an apply that it did not begin", due(running(v1alpha1.OriginExternal)), Decision{}},
 		{"nor while the Kustomization is being deleted", due(running(v1alpha1.OriginDeletion)), Decision{}},
-		{"asks for a newer tip while an apply it asked for runs", due(running(v1alpha1.OriginRequest)), ask(v1alpha1.ApplyPublish)},
+		{"nor while an apply that it asked for runs", due(running(v1alpha1.OriginRequest)), Decision{}},
 		{"asks again when an apply that a user asked for is over", due(running(v1alpha1.OriginManual), func(s *Seen) {
 			s.Operation.Phase = v1alpha1.OperationSucceeded
 		}), ask(v1alpha1.ApplyPublish)},
@@ -104,18 +108,18 @@ func TestDecide(t *testing.T) {
 		{"pushes them when it is late", due(editing, late(0)), Decision{Push: true, Wait: 10 * time.Second}},
 		{"waits for that only so long", due(editing, late(9*time.Second)), Decision{Push: true, Wait: time.Second}},
 		{"asks then, whatever is in hand", due(editing, late(10*time.Second)), ask(v1alpha1.ApplyPublish)},
-		{"asks without the quiet period when it is late", due(late(0), func(s *Seen) { s.Branch.QuietSince = noon }), ask(v1alpha1.ApplyPublish)},
-		{"asks at once for a tip that brings an undone edit back", due(undone, func(s *Seen) { s.Branch.QuietSince = noon }), ask(v1alpha1.ApplyRepair)},
+		{"asks without the quiet period when it is late", due(late(0), func(s *Seen) { s.Branch.EditedAt = noon }), ask(v1alpha1.ApplyPublish)},
+		{"asks at once for a tip that brings an undone edit back", due(undone, func(s *Seen) { s.Branch.EditedAt = noon }), ask(v1alpha1.ApplyRepair)},
 		{"once other edits in hand are pushed", due(undone, editing), Decision{Push: true, Wait: 9 * time.Second}},
 		{"but not while a user saves edits", due(undone, editing, func(s *Seen) { s.Saving = true }), Decision{Wait: 4 * time.Minute}},
 		{"lets a late request have its answer", due(late(0), func(s *Seen) { s.Handled = nil }), Decision{}},
 		{"is not late before the quiet period is over", due(editing, late(0), func(s *Seen) { s.QuietPeriod = time.Hour }), Decision{Wait: 55 * time.Minute}},
-		{"does not wait for a quiet period if a user waits for the apply", due(func(s *Seen) { s.Branch.QuietSince, s.Hurry = noon, true }), ask(v1alpha1.ApplyPublish)},
+		{"does not wait for a quiet period if a user waits for the apply", due(func(s *Seen) { s.Branch.EditedAt, s.Hurry = noon, true }), ask(v1alpha1.ApplyPublish)},
 		{"waits for the rest of the quiet period",
-			due(func(s *Seen) { s.Branch.QuietSince = noon.Add(-10 * time.Second) }), Decision{Wait: 20 * time.Second}},
+			due(func(s *Seen) { s.Branch.EditedAt = noon.Add(-10 * time.Second) }), Decision{Wait: 20 * time.Second}},
 		{"waits for the answer to what it asked", due(askedFor("", 0, noon)), Decision{}},
 		{"replaces an unanswered request for an older commit",
-			due(func(s *Seen) { s.Handled = nil }), ask(v1alpha1.ApplyPublish)},
+			due(func(s *Seen) { s.Handled, s.Memory.touchedAt = nil, noon.Add(-40*time.Second) }), ask(v1alpha1.ApplyPublish)},
 		{"does not ask again for what was applied", due(askedFor(v1alpha1.OutcomeSucceeded, 0, noon)), Decision{}},
 		{"nor for what was applied before it was asked for", due(askedFor(v1alpha1.OutcomeCurrent, 0, noon)), Decision{}},
 		{"does not name a foreign push twice", due(func(s *Seen) { s.Branch.ForeignMoves, s.Memory.foreign = 3, 3 }), ask(v1alpha1.ApplyPublish)},
@@ -164,7 +168,7 @@ func FuzzDecideAsksOnlyWhenDue(f *testing.F) {
 		if foreign {
 			s.Branch.ForeignMoves = 1
 		}
-		s.Branch.QuietSince, s.QuietPeriod = noon.Add(time.Duration(quiet)), time.Duration(period)
+		s.Branch.EditedAt, s.QuietPeriod = noon.Add(time.Duration(quiet)), time.Duration(period)
 		if !answered {
 			s.Handled = nil
 		}

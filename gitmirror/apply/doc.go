@@ -3,10 +3,10 @@
 // Its input is the state of one branch and one trigger. Its answer is a request to write, or how long to wait. It never
 // writes the request, fetches a branch or reads a clock: gitmirror/controller does that.
 //
-// An apply is due if the trigger holds its Kustomization, the branch was quiet for the quiet period, no edits are in
-// hand, no other operation is running, and the tip is not applied yet. A commit that has waited for the trigger's
-// maxWait is applied although the branch is not quiet, after the edits in hand are pushed. Requests are never
-// withdrawn: a newer request replaces an older one.
+// An apply is due if the trigger holds its applier, and the tip is not applied yet or the holder says that the applier
+// would run alone. It waits until no edit is in hand, and no edit or commit has touched the applier for the quiet
+// period. After the trigger's maxWait, the edits in hand are pushed, and it waits no longer. A new edit takes a request
+// back that has not started.
 //
 // A holder is missing if its Lease is not renewed, or if a request gets no answer. Both are measured with this
 // process's own clock, because the clocks of other machines may differ.

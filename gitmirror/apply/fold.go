@@ -10,13 +10,14 @@ type Target struct {
 	StuckSince   time.Time // since when none of these edits can be pushed; zero if some can
 	Blind        bool      // a resource is not watched, so gitmirror may miss an edit
 	Suspended    bool      // edits are not written to Git
-	QuietSince   time.Time // time of the last edit, push or foreign commit, UTC
+	EditedAt     time.Time // when its newest edit came or was pushed, UTC
+	MovedAt      time.Time // when the tip last moved, UTC
 	ForeignMoves int       // how many pushes of others were seen since the start
 	RefusedAt    time.Time // time of the newest refused edit that an apply must undo; zero if there is none
 }
 
 // Fold returns the state of a branch that several GitTargets write. The branch is busy if a target may have an edit in
-// hand. It is quiet since the latest event of all targets.
+// hand.
 //
 // bound are the targets that bind the trigger. Without any, the result is the zero Branch, for which there is no
 // request. others are the targets of other teams that write what the Kustomization applies. Only their edits count: a
@@ -33,21 +34,23 @@ func Fold(bound, others []Target, patience time.Time) Branch {
 		b.Busy, b.Blind = b.Busy || t.Busy && !stuck(t), b.Blind || t.Blind
 		b.Suspended = b.Suspended || t.Suspended
 		b.ForeignMoves = max(b.ForeignMoves, t.ForeignMoves)
-		if t.QuietSince.After(b.QuietSince) {
-			b.QuietSince = t.QuietSince
-		}
-		if t.RefusedAt.After(b.RefusedAt) {
-			b.RefusedAt = t.RefusedAt
-		}
+		b.Stuck = b.Stuck || stuck(t)
+		b.EditedAt, b.MovedAt, b.RefusedAt = later(b.EditedAt, t.EditedAt), later(b.MovedAt, t.MovedAt), later(b.RefusedAt, t.RefusedAt)
 	}
 	for _, t := range others {
 		if stuck(t) {
+			b.Stuck = true
 			continue
 		}
-		b.Busy = b.Busy || t.Busy
-		if t.Tip != b.Tip && t.QuietSince.After(b.QuietSince) {
-			b.Busy, b.QuietSince = true, t.QuietSince
-		}
+		b.Busy = b.Busy || t.Busy || t.Tip != b.Tip && t.EditedAt.After(b.MovedAt)
+		b.EditedAt = later(b.EditedAt, t.EditedAt)
 	}
 	return b
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
 }

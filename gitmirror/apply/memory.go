@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -14,9 +15,16 @@ type Memory struct {
 	commit   string // the commit that failed
 	failures int    // how often that commit failed in a row
 	failedAt time.Time
-	foreign  int // how many foreign pushes earlier requests covered
-	// refusedAt is the time of the newest refused edit when the last request was made.
-	refusedAt time.Time
+
+	covered         // by all requests so far
+	before  covered // by the answered ones
+
+	tip          string    // as last seen
+	touchedAt    time.Time // when a commit last changed what the applier reads
+	askedAt      time.Time // of the newest request
+	askedLate    bool      // that request came after MaxWait, or was a Repair
+	appliedAt    time.Time // of the newest request that an operation has applied
+	pushingSince time.Time // since when a late apply waits for a push; zero if none does
 
 	// behindSince is since when a commit waits for its apply; zero while the tip is applied. Each apply restarts it,
 	// because commits that came meanwhile are younger.
@@ -28,6 +36,27 @@ type Memory struct {
 	absentSince     time.Time
 }
 
+// covered is what requests have dealt with.
+type covered struct {
+	foreign   int       // how many foreign pushes
+	refusedAt time.Time // of the newest refused edit
+}
+
+// Moved returns the memory with the tip of the branch. same reports whether the applier reads the same at two commits.
+func (m Memory) Moved(b Branch, same func(a, b string) bool) Memory {
+	if b.Tip == "" || b.Tip == m.tip {
+		return m
+	}
+	if !same(m.tip, b.Tip) {
+		m.touchedAt = b.MovedAt
+	}
+	if m.failures > 0 && m.commit == m.tip { // the new commit has not waited through the retries of the old one
+		m.behindSince = time.Time{}
+	}
+	m.tip = b.Tip
+	return m
+}
+
 // Saw returns the memory updated by the trigger's status and the tip of its branch, which is empty if unknown. lease is
 // the Lease that status.holder names, or nil if it does not exist.
 func (m Memory) Saw(st v1alpha1.TriggerStatus, tip string, lease *Lease, now time.Time) Memory {
@@ -36,7 +65,7 @@ func (m Memory) Saw(st v1alpha1.TriggerStatus, tip string, lease *Lease, now tim
 	}
 	m = m.answered(st.Request, st.LastHandledRequest, now)
 	switch {
-	case tip == "", Settled(st, tip):
+	case tip == "", Settled(st, tip) && st.Due == "":
 		m.behindSince = time.Time{}
 	case m.behindSince.IsZero():
 		m.behindSince = now
@@ -70,7 +99,10 @@ func (m Memory) answered(request *v1alpha1.ApplyRequest, handled *v1alpha1.Handl
 	if request == nil || handled == nil || handled.ID != request.ID || handled.ID == m.handled {
 		return m
 	}
-	m.handled = handled.ID
+	m.handled, m.before = handled.ID, m.covered
+	if handled.Outcome == v1alpha1.OutcomeSucceeded {
+		m.appliedAt = m.askedAt
+	}
 	if handled.Outcome != v1alpha1.OutcomeStale {
 		m.behindSince = now
 	}
@@ -83,10 +115,33 @@ func (m Memory) answered(request *v1alpha1.ApplyRequest, handled *v1alpha1.Handl
 	return m
 }
 
-// Asked returns the memory after a request for the branch was written.
-func (m Memory) Asked(b Branch) Memory {
-	m.foreign, m.refusedAt = b.ForeignMoves, b.RefusedAt
+// Did returns the memory after a decision was carried out.
+func (m Memory) Did(s Seen, d Decision) Memory {
+	if m.pushingSince = cmp.Or(m.pushingSince, s.Now); !d.Push {
+		m.pushingSince = time.Time{}
+	}
+	switch {
+	case d.TakeBack:
+		m.covered = m.before
+	case d.Ask != nil:
+		next, _ := s.nextTry()
+		m.covered, m.askedAt = covered{s.Branch.ForeignMoves, s.Branch.RefusedAt}, s.Now
+		m.askedLate = s.late(next) >= 0 && d.Ask.Reason != v1alpha1.ApplyDrift
+	}
 	return m
+}
+
+// Started reports whether the applier has begun to apply the newest request. A Kustomization that is resumed may still
+// wait for a worker of its controller.
+func Started(t v1alpha1.Trigger) bool {
+	st := t.Reported()
+	op := st.Operation
+	if !InFlight(op) || st.Request == nil || op.RequestID != st.Request.ID {
+		return false
+	}
+	_, ofFlux := t.(*v1alpha1.FluxTrigger)
+	queued := ofFlux && op.Phase == v1alpha1.OperationRunning && op.FreezeToken == ""
+	return op.Phase != v1alpha1.OperationRequested && !queued
 }
 
 // Recreated reports whether the Kustomization was deleted and created again since the last operation. Then no commit is

@@ -10,21 +10,21 @@ import (
 )
 
 func TestFoldIsAsBusyAsTheBusiestTarget(t *testing.T) {
-	quiet := Target{Branch: "main", Tip: tip, QuietSince: noon}
+	quiet := Target{Branch: "main", Tip: tip, EditedAt: noon}
 	for _, row := range []struct {
 		says  string
 		other Target
 		want  Branch
 	}{
-		{"both quiet", Target{Branch: "main", Tip: tip}, Branch{Name: "main", Tip: tip, QuietSince: noon}},
-		{"an edit in hand of one", Target{Branch: "main", Tip: tip, Busy: true}, Branch{Name: "main", Tip: tip, Busy: true, QuietSince: noon}},
-		{"an edit that cannot be pushed now", Target{Branch: "main", Tip: tip, Busy: true, StuckSince: noon.Add(1)}, Branch{Name: "main", Tip: tip, Busy: true, QuietSince: noon}},
-		{"not an edit that could not be pushed for too long", Target{Branch: "main", Tip: tip, Busy: true, StuckSince: noon}, Branch{Name: "main", Tip: tip, QuietSince: noon}},
-		{"a resource of one is not watched", Target{Branch: "main", Tip: tip, Blind: true}, Branch{Name: "main", Tip: tip, Blind: true, QuietSince: noon}},
-		{"one is suspended", Target{Branch: "main", Tip: tip, Suspended: true}, Branch{Name: "main", Tip: tip, Suspended: true, QuietSince: noon}},
-		{"the later of two", Target{Branch: "main", Tip: tip, QuietSince: noon.Add(time.Second)}, Branch{Name: "main", Tip: tip, QuietSince: noon.Add(time.Second)}},
-		{"the newest refused edit", Target{Branch: "main", Tip: tip, RefusedAt: noon}, Branch{Name: "main", Tip: tip, QuietSince: noon, RefusedAt: noon}},
-		{"every foreign move", Target{Branch: "main", Tip: tip, ForeignMoves: 2}, Branch{Name: "main", Tip: tip, QuietSince: noon, ForeignMoves: 2}},
+		{"both quiet", Target{Branch: "main", Tip: tip}, Branch{Name: "main", Tip: tip, EditedAt: noon}},
+		{"an edit in hand of one", Target{Branch: "main", Tip: tip, Busy: true}, Branch{Name: "main", Tip: tip, Busy: true, EditedAt: noon}},
+		{"an edit that cannot be pushed now", Target{Branch: "main", Tip: tip, Busy: true, StuckSince: noon.Add(1)}, Branch{Name: "main", Tip: tip, Busy: true, EditedAt: noon}},
+		{"not an edit that could not be pushed for too long", Target{Branch: "main", Tip: tip, Busy: true, StuckSince: noon}, Branch{Stuck: true, Name: "main", Tip: tip, EditedAt: noon}},
+		{"a resource of one is not watched", Target{Branch: "main", Tip: tip, Blind: true}, Branch{Name: "main", Tip: tip, Blind: true, EditedAt: noon}},
+		{"one is suspended", Target{Branch: "main", Tip: tip, Suspended: true}, Branch{Name: "main", Tip: tip, Suspended: true, EditedAt: noon}},
+		{"the later of two", Target{Branch: "main", Tip: tip, EditedAt: noon.Add(time.Second)}, Branch{Name: "main", Tip: tip, EditedAt: noon.Add(time.Second)}},
+		{"the newest refused edit", Target{Branch: "main", Tip: tip, RefusedAt: noon}, Branch{Name: "main", Tip: tip, EditedAt: noon, RefusedAt: noon}},
+		{"every foreign move", Target{Branch: "main", Tip: tip, ForeignMoves: 2}, Branch{Name: "main", Tip: tip, EditedAt: noon, ForeignMoves: 2}},
 	} {
 		t.Run(row.says, func(t *testing.T) {
 			for _, order := range [][]Target{{quiet, row.other}, {row.other, quiet}} {
@@ -40,17 +40,17 @@ func TestFoldIsAsBusyAsTheBusiestTarget(t *testing.T) {
 }
 
 func TestFoldCountsOnlyTheEditsOfOtherTeams(t *testing.T) {
-	own, later := Target{Branch: "main", Tip: tip, QuietSince: noon}, noon.Add(time.Second)
+	own, later := Target{Branch: "main", Tip: tip, EditedAt: noon}, noon.Add(time.Second)
 	for _, row := range []struct {
 		says  string
 		other Target
 		want  Branch
 	}{
-		{"an edit in hand", Target{Tip: tip, Busy: true}, Branch{Name: "main", Tip: tip, Busy: true, QuietSince: noon}},
-		{"a push that the own worker has not seen", Target{Tip: old, QuietSince: later}, Branch{Name: "main", Tip: tip, Busy: true, QuietSince: later}},
-		{"not when it saw the own push", Target{Tip: tip, QuietSince: later}, Branch{Name: "main", Tip: tip, QuietSince: noon}},
-		{"not edits that could not be pushed for too long", Target{Tip: old, Busy: true, StuckSince: noon, QuietSince: later}, Branch{Name: "main", Tip: tip, QuietSince: noon}},
-		{"not what it cannot watch", Target{Tip: tip, Blind: true, ForeignMoves: 1}, Branch{Name: "main", Tip: tip, QuietSince: noon}},
+		{"an edit in hand", Target{Tip: tip, Busy: true}, Branch{Name: "main", Tip: tip, Busy: true, EditedAt: noon}},
+		{"a push that the own worker has not seen", Target{Tip: old, EditedAt: later}, Branch{Name: "main", Tip: tip, Busy: true, EditedAt: later}},
+		{"not when it saw the own push", Target{Tip: tip, MovedAt: later}, Branch{Name: "main", Tip: tip, EditedAt: noon}},
+		{"not edits that could not be pushed for too long", Target{Tip: old, Busy: true, StuckSince: noon, EditedAt: later}, Branch{Stuck: true, Name: "main", Tip: tip, EditedAt: noon}},
+		{"not what it cannot watch", Target{Tip: tip, Blind: true, ForeignMoves: 1}, Branch{Name: "main", Tip: tip, EditedAt: noon}},
 	} {
 		if diff := cmp.Diff(row.want, Fold([]Target{own}, []Target{row.other}, noon)); diff != "" {
 			t.Errorf("%s (-want +got)\n%s", row.says, diff)

@@ -32,12 +32,14 @@ func (s State) synced(e Synced) State {
 	}
 	if !s.tipKnown || e.Tip != s.tip {
 		if s.tipKnown && !ours {
-			s.foreignMoves++
+			if !e.OnlyEdits {
+				s.foreignMoves++
+			}
 			s.base.before = nil // two are enough for the time that an edit may wait for its author
 			s.base = &mergeBase{since: e.Now, before: s.base}
 		}
 		s.tip, s.tipKnown, s.tipOurs, s.base.commit = e.Tip, true, ours, e.Tip
-		s.quietSince = later(s.quietSince, e.Now)
+		s.movedAt = e.Now
 		for _, t := range s.targets {
 			t.retryAt = time.Time{} // the new tip may have repaired the folder
 		}
@@ -57,7 +59,7 @@ func (s State) landed(now time.Time, id, commit string) State {
 			s.saves[id].end(SaveFailed, "", fmt.Sprintf("the edits are in commit %s with another message, because the Git server refused yours: %s", commit, w.unsaid))
 		}
 		t := s.targets[w.Target]
-		t.pushed, t.err = commit, nil
+		t.pushed, t.err, t.editedAt = commit, nil, later(t.editedAt, now)
 		t.refuse(now, w)
 		return true
 	})
@@ -122,7 +124,7 @@ func (s State) pushed(e Pushed) State {
 	s.doing = idle
 	switch {
 	case e.Err == nil:
-		s.quietSince = later(s.quietSince, e.Now)
+		s.movedAt = e.Now
 		s.nextPoll, s.covered = e.Now.Add(s.config.Poll), s.newestAtStart
 		s.tip, s.tipOurs = s.sent[len(s.sent)-1], true
 		s.base.commit = s.tip

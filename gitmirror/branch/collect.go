@@ -12,7 +12,8 @@ func (s State) edited(e Edited) State {
 		return s // the shell accepts no such edit
 	}
 	s = s.expireSaves(e.Now)
-	s.quietSince = later(s.quietSince, e.Now)
+	t := s.targets[e.Edit.Target]
+	t.editedAt = later(t.editedAt, e.Now)
 	base := s.base
 	if base.before != nil && e.Edit.Seen.Before(base.since) {
 		base = base.before

@@ -66,6 +66,8 @@ type Synced struct {
 	Now    time.Time
 	Tip    string            // "": the repository is empty
 	Landed map[string]string // the doubts that the remote history has, as write ID to commit
+	// OnlyEdits reports whether workers of this process made all commits since Sync.Judged.
+	OnlyEdits bool
 	// Replanned has the plan of each target's refused edits on Tip. It only shows which refusals Tip has ended, and is never
 	// committed.
 	Replanned map[types.NamespacedName]manifest.Result

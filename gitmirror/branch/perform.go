@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"time"
 
@@ -32,6 +31,7 @@ type Planner interface {
 
 // performer runs effects, one at a time.
 type performer struct {
+	history *History
 	repo    Repository
 	planner Planner
 	branch  string
@@ -70,6 +70,7 @@ func (p *performer) sync(ctx context.Context, e Sync) Event {
 	out := Synced{Now: p.now(), Tip: tip, Landed: landed, Err: err}
 	if err == nil && tip != e.Judged {
 		out.Replanned = p.replan(tip, e.Refused)
+		out.OnlyEdits = p.history.onlyEdits(p.repo, tip, e.Judged)
 	}
 	return out
 }
@@ -137,6 +138,7 @@ func (p *performer) commit(ctx context.Context, e Commit) Event {
 		}
 		if d.Commit != "" {
 			parent = d.Commit
+			p.history.record(d.Commit, w)
 		}
 		stuck[w.Target.String()] = d.Err != nil
 		out.Done = append(out.Done, d)
@@ -269,34 +271,6 @@ func Templates(repo Repository, index *manifest.Index, commit string, t TargetSe
 		return nil, err
 	}
 	return index.Templates(t.Folder, t.Reading, files, build)
-}
-
-// Same reports whether a folder, and all that its kustomizations apply from other folders, is the same at two commits.
-func Same(repo Repository, index *manifest.Index, folder string, r manifest.Reading, old, new string) (bool, error) {
-	seen := map[string]bool{folder: true}
-	for todo := []string{folder}; len(todo) > 0; todo = todo[1:] {
-		was, err := repo.Tree(old, todo[0])
-		if err != nil {
-			return false, err
-		}
-		is, err := repo.Tree(new, todo[0])
-		if err != nil || !is.Same(was) {
-			return false, err
-		}
-		outside, known, err := index.Outside(todo[0], r, tree{is})
-		if err != nil || !known {
-			return false, err
-		}
-		for _, at := range outside {
-			if path.Ext(at) != "" { // a file
-				at = path.Dir(at)
-			}
-			if !seen[at] {
-				seen[at], todo = true, append(todo, at)
-			}
-		}
-	}
-	return true, nil
 }
 
 // Newest returns the newest commit after since that a branch worker made, or since if there is none.

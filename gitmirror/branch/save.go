@@ -215,13 +215,3 @@ func (s State) mismatched(v *saving) bool {
 	}
 	return false
 }
-
-// saving reports whether an apply must wait for a Save.
-func (s State) saving() bool {
-	for _, v := range s.saves {
-		if v.Result == "" {
-			return true
-		}
-	}
-	return false
-}

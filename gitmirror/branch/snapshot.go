@@ -1,6 +1,7 @@
 package branch
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -23,8 +24,8 @@ type Snapshot struct {
 	TipOurs bool
 	// ForeignMoves counts how often a sync found new commits of other clients.
 	ForeignMoves int
-	// QuietSince is when the newest edit came, or the tip last moved. Zero before either.
-	QuietSince time.Time
+	// MovedAt is when the tip last moved, or was first read.
+	MovedAt time.Time
 	// Busy reports whether a commit window is open or a write is not settled. Writes that cannot be pushed now count too.
 	Busy bool
 	// StuckSince is since when none of the edits in hand can be pushed. It is zero if one can, or if there are none.
@@ -48,12 +49,20 @@ type Snapshot struct {
 // with returns s as it will be when the core has handled an edit that still waits in the inbox.
 func (s Snapshot) with(e Edited) Snapshot {
 	s.Busy, s.StuckSince, s.Collecting = true, time.Time{}, true
-	s.QuietSince = later(s.QuietSince, e.Now)
+	t := s.Targets[e.Edit.Target]
+	t.Busy, t.StuckSince, t.EditedAt = true, time.Time{}, later(t.EditedAt, e.Now)
+	s.Targets = maps.Clone(s.Targets)
+	s.Targets[e.Edit.Target] = t
 	return s
 }
 
 // TargetState is the part of a Snapshot about one target.
 type TargetState struct {
+	// Busy and StuckSince are as in Snapshot, for the edits of this target.
+	Busy       bool
+	StuckSince time.Time
+	// EditedAt is when the target's newest edit came, or was pushed.
+	EditedAt time.Time
 	// Pushed is the newest commit made for the target that the remote branch shows; empty before the first.
 	Pushed string
 	// Pending is how many edits wait to be pushed, without those in an open commit window.
@@ -92,19 +101,29 @@ type Refused struct {
 func (s State) Snapshot() Snapshot {
 	out := Snapshot{
 		Tip: s.tip, TipKnown: s.tipKnown, TipOurs: s.tipOurs, ForeignMoves: s.foreignMoves,
-		QuietSince: s.quietSince, Busy: len(s.windows) > 0 || len(s.writes) > 0 || s.saving(), StuckSince: s.stuckSince(),
+		MovedAt:    s.movedAt,
 		Collecting: len(s.windows) > 0, PushWanted: s.pushWanted,
 		Targets: make(map[types.NamespacedName]TargetState, len(s.targets)),
 		Err:     s.err, ErrSince: s.errSince,
 	}
 	for name, t := range s.targets {
-		out.Targets[name] = TargetState{Pushed: t.pushed, Refused: slices.Clip(t.refused), Err: t.err, Suspended: t.settings.Suspended}
+		out.Targets[name] = TargetState{Pushed: t.pushed, Refused: slices.Clip(t.refused), Err: t.err, Suspended: t.settings.Suspended, EditedAt: t.editedAt}
+	}
+	for name, since := range s.inHand() {
+		t := out.Targets[name]
+		t.Busy, t.StuckSince = true, since
+		out.Targets[name] = t
+		out.Busy, out.StuckSince = true, bothStuck(out.Busy, out.StuckSince, since)
 	}
 	for id, v := range s.saves {
 		if out.Saves == nil {
 			out.Saves = map[string]Saved{}
 		}
 		out.Saves[id] = v.Saved
+		if t, ok := out.Targets[v.Target]; ok && v.Result == "" {
+			out.Busy, t.Busy = true, true
+			out.Targets[v.Target] = t
+		}
 	}
 	for _, w := range s.writes {
 		t := out.Targets[w.Target]
@@ -114,7 +133,7 @@ func (s State) Snapshot() Snapshot {
 			t.Rejected = &Rejected{Author: w.Author, Object: w.Intents[0].Object, Text: r.text}
 		}
 		for _, in := range w.Intents {
-			if (s.pushWanted || !out.StuckSince.IsZero()) && len(t.Unpushed) < maxUnpushed && !slices.Contains(t.Unpushed, in.Object) {
+			if (s.pushWanted || !t.StuckSince.IsZero()) && len(t.Unpushed) < maxUnpushed && !slices.Contains(t.Unpushed, in.Object) {
 				t.Unpushed = append(t.Unpushed, in.Object)
 			}
 		}
@@ -123,33 +142,39 @@ func (s State) Snapshot() Snapshot {
 	return out
 }
 
-// stuckSince returns since when none of the edits in hand can be pushed; zero if one can, or there are none.
-func (s State) stuckSince() time.Time {
+// bothStuck returns since when no edit can be pushed, if one that is stuck since at joins others. busy reports whether
+// there are others. A zero time means that an edit can be pushed.
+func bothStuck(busy bool, others, at time.Time) time.Time {
+	if at.IsZero() || busy && others.IsZero() {
+		return time.Time{}
+	}
+	return later(others, at)
+}
+
+// inHand returns the targets with edits in hand, each with the time since when none of them can be pushed; zero if one can.
+func (s State) inHand() map[types.NamespacedName]time.Time {
 	type object struct {
 		target types.NamespacedName
 		id     manifest.Identity
 	}
-	var since time.Time
+	since := map[types.NamespacedName]time.Time{}
+	add := func(target types.NamespacedName, at time.Time) {
+		others, busy := since[target]
+		since[target] = bothStuck(busy, others, at)
+	}
 	before := map[object]time.Time{} // since when an earlier edit of the object is stuck: the next one waits behind it
 	for _, w := range s.writes {
 		at := s.obstacleSince(w.Target, w.Author)
 		for _, in := range w.Intents {
 			at = later(at, before[object{w.Target, in.Object}])
 		}
-		if at.IsZero() {
-			return at
-		}
 		for _, in := range w.Intents {
 			before[object{w.Target, in.Object}] = at
 		}
-		since = later(since, at)
+		add(w.Target, at)
 	}
 	for _, w := range s.windows {
-		at := s.obstacleSince(w.target, w.author)
-		if at.IsZero() {
-			return at
-		}
-		since = later(since, at)
+		add(w.target, s.obstacleSince(w.target, w.author))
 	}
 	return since
 }

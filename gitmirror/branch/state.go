@@ -95,6 +95,7 @@ type mergeBase struct {
 
 // target is what the core knows of one GitTarget.
 type target struct {
+	editedAt time.Time // as in TargetState
 	settings TargetSettings
 	pushed   string
 	refused  []Refused
@@ -164,7 +165,7 @@ type State struct {
 	syncDue    bool
 	nextPoll   time.Time
 	batchAt    time.Time // when the first of the writes that wait may be planned; zero if none waits for a time
-	quietSince time.Time
+	movedAt    time.Time
 	stopping   bool
 	pushWanted bool // an apply waits for the writes
 

@@ -315,8 +315,11 @@ func (p *player) known() string {
 		if !s.StuckSince.IsZero() {
 			out += " stuck=" + p.now.Sub(s.StuckSince).String()
 		}
-	} else if !s.QuietSince.IsZero() {
-		out += " quiet=" + p.now.Sub(s.QuietSince).String()
+	} else if since := s.MovedAt; !since.IsZero() {
+		for _, t := range s.Targets {
+			since = later(since, t.EditedAt)
+		}
+		out += " quiet=" + p.now.Sub(since).String()
 	}
 	if s.Err != nil {
 		out += fmt.Sprintf(" error=%v", strings.ReplaceAll(s.Err.Error(), "\n", "/"))

@@ -28,6 +28,8 @@ type Options struct {
 	Planner    Planner
 	// Branch is the short name, such as main.
 	Branch string
+	// History learns the commits that the worker makes. Optional.
+	History *History
 	// Poll is how long after the last sync or push the worker fetches again. Default 10s.
 	Poll time.Duration
 	// MaxBytes bounds the edits kept; above it Submit waits. Default 64 MiB.
@@ -76,6 +78,9 @@ func New(opts Options) *Worker {
 	if opts.Drain <= 0 {
 		opts.Drain = 20 * time.Second
 	}
+	if opts.History == nil {
+		opts.History = NewHistory()
+	}
 	if opts.OnChange == nil {
 		opts.OnChange = func() {}
 	}
@@ -98,7 +103,7 @@ func New(opts Options) *Worker {
 
 // performOn returns the function that runs effects on a repository.
 func (w *Worker) performOn(repo Repository) func(context.Context, Effect) Event {
-	p := &performer{repo: repo, planner: w.opts.Planner, branch: w.opts.Branch, now: w.now, signer: w.opts.Signer}
+	p := &performer{history: w.opts.History, repo: repo, planner: w.opts.Planner, branch: w.opts.Branch, now: w.now, signer: w.opts.Signer}
 	return p.perform
 }
 

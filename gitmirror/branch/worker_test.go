@@ -17,8 +17,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
-	"github.com/holdfast-gitops/holdfast/internal/kustomize"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
 )
 
 func TestAnEditBecomesACommitByItsAuthor(t *testing.T) {
@@ -69,32 +67,6 @@ func TestTheObjectsFromBeforeTheStartAreOneCommit(t *testing.T) {
 	w.retried("the commit", func(s branch.Snapshot) bool { return !s.Busy })
 	if got := w.server.Git("log", "-1", "--format=%s", "main"); got != "update 3 objects in team-a" {
 		t.Errorf("the commit is %q", got)
-	}
-}
-
-func TestAFolderIsTheSameIfWhatItAppliesIs(t *testing.T) {
-	s := gitstoretest.New(t)
-	kustomization := "resources: [../../base, web.yaml]\n"
-	first := s.Push("main", "bob", "start", map[string]string{"apps/web/kustomization.yaml": kustomization, "apps/web/web.yaml": manifestOf("web", "1"),
-		"base/kustomization.yaml": "resources: [db.yaml]\n", "base/db.yaml": manifestOf("db", "1"), "apps/remote/kustomization.yaml": "resources: ['https://example.org/a']\n"})
-	elsewhere := s.Push("main", "bob", "another folder", map[string]string{"apps/db/db.yaml": manifestOf("db", "1")})
-	base := s.Push("main", "bob", "the base", map[string]string{"base/db.yaml": manifestOf("db", "2")})
-	repo, index := open(t, s), manifest.NewIndex(100, kustomize.Build)
-	if _, err := repo.Fetch(t.Context(), "main"); err != nil {
-		t.Fatal(err)
-	}
-	for _, row := range []struct {
-		says, folder, old, new string
-		want                   bool
-	}{
-		{"another folder has changed", "apps/web", first, elsewhere, true},
-		{"its base has changed", "apps/web", elsewhere, base, false},
-		{"what is outside the repository may have changed", "apps/remote", first, elsewhere, false},
-		{"it is a part of what has changed", "apps", first, elsewhere, false},
-	} {
-		if same, err := branch.Same(repo, index, row.folder, manifest.Reading{}, row.old, row.new); err != nil || same != row.want {
-			t.Errorf("%s: %t, %v", row.says, same, err)
-		}
 	}
 }
 

@@ -171,7 +171,12 @@ func (s RequestSeen) applied(st v1alpha1.CommitRequestStatus) []metav1.Condition
 	pushed := status.Get(st.Conditions, v1alpha1.ConditionPushed).LastTransitionTime.Time
 	op := s.Trigger.Reported().Operation
 	waits := op == nil || op.FinishedAt == nil || op.Commit != st.Commit && op.RequestedAt.Time.Before(pushed)
+	ask, answer := s.Trigger.Reported().Request, s.Trigger.Reported().LastHandledRequest
+	current := ask != nil && answer != nil && answer.ID == ask.ID && answer.Outcome == v1alpha1.OutcomeCurrent &&
+		(ask.Commit == st.Commit || !ask.RequestedAt.Time.Before(pushed))
 	switch held := status.Get(s.Trigger.Reported().Conditions, v1alpha1.ConditionHeld); {
+	case waits && current:
+		l.set(v1alpha1.ConditionApplied, Fault{}, "the commit needs no apply")
 	case waits && held != nil && held.Reason == string(v1alpha1.ReasonBlockedByWindow):
 		l.set(v1alpha1.ConditionApplied, Fault{Reason: v1alpha1.ReasonApplyFailed, Message: held.Message}, "")
 	case waits:

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
@@ -45,7 +46,12 @@ type Mirror interface {
 	// Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or
 	// empty during an operation.
 	Undone(name types.NamespacedName, applied string, ended time.Time) []capture.Undone
-	Same(name types.NamespacedName, folder, old, new string) (bool, error)
+	// Same reports whether the target's applier provably applies the same at two commits.
+	Same(name types.NamespacedName, a, b string) bool
+	// Edited returns the objects that the writers have edited between two commits, and whether nothing else has changed.
+	Edited(name types.NamespacedName, writers []types.NamespacedName, from, to string) ([]manifest.Identity, bool)
+	// HasEdits reports whether edits of a target are on their way to Git, also if the target was removed.
+	HasEdits(name types.NamespacedName) bool
 	// Push makes the target's branch commit and push the edits collected so far.
 	Push(name types.NamespacedName)
 }
@@ -336,9 +342,7 @@ func (r *GitTargetReconciler) SetupWithManager(mgr ctrl.Manager, moved Wakes) er
 		Watches(&v1alpha1.ArgoCDTrigger{}, ofTrigger).
 		Watches(&v1alpha1.FluxTrigger{}, mapTo(c, listTargetsWithoutTrigger), builder.WithPredicates(sourceChanged)).
 		Watches(&v1alpha1.ArgoCDTrigger{}, mapTo(c, listTargetsWithoutTrigger), builder.WithPredicates(sourceChanged)).
-		WatchesRawSource(source.Channel(moved, mapTo(c, targetsWhere(func(t *v1alpha1.GitTarget, obj client.Object) bool {
-			return t.Name == obj.GetName()
-		})))).
+		WatchesRawSource(source.Channel(moved, &handler.EnqueueRequestForObject{})).
 		Complete(r)
 }
 

@@ -50,7 +50,7 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 		if err != nil || k == nil {
 			return err
 		}
-		changes = ofKustomization(k.Spec)
+		changes, target.Closed = ofKustomization(k.Spec), true
 		if p := k.Spec.PostBuild; p != nil {
 			r.Inline, target.InlineOnly = slices.Sorted(maps.Keys(p.Substitute)), len(p.SubstituteFrom) == 0
 		}

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,19 +15,17 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
 
 // RequestReconciler writes a request on each trigger of one kind that has a commit to apply, and the condition
-// HolderAvailable. It writes nothing else there. It reads triggers from the cache: a decision that is based on an old object fails
+// HolderAvailable. It answers the holder's requests for clearance. It reads triggers from the cache: a decision that is based on an old object fails
 // at the write, which is guarded by the resourceVersion.
 type RequestReconciler struct {
 	client.Client
@@ -45,9 +43,13 @@ type RequestReconciler struct {
 	memory map[types.NamespacedName]*remembered
 }
 
+// requestWorkers is how many triggers are reconciled at once. A request must be taken back quickly, also during a round.
+const requestWorkers = 4
+
 // remembered is what gitmirror remembers of a trigger.
 type remembered struct {
 	trigger types.UID
+	targets []types.NamespacedName // the last that bound or overlapped it; a hand-back waits for their edits
 	apply.Memory
 }
 
@@ -64,6 +66,13 @@ type requested struct {
 	Request       *v1alpha1.ApplyRequest `json:"request,omitempty"`
 	RepairPending bool                   `json:"repairPending,omitempty"`
 	Conditions    []metav1.Condition     `json:"conditions,omitempty"`
+	Prefetch      string                 `json:"prefetch,omitempty"`
+	Clearance     *v1alpha1.Clearance    `json:"clearance,omitempty"`
+}
+
+func requestedOf(t v1alpha1.Trigger) requested {
+	st := t.Reported()
+	return requested{Request: st.Request, RepairPending: st.RepairPending, Conditions: conditions.OfMirror(t), Prefetch: st.Prefetch, Clearance: st.Clearance}
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=fluxtriggers;argocdtriggers,verbs=get;list;watch
@@ -73,28 +82,41 @@ type requested struct {
 func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	t := r.New()
 	err := r.Get(ctx, req.NamespacedName, t)
-	if apierrors.IsNotFound(err) || err == nil && !t.GetDeletionTimestamp().IsZero() {
+	if apierrors.IsNotFound(err) {
 		r.forget(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	deleted := !t.GetDeletionTimestamp().IsZero()
+	if deleted && t.Reported().ClearanceRequest == nil {
+		return ctrl.Result{}, nil
+	}
+	// An edit that comes while the targets are read must count as newer than the request.
+	now, spec, st := r.Clock.Now().UTC(), t.Common(), t.Reported()
 	targets, err := r.targets(ctx, t)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	now, spec, st := r.Clock.Now().UTC(), t.Common(), t.Reported()
 	branch := apply.Fold(targets.bound, targets.others, now.Add(-spec.MaxWait.Duration))
 	lease := r.Lease(st.Holder)
 	mem := r.recall(t)
-	mem.Memory = mem.Saw(*st, branch.Tip, lease, now)
+	if len(targets.bound) > 0 {
+		mem.targets = targets.names
+	} else {
+		branch.Busy, branch.Blind = branch.Busy || slices.ContainsFunc(mem.targets, r.Mirror.HasEdits), targets.starting
+	}
+	same := func(a, b string) bool { return r.Mirror.Same(targets.own, a, b) }
+	mem.Memory = mem.Moved(branch, same).Saw(*st, branch.Tip, lease, now)
 	claim := mem.Holder(*st, lease, now)
 	next := requested{Request: st.Request, RepairPending: targets.repairPending, Conditions: conditions.Trigger(t, claim, now)}
-	d := apply.Decide(apply.Seen{
+	seen := apply.Seen{
 		Now:         now,
 		Branch:      branch,
-		Held:        apply.TakesCommits(*st),
+		Held:        apply.TakesCommits(*st) && !deleted,
+		Started:     apply.Started(t),
+		Due:         st.Due,
 		Missing:     conditions.HolderMissing(next.Conditions) != nil,
 		Operation:   st.Operation,
 		Recreated:   apply.Recreated(*st),
@@ -107,24 +129,36 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		Hurry:       targets.hurry,
 		Saving:      targets.saving,
 		NewID:       r.NewID(),
-	})
-	if d.Push || targets.repairPending && !targets.saving {
-		for _, name := range targets.names {
+	}
+	if st.AtRest != nil && same(st.AtRest.Commit, branch.Tip) {
+		seen.SameAs = st.AtRest.Commit
+	}
+	d := apply.Decide(seen)
+	var clearing apply.Decision
+	next.Clearance, clearing = apply.Clear(seen, st.ClearanceRequest, st.Clearance)
+	if st.Source != nil && st.Source.Prefetch {
+		next.Prefetch = apply.Prefetch(seen, d)
+	}
+	if d.Push || clearing.Push || targets.repairPending && !targets.saving {
+		for _, name := range mem.targets {
 			r.Mirror.Push(name)
 		}
 	}
-	if d.Ask != nil {
+	if d.Ask != nil || d.TakeBack {
 		next.Request = d.Ask
-		if a, ok := t.(*v1alpha1.ArgoCDTrigger); ok {
-			next.Request.SameAs = r.sameAs(ctx, a, targets.names, d.Ask.Commit)
-		}
 	}
-	res, err := again(writeStatus(ctx, r.Client, v1alpha1.KindOf(t), t, requested{Request: st.Request, RepairPending: st.RepairPending, Conditions: conditions.OfMirror(t)}, next))
+	if _, ofArgoCD := t.(*v1alpha1.ArgoCDTrigger); ofArgoCD && d.Ask != nil && st.AtRest != nil {
+		r.nameObjects(d.Ask, targets, st.AtRest.Commit)
+	}
+	res, err := again(writeStatus(ctx, r.Client, v1alpha1.KindOf(t), t, requestedOf(t), next))
 	if err != nil || !res.IsZero() {
 		return res, err
 	}
+	mem.Memory = mem.Did(seen, d)
+	if d.TakeBack {
+		ctrl.LoggerFrom(ctx).Info("request taken back because of a new edit", "request", st.Request.ID)
+	}
 	if d.Ask != nil {
-		mem.Memory = mem.Asked(branch)
 		r.Requests.WithLabelValues(string(d.Ask.Reason)).Inc()
 		ctrl.LoggerFrom(ctx).Info("apply requested", "commit", d.Ask.Commit, "reason", d.Ask.Reason, "request", d.Ask.ID)
 		if len(targets.unpushed) > 0 {
@@ -133,164 +167,24 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 				d.Ask.Commit, d.Ask.Reason.Explained(), strings.Join(targets.unpushed, ", ")))
 		}
 	}
-	return ctrl.Result{RequeueAfter: apply.Sooner(d.Wait, claim.Wait)}, nil
+	return ctrl.Result{RequeueAfter: apply.Sooner(d.Wait, apply.Sooner(clearing.Wait, claim.Wait))}, nil
 }
 
-// sameAs returns the commit that the trigger's Application has synced, if the applied folder is the same at the given commit; else "".
-func (r *RequestReconciler) sameAs(ctx context.Context, t *v1alpha1.ArgoCDTrigger, targets []types.NamespacedName, commit string) string {
-	last, _ := applied(t.Status.Operation)
-	if last == "" || last == commit || t.Status.Source == nil || len(targets) == 0 {
-		return ""
+// nameObjects adds the edited objects to a request, if only live edits have changed the folder since the applied commit.
+func (r *RequestReconciler) nameObjects(ask *v1alpha1.ApplyRequest, of targets, applied string) {
+	edited, only := r.Mirror.Edited(of.own, of.names, applied, ask.Commit)
+	if ask.Reason == v1alpha1.ApplyRefusal {
+		edited = append(edited, of.refused...)
 	}
-	same, err := r.Mirror.Same(targets[0], t.Status.Source.Path, last, commit)
-	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "cannot find out whether the folder has changed; it is synced", "commit", commit)
-	}
-	if !same {
-		return ""
-	}
-	return last
-}
-
-// targets are the GitTargets whose edits an apply could undo, with the state of their branches.
-type targets struct {
-	bound    []apply.Target // those that bind the trigger
-	others   []apply.Target
-	names    []types.NamespacedName // of all these GitTargets
-	unpushed []string               // objects with edits that are not in Git yet
-
-	hurry         bool      // a CommitRequest waits for the apply of its commit
-	saving        bool      // a CommitRequest is not finished
-	repairPending bool      // an apply has undone an edit that is in Git, or will be soon
-	repairSince   time.Time // since when an edit is undone that the newest commit has; zero if there is none
-}
-
-// targets returns the GitTargets whose edits an apply of the trigger could undo.
-func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (targets, error) {
-	var found targets
-	var all v1alpha1.GitTargetList
-	if err := r.List(ctx, &all); err != nil {
-		return found, fmt.Errorf("list GitTargets: %w", err)
-	}
-	var saves v1alpha1.CommitRequestList
-	if err := r.List(ctx, &saves); err != nil {
-		return found, fmt.Errorf("list CommitRequests: %w", err)
-	}
-	for i := range all.Items {
-		target := &all.Items[i]
-		provider, err := get(ctx, r, target.Namespace, target.Spec.GitProviderRef.Name, &v1alpha1.GitProvider{})
-		if err != nil {
-			return found, err
-		}
-		into := &found.others
-		if conditions.Binds(t, target, provider).Bound {
-			into = &found.bound
-		} else if !overlaps(t, target, provider) {
-			continue
-		}
-		name := client.ObjectKeyFromObject(target)
-		state, ok := r.Mirror.State(name)
-		if !ok {
-			continue
-		}
-		one := apply.Target{
-			Branch: target.Spec.Branch, Tip: state.Tip, Busy: state.Busy, StuckSince: state.StuckSince, Blind: state.Blind,
-			Suspended: state.Suspended, QuietSince: state.QuietSince, ForeignMoves: state.ForeignMoves,
-		}
-		if target.Spec.OnRefusal == v1alpha1.RefusalReapply && len(state.Refused) > 0 {
-			one.RefusedAt = state.Refused[0].At.Time
-		}
-		*into = append(*into, one)
-		for _, c := range saves.Items {
-			if into == &found.bound && c.Spec.GitTargetRef.Name == target.Name && cmp.Or(c.Spec.GitTargetRef.Namespace, c.Namespace) == target.Namespace {
-				found.hurry = found.hurry || conditions.AwaitsApply(&c)
-				found.saving = found.saving || !conditions.Finished(c.Status)
-			}
-		}
-		found.names = append(found.names, name)
-		if into == &found.bound || target.Spec.ApplyTriggerRef == nil {
-			r.repair(ctx, t, target, state.Tip, &found)
-		}
-		for _, object := range state.Unpushed {
-			found.unpushed = append(found.unpushed, object.String())
+	var objects []v1alpha1.ObjectReference
+	for _, id := range edited {
+		if o := (v1alpha1.ObjectReference{Group: id.Group, Kind: id.Kind, Namespace: id.Namespace, Name: id.Name}); !slices.Contains(objects, o) {
+			objects = append(objects, o)
 		}
 	}
-	return found, nil
-}
-
-// repair adds to found what must be done for the edits of a target that applies have undone. It writes an Event for
-// each new one. tip is the newest commit of the target's branch.
-func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, target *v1alpha1.GitTarget, tip string, found *targets) {
-	commit, ended := applied(t.Reported().Operation)
-	for _, u := range r.Mirror.Undone(client.ObjectKeyFromObject(target), commit, ended) {
-		switch u.Fate {
-		case capture.Overtaken:
-			found.repairPending = true
-			if found.repairSince.IsZero() || u.Since.Before(found.repairSince) {
-				found.repairSince = u.Since
-			}
-			if u.New {
-				when := "at once"
-				switch {
-				case apply.Settled(*t.Reported(), tip): // a user went back to an older commit
-					when = "with the next commit. To stay at the older one, set spec.suspend of this trigger"
-				case !apply.TakesCommits(*t.Reported()):
-					when = "when this trigger holds its applier, and neither the trigger nor its source is suspended or in a sync window"
-				}
-				r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditOvertaken, fmt.Sprintf(
-					"an apply has undone an edit of %s (%s), because the applied commit did not have the edit. The edit is in Git now and is applied again %s", u.Object, u.Field, when))
-			}
-		case capture.Overridden:
-			note := fmt.Sprintf("an edit of %s (%s) is in Git, but %s sets another value; see %s", u.Object, u.Field, t.Applier(), overrides(t))
-			if u.Field == capture.Deleted {
-				note = fmt.Sprintf("an apply created %s again before its deletion was in Git, and %s does not prune. To delete it for good, run: kubectl delete %s %s -n %s",
-					u.Object, t.Applier(), strings.ToLower(u.Object.Kind), u.Object.Name, u.Object.Namespace)
-			}
-			if u.New {
-				r.warn(ctx, "GitTarget", target, v1alpha1.ReasonEditOverridden, note)
-			}
-		default:
-			found.repairPending = true
-		}
+	if only && len(objects) > 0 && len(objects) <= v1alpha1.MaxObjects {
+		ask.EditedSince, ask.Objects = applied, objects
 	}
-}
-
-// overrides returns the fields of the applier that can replace values of Git.
-func overrides(t v1alpha1.Trigger) string {
-	if _, argocd := t.(*v1alpha1.ArgoCDTrigger); argocd {
-		return "its spec.source.kustomize and spec.source.helm"
-	}
-	return "its spec.images and spec.patches"
-}
-
-// applied returns the commit that the last operation applied, and when it ended. The commit is empty during an operation.
-func applied(op *v1alpha1.Operation) (commit string, ended time.Time) {
-	if op == nil || apply.InFlight(op) {
-		return "", time.Time{}
-	}
-	if op.FinishedAt != nil {
-		ended = op.FinishedAt.Time
-	}
-	return cmp.Or(op.AppliedRevision[strings.LastIndex(op.AppliedRevision, ":")+1:], op.Commit), ended
-}
-
-// warn writes a Warning about obj, an object of Holdfast of that kind.
-func (r *RequestReconciler) warn(ctx context.Context, kind string, obj client.Object, reason v1alpha1.Reason, note string) {
-	ctx, cancel := context.WithTimeout(ctx, eventBound)
-	defer cancel()
-	if err := warn(ctx, r.Client, r.NewID(), kind, obj, reason, note, nil); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", reason, "note", note)
-	}
-}
-
-// overlaps reports whether the target writes files that the trigger's applier applies, so that an apply could
-// undo its edits. provider is the target's GitProvider, or nil if it does not exist. A target whose credentials were
-// never accepted does not count, because otherwise any team could delay the applies of all others.
-func overlaps(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider) bool {
-	source, folder := trigger.Reported().Source, target.Spec.Path
-	return source != nil && provider != nil && binding.Accepted(provider) &&
-		target.Spec.Branch == source.Branch && repourl.Same(provider.Spec.URL, source.URL) &&
-		(binding.Within(folder, source.Path) || binding.Within(source.Path, folder))
 }
 
 // recall returns what is remembered of the trigger. If the name now belongs to another trigger, nothing is remembered.
@@ -340,6 +234,7 @@ func (r *RequestReconciler) SetupWithManager(mgr ctrl.Manager, moved, turned Wak
 	}
 	return ctrl.NewControllerManagedBy(mgr).Named("request-"+strings.ToLower(kind)).
 		For(r.New()).
+		WithOptions(controller.Options{MaxConcurrentReconciles: requestWorkers}).
 		Watches(&v1alpha1.GitTarget{}, mapTo(c, ofTarget)).
 		Watches(&v1alpha1.CommitRequest{}, mapTo(c, func(ctx context.Context, c client.Client, obj client.Object) []types.NamespacedName {
 			save := obj.(*v1alpha1.CommitRequest)

@@ -49,9 +49,13 @@ func (m *fakeMirror) Set(t mirror.Target) error { m.set = append(m.set, t); retu
 
 func (m *fakeMirror) Remove(name types.NamespacedName) { m.removed = append(m.removed, name) }
 
-func (m *fakeMirror) Same(types.NamespacedName, string, string, string) (bool, error) {
-	return false, nil
+func (m *fakeMirror) Same(types.NamespacedName, string, string) bool { return false }
+
+func (m *fakeMirror) Edited(types.NamespacedName, []types.NamespacedName, string, string) ([]manifest.Identity, bool) {
+	return nil, false
 }
+
+func (m *fakeMirror) HasEdits(name types.NamespacedName) bool { return m.states[name.Name].Busy }
 
 func (m *fakeMirror) Undone(_ types.NamespacedName, applied string, _ time.Time) []capture.Undone {
 	m.applied = applied
@@ -80,7 +84,7 @@ type asked struct {
 func ask(t *testing.T, more ...client.Object) *asked {
 	t.Helper()
 	a := &asked{T: t, clock: testclock.NewFakePassiveClock(noon), mirror: &fakeMirror{states: map[string]mirror.State{
-		"web": {Tip: "c1", QuietSince: noon.Add(-time.Hour)},
+		"web": {Tip: "c1", MovedAt: noon.Add(-time.Hour)},
 	}}}
 	scheme := runtime.NewScheme()
 	if err := errors.Join(v1alpha1.AddToScheme(scheme), eventsv1.AddToScheme(scheme)); err != nil {
@@ -194,7 +198,7 @@ func TestARequestIsAllThatIsWrittenOnATriggerAndOnlyOnTheOneThatWasRead(t *testi
 		"apiVersion": "holdfast.dev/v1alpha1", "kind": "FluxTrigger",
 		"metadata": map[string]any{"namespace": "shop", "name": "web", "uid": "t1", "resourceVersion": read.ResourceVersion},
 		"status": map[string]any{"request": map[string]any{
-			"id": "id-1", "reason": "CatchUp", "commit": "c1", "revision": "main@sha1:c1", "requestedAt": "2030-01-02T12:00:00Z",
+			"id": "id-1", "orNewer": true, "reason": "CatchUp", "commit": "c1", "revision": "main@sha1:c1", "requestedAt": "2030-01-02T12:00:00Z",
 		}},
 	}}
 	if diff := cmp.Diff(want, a.sent); diff != "" {
@@ -218,7 +222,7 @@ func TestARequestThatNobodyAnswersIsAMissingHolder(t *testing.T) { // B2
 	if f.Status.Request == nil || !status.IsTrue(f.Status.Conditions, v1alpha1.ConditionHeld) {
 		t.Errorf("the request or the holder's own condition went with the write: %+v", f.Status)
 	}
-	a.mirror.states["web"] = mirror.State{Tip: "c2", QuietSince: noon.Add(-time.Hour)}
+	a.mirror.states["web"] = mirror.State{Tip: "c2", MovedAt: noon.Add(-time.Hour)}
 	if f, _ = a.pass(); f.Status.Request.Commit != "c1" {
 		t.Errorf("asked for %s without a holder", f.Status.Request.Commit)
 	}
@@ -253,10 +257,10 @@ func TestALeaseThatIsNotRenewedIsAMissingHolder(t *testing.T) {
 
 func TestNothingIsAskedForWhile(t *testing.T) {
 	for says, state := range map[string]mirror.State{
-		"an edit waits":             {Tip: "c1", Busy: true, QuietSince: noon.Add(-time.Hour)},
-		"a stream does not run":     {Tip: "c1", Blind: true, QuietSince: noon.Add(-time.Hour)},
-		"the tip is not known":      {QuietSince: noon.Add(-time.Hour)},
-		"the branch has just moved": {Tip: "c1", QuietSince: noon.Add(-time.Second)},
+		"an edit waits":             {Tip: "c1", Busy: true, MovedAt: noon.Add(-time.Hour)},
+		"a stream does not run":     {Tip: "c1", Blind: true, MovedAt: noon.Add(-time.Hour)},
+		"the tip is not known":      {MovedAt: noon.Add(-time.Hour)},
+		"the branch has just moved": {Tip: "c1", MovedAt: noon.Add(-time.Second)},
 	} {
 		t.Run(says, func(t *testing.T) {
 			a := ask(t)
@@ -289,7 +293,7 @@ func TestNothingIsAskedForWhileATriggerOrItsSourceIsSuspended(t *testing.T) {
 func TestOnlyTargetsThatWriteWhatTheApplierFetchesCount(t *testing.T) {
 	other := &v1alpha1.GitProvider{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "other"}, Spec: v1alpha1.GitProviderSpec{URL: "https://git.example/other"}}
 	a := ask(t, other, target("zz", "other"))
-	a.mirror.states["zz"] = mirror.State{Tip: "zz", Busy: true, QuietSince: noon}
+	a.mirror.states["zz"] = mirror.State{Tip: "zz", Busy: true, MovedAt: noon}
 	if f, _ := a.pass(); f.Status.Request == nil || f.Status.Request.Commit != "c1" {
 		t.Errorf("asked for %+v", f.Status.Request)
 	}
@@ -297,7 +301,7 @@ func TestOnlyTargetsThatWriteWhatTheApplierFetchesCount(t *testing.T) {
 
 func TestOneBusyTargetOfSeveralIsEnough(t *testing.T) {
 	a := ask(t, target("zz", "repo"))
-	a.mirror.states["zz"] = mirror.State{Tip: "c1", Busy: true, QuietSince: noon.Add(-time.Hour)}
+	a.mirror.states["zz"] = mirror.State{Tip: "c1", Busy: true, MovedAt: noon.Add(-time.Hour)}
 	if f, _ := a.pass(); f.Status.Request != nil {
 		t.Errorf("asked for %+v", f.Status.Request)
 	}
@@ -370,12 +374,12 @@ func TestAnEditThatAnApplyHasUndoneIsAppliedAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	web := manifest.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
-	a.mirror.states["web"] = mirror.State{Tip: "c1", Busy: true, QuietSince: noon}
+	a.mirror.states["web"] = mirror.State{Tip: "c1", Busy: true, MovedAt: noon}
 	a.mirror.undone = []capture.Undone{{Object: web, Field: "spec.replicas", Fate: capture.Waiting, Since: noon}}
 	if f, _ = a.pass(); f.Status.Request != nil || !f.Status.RepairPending || len(a.mirror.pushed) != 1 || a.mirror.applied != "c00" {
 		t.Fatalf("in hand: %+v, pushed %v, applied %s", f.Status, a.mirror.pushed, a.mirror.applied)
 	}
-	a.mirror.states["web"] = mirror.State{Tip: "c2", QuietSince: noon}
+	a.mirror.states["web"] = mirror.State{Tip: "c2", MovedAt: noon}
 	a.mirror.undone[0].Fate, a.mirror.undone[0].New = capture.Overtaken, true
 	if f, _ = a.pass(); f.Status.Request == nil || f.Status.Request.Reason != v1alpha1.ApplyRepair || f.Status.Request.Commit != "c2" || !f.Status.RepairPending {
 		t.Fatalf("pushed: %+v", f.Status)
@@ -432,12 +436,12 @@ func TestSomebodyElsesPushIsTheReason(t *testing.T) {
 	a := ask(t)
 	a.pass()
 	a.answer(v1alpha1.OutcomeSucceeded)
-	a.mirror.states["web"] = mirror.State{Tip: "c2", ForeignMoves: 1, QuietSince: noon.Add(-time.Hour)}
+	a.mirror.states["web"] = mirror.State{Tip: "c2", ForeignMoves: 1, MovedAt: noon.Add(-time.Hour)}
 	if f, _ := a.pass(); f.Status.Request.Reason != v1alpha1.ApplyForeignCommit {
 		t.Errorf("asked because of %s", f.Status.Request.Reason)
 	}
 	a.answer(v1alpha1.OutcomeSucceeded)
-	a.mirror.states["web"] = mirror.State{Tip: "c3", ForeignMoves: 1, QuietSince: noon.Add(-time.Hour)}
+	a.mirror.states["web"] = mirror.State{Tip: "c3", ForeignMoves: 1, MovedAt: noon.Add(-time.Hour)}
 	if f, _ := a.pass(); f.Status.Request.Reason != v1alpha1.ApplyPublish {
 		t.Errorf("asked because of %s", f.Status.Request.Reason)
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 )
 
 // applyBound is how long a stop waits for applies that run. An applier writes objects in the first seconds, and then waits for their health.
@@ -32,7 +31,7 @@ func EndApplies(ctx context.Context, c client.Client) error {
 			if !apply.Unanswered(*st) {
 				continue
 			}
-			now := requested{Request: st.Request, RepairPending: st.RepairPending, Conditions: conditions.OfMirror(t)}
+			now := requestedOf(t)
 			next := now
 			next.Request = nil
 			err := writeStatus(ctx, c, v1alpha1.KindOf(t), t, now, next)

@@ -9,11 +9,11 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// triggers returns the triggers of every kind.
+// triggers returns the triggers of every kind. The caller must not change them.
 func triggers(ctx context.Context, c client.Reader) ([]v1alpha1.Trigger, error) {
 	var all []v1alpha1.Trigger
 	for _, list := range []v1alpha1.TriggerList{&v1alpha1.FluxTriggerList{}, &v1alpha1.ArgoCDTriggerList{}} {
-		if err := c.List(ctx, list); err != nil {
+		if err := c.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 			return nil, fmt.Errorf("list triggers: %w", err)
 		}
 		all = append(all, list.Triggers()...)

@@ -77,7 +77,7 @@ func listKubeProviders(ctx context.Context, c client.Client, _ client.Object) []
 func targetsWhere(keep func(t *v1alpha1.GitTarget, obj client.Object) bool) lister {
 	return func(ctx context.Context, c client.Client, obj client.Object) []types.NamespacedName {
 		var all v1alpha1.GitTargetList
-		if err := c.List(ctx, &all, client.InNamespace(obj.GetNamespace())); err != nil {
+		if err := c.List(ctx, &all, client.InNamespace(obj.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
 			return nil // the cache is stopping
 		}
 		return namesOf(all.Items, func(t *v1alpha1.GitTarget) bool { return keep(t, obj) })

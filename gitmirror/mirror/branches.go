@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +20,10 @@ import (
 // patience is how long gitmirror tries to push edits of a deleted GitTarget. The push can never succeed if the
 // GitProvider and its Secret are deleted too.
 const patience = time.Hour
+
+// bystandersAfter is when the targets of a branch hear of news that is not theirs. So a hundred of them do not delay
+// the one with an edit.
+const bystandersAfter = 2 * time.Second
 
 // repoKey identifies a repository of a GitProvider. Two GitProviders share nothing, not even the objects on disk, so
 // that no GitTarget writes with the credentials of another GitProvider.
@@ -42,6 +47,9 @@ type owned struct {
 	left    time.Time // when the newest target was removed
 
 	journalErr atomic.Pointer[error] // the newest fault of the worker's journal; nil: there was none
+
+	told     branch.Snapshot // as of the last branchChanged; only the worker uses it
+	owesRest atomic.Bool     // the bystanders will be told
 }
 
 // branch returns the worker of a branch, and starts it if necessary. If the URL has changed, the worker continues at
@@ -66,6 +74,7 @@ func (m *Mirror) branch(key branchKey, url string) (*owned, error) {
 	b.worker = branch.New(branch.Options{
 		Repository: counted,
 		Planner:    m.index,
+		History:    m.history,
 		Branch:     key.branch,
 		Poll:       m.opts.Poll,
 		Signer: func(ctx context.Context, secret string) (gitstore.Signer, error) {
@@ -152,7 +161,20 @@ func (m *Mirror) Probe(ctx context.Context, provider types.NamespacedName, url s
 // worker.
 func (m *Mirror) branchChanged(b *owned) {
 	m.news.add(nil) // reap the branch if nothing is left there
-	for name := range b.worker.Snapshot().Targets {
-		m.news.add(&name)
+	was, is := b.told, b.worker.Snapshot()
+	b.told = is
+	forAll := len(is.Targets) == 1 || len(is.Saves) > 0 || is.Tip != was.Tip && !is.TipOurs || is.Restoring != was.Restoring
+	for name, t := range is.Targets {
+		if before, known := was.Targets[name]; forAll || !known || t.Busy || !reflect.DeepEqual(t, before) {
+			m.news.add(&name)
+		}
+	}
+	if !forAll && b.owesRest.CompareAndSwap(false, true) {
+		time.AfterFunc(bystandersAfter, func() {
+			b.owesRest.Store(false)
+			for name := range b.worker.Snapshot().Targets {
+				m.news.add(&name)
+			}
+		})
 	}
 }

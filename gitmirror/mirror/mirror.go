@@ -61,6 +61,7 @@ type Facts interface {
 type Mirror struct {
 	opts    Options
 	index   *manifest.Index
+	history *branch.History
 	news    *news
 	streams *watch.Streams
 	// A stop ends the parts in the order of the data: the streams, then the lines, then the branch workers.
@@ -87,6 +88,7 @@ func New(o Options) *Mirror {
 	ctx, cancel := context.WithCancel(context.Background())
 	m := &Mirror{
 		opts: o, index: manifest.NewIndex(indexedFiles, o.Build), news: newNews(), watching: watching, endStreams: endStreams, ctx: ctx, cancel: cancel,
+		history:  branch.NewHistory(),
 		targets:  map[types.NamespacedName]*running{},
 		branches: map[branchKey]*owned{},
 		repos:    map[repoKey]*gitstore.Repository{},

@@ -150,8 +150,8 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 		r.editsLock.Unlock()
 		r.remember(c)
 		waiting := change{c, c.Initial || !r.writers.editors().Unlikely(c)}
-		if waiting.inHand {
-			r.inHand.Add(1)
+		if waiting.inHand && r.inHand.Add(1) == 1 {
+			r.mirror.news.add(&r.name) // a request that waits must be taken back
 		}
 		hand := r.joiner.Observe
 		if c.Initial {

@@ -49,10 +49,10 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 	own := snap.Targets[name]
 	s := State{
 		Pending: own.Pending, Suspended: own.Suspended, Pushed: own.Pushed, Unpushed: own.Unpushed, Overridden: r.overridden, LeftOut: r.writers.editors().LeftOut,
-		Tip: snap.Tip, Busy: snap.Busy || inHand > 0, QuietSince: snap.QuietSince, ForeignMoves: snap.ForeignMoves,
+		Tip: snap.Tip, Busy: own.Busy || inHand > 0, EditedAt: own.EditedAt, MovedAt: snap.MovedAt, ForeignMoves: snap.ForeignMoves,
 	}
 	if inHand == 0 {
-		s.StuckSince = snap.StuckSince
+		s.StuckSince = own.StuckSince
 	}
 	if err := cmp.Or(own.Err, r.unfit); err != nil {
 		s.PathErr = err.Error()
@@ -78,22 +78,12 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 		s.Streams = append(s.Streams, stream)
 	}
 	s.Blind = s.Blind || m.stopping || r.target.Load().Compare && !r.compared.Load()
-	s.Refused, s.Withheld = r.standing(own.Refused), r.withheldObjects(own.Refused, s.Blind)
-	return s, true
-}
-
-// Same reports whether what the target's applier applies from folder is the same at two commits, as far as that is known.
-func (m *Mirror) Same(name types.NamespacedName, folder, old, new string) (bool, error) {
-	m.mu.Lock()
-	r := m.targets[name]
-	if r == nil || !r.target.Load().Closed {
-		m.mu.Unlock()
-		return false, nil
+	s.Withheld = r.withheldObjects(own.Refused, s.Blind)
+	for _, edit := range r.standing(own.Refused) {
+		s.Refused = append(s.Refused, v1alpha1.RefusedEdit{Object: edit.Object.String(), Reason: status.Message("%s", edit.Reason), At: metav1.NewTime(edit.At)})
+		s.RefusedObjects = append(s.RefusedObjects, edit.Object)
 	}
-	t := r.target.Load()
-	repo := m.repos[repoKey{t.Provider, t.URL}]
-	m.mu.Unlock()
-	return branch.Same(repo, m.index, folder, t.Reading, old, new)
+	return s, true
 }
 
 // judgeFolder lists the files of the target's folder when the branch has a new commit. So the state says before the first edit whether edits can
@@ -123,7 +113,7 @@ func (m *Mirror) judgeFolder(name types.NamespacedName) {
 
 // standing returns the refused edits that the live objects still have, newest first. The caller must hold the mirror's
 // lock.
-func (r *running) standing(refused []branch.Refused) []v1alpha1.RefusedEdit {
+func (r *running) standing(refused []branch.Refused) []branch.Refused {
 	if len(refused) == 0 {
 		return nil
 	}
@@ -133,10 +123,10 @@ func (r *running) standing(refused []branch.Refused) []v1alpha1.RefusedEdit {
 			live[capture.IdentityOf(obj)] = obj
 		}
 	}
-	var out []v1alpha1.RefusedEdit
+	var out []branch.Refused
 	for _, edit := range slices.Backward(refused) {
 		if capture.Stands(edit.Intent, live[edit.Object]) {
-			out = append(out, v1alpha1.RefusedEdit{Object: edit.Object.String(), Reason: status.Message("%s", edit.Reason), At: metav1.NewTime(edit.At)})
+			out = append(out, edit)
 		}
 	}
 	return out

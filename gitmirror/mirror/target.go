@@ -88,8 +88,9 @@ type State struct {
 	PathErr   string // why the folder cannot be edited
 	Pushed    string // newest commit pushed for the target since the start
 
-	Unpushed []manifest.Identity    // objects whose edits an apply waits for or may undo
-	Refused  []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
+	Unpushed       []manifest.Identity    // objects whose edits an apply waits for or may undo
+	Refused        []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
+	RefusedObjects []manifest.Identity    // their objects
 
 	Withheld []string
 	LeftOut  []v1alpha1.LeftOutAccount
@@ -99,6 +100,7 @@ type State struct {
 	Tip          string    // of the branch; "" while unknown
 	Busy         bool      // edits wait for their author, for their commit window or for their push
 	StuckSince   time.Time // since when none of these can be pushed; zero if some can
-	QuietSince   time.Time
-	ForeignMoves int // how many pushes of others were seen since the start
+	EditedAt     time.Time // when the newest edit came, or was pushed
+	MovedAt      time.Time // when the tip last moved
+	ForeignMoves int       // how many pushes of others were seen since the start
 }

@@ -46,6 +46,15 @@ func (r *Repository) Walk(tip, stop string, visit func(hash, message string) boo
 	return nil
 }
 
+// Parent returns the first parent of a commit, or "" if it has none.
+func (r *Repository) Parent(hash string) (string, error) {
+	commit, err := r.readCommit(plumbing.NewHash(hash))
+	if err != nil || len(commit.ParentHashes) == 0 {
+		return "", err
+	}
+	return commit.ParentHashes[0].String(), nil
+}
+
 func (r *Repository) readCommit(hash plumbing.Hash) (*object.Commit, error) {
 	raw, err := r.readObject(plumbing.CommitObject, hash, maxCommit)
 	if err != nil {

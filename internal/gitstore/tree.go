@@ -76,8 +76,8 @@ func (r *Repository) Tree(commit, folder string) (*Tree, error) {
 	return t, nil
 }
 
-// Same reports whether the two folders have the same content.
-func (t *Tree) Same(other *Tree) bool { return t.root == other.root }
+// Hash identifies the content of the folder.
+func (t *Tree) Hash() string { return t.root.String() }
 
 // Below returns the file at a path of the repository, or all files in a folder there. There are none if the path does not exist.
 func (t *Tree) Below(at string) ([]File, error) {

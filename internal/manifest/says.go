@@ -3,10 +3,7 @@ package manifest
 import (
 	"crypto/sha256"
 	"fmt"
-	"maps"
-	"path"
 	"slices"
-	"strings"
 )
 
 // Says reports for each intent whether folder has its changes already; for none if there is an error. It fails as Plan does.
@@ -40,37 +37,6 @@ func (ix *Index) Says(folder string, r Reading, t Tree, intents []Intent) ([]boo
 		})
 	}
 	return out, nil
-}
-
-// Outside returns what the kustomizations of folder apply from other folders of the repository. It returns false if they also apply
-// something that is not in the repository, or if one cannot be read.
-func (ix *Index) Outside(folder string, r Reading, t Tree) (paths []string, known bool, err error) {
-	p, err := ix.survey(folder, r, t)
-	if err != nil {
-		return nil, false, fmt.Errorf("read folder %s: %w", folder, err)
-	}
-	all := slices.Collect(maps.Values(p.kustomize.in))
-	if p.kustomize.overrides != nil {
-		all = append(all, p.kustomize.overrides)
-	}
-	for _, k := range all {
-		if k.err != nil || k.unsupported != "" {
-			return nil, false, nil
-		}
-		for _, resource := range k.resources {
-			at := path.Join(path.Dir(k.file), resource)
-			if k.applier != "" {
-				at = path.Clean(resource)
-			}
-			switch {
-			case strings.Contains(resource, "://") || path.IsAbs(resource) || strings.HasPrefix(at, "../"):
-				return nil, false, nil
-			case !within(p.folder, at):
-				paths = append(paths, at)
-			}
-		}
-	}
-	return paths, true, nil
 }
 
 // Objects returns the objects that have a document in folder.

@@ -1,0 +1,33 @@
+package apply
+
+import (
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// recheckClearance is how often an obstacle is checked. No event tells of the last push of a deleted GitTarget.
+const recheckClearance = time.Second
+
+// Clear answers the holder's question whether a user's request or a hand-back could undo edits. It returns nil if there
+// is no question. The edits of a suspended GitTarget are an obstacle until they are in Git, and others for MaxWait.
+func Clear(s Seen, asked *v1alpha1.ClearanceRequest, before *v1alpha1.Clearance) (*v1alpha1.Clearance, Decision) {
+	if asked == nil {
+		return nil, Decision{}
+	}
+	answer := &v1alpha1.Clearance{ID: asked.ID}
+	switch waited := s.Now.Sub(asked.Since.Time); {
+	case s.Branch.Suspended && (s.Branch.Busy || s.Branch.Stuck):
+		answer.Obstacle = "a suspended GitTarget has edits that are not in Git; resume the GitTarget"
+	case s.Branch.Busy && waited < max(s.MaxWait, pushWithin):
+		answer.Obstacle = "edits are not in Git yet; the status of their GitTarget says if they cannot be pushed"
+	case s.Branch.Blind && waited < pushWithin:
+		answer.Obstacle = "gitmirror does not see all edits yet"
+	case before != nil && before.ID == asked.ID && before.Obstacle == "":
+		return before, Decision{}
+	default:
+		answer.Token = s.NewID
+		return answer, Decision{}
+	}
+	return answer, Decision{Push: !s.Saving && !s.Branch.Suspended, Wait: recheckClearance}
+}

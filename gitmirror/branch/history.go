@@ -1,0 +1,156 @@
+package branch
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
+)
+
+const (
+	// rememberedCommits and rememberedDigests bound a History.
+	rememberedCommits = 10_000
+	rememberedDigests = 20_000
+
+	// maxEditedCommits is how many commits Edited looks at.
+	maxEditedCommits = 500
+)
+
+// History says what commits change for an applier. All workers share one. It is safe for concurrent use.
+type History struct {
+	made    *lru.Cache[string, madeCommit]
+	digests *lru.Cache[digestKey, string]
+}
+
+// madeCommit is a commit that a worker of this process made. Its trailer would not prove that, because a cherry-pick
+// keeps it, and so does the gitmirror of another cluster.
+type madeCommit struct {
+	target  types.NamespacedName
+	objects []manifest.Identity
+}
+
+type digestKey struct{ commit, folder, overrides string }
+
+// View is what one applier reads of a repository.
+type View struct {
+	Repository *gitstore.Repository
+	Folder     string
+	Reading    manifest.Reading
+	Closed     bool // it reads nothing from other folders but what kustomizations name
+}
+
+// NewHistory returns a History that knows no commit.
+func NewHistory() *History {
+	made, _ := lru.New[string, madeCommit](rememberedCommits) // only a size of 0 fails
+	digests, _ := lru.New[digestKey, string](rememberedDigests)
+	return &History{made: made, digests: digests}
+}
+
+// record notes that a commit has the edits of w.
+func (h *History) record(commit string, w Write) {
+	c := madeCommit{target: w.Target}
+	for _, in := range w.Intents {
+		c.objects = append(c.objects, in.Object)
+	}
+	h.made.Add(commit, c)
+}
+
+// onlyEdits reports whether this process made all commits after since, up to tip.
+func (h *History) onlyEdits(repo Repository, tip, since string) bool {
+	only := since != ""
+	err := repo.Walk(tip, since, func(hash, _ string) bool {
+		only = only && h.made.Contains(hash)
+		return only
+	})
+	return only && err == nil
+}
+
+// Same reports whether the applier provably reads the same at two commits.
+func (h *History) Same(v View, a, b string) bool {
+	return a != "" && b != "" && (a == b || h.digest(v, a) == h.digest(v, b))
+}
+
+// Edited returns the objects that were edited between two commits. It reports whether the edits of these targets are
+// all that has changed for the applier.
+func (h *History) Edited(v View, targets []types.NamespacedName, from, to string) (objects []manifest.Identity, only bool) {
+	for range maxEditedCommits {
+		if h.Same(v, from, to) {
+			return objects, true
+		}
+		parent, err := v.Repository.Parent(to)
+		if err != nil || parent == "" {
+			break
+		}
+		if c, ok := h.made.Get(to); ok && slices.Contains(targets, c.target) {
+			objects = append(objects, c.objects...)
+		} else if !h.Same(v, parent, to) {
+			break
+		}
+		to = parent
+	}
+	return nil, false
+}
+
+// digest identifies what the applier reads at a commit. If that is not known, it is the commit itself.
+func (h *History) digest(v View, commit string) string {
+	if !v.Closed {
+		return commit
+	}
+	key := digestKey{commit, v.Folder, v.Reading.Overrides}
+	digest, ok := h.digests.Get(key)
+	if ok {
+		return digest
+	}
+	digest, err := v.digest(commit)
+	if err != nil { // the commit may not be fetched yet
+		return commit
+	}
+	h.digests.Add(key, digest)
+	return digest
+}
+
+func (v View) digest(commit string) (string, error) {
+	files, err := read(v.Repository, commit, v.Folder)
+	if err != nil {
+		return "", err
+	}
+	sum, seen := sha256.New(), map[string]bool{}
+	for todo := append([]string{path.Clean(v.Folder)}, v.Reading.Components()...); len(todo) > 0; todo = todo[1:] {
+		at := todo[0]
+		if seen[at] {
+			continue
+		}
+		seen[at] = true
+		below, err := files.Below(at)
+		if err != nil {
+			return "", err
+		}
+		switch folder, err := v.Repository.Tree(commit, at); {
+		case err == nil:
+			fmt.Fprintln(sum, at, folder.Hash())
+		case errors.Is(err, gitstore.ErrPath) && len(below) == 1:
+			fmt.Fprintln(sum, at, below[0].Hash)
+		default: // it is behind a link, or in a submodule
+			return commit, nil
+		}
+		for _, f := range below {
+			more, known := manifest.References(f, files)
+			if !known {
+				return commit, nil
+			}
+			todo = append(todo, more...)
+		}
+		for at != "." && at != "/" {
+			at = path.Dir(at)
+			todo = append(todo, path.Join(at, ".sourceignore"))
+		}
+	}
+	return string(sum.Sum(nil)), nil
+}

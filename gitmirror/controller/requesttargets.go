@@ -1,0 +1,178 @@
+package controller
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+)
+
+// targets are the GitTargets whose edits an apply could undo, with the state of their branches.
+type targets struct {
+	bound    []apply.Target // those that bind the trigger
+	others   []apply.Target
+	names    []types.NamespacedName // of all these GitTargets
+	own      types.NamespacedName   // one of the bound ones
+	refused  []manifest.Identity    // objects with refused edits that an apply must undo
+	unpushed []string               // objects with edits that are not in Git yet
+
+	starting      bool      // a bound one is not mirrored yet
+	hurry         bool      // a CommitRequest waits for the apply of its commit
+	saving        bool      // a CommitRequest is not finished
+	repairPending bool      // an apply has undone an edit that is in Git, or will be soon
+	repairSince   time.Time // since when an edit is undone that the newest commit has; zero if there is none
+}
+
+// targets returns the GitTargets whose edits an apply of the trigger could undo.
+func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (targets, error) {
+	var found targets
+	var all v1alpha1.GitTargetList
+	if err := r.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return found, fmt.Errorf("list GitTargets: %w", err)
+	}
+	var saves v1alpha1.CommitRequestList
+	if err := r.List(ctx, &saves); err != nil {
+		return found, fmt.Errorf("list CommitRequests: %w", err)
+	}
+	for i := range all.Items {
+		target := &all.Items[i]
+		if !names(target, t) && !sharesFolder(t, target) {
+			continue
+		}
+		provider, err := get(ctx, r, target.Namespace, target.Spec.GitProviderRef.Name, &v1alpha1.GitProvider{})
+		if err != nil {
+			return found, err
+		}
+		into := &found.others
+		if conditions.Binds(t, target, provider).Bound {
+			into = &found.bound
+		} else if !overlaps(t, target, provider) {
+			continue
+		}
+		name := client.ObjectKeyFromObject(target)
+		state, ok := r.Mirror.State(name)
+		if !ok {
+			found.starting = found.starting || into == &found.bound
+			continue
+		}
+		if into == &found.bound {
+			found.own = name
+		}
+		one := apply.Target{
+			Branch: target.Spec.Branch, Tip: state.Tip, Busy: state.Busy, StuckSince: state.StuckSince, Blind: state.Blind,
+			Suspended: state.Suspended, EditedAt: state.EditedAt, MovedAt: state.MovedAt, ForeignMoves: state.ForeignMoves,
+		}
+		if target.Spec.OnRefusal == v1alpha1.RefusalReapply && len(state.Refused) > 0 {
+			one.RefusedAt = state.Refused[0].At.Time
+			if into == &found.bound {
+				found.refused = append(found.refused, state.RefusedObjects...)
+			}
+		}
+		*into = append(*into, one)
+		for _, c := range saves.Items {
+			if into == &found.bound && c.Spec.GitTargetRef.Name == target.Name && cmp.Or(c.Spec.GitTargetRef.Namespace, c.Namespace) == target.Namespace {
+				found.hurry = found.hurry || conditions.AwaitsApply(&c)
+				found.saving = found.saving || !conditions.Finished(c.Status)
+			}
+		}
+		found.names = append(found.names, name)
+		if into == &found.bound || target.Spec.ApplyTriggerRef == nil {
+			r.repair(ctx, t, target, state.Tip, &found)
+		}
+		for _, object := range state.Unpushed {
+			found.unpushed = append(found.unpushed, object.String())
+		}
+	}
+	return found, nil
+}
+
+// repair adds to found what must be done for the edits of a target that applies have undone. It writes an Event for
+// each new one. tip is the newest commit of the target's branch.
+func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, target *v1alpha1.GitTarget, tip string, found *targets) {
+	commit, ended := applied(t.Reported().Operation)
+	for _, u := range r.Mirror.Undone(client.ObjectKeyFromObject(target), commit, ended) {
+		switch u.Fate {
+		case capture.Overtaken:
+			found.repairPending = true
+			if found.repairSince.IsZero() || u.Since.Before(found.repairSince) {
+				found.repairSince = u.Since
+			}
+			if u.New {
+				when := "at once"
+				switch {
+				case apply.Settled(*t.Reported(), tip): // a user went back to an older commit
+					when = "with the next commit. To stay at the older one, set spec.suspend of this trigger"
+				case !apply.TakesCommits(*t.Reported()):
+					when = "when this trigger holds its applier, and neither the trigger nor its source is suspended or in a sync window"
+				}
+				r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditOvertaken, fmt.Sprintf(
+					"an apply has undone an edit of %s (%s), because the applied commit did not have the edit. The edit is in Git now and is applied again %s", u.Object, u.Field, when))
+			}
+		case capture.Overridden:
+			note := fmt.Sprintf("an edit of %s (%s) is in Git, but %s sets another value; see %s", u.Object, u.Field, t.Applier(), overrides(t))
+			if u.Field == capture.Deleted {
+				note = fmt.Sprintf("an apply created %s again before its deletion was in Git, and %s does not prune. To delete it for good, run: kubectl delete %s %s -n %s",
+					u.Object, t.Applier(), strings.ToLower(u.Object.Kind), u.Object.Name, u.Object.Namespace)
+			}
+			if u.New {
+				r.warn(ctx, "GitTarget", target, v1alpha1.ReasonEditOverridden, note)
+			}
+		default:
+			found.repairPending = true
+		}
+	}
+}
+
+// overrides returns the fields of the applier that can replace values of Git.
+func overrides(t v1alpha1.Trigger) string {
+	if _, argocd := t.(*v1alpha1.ArgoCDTrigger); argocd {
+		return "its spec.source.kustomize and spec.source.helm"
+	}
+	return "its spec.images and spec.patches"
+}
+
+// applied returns the commit that the last operation applied, and when it ended. The commit is empty during an operation.
+func applied(op *v1alpha1.Operation) (commit string, ended time.Time) {
+	if op == nil || apply.InFlight(op) {
+		return "", time.Time{}
+	}
+	if op.FinishedAt != nil {
+		ended = op.FinishedAt.Time
+	}
+	return cmp.Or(op.AppliedRevision[strings.LastIndex(op.AppliedRevision, ":")+1:], op.Commit), ended
+}
+
+// warn writes a Warning about obj, an object of Holdfast of that kind.
+func (r *RequestReconciler) warn(ctx context.Context, kind string, obj client.Object, reason v1alpha1.Reason, note string) {
+	ctx, cancel := context.WithTimeout(ctx, eventBound)
+	defer cancel()
+	if err := warn(ctx, r.Client, r.NewID(), kind, obj, reason, note, nil); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", reason, "note", note)
+	}
+}
+
+// overlaps reports whether the target writes files that the trigger's applier applies, so that an apply could
+// undo its edits. provider is the target's GitProvider, or nil if it does not exist. A target whose credentials were
+// never accepted does not count, because otherwise any team could delay the applies of all others.
+func overlaps(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider) bool {
+	return sharesFolder(trigger, target) && provider != nil && binding.Accepted(provider) && repourl.Same(provider.Spec.URL, trigger.Reported().Source.URL)
+}
+
+// sharesFolder is overlaps, if both have the same repository.
+func sharesFolder(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget) bool {
+	source, folder := trigger.Reported().Source, target.Spec.Path
+	return source != nil && target.Spec.Branch == source.Branch && (binding.Within(folder, source.Path) || binding.Within(source.Path, folder))
+}
