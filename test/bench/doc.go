@@ -34,6 +34,13 @@
 // beforehand with a receiver that does nothing else, and printed: it is the part of an edit's way that gitmirror cannot
 // shorten, because it puts no name on a change without that proof.
 //
+// # A shared source
+//
+// 24 and 100 Kustomizations of one GitRepository, each with one ConfigMap, and a push that changes all. Held, the time runs
+// from gitmirror's first request, without a quiet period. Alone, it runs from the stamp on the GitRepository. Both end when
+// the last Kustomization has the commit as lastAppliedRevision. Then one edit among them, from the API server's answer until
+// its Kustomization has applied the commit, is compared with the same edit where the source has one Kustomization.
+//
 // # Folders
 //
 // How long gitmirror needs to find out which bytes an edit changes, in a folder that kustomize must build for it. A folder of 1,000

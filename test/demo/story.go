@@ -77,7 +77,7 @@ func see(format string, args ...any) { fmt.Printf("   $ "+format+"\n", args...) 
 func (s *story) furnish() error {
 	return s.timed("A team has a repository, which "+s.applier+" applies", func() (err error) {
 		s.team, err = scene.New(s.ctx, s.world, scene.Options{
-			Name: "team-a", Quiet: quiet, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
+			Name: "team-a", Quiet: quiet, Drift: v1alpha1.DriftCorrectionEnabled, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
 			Editors: &v1alpha1.Editors{ServiceAccounts: []string{"argocd/argocd-server", "team-a/deployer"}},
 		})
 		if err != nil {

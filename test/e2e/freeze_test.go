@@ -156,7 +156,7 @@ var _ = Describe("Where kustomize-controller gives up a health check as soon as 
 		commit := pushed(ctx, t, "debug")
 		by(ctx, t, "gitrepository", suspend)
 		ask(ctx, t, "r1", commit)
-		Expect(ends(ctx, t, "r1", v1alpha1.OperationSucceeded).AppliedRevision).To(Equal("main@sha1:" + commit))
+		Expect(reaches(ctx, t, "r1", v1alpha1.OperationSucceeded).AppliedRevision).To(Equal("main@sha1:" + commit))
 		Expect(letGo(ctx, t)).To(BeTrue())
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})

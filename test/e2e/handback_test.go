@@ -35,7 +35,7 @@ func without(ctx context.Context, t *scene.Team, group, resource, verb string) (
 	found := false
 	var rules []rbacv1.PolicyRule
 	for _, r := range role.Rules {
-		if r.APIGroups[0] == group && r.Resources[0] == resource {
+		if r.APIGroups[0] == group && slices.Contains(r.Resources, resource) {
 			all := len(r.Verbs)
 			r.Verbs = slices.DeleteFunc(slices.Clone(r.Verbs), func(v string) bool { return v == verb })
 			found = len(r.Verbs) < all
@@ -146,7 +146,7 @@ var _ = Describe("A held Kustomization is handed back", Label("flux"), func() {
 		_, err := t.AwaitReason(ctx, web(t), v1alpha1.ConditionConfigured, v1alpha1.ReasonSuspendOwnedElsewhere)
 		Expect(err).NotTo(HaveOccurred())
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "fluxtrigger", "web", "--timeout=60s")
-		toldOf(ctx, t, v1alpha1.ReasonReleased, "field manager parent", "spec.suspend")
+		toldOf(ctx, t, v1alpha1.ReasonReleased, "field manager parent", "decides whether it runs")
 		k := kustomization(ctx, t)
 		Expect(k.Spec.Suspend).To(BeTrue(), "as the other has it")
 		Expect(k.Finalizers).NotTo(ContainElement(v1alpha1.HoldFinalizer))

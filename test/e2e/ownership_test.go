@@ -131,12 +131,13 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 				text := kubectl(ctx, cluster.Bob, "-n", flux, "get", "kustomization", t.Name, "-o", "yaml")
 				piped(ctx, cluster.Bob, strings.Replace(text, "suspend: true", "suspend: false", 1), "replace", "-f", "-")
 			}},
-			{"kubectl apply", "field manager kubectl-client-side-apply (Update)", func() { piped(ctx, cluster.Bob, minimal, "apply", "-f", "-") }},
 			{"kubectl apply --server-side", "field manager kubectl (Apply)", func() {
 				_, err := world.KubectlInput(ctx, cluster.Bob, minimal, "apply", "--server-side", "-f", "-")
 				Expect(err).To(MatchError(ContainSubstring(`conflict with "holdfast"`)), "it is said whose the field is")
 				piped(ctx, cluster.Bob, minimal, "apply", "--server-side", "--force-conflicts", "-f", "-")
 			}},
+			// It comes last. After it, a server-side apply of kubectl writes twice, which counts as a manager that insists.
+			{"kubectl apply", "field manager kubectl-client-side-apply (Update)", func() { piped(ctx, cluster.Bob, minimal, "apply", "-f", "-") }},
 		} {
 			By(row.means)
 			row.do()

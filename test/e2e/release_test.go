@@ -205,6 +205,7 @@ metadata: {name: release-denied}
 rules:
 - {apiGroups: [holdfast.dev], resources: [fluxtriggers], verbs: [get, delete, patch]}
 - {apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations], verbs: [get]}
+- {apiGroups: [source.toolkit.fluxcd.io], resources: [gitrepositories], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -108,6 +108,11 @@ func settledTeam(ctx context.Context, o scene.Options) *scene.Team {
 	if quiet != 0 {
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "fluxtrigger", "web", "--type=merge", "-p", fmt.Sprintf(`{"spec":{"quietPeriod":%q}}`, quiet))
 	}
+	if quiet == time.Hour { // the story decides when the source fetches, so another consumer prevents prefetches
+		Expect(world.Apply(ctx, fmt.Sprintf(`---
+{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: idle, namespace: %[1]s},
+  spec: {suspend: true, interval: 1h, prune: false, path: idle, sourceRef: {kind: GitRepository, name: %[1]s, namespace: %[2]s}}}`, t.Name, cluster.FluxNamespace))).To(Succeed())
+	}
 	return t
 }
 

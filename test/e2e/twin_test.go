@@ -21,8 +21,14 @@ type twins struct{ held, alone *scene.Team }
 // newTwins creates both teams and holds one of them. Before that, it patches each Application or GitRepository.
 func newTwins(ctx context.Context, o scene.Options, patch string) twins {
 	GinkgoHelper()
+	return newTwinsOf(ctx, o, scene.Web, patch)
+}
+
+// newTwinsOf is newTwins with other files.
+func newTwinsOf(ctx context.Context, o scene.Options, files func(namespace string) map[string]string, patch string) twins {
+	GinkgoHelper()
 	create := func(suffix string) *scene.Team {
-		t := team(ctx, scene.Options{Name: o.Name + suffix, ArgoCD: o.ArgoCD, NoHold: true})
+		t := team(ctx, scene.Options{Name: o.Name + suffix, ArgoCD: o.ArgoCD, NoHold: true, Files: files(o.Name + suffix)})
 		if o.ArgoCD {
 			application{t.Name}.patch(ctx, "%s", patch)
 		} else {

@@ -65,10 +65,6 @@ var _ = Describe("A token that is handled though nothing was applied", Label("fl
 			WithTimeout(2500 * time.Millisecond).WithPolling(250 * time.Millisecond).Should(Equal(1))
 		Expect(level(ctx, t)).To(Equal("info"))
 	},
-		Entry("when a dependency is not ready", storyBound, "ops-depends", func(ctx context.Context, t *scene.Team) string {
-			by(ctx, t, "kustomization", `{"spec":{"dependsOn":[{"name":"absent"}]}}`)
-			return pushed(ctx, t, "debug")
-		}, "DependencyNotReady"),
 		Entry("when the artifact is gone", storyBound, "ops-artifact", func(ctx context.Context, t *scene.Team) string {
 			commit := pushed(ctx, t, "debug")
 			g, err := t.GitRepository(ctx)

@@ -20,16 +20,17 @@ import (
 
 // Options configure a team.
 type Options struct {
-	Name    string            // name of the namespace, of the repository and of Flux's objects
-	Files   map[string]string // first content of the repository; nil: Web(Name)
-	Path    string            // folder of the manifests; "": apps
-	Quiet   time.Duration     // quietPeriod of the trigger
-	Idle    time.Duration     // idleTimeout of the target
-	NoHold  bool              // create no objects of Holdfast
-	NoApply bool              // the GitTarget names no trigger
-	Labels  map[string]string // of the Kustomization
-	ArgoCD  bool              // an Application of Argo CD applies the repository, and no Kustomization of Flux
-	Editors *v1alpha1.Editors // of the target
+	Name    string                   // name of the namespace, of the repository and of Flux's objects
+	Files   map[string]string        // first content of the repository; nil: Web(Name)
+	Path    string                   // folder of the manifests; "": apps
+	Quiet   time.Duration            // quietPeriod of the trigger
+	Idle    time.Duration            // idleTimeout of the target
+	NoHold  bool                     // create no objects of Holdfast
+	NoApply bool                     // the GitTarget names no trigger
+	Labels  map[string]string        // of the Kustomization
+	ArgoCD  bool                     // an Application of Argo CD applies the repository, and no Kustomization of Flux
+	Editors *v1alpha1.Editors        // of the target
+	Drift   v1alpha1.DriftCorrection // of the trigger
 }
 
 // Team is a team with its objects.
@@ -129,7 +130,7 @@ func (t *Team) Holdfast() []client.Object {
 		GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: t.Path, Editors: t.Editors,
 		Commit: v1alpha1.GitTargetCommit{IdleTimeout: &metav1.Duration{Duration: t.Idle}},
 	}}
-	common := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{Duration: t.Quiet}}
+	common := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{Duration: t.Quiet}, DriftCorrection: t.Drift}
 	var trigger v1alpha1.Trigger = &v1alpha1.FluxTrigger{ObjectMeta: in("web"), Spec: v1alpha1.FluxTriggerSpec{
 		TriggerSpec: common, KustomizationRef: v1alpha1.NamespacedReference{Namespace: cluster.FluxNamespace, Name: t.Name},
 	}}

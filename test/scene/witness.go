@@ -65,6 +65,13 @@ func (w *Witness) see(event any) {
 	}
 }
 
+// Count returns how many values the field has had.
+func (w *Witness) Count() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.values)
+}
+
 func (w *Witness) end(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
