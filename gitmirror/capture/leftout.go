@@ -58,7 +58,7 @@ func (e Editors) Unlikely(c Candidate) bool {
 	if skip == "" {
 		_, skip = e.Admit(edit, c, nil)
 	}
-	return skip == WrittenByOperator
+	return skip == WrittenByOperator || skip == WrittenByApplier
 }
 
 // foreign returns why an object is not one of an editor, by its field managers; or "". An operator may label or scale an
