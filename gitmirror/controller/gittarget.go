@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -63,6 +64,8 @@ type GitTargetReconciler struct {
 	Mapper meta.RESTMapper
 	Mirror Mirror
 	Clock  clock.PassiveClock
+
+	specs *cache.Expiring // see recentSpecs
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gittargets,verbs=get;list;watch
@@ -95,7 +98,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 			return ctrl.Result{}, err
 		}
 		if seen.Trigger != nil && seen.Trigger.Reported().Source != nil {
-			if err := readAs(ctx, r.Live, seen.Trigger, &target); err != nil {
+			if err := readAs(ctx, recentSpecs{r.Live, r.specs, *seen.Trigger.Reported()}, seen.Trigger, &target); err != nil {
 				ctrl.LoggerFrom(ctx).Error(err, "cannot read what the applier changes; an edit may be overridden", "applier", seen.Trigger.Applier())
 			}
 		}
@@ -324,6 +327,7 @@ func reading(s conditions.TargetSeen) manifest.Reading {
 // SetupWithManager registers the reconciler. moved wakes a target whose streams or branch have changed.
 func (r *GitTargetReconciler) SetupWithManager(mgr ctrl.Manager, moved Wakes) error {
 	c := mgr.GetClient()
+	r.specs = cache.NewExpiring()
 	ofTrigger := mapTo(c, targetsWhere(func(t *v1alpha1.GitTarget, obj client.Object) bool { return names(t, obj.(v1alpha1.Trigger)) }))
 	return ctrl.NewControllerManagedBy(mgr).Named("gittarget").
 		For(&v1alpha1.GitTarget{}).

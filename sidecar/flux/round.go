@@ -19,7 +19,8 @@ import (
 
 const (
 	// reportLineAfter is how long a request waits in line before the status says so. Most wait for a moment only.
-	reportLineAfter = 10 * time.Second
+	// After 30 seconds without a word, gitmirror would report the holder as missing.
+	reportLineAfter = 20 * time.Second
 
 	// recheckLine is how often a member that waits checks its dependencies, which may have other sources.
 	recheckLine = 5 * time.Second

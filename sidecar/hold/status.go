@@ -188,6 +188,7 @@ func (s State) remember(st *v1alpha1.TriggerStatus, r Report, held claim) {
 		st.ReleasingSince = &now
 	}
 	switch tip := s.Applier.Tip; {
+	case st.BehindSince != nil && r.following() != nil: // the verdict follows, so this saves a write
 	case st.Source == nil || s.Applier.UID == "" || tip == "" || tip == s.Applier.Applied || s.answeredCurrent(tip, st):
 		st.BehindSince = nil
 	case st.BehindSince == nil:
