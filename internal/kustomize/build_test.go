@@ -39,9 +39,11 @@ func TestBuild(t *testing.T) {
 		want  string // in the objects, or in the error
 	}{
 		{"images", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml]\nimages: [{name: web, newTag: '2'}]", "apps/web.yaml": web}, `"image":"web:2"`},
-		{"nested folders, components and patches", map[string]string{
+		{"a patch comes after a component", map[string]string{
 			"apps/kustomization.yaml": "resources: [base/]\ncomponents: [../more]\npatches: [{path: patch.yaml}]", "apps/base/Kustomization": "resources: [../web.yaml]", "apps/web.yaml": web,
 			"apps/patch.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: 3}", "more/kustomization.yaml": "kind: Component\napiVersion: kustomize.config.k8s.io/v1alpha1\nreplicas: [{name: web, count: 4}]"}, `"replicas":3`},
+		{"components", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml]\ncomponents: [../more]", "apps/web.yaml": web,
+			"more/kustomization.yaml": "kind: Component\napiVersion: kustomize.config.k8s.io/v1alpha1\nreplicas: [{name: web, count: 4}]"}, `"replicas":4`},
 		{"a patch in the file itself", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml]\npatchesStrategicMerge:\n- |\n  apiVersion: apps/v1\n  kind: Deployment\n  metadata: {name: web}\n  spec: {paused: true}", "apps/web.yaml": web}, `"paused":true`},
 		{"generators", map[string]string{"apps/kustomization.yaml": "configMapGenerator: [{name: a, files: [x=text, text], envs: [env]}]", "apps/text": "hello", "apps/env": "k=v"}, `"data":{"k":"v","text":"hello","x":"hello"}`},
 		{"a folder that looks like a URL is a folder", map[string]string{"apps/kustomization.yaml": "resources: [github.com/org/repo]", "apps/github.com/org/repo/kustomization.yaml": "resources: [web.yaml]", "apps/github.com/org/repo/web.yaml": web}, `"name":"web"`},

@@ -157,13 +157,7 @@ func TestEditHoldsForAnyDocument(t *testing.T) {
 		if err != nil || len(after) != len(chunks) || index > 0 && !bytes.Equal(after[0], chunks[0]) {
 			t.Fatalf("the document before it changed: %v\n%s", err, got)
 		}
-		for _, c := range expand(old, c) {
-			if _, err := apply(old, c, 0); err != nil {
-				t.Fatal(err)
-			}
-		}
-		now, err := decode(after[index])
-		if err != nil || !sameValue(old, now) {
+		if err := checkByJSONPatch(chunks[index], after[index], c); err != nil {
 			t.Fatalf("%s: %v\n%s\nbecame\n%s", c.Path, err, text, got)
 		}
 		checkOutside(t, string(chunks[index]), string(after[index]), c, was)

@@ -119,17 +119,8 @@ func FuzzEdit(f *testing.F) {
 			}
 		}
 		edited := bytes.TrimPrefix(got[index], bom)
-		now, err := decode(edited)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, c := range expand(old, c) {
-			if _, err := apply(old, c, 0); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if diff := cmp.Diff(old, now); diff != "" {
-			t.Fatalf("-want +got:\n%s\n%s", diff, after)
+		if err := checkByJSONPatch(chunk, edited, c); err != nil {
+			t.Fatalf("%v\n%s", err, after)
 		}
 		checkLines(t, string(chunk), string(edited), c, was)
 	})

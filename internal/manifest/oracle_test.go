@@ -1,0 +1,77 @@
+package manifest
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/google/go-cmp/cmp"
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
+	"sigs.k8s.io/yaml"
+)
+
+// checkByJSONPatch returns an error unless the document after is the document before with c made. The YAML reader of
+// Kubernetes and a JSON patch give the expected value. It does not judge a collection that is merged into another one, or
+// a value that is only written in another way; the tables of this package do.
+func checkByJSONPatch(before, after []byte, c Change) error {
+	var old, got, want any
+	if yaml.Unmarshal(before, &old) != nil {
+		return nil // the API server would not read it either
+	}
+	pointer, at, exists := "", old, true
+	for _, step := range c.Path {
+		if !exists || at == nil {
+			return nil // a JSON patch makes no parents
+		}
+		if members, ok := at.(map[string]any); ok {
+			at, exists = members[step.Key]
+			pointer += "/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(step.Key)
+			continue
+		}
+		list, _ := at.([]any)
+		position := func(name string) int {
+			return slices.IndexFunc(list, func(e any) bool { m, _ := e.(map[string]any); return m["name"] == name })
+		}
+		i := position(step.Name)
+		if at, exists = nil, i >= 0; exists {
+			at = list[i]
+		} else if i = position(c.After) + 1; i == 0 && c.After != "" {
+			i = len(list)
+		}
+		pointer += fmt.Sprint("/", i)
+	}
+	op := "replace"
+	switch {
+	case c.Remove:
+		op = "remove"
+	case !exists:
+		op = "add"
+	case isListOrMap(at) && isListOrMap(c.Value), isBlank(at) && isBlank(c.Value), fmt.Sprint(at) == fmt.Sprint(c.Value):
+		return nil
+	}
+	value, _ := json.Marshal(c.Value)
+	path, _ := json.Marshal(pointer)
+	patch, err := jsonpatch.DecodePatch(fmt.Appendf(nil, `[{"op":%q,"path":%s,"value":%s}]`, op, path, value))
+	if err != nil {
+		return err
+	}
+	text, _ := json.Marshal(old)
+	if text, err = patch.Apply(text); err != nil {
+		return err
+	}
+	if err := json.Unmarshal(text, &want); err != nil {
+		return err
+	}
+	if err := yaml.Unmarshal(after, &got); err != nil {
+		return err
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		return fmt.Errorf("%s %s (-want +got):\n%s", op, pointer, diff)
+	}
+	return nil
+}
+
+func isListOrMap(v any) bool { _, list := v.([]any); return list || isMap(v) }
+
+func isBlank(v any) bool { return slices.Contains([]string{"<nil>", "", "[]", "map[]"}, fmt.Sprint(v)) }
