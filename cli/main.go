@@ -1,18 +1,6 @@
-// Command holdfast is what a person asks of Holdfast at a terminal. It works with no other program of Holdfast running.
+// Command cli is cli/holdfast at the path that earlier releases had. `go install` names a program after its folder.
 package main
 
-import (
-	"context"
-	"os"
-	"os/signal"
-	"syscall"
+import "github.com/holdfast-gitops/holdfast/cli/command"
 
-	"github.com/holdfast-gitops/holdfast/cli/command"
-)
-
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	code := command.Run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
-	stop()
-	os.Exit(code)
-}
+func main() { command.Main() }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"net/http"
+	"path"
 
 	"github.com/open-policy-agent/cert-controller/pkg/rotator"
 	"k8s.io/apimachinery/pkg/types"
@@ -11,44 +12,54 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 )
 
-// ownName is the name of the injector's Service, Secret and MutatingWebhookConfiguration.
+// ownName is the name of the injector's Service, and the default name of its Secret and MutatingWebhookConfiguration.
 const ownName = "holdfast-injector"
 
-// +kubebuilder:rbac:groups="",namespace=holdfast-system,resources=secrets,resourceNames=holdfast-injector,verbs=list;watch;update
+// +kubebuilder:rbac:groups="",namespace=holdfast-system,resources=secrets,resourceNames=holdfast-injector;holdfast-injector-certificates,verbs=list;watch;update
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=mutatingwebhookconfigurations,resourceNames=holdfast-injector,verbs=list;watch;update
 
-// rotateCertificates keeps a certificate for the webhook in the Secret, which kubelet writes to dir, and its authority in the
+// rotateCertificates keeps a certificate for the webhook in the Secret, which kubelet mounts, and its authority in the
 // webhook configuration. It closes ready once both are there.
-func rotateCertificates(mgr ctrl.Manager, namespace, dir string, ready chan struct{}) error {
-	return rotator.AddRotator(ownObjects{mgr}, &rotator.CertRotator{
-		SecretKey:      types.NamespacedName{Namespace: namespace, Name: ownName},
-		CertDir:        dir,
+func rotateCertificates(mgr ctrl.Manager, s settings, ready chan struct{}) error {
+	return rotator.AddRotator(ownObjects{mgr, s}, &rotator.CertRotator{
+		SecretKey:      types.NamespacedName{Namespace: s.namespace, Name: s.secret},
+		CertDir:        s.certificates,
 		CAName:         ownName,
 		CAOrganization: ownName,
-		DNSName:        ownName + "." + namespace + ".svc",
+		DNSName:        ownName + "." + s.namespace + ".svc",
 		IsReady:        ready,
-		Webhooks:       []rotator.WebhookInfo{{Name: ownName, Type: rotator.Mutating}},
+		Webhooks:       []rotator.WebhookInfo{{Name: s.configuration, Type: rotator.Mutating}},
 		FieldOwner:     ownName,
 	})
 }
 
 // ownObjects is the manager for the rotator. The rotator makes a cache of every Secret in the namespace and every webhook
-// configuration. Here its requests ask for the objects named ownName alone, because the injector may read no others.
-type ownObjects struct{ ctrl.Manager }
+// configuration. Here its requests ask for the injector's own objects alone, because the injector may read no others.
+type ownObjects struct {
+	ctrl.Manager
+	names settings
+}
 
 // GetConfig returns the configuration for the cache of the rotator.
 func (m ownObjects) GetConfig() *rest.Config {
 	config := rest.CopyConfig(m.Manager.GetConfig())
-	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return selectOwn{next} })
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return selectOwn{next, m.names} })
 	return config
 }
 
-type selectOwn struct{ next http.RoundTripper }
+type selectOwn struct {
+	next  http.RoundTripper
+	names settings
+}
 
 func (s selectOwn) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	query := r.URL.Query()
-	query.Set("fieldSelector", "metadata.name="+ownName)
+	name := s.names.configuration
+	if path.Base(r.URL.Path) == "secrets" {
+		name = s.names.secret
+	}
+	query.Set("fieldSelector", "metadata.name="+name)
 	r.URL.RawQuery = query.Encode()
 	return s.next.RoundTrip(r)
 }

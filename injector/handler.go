@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
@@ -27,7 +30,10 @@ type podHandler func(pod []byte) (inject.Result, error)
 // the panic as well, but its answer refuses the pod.
 func (h podHandler) Handle(ctx context.Context, req admission.Request) (response admission.Response) {
 	log := ctrl.LoggerFrom(ctx)
+	flavour, outcome := "", "Failed"
+	defer prometheus.NewTimer(reviewSeconds).ObserveDuration()
 	defer func() {
+		reviews.WithLabelValues(flavour, outcome).Inc()
 		if p := recover(); p != nil {
 			log.Error(fmt.Errorf("panic: %v", p), "cannot add a holder to the pod")
 			response = admission.Allowed("").WithWarnings(notInjected)
@@ -39,7 +45,8 @@ func (h podHandler) Handle(ctx context.Context, req admission.Request) (response
 		log.Error(err, "cannot add a holder to the pod")
 		return admission.Allowed("").WithWarnings(notInjected)
 	}
-	response = admission.Allowed("")
+	flavour, outcome = string(result.Flavour), cmp.Or(string(result.Skip), "Injected")
+	response = admission.Allowed("").WithWarnings(result.Warnings...)
 	if result.Skip != "" {
 		log.V(1).Info("the pod gets no holder", "flavour", result.Flavour, "reason", result.Skip)
 		return response

@@ -30,12 +30,17 @@ const stopBound = 10 * time.Second
 
 // settings are the values of the flags.
 type settings struct {
-	policy       string
-	namespace    string
-	certificates string
-	port         int
-	metrics      string
-	probes       string
+	policy        string
+	namespace     string
+	certificates  string
+	port          int
+	metrics       string
+	probes        string
+	secret        string
+	configuration string
+
+	host           string // of the webhook
+	restartMissing bool
 }
 
 func main() {
@@ -44,14 +49,18 @@ func main() {
 	flag.StringVar(&s.policy, "policy", "/etc/holdfast/policy/policy.yaml", "file with the policy: which pods get a holder, and its image, resources and flags")
 	flag.StringVar(&s.namespace, "namespace", "holdfast-system", "namespace of the injector, with its Secret and its Service")
 	flag.StringVar(&s.certificates, "cert-dir", "/etc/holdfast/certificates", "folder where the Secret with the certificates is mounted")
+	flag.StringVar(&s.secret, "secret", ownName, "name of that Secret")
+	flag.StringVar(&s.configuration, "configuration", ownName, "name of the MutatingWebhookConfiguration, whose caBundle the injector writes")
 	flag.IntVar(&s.port, "webhook-port", webhook.DefaultPort, "port of the webhook, which the API server calls over TLS")
 	flag.StringVar(&s.metrics, "metrics-bind-address", ":8080", "address of /metrics")
 	flag.StringVar(&s.probes, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	flag.TextVar(&level, "log-level", level, "least level that is logged: DEBUG, INFO, WARN or ERROR")
+	s.bindDeprecated(flag.CommandLine)
 	program.AddVersionFlag(flag.CommandLine, "injector", os.Stdout, os.Exit)
 	flag.Parse() // controller-runtime has added --kubeconfig
 	log := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: level}))
 	ctrl.SetLogger(log)
+	program.WarnDeprecated(flag.CommandLine, log)
 
 	var config *rest.Config
 	err := program.NoArguments(flag.CommandLine)
@@ -78,7 +87,7 @@ func run(ctx context.Context, config *rest.Config, s settings) error {
 		return fmt.Errorf("read the policy %s: %w", s.policy, err)
 	}
 	certified := make(chan struct{})
-	server := webhook.NewServer(webhook.Options{Port: s.port, CertDir: s.certificates})
+	server := webhook.NewServer(webhook.Options{Host: s.host, Port: s.port, CertDir: s.certificates})
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
 		Metrics:                metricsserver.Options{BindAddress: s.metrics},
 		HealthProbeBindAddress: s.probes,
@@ -92,8 +101,12 @@ func run(ctx context.Context, config *rest.Config, s settings) error {
 		return inject.Inject(pod, policy)
 	})})
 	missing := &missingHolders{client: mgr.GetClient(), live: mgr.GetAPIReader(), policy: policy}
+	if s.restartMissing {
+		go missing.restartOnceReached(certified)
+	}
+	reportExpiry(s.certificates)
 	if err := errors.Join(
-		rotateCertificates(mgr, s.namespace, s.certificates, certified),
+		rotateCertificates(mgr, s, certified),
 		missing.setupWithManager(mgr),
 		mgr.AddHealthzCheck("injector", healthz.Ping),
 		mgr.AddReadyzCheck("webhook", server.StartedChecker()),

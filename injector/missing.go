@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,6 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
@@ -46,6 +49,8 @@ type missingHolders struct {
 	client client.Client // reads namespaces from a cache that is limited to labelledNamespaces
 	live   client.Reader // reads pods from the API server, so that no pod is kept in memory
 	policy inject.Policy
+
+	restarts atomic.Bool // such pods are evicted
 }
 
 func (m *missingHolders) setupWithManager(mgr ctrl.Manager) error {
@@ -55,18 +60,21 @@ func (m *missingHolders) setupWithManager(mgr ctrl.Manager) error {
 // Reconcile looks at the pods of one labelled namespace, and again after lookEvery.
 func (m *missingHolders) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	if err := m.client.Get(ctx, req.NamespacedName, &corev1.Namespace{}); err != nil {
+		lackingPods.DeletePartialMatch(prometheus.Labels{"namespace": req.Name})
 		return ctrl.Result{}, client.IgnoreNotFound(err) // the namespace is gone, or has lost its label
 	}
 	var pods corev1.PodList
 	if err := m.live.List(ctx, &pods, client.InNamespace(req.Name)); err != nil {
 		return ctrl.Result{}, fmt.Errorf("list the pods of namespace %s: %w", req.Name, err)
 	}
+	lackingPods.DeletePartialMatch(prometheus.Labels{"namespace": req.Name})
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		result := inject.Look(pod, m.policy)
 		if !result.Skip.Missing() {
 			continue
 		}
+		lackingPods.WithLabelValues(req.Name, string(result.Flavour)).Inc()
 		event := holderMissing(pod, result, time.Now())
 		switch err := m.client.Create(ctx, event); {
 		case err == nil:
@@ -74,6 +82,9 @@ func (m *missingHolders) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.
 		case !apierrors.IsAlreadyExists(err):
 			return ctrl.Result{}, fmt.Errorf("write an Event about pod %s/%s: %w", pod.Namespace, pod.Name, err)
 		}
+	}
+	if m.restarts.Load() {
+		m.restart(ctx, pods.Items)
 	}
 	return ctrl.Result{RequeueAfter: lookEvery}, nil
 }

@@ -78,6 +78,7 @@ func (s *settings) bind(fs *flag.FlagSet) {
 		s.gates = append(s.gates, gates)
 		return nil
 	})
+	s.bindDeprecated(fs)
 }
 
 // resolved is what settings mean.

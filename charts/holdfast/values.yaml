@@ -80,6 +80,8 @@ injector:
   timeoutSeconds: 5
   # -- Keep one replica running while nodes are drained.
   podDisruptionBudget: true
+  # -- Deprecated. Evicts pods that should have a holder and have none, and gives the injector the right to evict pods.
+  restartMissing: false
   # -- Additional flags, as `--name=value`.
   extraArgs: []
   # -- Additional environment variables.

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"os/signal"
+	"syscall"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
@@ -34,6 +37,14 @@ type cluster struct {
 	context    string
 }
 
+// Main runs the command as a program, and exits.
+func Main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	code := Run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	stop()
+	os.Exit(code)
+}
+
 // Run runs the command with args, which do not include the program's name, and returns the exit code.
 func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	var c cluster
@@ -47,7 +58,7 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 	root.SetVersionTemplate(program.VersionLine("holdfast") + "\n")
 	root.PersistentFlags().StringVar(&c.kubeconfig, "kubeconfig", "", "kubeconfig file (default: that of kubectl)")
 	root.PersistentFlags().StringVar(&c.context, "context", "", "context in the kubeconfig file (default: the current one)")
-	root.AddCommand(saveCommand(&c), releaseCommand(&c), checkCommand())
+	root.AddCommand(saveCommand(&c), releaseCommand(&c), checkCommand(), injectCommand())
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)

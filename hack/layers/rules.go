@@ -107,7 +107,7 @@ var Holdfast = Rules{
 	},
 	Parts: map[string][]string{
 		"api":       {},
-		"cli":       {"api", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/hold", "sidecar/perform"}, // without a holder, it acts as one
+		"cli":       {"api", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/hold", "sidecar/perform"}, // without a holder, it acts as one
 		"injector":  {"api", "internal"},
 		"internal":  {"api"},
 		"sidecar":   {"api", "internal"},

@@ -31,6 +31,7 @@ func Inject(pod []byte, p Policy) (Result, error) {
 	if r.Skip != "" {
 		return r, nil
 	}
+	p, r.Warnings = p.annotated(decoded.Annotations)
 	index := controllerOf(&decoded, r.Flavour)
 	controller := &decoded.Spec.Containers[index]
 	if r.Flavour == Flux && p.DirectSourceFetch && knowsGate.MatchString(controller.Image) && len(controller.Args) > 0 &&

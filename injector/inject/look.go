@@ -34,10 +34,11 @@ func (s Skip) Missing() bool { return s == "" || s == SkipServiceAccount }
 
 // Result is what became of one pod.
 type Result struct {
-	Flavour Flavour     // "": not recognised
-	Skip    Skip        // "": the patch adds a holder
-	Why     string      // why the pod is skipped; empty if it is not
-	Patch   []Operation // nil if the pod is skipped
+	Flavour  Flavour     // "": not recognised
+	Skip     Skip        // "": the patch adds a holder
+	Why      string      // why the pod is skipped; empty if it is not
+	Patch    []Operation // nil if the pod is skipped
+	Warnings []string    // for the client that creates the pod
 }
 
 // Operation is one step of a JSON patch (RFC 6902). All that Inject returns add something.
@@ -69,7 +70,7 @@ func Look(pod *corev1.Pod, p Policy) Result {
 		r.Skip, r.Why = SkipOptedOut, fmt.Sprintf("its annotation %s: %s asks for that", v1alpha1.InjectLabel, v1alpha1.InjectDisabled)
 	case !controller.Enabled:
 		r.Skip, r.Why = SkipFlavourOff, "the injector's policy adds no holder beside this controller"
-	case !slices.Contains(controller.ServiceAccounts, account):
+	case !slices.Contains(controller.ServiceAccounts, account) && !slices.Contains(controller.ServiceAccounts, "*"):
 		r.Skip = SkipServiceAccount
 		r.Why = fmt.Sprintf("it runs as ServiceAccount %s, and the injector's policy names only %s; name it there too, which with the chart is %s",
 			account, strings.Join(controller.ServiceAccounts, ", "), value)

@@ -27,7 +27,7 @@ type Policy struct {
 // Controller says which pods of one controller get a holder.
 type Controller struct {
 	Enabled         bool     `json:"enabled"`
-	ServiceAccounts []string `json:"serviceAccounts"` // those that the controller's pods may run as
+	ServiceAccounts []string `json:"serviceAccounts"` // those that the controller's pods may run as; "*" is any
 }
 
 // DefaultPolicy returns what holds where a policy is silent.

@@ -119,7 +119,7 @@ func TestAPosterDoesNotWaitForNotificationController(t *testing.T) {
 	if err := AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPoster(funcr.New(func(_, _ string) {}, funcr.Options{}), scheme, server.URL)
+	p, err := NewPoster(funcr.New(func(_, _ string) {}, funcr.Options{}), scheme, server.URL, newStage(t).r.Metrics.Posts)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,9 @@ import (
 // Metrics counts what happened, and times the phases of operations this process saw from their beginning. Every value of a
 // label is a constant of the API.
 type Metrics struct {
+	Ready prometheus.Gauge       // 1 while /readyz passes
+	Posts *prometheus.CounterVec // for NewPoster
+
 	operations *prometheus.CounterVec
 	phases     *prometheus.HistogramVec
 	takenBack  prometheus.Counter
@@ -37,6 +40,11 @@ type entry struct {
 // NewMetrics registers the holder's metrics. Each scrape counts the gauges from the triggers of this kind in cached.
 func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind) (*Metrics, error) {
 	m := &Metrics{
+		Ready: prometheus.NewGauge(prometheus.GaugeOpts{Name: "holdfast_holder_ready", Help: "1 while the holder is ready."}),
+		Posts: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "holdfast_holder_event_posts_total",
+			Help: "Events for notification-controller, by outcome.",
+		}, []string{"outcome"}),
 		operations: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_holder_operations_total",
 			Help: "Operations that ended, by outcome, reason and origin.",
@@ -71,7 +79,7 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 		Name: "holdfast_holder_unresolved",
 		Help: "Triggers whose operation is Unresolved.",
 	}, func() float64 { return count(cached, kind, isUnresolved) })
-	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, held, unresolved} {
+	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, held, unresolved, m.Ready, m.Posts} {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}

@@ -8,6 +8,8 @@ import (
 	eventv1 "github.com/fluxcd/pkg/apis/event/v1"
 	fluxevents "github.com/fluxcd/pkg/runtime/events"
 	"github.com/go-logr/logr"
+	"github.com/go-logr/logr/funcr"
+	"github.com/prometheus/client_golang/prometheus"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
@@ -29,19 +31,29 @@ const (
 type Poster struct {
 	recorder events.AnnotatedEventRecorder
 	log      logr.Logger
+	posts    *prometheus.CounterVec
 	queue    chan func()
 }
 
-// NewPoster returns a Poster for the --events-addr of a Flux controller. An empty address sends nothing.
-func NewPoster(log logr.Logger, scheme *runtime.Scheme, address string) (*Poster, error) {
-	recorder, err := fluxevents.NewRecorder(log, address, postReporter, fluxevents.WithScheme(scheme))
+// NewPoster returns a Poster for the --events-addr of a Flux controller. An empty address sends nothing. posts counts
+// the outcomes.
+func NewPoster(log logr.Logger, scheme *runtime.Scheme, address string, posts *prometheus.CounterVec) (*Poster, error) {
+	var outcome string // Flux's recorder reports a failure only to its log
+	failures := funcr.New(func(_, detail string) {
+		outcome = "Failed"
+		log.Error(nil, "cannot send an event to notification-controller", "detail", status.Redact(detail))
+	}, funcr.Options{Verbosity: -1})
+	recorder, err := fluxevents.NewRecorder(failures, address, postReporter, fluxevents.WithScheme(scheme))
 	if err != nil {
 		return nil, errors.New("--events-addr is no URL: use the one that kustomize-controller has") // err may have a password
 	}
-	p := &Poster{recorder: recorder, log: log, queue: make(chan func(), maxPosts)}
+	p := &Poster{recorder: recorder, log: log, posts: posts, queue: make(chan func(), maxPosts)}
 	go func() {
 		for post := range p.queue {
-			post()
+			outcome = "Delivered"
+			if post(); address != "" {
+				posts.WithLabelValues(outcome).Inc()
+			}
 		}
 	}()
 	return p, nil
@@ -52,6 +64,7 @@ func (p *Poster) AnnotatedEventf(about, related runtime.Object, metadata map[str
 	select {
 	case p.queue <- func() { p.recorder.AnnotatedEventf(about, related, metadata, kind, reason, action, format, args...) }:
 	default:
+		p.posts.WithLabelValues("QueueFull").Inc()
 		p.log.Info("an event for notification-controller was dropped, because too many wait", "reason", reason, "waiting", maxPosts)
 	}
 }

@@ -25,7 +25,7 @@ func Build(now time.Time, triggers []v1alpha1.Trigger, leadership Leadership) St
 		Appliers:    make([]Applier, 0, len(triggers)),
 	}
 	for _, t := range triggers {
-		a := applier(t)
+		a := applier(t, now)
 		s.Appliers = append(s.Appliers, a)
 		s.Counts.add(a)
 	}
@@ -36,7 +36,7 @@ func Build(now time.Time, triggers []v1alpha1.Trigger, leadership Leadership) St
 }
 
 // applier returns the entry for t.
-func applier(t v1alpha1.Trigger) Applier {
+func applier(t v1alpha1.Trigger, now time.Time) Applier {
 	st, ref := t.Reported().DeepCopy(), t.Applier()
 	withoutCredentials(st)
 	a := Applier{
@@ -54,8 +54,13 @@ func applier(t v1alpha1.Trigger) Applier {
 		Waiting:            waiting(st),
 		LastHandledRequest: st.LastHandledRequest,
 		LastHandledManual:  st.LastHandledManual,
-		Operation:          st.Operation,
-		History:            st.History[:min(len(st.History), maxHistory)],
+		HistoryOmitted:     max(0, len(st.History)-maxHistory),
+	}
+	if st.Operation != nil {
+		a.Operation = new(withTimeline(*st.Operation, now))
+	}
+	for _, op := range st.History[:min(len(st.History), maxHistory)] {
+		a.History = append(a.History, withTimeline(op, now))
 	}
 	if status.Get(st.Conditions, v1alpha1.ConditionHolderAvailable) != nil {
 		c := claim(st.Conditions, v1alpha1.ConditionHolderAvailable)

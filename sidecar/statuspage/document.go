@@ -111,8 +111,11 @@ type Applier struct {
 
 	LastHandledRequest *v1alpha1.HandledRequest `json:"lastHandledRequest,omitempty"`
 	LastHandledManual  *v1alpha1.HandledRequest `json:"lastHandledManual,omitempty"`
-	Operation          *v1alpha1.Operation      `json:"operation,omitempty"`
+	Operation          *Operation               `json:"operation,omitempty"`
 
 	// History has the newest finished operations, newest first.
-	History []v1alpha1.Operation `json:"history,omitempty"`
+	History []Operation `json:"history,omitempty"`
+
+	// HistoryOmitted is how many older ones the trigger's status has.
+	HistoryOmitted int `json:"historyOmitted,omitempty"`
 }

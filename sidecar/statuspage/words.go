@@ -46,7 +46,7 @@ func state(a Applier) string {
 		return "Applies nothing on its own"
 	case StateApplying:
 		if a.Operation != nil {
-			return applying(*a.Operation)
+			return applying(a.Operation.Operation)
 		}
 		return upper(a.Held.Message)
 	case StateSuspending:
@@ -114,7 +114,7 @@ func because(op v1alpha1.Operation) string {
 }
 
 // lastFinished returns the newest finished operation, or nil.
-func lastFinished(a Applier) *v1alpha1.Operation {
+func lastFinished(a Applier) *Operation {
 	if a.Operation != nil && a.Operation.Phase.Final() {
 		return a.Operation
 	}

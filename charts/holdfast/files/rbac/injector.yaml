@@ -44,6 +44,7 @@ rules:
   - ""
   resourceNames:
   - holdfast-injector
+  - holdfast-injector-certificates
   resources:
   - secrets
   verbs:

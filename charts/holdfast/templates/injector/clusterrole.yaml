@@ -4,3 +4,8 @@ metadata:
   {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-injector" "component" "injector") | nindent 2 }}
 rules:
   {{- include "holdfast.rules" (dict "root" . "program" "injector" "kind" "ClusterRole") | nindent 2 }}
+  {{- if .Values.injector.restartMissing }}
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
+  {{- end }}

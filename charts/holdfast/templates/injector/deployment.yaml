@@ -29,9 +29,13 @@ spec:
           args:
             - --namespace=$(NAMESPACE)
             - --log-level={{ $v.logLevel }}
+            {{- if $v.restartMissing }}
+            - --restart-missing
+            {{- end }}
             {{- range $v.extraArgs }}
             - {{ quote . }}
             {{- end }}
+            - --secret=holdfast-injector-certificates
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -62,4 +66,4 @@ spec:
             name: holdfast-injector
         - name: certificates
           secret:
-            secretName: holdfast-injector
+            secretName: holdfast-injector-certificates

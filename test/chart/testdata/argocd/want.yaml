@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.1.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -33,8 +33,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   policyName: holdfast-applications
   validationActions: [Warn, Audit]
@@ -49,8 +49,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -112,8 +112,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -203,8 +203,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -224,8 +224,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -246,8 +246,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -273,7 +273,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -330,8 +330,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -348,8 +348,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -371,8 +371,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   type: ClusterIP
   selector:
@@ -394,8 +394,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -408,8 +408,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -508,8 +508,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -531,8 +531,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -559,8 +559,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -580,8 +580,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -623,8 +623,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -645,11 +645,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -680,8 +680,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   replicas: 2
   selector:
@@ -695,7 +695,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 22483e7665a5aff717ad784ee7f164e8ce0f7f6b3acaf4a1bf4d401118a634dd
+        checksum/policy: 8dbb02099c99a29eee706418c84d14c279537c690151aa1c96f62cc0832883b4
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -712,12 +712,13 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
             - --namespace=$(NAMESPACE)
             - --log-level=INFO
+            - --secret=holdfast-injector-certificates
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -752,7 +753,7 @@ spec:
             name: holdfast-injector
         - name: certificates
           secret:
-            secretName: holdfast-injector
+            secretName: holdfast-injector-certificates
 # ==== injector/mutatingwebhookconfiguration.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -764,8 +765,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 webhooks:
   - name: inject.holdfast.dev
     admissionReviewVersions: [v1]
@@ -812,8 +813,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -834,13 +835,14 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
     resourceNames:
     - holdfast-injector
+    - holdfast-injector-certificates
     resources:
     - secrets
     verbs:
@@ -859,8 +861,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -873,7 +875,7 @@ subjects:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: "holdfast-injector"
+  name: "holdfast-injector-certificates"
   namespace: "holdfast-system"
   labels:
     app.kubernetes.io/component: injector
@@ -881,8 +883,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -895,8 +897,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -917,8 +919,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -930,8 +932,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -949,8 +951,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -984,8 +986,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1010,8 +1012,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1037,7 +1039,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1064,8 +1066,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.1.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -35,8 +35,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -126,8 +126,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -147,8 +147,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -169,8 +169,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -198,7 +198,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -255,8 +255,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -273,8 +273,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -296,8 +296,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   type: ClusterIP
   selector:
@@ -319,8 +319,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -333,8 +333,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -433,8 +433,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -456,8 +456,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -484,8 +484,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -505,8 +505,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -548,8 +548,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -570,11 +570,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -605,8 +605,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   replicas: 2
   selector:
@@ -620,7 +620,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 2ffad1fe456c7fe3166754b082620ffd09603fa4b00a0065a2865c8e126d6342
+        checksum/policy: dc83317bab7d22472251a9ad663652038e33e51d07476d4a3021ac72cb95a33c
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -638,12 +638,13 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
             - --namespace=$(NAMESPACE)
             - --log-level=INFO
+            - --secret=holdfast-injector-certificates
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -678,7 +679,7 @@ spec:
             name: holdfast-injector
         - name: certificates
           secret:
-            secretName: holdfast-injector
+            secretName: holdfast-injector-certificates
 # ==== injector/mutatingwebhookconfiguration.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -690,8 +691,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 webhooks:
   - name: inject.holdfast.dev
     admissionReviewVersions: [v1]
@@ -738,8 +739,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -760,13 +761,14 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
     resourceNames:
     - holdfast-injector
+    - holdfast-injector-certificates
     resources:
     - secrets
     verbs:
@@ -785,8 +787,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -799,7 +801,7 @@ subjects:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: "holdfast-injector"
+  name: "holdfast-injector-certificates"
   namespace: "holdfast-system"
   labels:
     app.kubernetes.io/component: injector
@@ -807,8 +809,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -821,8 +823,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -843,8 +845,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -856,8 +858,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -875,8 +877,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -910,8 +912,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -936,8 +938,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -964,7 +966,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -991,8 +993,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

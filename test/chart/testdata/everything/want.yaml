@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.1.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -42,8 +42,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -61,8 +61,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -80,8 +80,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -146,8 +146,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -215,8 +215,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -309,8 +309,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -334,8 +334,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -457,8 +457,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -481,8 +481,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -503,8 +503,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -528,8 +528,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -553,8 +553,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -579,8 +579,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -608,8 +608,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -626,8 +626,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -729,8 +729,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -758,8 +758,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -788,8 +788,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -819,8 +819,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -844,8 +844,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -868,8 +868,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -914,8 +914,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -939,8 +939,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -978,8 +978,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1040,6 +1040,7 @@ spec:
             - --namespace=$(NAMESPACE)
             - --log-level=DEBUG
             - "--log-level=WARN"
+            - --secret=holdfast-injector-certificates
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -1076,7 +1077,7 @@ spec:
             name: holdfast-injector
         - name: certificates
           secret:
-            secretName: holdfast-injector
+            secretName: holdfast-injector-certificates
 # ==== injector/mutatingwebhookconfiguration.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -1088,8 +1089,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1139,8 +1140,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1164,8 +1165,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1174,6 +1175,7 @@ rules:
     - ""
     resourceNames:
     - holdfast-injector
+    - holdfast-injector-certificates
     resources:
     - secrets
     verbs:
@@ -1192,8 +1194,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1209,7 +1211,7 @@ subjects:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: "holdfast-injector"
+  name: "holdfast-injector-certificates"
   namespace: "holdfast-system"
   labels:
     app.kubernetes.io/component: injector
@@ -1217,8 +1219,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1234,8 +1236,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1259,8 +1261,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1276,8 +1278,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1309,8 +1311,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     release: prometheus
     team: platform
   annotations:
@@ -1336,8 +1338,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     release: prometheus
     team: platform
   annotations:
@@ -1360,8 +1362,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     release: prometheus
     team: platform
   annotations:
@@ -1384,8 +1386,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     release: prometheus
     team: platform
   annotations:
@@ -1410,8 +1412,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1461,8 +1463,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1490,8 +1492,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1519,8 +1521,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1563,8 +1565,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1593,8 +1595,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     team: platform
   annotations:
@@ -1615,8 +1617,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1652,8 +1654,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1680,8 +1682,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1747,8 +1749,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     team: platform
   annotations:
     contact: platform@example.org

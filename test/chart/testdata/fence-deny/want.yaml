@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.1.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -40,8 +40,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   policyName: holdfast-kustomizations
   validationActions: [Deny, Audit]
@@ -56,8 +56,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -122,8 +122,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -213,8 +213,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -234,8 +234,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -256,8 +256,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -285,7 +285,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -342,8 +342,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -360,8 +360,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -383,8 +383,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   type: ClusterIP
   selector:
@@ -406,8 +406,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -420,8 +420,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -520,8 +520,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -543,8 +543,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -571,8 +571,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -592,8 +592,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -635,8 +635,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -657,11 +657,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -692,8 +692,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   replicas: 2
   selector:
@@ -707,7 +707,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 2ffad1fe456c7fe3166754b082620ffd09603fa4b00a0065a2865c8e126d6342
+        checksum/policy: dc83317bab7d22472251a9ad663652038e33e51d07476d4a3021ac72cb95a33c
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -725,12 +725,13 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
             - --namespace=$(NAMESPACE)
             - --log-level=INFO
+            - --secret=holdfast-injector-certificates
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -765,7 +766,7 @@ spec:
             name: holdfast-injector
         - name: certificates
           secret:
-            secretName: holdfast-injector
+            secretName: holdfast-injector-certificates
 # ==== injector/mutatingwebhookconfiguration.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -777,8 +778,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 webhooks:
   - name: inject.holdfast.dev
     admissionReviewVersions: [v1]
@@ -825,8 +826,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -847,13 +848,14 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
     resourceNames:
     - holdfast-injector
+    - holdfast-injector-certificates
     resources:
     - secrets
     verbs:
@@ -872,8 +874,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -886,7 +888,7 @@ subjects:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: "holdfast-injector"
+  name: "holdfast-injector-certificates"
   namespace: "holdfast-system"
   labels:
     app.kubernetes.io/component: injector
@@ -894,8 +896,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -908,8 +910,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -930,8 +932,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -943,8 +945,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -962,8 +964,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -997,8 +999,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1023,8 +1025,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1051,7 +1053,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1078,8 +1080,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.1.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -26,8 +26,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -117,8 +117,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -138,8 +138,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -160,8 +160,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -189,7 +189,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -238,8 +238,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -256,8 +256,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -278,8 +278,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -292,8 +292,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -392,8 +392,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -415,8 +415,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -443,8 +443,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -464,8 +464,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
@@ -507,8 +507,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -529,11 +529,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -564,8 +564,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   replicas: 2
   selector:
@@ -579,7 +579,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: d53769054342a4f36274b68e7d6ef046726960c10e94903c2846e4f20b0d18bf
+        checksum/policy: c7bc637dd9ad7c8bf38c80a869386f1b0ba8a28dafc3bb9acf18fe217a48a671
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -597,12 +597,13 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
             - --namespace=$(NAMESPACE)
             - --log-level=INFO
+            - --secret=holdfast-injector-certificates
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -637,7 +638,7 @@ spec:
             name: holdfast-injector
         - name: certificates
           secret:
-            secretName: holdfast-injector
+            secretName: holdfast-injector-certificates
 # ==== injector/mutatingwebhookconfiguration.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -649,8 +650,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 webhooks:
   - name: inject.holdfast.dev
     admissionReviewVersions: [v1]
@@ -697,8 +698,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -719,13 +720,14 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 rules:
   - apiGroups:
     - ""
     resourceNames:
     - holdfast-injector
+    - holdfast-injector-certificates
     resources:
     - secrets
     verbs:
@@ -744,8 +746,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -758,7 +760,7 @@ subjects:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: "holdfast-injector"
+  name: "holdfast-injector-certificates"
   namespace: "holdfast-system"
   labels:
     app.kubernetes.io/component: injector
@@ -766,8 +768,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -780,8 +782,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -802,8 +804,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
 automountServiceAccountToken: false
 # ==== kubeprovider.yaml
 apiVersion: holdfast.dev/v1alpha1
@@ -815,8 +817,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: post-install
     helm.sh/hook-delete-policy: before-hook-creation
@@ -838,8 +840,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -857,8 +859,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -892,8 +894,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -918,8 +920,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -946,7 +948,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.1.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -973,8 +975,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.1.0
-    helm.sh/chart: holdfast-0.1.0
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"math"
+	"path/filepath"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+	"k8s.io/client-go/util/cert"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+)
+
+var (
+	registered = promauto.With(metrics.Registry)
+
+	reviews = registered.NewCounterVec(prometheus.CounterOpts{
+		Name: "holdfast_injector_reviews_total", Help: "Calls of the webhook, by what became of the pod.",
+	}, []string{"flavour", "outcome"})
+	reviewSeconds = registered.NewHistogram(prometheus.HistogramOpts{
+		Name: "holdfast_injector_review_seconds", Help: "How long calls of the webhook took.",
+	})
+	lackingPods = registered.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "holdfast_injector_pods_without_holder", Help: "Pods that should have a holder and have none.",
+	}, []string{"namespace", "flavour"})
+	evictions = registered.NewCounterVec(prometheus.CounterOpts{
+		Name: "holdfast_injector_evictions_total", Help: "Evictions of pods without a holder, by outcome.",
+	}, []string{"outcome"})
+)
+
+// reportExpiry registers the end of the certificate in dir.
+func reportExpiry(dir string) {
+	registered.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "holdfast_injector_certificate_expires_timestamp_seconds", Help: "When the certificate of the webhook ends.",
+	}, func() float64 {
+		chain, err := cert.CertsFromFile(filepath.Join(dir, "tls.crt"))
+		if err != nil {
+			return math.NaN() // kubelet has not written it yet
+		}
+		return float64(chain[0].NotAfter.Unix())
+	})
+}
