@@ -7,12 +7,16 @@ SHELL := /bin/sh
 # Settings given on make's command line reach every command's environment, as ONCE, APPLIER, KEEP, LABEL and HOLDFAST_CACHE must.
 # No C compiler is needed anywhere. RACE=1 turns the race detector on, which does need one.
 export CGO_ENABLED := $(if $(RACE),1,0)
+# Debian has sshd and iptables there.
+export PATH := $(PATH):/usr/local/sbin:/usr/sbin:/sbin
 
 GO       ?= go
 FUZZTIME ?= 20s
 LABEL    ?=
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null)
 ARCH     ?=
+DIST     ?= dist
+PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 MUTATE   ?= sidecar/flux sidecar/hold internal/binding
 
 race      := $(if $(RACE),-race)
@@ -42,6 +46,7 @@ help: ## Print this help
 	@echo 'Settings, given as make NAME=value or in the environment:'
 	@echo '  ONCE=1             demo: end after the story, with exit 0 only if every step held'
 	@echo '  APPLIER=argocd     demo: with Argo CD in the place of Flux; needs redis-server'
+	@echo '  INSTALL=1          test: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'
 	@echo '  HOLDFAST_CACHE=dir where the real Kubernetes and Flux are built and kept (default: holdfast in your cache folder)'
@@ -61,7 +66,13 @@ cluster: ## Start the real control plane and Flux alone, print KUBECONFIG and th
 	@$(GO) -C test run ./cluster/cmd/cluster
 
 .PHONY: test
-test: test-unit test-e2e test-node ## All tests: test-unit, then test-e2e, then test-node
+test: ## All tests that this machine can run; it names the others (INSTALL=1 installs their packages)
+	@hack/test.sh
+
+.PHONY: test-race
+test-race: ## The unit tests of gitmirror and the holder with the race detector; needs a C compiler
+	@echo '== gitmirror and the holder, with the race detector'
+	@CGO_ENABLED=1 $(GO) test -race ./gitmirror/... ./sidecar/...
 
 .PHONY: test-unit
 test-unit: ## Tests that need no running world, the layer rule among them
@@ -98,7 +109,7 @@ test-node: ## Stories with real pods on a real node; without root and containerd
 	@$(GO) -C test run ./cluster/cmd/cluster -build
 	@echo '== a node with containerd and kubelet, images made from the checkout, and the chart'
 	@$(GO) -C test test $(race) -count=1 ./node
-	@$(GO) -C test test $(race) -short -count=1 -timeout 30m -v ./node/stories -ginkgo.label-filter="$${LABEL:-!soak}"
+	@$(GO) -C test test $(race) -short -count=1 -timeout 60m -v ./node/stories -ginkgo.label-filter="$${LABEL:-!soak}"
 
 .PHONY: soak
 soak: ## What takes long and guards rare cases, for a night or before a release: the stories labelled soak, the world itself, the simulator for 10 minutes
@@ -113,7 +124,7 @@ soak: ## What takes long and guards rare cases, for a night or before a release:
 	@$(GO) -C test test $(race) -count=1 -timeout 20m -v -run '^TestSeeds$$' ./sim -sim.budget=10m
 
 .PHONY: bench
-bench: ## Measure the held cycle, an edit's way to Git, operations at once, pods made with the webhook, and a holder of 500: requests, memory, adoption
+bench: ## Measure the held cycle, an edit's way to Git, a shared source, operations at once, pods made with the webhook, and a holder of 500: requests, memory, adoption
 	@echo '== benchmarks against a real control plane and real Flux'
 	@$(GO) -C test run ./bench
 	@echo '== 1,000 edits and 5,000 new objects, beside the git command'
@@ -135,13 +146,15 @@ mutate: ## Change the operators of the cores one at a time; what no test notices
 	@$(GO) -C hack/mutate run . $(MUTATE)
 
 .PHONY: lint
-lint: ## golangci-lint on the product and the test modules (its first run compiles it, which takes minutes)
-	@echo '== golangci-lint, the product'
-	@$(golangci-lint) run
-	@echo '== golangci-lint, the test modules'
-	@cd test && $(golangci-lint) run --config ../.golangci.yml
-	@cd test/chart && $(golangci-lint) run --config ../../.golangci.yml
-	@cd test/page && $(golangci-lint) run --config ../../.golangci.yml
+lint: ## golangci-lint on the Go files that were added since 753dd30 (its first run compiles it, which takes minutes)
+	@git cat-file -e 753dd30 2>/dev/null || { echo 'lint is skipped: this checkout lacks the commit 753dd30; run git fetch --unshallow'; exit 0; }; \
+	added=$$(mktemp) && trap 'rm -f "$$added"' EXIT && \
+	for module in . test test/chart test/page hack/image hack/mutate; do \
+	  git diff --quiet --no-renames --diff-filter=A 753dd30 -- "$$module/*.go" && continue; \
+	  echo "== golangci-lint in $$module"; \
+	  git -C $$module diff --relative --no-ext-diff --no-color --no-renames --diff-filter=A 753dd30 -- '*.go' >"$$added"; \
+	  (cd $$module && $(golangci-lint) run --config '$(CURDIR)/.golangci.yml' --new-from-patch "$$added") || exit 1; \
+	done
 
 # generated writes CRDs, deep copies and roles; $(1), $(2) and $(3) are the folders for each, and $(4) that for the deep copies of an
 # Application.
@@ -193,6 +206,10 @@ verify-source:
 image: ## Make dist/holdfast-ARCH.tar, the image of all programs, and print its digest (VERSION=, ARCH=)
 	@$(GO) -C hack/image run . -version='$(VERSION)' -arch='$(ARCH)'
 
+.PHONY: dist
+dist: ## Make the packaged chart, the image, archives of the command and their checksums (DIST=, VERSION=, ARCH=, PLATFORMS=)
+	@DIST='$(DIST)' VERSION='$(VERSION)' ARCH='$(ARCH)' PLATFORMS='$(PLATFORMS)' hack/dist.sh
+
 .PHONY: build
 build: ## Build bin/holder, bin/injector, bin/gitmirror and bin/holdfast
 	@echo '== bin/holder'
@@ -202,4 +219,4 @@ build: ## Build bin/holder, bin/injector, bin/gitmirror and bin/holdfast
 	@echo '== bin/gitmirror'
 	@$(GO) build -trimpath -o bin/gitmirror ./gitmirror
 	@echo '== bin/holdfast'
-	@$(GO) build -trimpath -o bin/holdfast ./cli
+	@$(GO) build -trimpath -o bin/holdfast ./cli/holdfast

@@ -18,6 +18,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
+	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
 )
 
 var at = time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
@@ -295,9 +296,10 @@ func BenchmarkCommit(b *testing.B) {
 }
 
 func TestGitAcceptsTheSignatureOfACommit(t *testing.T) {
+	prerequisite.Command(t, "signed commits", "ssh-keygen")
 	key := filepath.Join(t.TempDir(), "key")
 	if out, err := exec.CommandContext(t.Context(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "secret", "-f", key).CombinedOutput(); err != nil {
-		t.Fatalf("git checks signatures with ssh-keygen; install openssh-client: %v %s", err, out)
+		t.Fatalf("make a key: %v %s", err, out)
 	}
 	private, errPrivate := os.ReadFile(key)
 	public, errPublic := os.ReadFile(key + ".pub")

@@ -47,7 +47,7 @@ func (w *World) GitmirrorMetricsURL() string {
 // BuildCommand builds the command line and returns where the world has it.
 func (w *World) BuildCommand(ctx context.Context) (string, error) {
 	const name = "holdfast"
-	return w.path("bin/" + name), w.buildProgram(ctx, w.root, name, "./cli")
+	return w.path("bin/" + name), w.buildProgram(ctx, w.root, name, "./cli/holdfast")
 }
 
 func (w *World) startProduct(ctx context.Context, c component, pkg string, flags ...string) error {

@@ -11,6 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -40,6 +41,7 @@ func scaled(ctx context.Context, t *scene.Team, replicas string) {
 
 // runArgoCD starts Argo CD and its holder, unless they run.
 func runArgoCD(ctx SpecContext) {
+	prerequisite.Command(GinkgoT(), "the stories with Argo CD", cluster.Redis)
 	Expect(world.StartArgoCD(context.WithoutCancel(ctx))).To(Succeed())
 	if !world.Running(cluster.ArgoCDHolder) {
 		Expect(world.StartArgoCDHolder(context.WithoutCancel(ctx))).To(Succeed())

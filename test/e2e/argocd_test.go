@@ -71,9 +71,7 @@ func (a application) sync(ctx context.Context, user, commit string) {
 }
 
 var _ = Describe("It is a fact about Argo CD that", Label("argocd"), Ordered, func() {
-	BeforeAll(func(ctx SpecContext) {
-		Expect(world.StartArgoCD(context.WithoutCancel(ctx))).To(Succeed())
-	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("an operation applies its own commit, also if the branch has a newer one", storyBound, func(ctx SpecContext) {
 		a := newApplication(ctx, "argo-pin")

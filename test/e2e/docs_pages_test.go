@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -28,6 +29,7 @@ import (
 // The commands of status.md want a kubelet, and are run on a real node.
 var _ = Describe("The page about", Label("docs"), func() {
 	It("audit makes certificates that gitmirror and the API server believe each other by", storyBound, func(ctx SpecContext) {
+		prerequisite.Command(GinkgoT(), "the commands of docs/audit.md", "openssl")
 		run := blocks("audit.md")
 		Expect(run).To(HaveLen(2))
 		team(ctx, scene.Options{Name: "docs-audit"}) // and with it a KubeProvider
@@ -128,8 +130,9 @@ var _ = Describe("The page about", Label("docs"), func() {
 // sshd runs OpenSSH's server for the length of the story and returns its address. It accepts the key in a file that may not exist yet.
 func sshd(ctx context.Context, authorized string) string {
 	GinkgoHelper()
+	prerequisite.Command(GinkgoT(), "Git over OpenSSH", "sshd")
 	path, err := exec.LookPath("sshd")
-	Expect(err).NotTo(HaveOccurred(), "install openssh-server; sshd may be in /usr/sbin, which must be on PATH")
+	Expect(err).NotTo(HaveOccurred())
 	if os.Getuid() == 0 {
 		Expect(os.MkdirAll("/run/sshd", 0o755)).To(Succeed()) // sshd wants this folder if it runs as root
 	}

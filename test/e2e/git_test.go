@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -27,6 +28,7 @@ func refuseUnless(check, words string) string {
 func signingKey(ctx context.Context, t *scene.Team) string {
 	GinkgoHelper()
 	dir := GinkgoT().TempDir()
+	prerequisite.Command(GinkgoT(), "signed commits", "ssh-keygen")
 	shellIn(ctx, dir, fmt.Sprintf("ssh-keygen -q -t ed25519 -N '' -f identity && echo \"* $(cat identity.pub)\" > allowed && "+
 		"kubectl -n %s create secret generic signing --from-file=identity", t.Name))
 	return dir

@@ -86,9 +86,14 @@ func (n *Node) put(ctx context.Context, ref string, c scratch.Config, files []sc
 		return err
 	}
 	defer os.Remove(path)
+	return n.ImportFile(ctx, path)
+}
+
+// ImportFile imports the image in a file into the node.
+func (n *Node) ImportFile(ctx context.Context, path string) error {
 	out, err := exec.CommandContext(ctx, "ctr", "--address="+n.layout().socket(), "--namespace=k8s.io", "images", "import", path).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("import the image %s: %w: %s", ref, err, strings.TrimSpace(string(out)))
+		return fmt.Errorf("import the image %s: %w: %s", filepath.Base(path), err, strings.TrimSpace(string(out)))
 	}
 	return nil
 }

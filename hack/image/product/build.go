@@ -18,7 +18,7 @@ import (
 var programs = map[string]string{
 	"/gitmirror": "./gitmirror",
 	"/holder":    "./sidecar",
-	"/holdfast":  "./cli",
+	"/holdfast":  "./cli/holdfast",
 	"/injector":  "./injector",
 }
 

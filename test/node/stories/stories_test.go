@@ -12,5 +12,6 @@ var _ = Describe("On a real node", Ordered, ContinueOnFailure, Label("node"), fu
 	Describe("the injected pod", startupStories)
 	Describe("an upgrade", upgradeStories)
 	Describe("an uninstall", uninstallStories)
+	Describe("an upgrade under edits from", Label("upgrade"), releaseStories)
 	Describe("the guide for an install beside Argo CD", Label("argocd"), argoCDStories)
 })

@@ -18,6 +18,7 @@ import (
 	. "github.com/onsi/gomega"
 	"sigs.k8s.io/yaml"
 
+	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/node"
 )
@@ -37,7 +38,7 @@ func needNode(t *testing.T) {
 		if os.Getenv("REQUIRE_NODE") == "1" {
 			t.Fatalf("REQUIRE_NODE=1, and no node can be started here:\n%v", err)
 		}
-		t.Skipf("no node can be started here:\n%v", err)
+		prerequisite.Skip(t, "the stories on a real node", err.Error())
 	}
 }
 

@@ -1,11 +1,6 @@
 package stories
 
 import (
-	"context"
-	"fmt"
-	"strings"
-	"time"
-
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 )
@@ -36,42 +31,5 @@ func upgradeStories() {
 		Expect(after.Spec.Suspend).To(BeTrue())
 		Expect(after.Generation).To(Equal(before.Generation), "it was resumed in between")
 		Expect(after.Status.LastAppliedRevision).To(Equal(before.Status.LastAppliedRevision))
-	})
-
-	It("loses no edit that is made while gitmirror is replaced", storyBound, func(ctx SpecContext) {
-		gitmirror := func() string {
-			return kubectl(ctx, "-n", "holdfast-system", "get", "pods", "-l", "app.kubernetes.io/component=gitmirror", "-o", "jsonpath={.items[*].metadata.uid}")
-		}
-		old, replaced := gitmirror(), make(chan struct{})
-		go func() {
-			defer GinkgoRecover()
-			defer close(replaced)
-			shell(ctx, strings.TrimSpace(blocks("upgrade.md")[0])+" --set gitmirror.podAnnotations.upgraded=yes")
-		}()
-		edits := 0
-		for running := true; running; edits++ {
-			kubectl(ctx, "-n", guideTeam.Name, "patch", "configmap", "settings", "--type=merge", "-p", fmt.Sprintf(`{"data":{"edit-%d":"made"}}`, edits))
-			select {
-			case <-replaced:
-				running = false
-			case <-time.After(time.Second):
-			}
-		}
-		Expect(gitmirror()).NotTo(Equal(old))
-		AddReportEntry("edits during the upgrade", edits)
-
-		Expect(guideTeam.Await(ctx, "Git has every edit, and the newest commit is applied", func(ctx context.Context) (bool, string, error) {
-			tip, err := world.Git.Head(ctx, guideTeam.Name, "main")
-			if err != nil {
-				return false, "", err
-			}
-			text, err := world.Git.ReadFile(ctx, guideTeam.Name, tip, guideTeam.Path+"/settings.yaml")
-			if n := strings.Count(text, ": made"); err != nil || n < edits {
-				return false, fmt.Sprintf("%d of %d", n, edits), err
-			}
-			k, err := guideTeam.Kustomization(ctx)
-			return k.Status.LastAppliedRevision == "main@sha1:"+tip && k.Spec.Suspend, k.Status.LastAppliedRevision, err
-		})).To(Succeed())
-		Expect(strings.Count(kubectl(ctx, "-n", guideTeam.Name, "get", "configmap", "settings", "-o", "jsonpath={.data}"), `"made"`)).To(Equal(edits))
 	})
 }

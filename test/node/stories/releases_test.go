@@ -1,0 +1,144 @@
+package stories
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/scene"
+)
+
+// releaseBound is for a story that compiles the programs of another commit.
+const releaseBound = SpecTimeout(20 * time.Minute)
+
+// develop runs a script in the checkout, with the tools and caches of the developer. $1 is dir.
+func develop(ctx context.Context, dir, script string) {
+	GinkgoHelper()
+	cmd := exec.CommandContext(ctx, "sh", "-eu", "-c", script, "sh", dir)
+	cmd.Dir = world.Checkout()
+	out, err := cmd.CombinedOutput()
+	Expect(err).NotTo(HaveOccurred(), string(out))
+}
+
+// installRelease installs a release from its own chart and image, for the length of the story.
+func installRelease(ctx context.Context, commit, values string) {
+	GinkgoHelper()
+	if exec.CommandContext(ctx, "git", "-C", world.Checkout(), "cat-file", "-e", commit+"^{commit}").Run() != nil {
+		prerequisite.Skip(GinkgoT(), "the upgrade from "+commit, "this checkout lacks the commit; run git fetch --unshallow")
+	}
+	dir := GinkgoT().TempDir()
+	repository, _, _ := strings.Cut(chartImage(), ":")
+	develop(ctx, dir, `git archive `+commit+` | tar -x -C "$1"; go -C "$1/hack/image" run . -o "$1/image.tar" -ref `+repository+`:v0.1.0`)
+	Expect(n.ImportFile(ctx, filepath.Join(dir, "image.tar"))).To(Succeed())
+	Expect(world.Apply(ctx, "apiVersion: v1\nkind: Namespace\nmetadata: {name: holdfast-system}\n")).To(Succeed())
+	DeferCleanup(func(ctx SpecContext) {
+		shell(ctx, `helm uninstall holdfast --namespace holdfast-system --wait --timeout 3m
+kubectl label namespace flux-system holdfast.dev/inject-
+kubectl -n holdfast-system delete secret holdfast-gitmirror-audit
+kubectl delete --ignore-not-found -f charts/holdfast/files/crds`)
+		restartController(ctx)
+	}, NodeTimeout(5*time.Minute))
+	for _, script := range withAudit() {
+		if strings.Contains(script, "helm install") || strings.Contains(script, "inject=enabled") {
+			shell(ctx, strings.Replace(script, "charts/holdfast", dir+"/charts/holdfast "+values, 1))
+		}
+	}
+}
+
+// editDuring edits the team's ConfigMap each second while a script runs. Then it checks that no edit is lost.
+func editDuring(ctx context.Context, t *scene.Team, mark, script string) {
+	GinkgoHelper()
+	ended, edits := make(chan struct{}), 0
+	go func() {
+		defer GinkgoRecover()
+		defer close(ended)
+		shell(ctx, script)
+	}()
+	for running, tick := true, time.Tick(time.Second); running; edits++ {
+		kubectl(ctx, "-n", t.Name, "patch", "configmap/settings", "--type=merge", "-p", fmt.Sprintf(`{"data":{"%s-%d":"made"}}`, mark, edits))
+		select {
+		case <-ended:
+			running = false
+		case <-tick:
+		}
+	}
+	AddReportEntry("edits: "+mark, edits)
+	Eventually(func(g Gomega) {
+		tip, err := world.Git.Head(ctx, t.Name, "main")
+		g.Expect(err).NotTo(HaveOccurred())
+		text, err := world.Git.ReadFile(ctx, t.Name, tip, t.Path+"/settings.yaml")
+		g.Expect(strings.Count(text, mark), err).To(Equal(edits))
+		g.Expect(kustomization(ctx, t).Status.LastAppliedRevision).To(HaveSuffix(tip))
+	}, podBound, time.Second).Should(Succeed())
+	Expect(strings.Count(kubectl(ctx, "-n", t.Name, "get", "configmap/settings", "-o", "jsonpath={.data}"), mark)).To(Equal(edits))
+	Expect(t.AwaitHeld(ctx)).To(Succeed())
+}
+
+// upgradeFrom upgrades a release by the commands of docs/upgrade.md. chart takes the place of the chart's folder.
+func upgradeFrom(ctx context.Context, commit, chart string) *scene.Team {
+	GinkgoHelper()
+	t, err := scene.New(ctx, world, scene.Options{Name: "from-" + commit, Quiet: 3 * time.Second,
+		Files: map[string]string{"apps/settings.yaml": scene.Settings("from-"+commit, "info")}})
+	Expect(err).NotTo(HaveOccurred())
+	kubectl(ctx, "-n", t.Name, "wait", "fluxtrigger/web", "--for=jsonpath={.status.operation.phase}=Succeeded", "--timeout=90s")
+	editDuring(ctx, t, "before", "true")
+	before, err := t.Trigger(ctx)
+	Expect(err).NotTo(HaveOccurred())
+
+	run := blocks("upgrade.md")
+	editDuring(ctx, t, "chart", strings.Replace(run[0], "charts/holdfast", chart, 1))
+	editDuring(ctx, t, "holder", run[1])
+	Expect(holderOf(controllerPod(ctx)).Image).To(Equal(chartImage()))
+	after, err := t.Trigger(ctx)
+	Expect(err).NotTo(HaveOccurred())
+	Expect(after.Status.History).To(ContainElements(before.Status.History))
+	Expect(after.Status.History).To(HaveEach(HaveField("Origin", v1alpha1.OriginRequest)), "it was held all the time")
+	return t
+}
+
+func releaseStories() {
+	It("753dd30 loses nothing, and the files of make dist work", releaseBound, func(ctx SpecContext) {
+		installRelease(ctx, "753dd30", "")
+		dir := GinkgoT().TempDir()
+		develop(ctx, dir, `make dist DIST="$1" PLATFORMS=linux/`+runtime.GOARCH+`
+git clone -q "file://$PWD" "$1/clone"
+GOBIN="$1/installed" go -C "$1/clone" install -trimpath ./cli/holdfast
+cd "$1"; sha256sum -c checksums.txt; tar -xzf holdfast_*_linux_*.tar.gz`)
+		Expect(n.ImportFile(ctx, filepath.Join(dir, "holdfast-"+runtime.GOARCH+".tar"))).To(Succeed())
+		t := upgradeFrom(ctx, "753dd30", dir+"/holdfast-*.tgz")
+
+		By("the command saves an edit, from the archive and from go install")
+		Expect(os.RemoveAll(filepath.Join(dir, "clone"))).To(Succeed())
+		kubectl(ctx, "-n", t.Name, "patch", "gittarget/web", "--type=merge", "-p", `{"spec":{"commit":{"idleTimeout":"1m"}}}`)
+		for _, command := range []string{"holdfast", "installed/holdfast"} {
+			shell(ctx, fmt.Sprintf(`cd %[1]s; kubectl -n %[2]s annotate --overwrite configmap/settings by=%[3]s; ./%[3]s save %[2]s/web --apply -m %[3]s`, dir, t.Name, command))
+			log, err := world.Git.Log(ctx, t.Name, "main")
+			Expect(err).NotTo(HaveOccurred())
+			Expect(log[0]).To(And(HaveField("Message", HavePrefix(command+"\n")), HaveField("Files", ConsistOf("apps/settings.yaml"))))
+		}
+	})
+
+	It("daa70cb loses nothing, and its values still work", Label("soak"), releaseBound, func(ctx SpecContext) {
+		installRelease(ctx, "daa70cb", "--set injector.restartMissing=true --set 'injector.extraArgs={--drain=1s}' --set 'holder.extraArgs={--start-bound=20s}'")
+		upgradeFrom(ctx, "daa70cb", "charts/holdfast")
+
+		By("restartMissing replaces a pod without a holder")
+		kubectl(ctx, "label", "namespace", cluster.FluxNamespace, "holdfast.dev/inject-")
+		old := restartController(ctx)
+		Expect(holderOf(old)).To(BeNil())
+		kubectl(ctx, "label", "namespace", cluster.FluxNamespace, "holdfast.dev/inject=enabled")
+		kubectl(ctx, "-n", cluster.FluxNamespace, "wait", "--for=delete", "pod/"+old.Name, "--timeout=3m")
+		Expect(holderOf(controllerPod(ctx))).NotTo(BeNil())
+	})
+}
