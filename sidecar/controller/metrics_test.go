@@ -208,6 +208,7 @@ func TestMetricsFollowTheNamingRulesOfPrometheus(t *testing.T) {
 	m := newMeter(t, newStage(t))
 	m.operations.WithLabelValues("Succeeded", "Applied", "Request").Inc() // a vector without samples is not gathered
 	m.phases.WithLabelValues("Running").Observe(1)
+	m.Posts.WithLabelValues("Delivered").Inc()
 	families, err := m.registry.Gather()
 	if err != nil {
 		t.Fatal(err)
