@@ -2,6 +2,7 @@ package argocd
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,5 +53,27 @@ func TestSelfHealBacksOff(t *testing.T) {
 	later(18 * time.Second)(&s)
 	if due := Decide(s).Status.Due; due != v1alpha1.ApplyDrift {
 		t.Errorf("then: %q", due)
+	}
+}
+
+func TestSelfHealGoesOnAfterAUsersSyncUnlessThatIsARollback(t *testing.T) {
+	synced := strings.Repeat("5", 40)
+	for name, row := range map[string]struct {
+		asked, sameAs string
+		want          v1alpha1.ApplyReason
+	}{
+		"the newest commit": {synced, "", v1alpha1.ApplyDrift},
+		"the same files":    {commit, synced, v1alpha1.ApplyDrift},
+		"a rollback":        {commit, "", ""},
+	} {
+		s := seen(automates(new(false)), unchanged, compared(commit, kept, pruned))
+		s.Trigger.Spec.DriftCorrection, s.Application.Spec.SyncPolicy.Automated.SelfHeal = v1alpha1.DriftCorrectionEnabled, true
+		st := &s.Trigger.Status
+		st.Operation.Origin, st.Operation.AppliedRevision = v1alpha1.OriginExternal, synced
+		st.Request.Commit, st.Request.SameAs = row.asked, row.sameAs
+		st.LastHandledRequest = &v1alpha1.HandledRequest{ID: st.Request.ID, Outcome: v1alpha1.OutcomeSucceeded}
+		if due := Decide(s).Status.Due; due != row.want {
+			t.Errorf("%s: %q, want %q", name, due, row.want)
+		}
 	}
 }
