@@ -68,7 +68,7 @@ func (s State) awaitTurn() hold.Action {
 	act := hold.Action{Reason: v1alpha1.ReasonProgressing, Report: r, Recheck: recheckLine}
 	switch {
 	case turn.Dependency != "":
-		r.Progress = fmt.Sprintf("waiting until its dependency, Kustomization %s, is ready and up to date", turn.Dependency)
+		r.Progress = fmt.Sprintf("waiting until its dependency, Kustomization %s, exists, is ready and is up to date", turn.Dependency)
 	case s.Now.Sub(turn.Since) < reportLineAfter:
 		act.Report = nil
 	case turn.Fetched:

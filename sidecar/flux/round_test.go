@@ -1,6 +1,7 @@
 package flux
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -106,6 +107,15 @@ func TestAUsersRequestAndAHandBackWaitForGitmirror(t *testing.T) {
 	} {
 		if a := Decide(seen(held, row.edit)); a.Verb != row.want {
 			t.Errorf("%s: %s, want %q", name, brief(a), row.want)
+		}
+	}
+}
+
+func TestAHandBackWarnsIfTheSourceCannotFetchTheLastEdits(t *testing.T) {
+	for _, suspended := range []bool{true, false} {
+		a := Decide(seen(held, leavingFor(0), func(s *Seen) { s.GitRepository.Spec.Suspend = suspended }))
+		if a.Verb != hold.Release || a.Event.Warning != suspended || strings.Contains(a.Event.Message, "flux resume source") != suspended {
+			t.Errorf("the source is suspended: %t, and the Event is %+v", suspended, a.Event)
 		}
 	}
 }

@@ -72,9 +72,13 @@ func (s State) release(r *Report) Action {
 		}
 	}
 	act.Event = &Event{Reason: v1alpha1.ReasonReleased, Message: fmt.Sprintf("%s is handed back: %s", s.Applier.Name, left)}
-	if c := s.Trigger.Status.Clearance; act.Verb == Release && c != nil && c.ID == handBackID && c.Obstacle != "" {
+	risk := s.Applier.Paused
+	if c := s.Trigger.Status.Clearance; c != nil && c.ID == handBackID && c.Obstacle != "" {
+		risk = c.Obstacle
+	}
+	if act.Verb == Release && risk != "" {
 		act.Event.Warning = true
-		act.Event.Message += ". It may undo edits, because " + c.Obstacle
+		act.Event.Message += ". It may undo edits: " + risk
 	}
 	return act
 }
