@@ -12,17 +12,16 @@ import (
 )
 
 // checkByJSONPatch returns an error unless the document after is the document before with c made. The YAML reader of
-// Kubernetes and a JSON patch give the expected value. It does not judge a collection that is merged into another one, or
-// a value that is only written in another way; the tables of this package do.
+// Kubernetes and a JSON patch give the expected value. What a JSON patch cannot express goes to checkByValues.
 func checkByJSONPatch(before, after []byte, c Change) error {
 	var old, got, want any
 	if yaml.Unmarshal(before, &old) != nil {
-		return nil // the API server would not read it either
+		return checkByValues(before, after, c)
 	}
 	pointer, at, exists := "", old, true
 	for _, step := range c.Path {
 		if !exists || at == nil {
-			return nil // a JSON patch makes no parents
+			return checkByValues(before, after, c) // a JSON patch makes no parents
 		}
 		if members, ok := at.(map[string]any); ok {
 			at, exists = members[step.Key]
@@ -48,7 +47,7 @@ func checkByJSONPatch(before, after []byte, c Change) error {
 	case !exists:
 		op = "add"
 	case isListOrMap(at) && isListOrMap(c.Value), isBlank(at) && isBlank(c.Value), fmt.Sprint(at) == fmt.Sprint(c.Value):
-		return nil
+		return checkByValues(before, after, c)
 	}
 	value, _ := json.Marshal(c.Value)
 	path, _ := json.Marshal(pointer)
@@ -70,6 +69,24 @@ func checkByJSONPatch(before, after []byte, c Change) error {
 		return fmt.Errorf("%s %s (-want +got):\n%s", op, pointer, diff)
 	}
 	return nil
+}
+
+// checkByValues compares the edit of the text with this package's own edit of the decoded values.
+func checkByValues(before, after []byte, c Change) error {
+	want, err := decode(before)
+	if err != nil {
+		return err
+	}
+	for _, c := range expand(want, c) {
+		if _, err := apply(want, c, 0); err != nil {
+			return err
+		}
+	}
+	got, err := decode(after)
+	if diff := cmp.Diff(want, got); err == nil && diff != "" {
+		return fmt.Errorf("-want +got:\n%s", diff)
+	}
+	return err
 }
 
 func isListOrMap(v any) bool { _, list := v.([]any); return list || isMap(v) }
