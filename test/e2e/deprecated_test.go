@@ -19,7 +19,7 @@ var _ = Describe("What daa70cb offered", Label("install"), func() {
 		t := settledTeam(ctx, scene.Options{Name: "old-holder"})
 		_, applier := shown(ctx, t)
 		Expect(applier.Operation.Timeline).To(HaveLen(3))
-		Expect(counted(ctx, "holdfast_holder_ready")).To(BeEquivalentTo(1))
+		Expect(counted(ctx, "ready")).To(BeEquivalentTo(1))
 		probe, _ := fromHolder(ctx, http.MethodGet, "/startz", "pod.example")
 		Expect(probe.StatusCode).To(Equal(http.StatusOK))
 
