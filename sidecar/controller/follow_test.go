@@ -78,6 +78,7 @@ func TestAHandBackThatTheServerNeverTakesEnds(t *testing.T) {
 	if err := s.store.Delete(t.Context(), f); err != nil {
 		t.Fatal(err)
 	}
+	s.missesGitmirror("status")
 	s.before = func(write string) error {
 		if strings.HasPrefix(write, "release") {
 			return applier.ErrMoved // as for an object that the schema does not accept

@@ -199,6 +199,7 @@ func TestAnInvalidSourceRefDoesNotPreventASuspend(t *testing.T) { // B13
 		if err := s.store.Delete(t.Context(), s.trigger()); err != nil {
 			t.Fatal(err)
 		}
+		s.missesGitmirror("status")
 		s.wrote("handed back", "release guarded", "event Released", "status", "finalizers")
 	}
 }
@@ -258,6 +259,7 @@ func TestAnOperationIsFollowedAfterTheTriggerLosesItsGitTarget(t *testing.T) {
 	s.fluxWrites(succeeds)
 	s.fluxWrites(handlesToken)
 	s.wrote("judged", "status Succeeded", "event Applied")
+	s.missesGitmirror("status Succeeded")
 	s.wrote("handed back", "fetch", "release guarded", "event Released", "status Succeeded", "status Succeeded")
 	if k := s.kustomization(); k.Spec.Suspend || len(k.Annotations) != 0 {
 		t.Errorf("suspend %v, annotations %v", k.Spec.Suspend, k.Annotations)
@@ -381,6 +383,7 @@ func TestAHandBackRemovesSuspendAnnotationsAndFinalizers(t *testing.T) {
 	if err := s.store.Delete(t.Context(), s.trigger()); err != nil {
 		t.Fatal(err)
 	}
+	s.missesGitmirror("status")
 	s.wrote("handed back, then deleted", "fetch", "release guarded", "event Released", "status", "finalizers")
 	k := s.kustomization()
 	if k.Spec.Suspend || len(k.Annotations) != 0 {

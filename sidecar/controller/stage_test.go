@@ -280,6 +280,13 @@ func (s *stage) wrote(step string, want ...string) {
 	}
 }
 
+// missesGitmirror lets a hand-back ask for clearance, and wait in vain. write is its only write meanwhile.
+func (s *stage) missesGitmirror(write string) {
+	s.t.Helper()
+	s.wrote("asked for clearance", write)
+	s.now = s.now.Add(10 * time.Second)
+}
+
 func (s *stage) trigger() *v1alpha1.FluxTrigger {
 	s.t.Helper()
 	f := &v1alpha1.FluxTrigger{}

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/fluxcd/pkg/apis/meta"
+	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
@@ -85,7 +85,6 @@ func TestAUsersRequestAndAHandBackWaitForGitmirror(t *testing.T) {
 		return func(s *Seen) {
 			st := &s.Trigger.Status
 			s.Controller.Heartbeat = "flux-system/holder"
-			status.Set(&st.Conditions, v1alpha1.ConditionHolderAvailable, metav1.ConditionTrue, v1alpha1.ReasonHolderRunning, 0, s.Now, "")
 			st.ClearanceRequest = &v1alpha1.ClearanceRequest{ID: id, Since: hold.Moment(s.Now.Add(-ago))}
 			if st.Clearance = answer.DeepCopy(); answer != nil {
 				st.Clearance.ID = id
@@ -117,5 +116,13 @@ func TestAHandBackWarnsIfTheSourceCannotFetchTheLastEdits(t *testing.T) {
 		if a.Verb != hold.Release || a.Event.Warning != suspended || strings.Contains(a.Event.Message, "flux resume source") != suspended {
 			t.Errorf("the source is suspended: %t, and the Event is %+v", suspended, a.Event)
 		}
+	}
+}
+
+func TestAHandBackThatWaitsWritesItsStatusOnce(t *testing.T) {
+	s := seen(held, leavingFor(0), func(s *Seen) { s.Controller.Heartbeat = "flux-system/holder" })
+	s.Trigger.Status = *Decide(s).Status
+	if diff := cmp.Diff(s.Trigger.Status, *Decide(s).Status); diff != "" {
+		t.Error(diff)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // A user's request and a hand-back do not come from gitmirror, and could undo edits that it has not pushed yet. So the
@@ -26,7 +25,7 @@ func (s State) clearanceRequest(r Report) *v1alpha1.ClearanceRequest {
 	st := s.Trigger.Status
 	id := ManualID(s.Trigger.UID, s.Trigger.Annotations[v1alpha1.RequestedAtAnnotation])
 	switch {
-	case s.Lease == "", status.Get(st.Conditions, v1alpha1.ConditionHolderAvailable) == nil, r.following() != nil:
+	case s.Lease == "", r.following() != nil:
 		return nil
 	case s.Leaving() && s.Marked():
 		id = handBackID

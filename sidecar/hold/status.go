@@ -168,7 +168,7 @@ func (s State) remember(st *v1alpha1.TriggerStatus, r Report, held claim) {
 	ended := s.InFlight() && op != nil && op.Token == s.Trigger.Status.Operation.Token && op.Phase.Final() && s.OnApplier(op)
 	atRest := held.status == metav1.ConditionTrue && held.reason != v1alpha1.ReasonApplying
 	switch {
-	case atRest, ended, !s.InFlight() && !s.WasHeld() && s.Applier.Hold == Held:
+	case atRest, ended, !s.InFlight() && !s.WasHeld() && !s.Leaving() && s.Applier.Hold == Held:
 		rest := v1alpha1.Rest{ApplierUID: s.Applier.UID, Baseline: s.Applier.Baseline, Commit: CommitOf(s.Applier.Applied), FirstSpecDigest: s.Applier.SpecDigest}
 		if ended {
 			rest.Commit = CommitOf(op.AppliedRevision)

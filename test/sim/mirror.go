@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/test/sim/apiserver"
 )
 
@@ -17,7 +20,7 @@ import (
 const retry = 30 * time.Second
 
 // mirror is gitmirror as the holder sees it: it requests an apply of the branch's tip, and repeats the request after a
-// failure.
+// failure. It has no edits in hand, so it gives each clearance at once.
 type mirror struct {
 	w       *World
 	trigger types.NamespacedName
@@ -32,6 +35,12 @@ type mirror struct {
 // step returns what gitmirror can do now, or nil.
 func (m *mirror) step() func() {
 	f := m.w.triggerNamed(m.trigger)
+	if f != nil {
+		seen := apply.Seen{Now: m.w.now, NewID: f.ResourceVersion}
+		if answer, _ := apply.Clear(seen, f.Status.ClearanceRequest, f.Status.Clearance); answer != f.Status.Clearance {
+			return func() { m.write(f, "answers", v1alpha1.TriggerStatus{Request: f.Status.Request, Clearance: answer}) }
+		}
+	}
 	if f == nil || !f.DeletionTimestamp.IsZero() {
 		return nil
 	}
@@ -54,25 +63,32 @@ func (m *mirror) step() func() {
 	}
 }
 
-// ask writes a request for what the branch has now, with the one builder of all gitmirror's fields.
+// ask writes a request for what the branch has now.
 func (m *mirror) ask(f *v1alpha1.FluxTrigger) {
 	head := m.w.Repo.Head()
 	if m.wants {
 		m.retries = 2
 	}
 	m.asked++
-	u := &apiserver.Object{Object: map[string]any{"status": map[string]any{"request": map[string]any{
-		"id": fmt.Sprintf("%s-%d", f.Name, m.asked), "reason": string(cmp.Or(f.Status.Due, v1alpha1.ApplyForeignCommit)), "commit": head.Hash, "revision": head.Revision(),
-		"orNewer": m.ofChain, "requestedAt": m.w.now.UTC().Format(time.RFC3339),
-	}}}}
+	request := &v1alpha1.ApplyRequest{
+		ID: fmt.Sprintf("%s-%d", f.Name, m.asked), Reason: cmp.Or(f.Status.Due, v1alpha1.ApplyForeignCommit), Commit: head.Hash, Revision: head.Revision(),
+		OrNewer: m.ofChain, RequestedAt: metav1.NewTime(m.w.now),
+	}
+	if m.write(f, "asks", v1alpha1.TriggerStatus{Request: request, Clearance: f.Status.Clearance}) {
+		m.wants, m.again = false, time.Time{}
+	}
+}
+
+// write applies all of gitmirror's fields, and reports whether that succeeded.
+func (m *mirror) write(f *v1alpha1.FluxTrigger, what string, st v1alpha1.TriggerStatus) bool {
+	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&st) // this type cannot fail
+	u := &apiserver.Object{Object: map[string]any{"status": fields}}
 	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("FluxTrigger"))
 	u.SetNamespace(f.Namespace)
 	u.SetName(f.Name)
 	u.SetUID(f.UID)
 	u.SetResourceVersion(f.ResourceVersion)
 	err := m.w.Client.Status().Apply(context.Background(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(v1alpha1.MirrorFieldManager))
-	m.w.told.write(m.w, "gitmirror", "asks", err)
-	if err == nil {
-		m.wants, m.again = false, time.Time{}
-	}
+	m.w.told.write(m.w, "gitmirror", what, err)
+	return err == nil
 }
