@@ -44,8 +44,9 @@ func argoCDStories() {
 		a, err := t.Application(ctx)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(a.Automates()).To(BeFalse())
-		Expect(a.Status.History).NotTo(BeEmpty())
-		Expect(a.Status.History[len(a.Status.History)-1].Revision).To(Equal(c.Hash))
+		// The sync of an edit names its objects, so Argo CD adds no entry to its history.
+		Expect(a.Status.OperationState).To(HaveField("SyncResult.Revision", c.Hash))
+		Expect(a.Status.OperationState.Phase).To(BeEquivalentTo("Succeeded"))
 
 		By("and the uninstall gives Argo CD back as it was")
 		for _, script := range run[uninstall:] {
