@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"bytes"
 	"slices"
 	"sync"
 	"time"
@@ -123,7 +122,6 @@ func (x *Index) keepPatch(r fact.Reading) {
 	if len(r.Patch) == 0 || x.patchBytes+len(r.Patch) > maxPatchBytes {
 		return
 	}
-	r.Patch = bytes.Clone(r.Patch)
 	x.patchBytes += len(r.Patch)
 	x.patches[r.Key.UID] = append(x.patches[r.Key.UID], r)
 }

@@ -17,7 +17,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 )
 
-// Limits of a Receiver in bytes: for one batch, and for all batches that are read at the same time.
+// Limits of a Receiver in bytes: what one batch counts as at most, because it is read as a stream, and the sum of all
+// batches that are read at the same time.
 const (
 	maxBatchBytes  = 8 << 20
 	maxFlightBytes = 64 << 20
@@ -29,7 +30,7 @@ const (
 //	400  not an EventList of audit.k8s.io/v1
 //	401  the bearer token is wrong
 //	405  not a POST
-//	413  larger than 8 MiB; set --audit-webhook-truncate-enabled on the API server
+//	413  an event is larger than 32 MiB; the facts before it are in the index
 //	503  too many batches at once; the API server sends it again
 type Receiver struct {
 	// Index keeps the facts. Required.
@@ -53,7 +54,7 @@ type Receiver struct {
 
 // ServeHTTP answers one batch.
 func (r *Receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
-	code, err := r.receive(w, req)
+	code, err := r.receive(req)
 	r.Metrics.batches.WithLabelValues(fmt.Sprint(code)).Inc()
 	if err != nil {
 		r.Log.V(1).Info("audit batch refused", "code", code, "reason", err.Error())
@@ -64,7 +65,7 @@ func (r *Receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 }
 
 // receive returns the HTTP status of the answer. For each status except 200 there is an error.
-func (r *Receiver) receive(w http.ResponseWriter, req *http.Request) (int, error) {
+func (r *Receiver) receive(req *http.Request) (int, error) {
 	if req.Method != http.MethodPost {
 		return http.StatusMethodNotAllowed, errors.New("audit events are POSTed")
 	}
@@ -72,31 +73,21 @@ func (r *Receiver) receive(w http.ResponseWriter, req *http.Request) (int, error
 		return http.StatusUnauthorized, err
 	}
 	size := req.ContentLength
-	if size > maxBatchBytes {
-		return http.StatusRequestEntityTooLarge, fmt.Errorf("batch of %d bytes is larger than %d", size, maxBatchBytes)
-	}
-	if size < 0 {
+	if size < 0 || size > maxBatchBytes {
 		size = maxBatchBytes
 	}
 	defer r.flight.Add(-size)
 	if r.flight.Add(size) > maxFlightBytes {
 		return http.StatusServiceUnavailable, errors.New("too many batches at once, send this one again")
 	}
-	var body bytes.Buffer
-	if req.ContentLength > 0 {
-		body.Grow(int(size) + bytes.MinRead)
-	}
-	if _, err := body.ReadFrom(http.MaxBytesReader(w, req.Body, maxBatchBytes)); err != nil {
-		if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
-			return http.StatusRequestEntityTooLarge, fmt.Errorf("batch is larger than %d bytes", maxBatchBytes)
-		}
-		return http.StatusBadRequest, fmt.Errorf("read batch: %w", err)
-	}
-	readings, err := fact.Decode(body.Bytes())
-	if err != nil {
+	readings, err := fact.Decode(req.Body)
+	r.count(readings, r.Index.Add(readings, r.now()))
+	switch {
+	case errors.Is(err, fact.ErrTooLarge):
+		return http.StatusRequestEntityTooLarge, err
+	case err != nil:
 		return http.StatusBadRequest, err
 	}
-	r.count(readings, r.Index.Add(readings, r.now()))
 	return http.StatusOK, nil
 }
 

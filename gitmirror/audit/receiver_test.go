@@ -63,7 +63,8 @@ func TestReceiverAnswers200OnlyWhenTheFactsAreKept(t *testing.T) {
 		{"an empty batch is fine", batch(), 200, false},
 		{"what is no JSON is refused", `{"kind"`, 400, false},
 		{"what is no EventList is refused", `{"kind":"Status","apiVersion":"v1"}`, 400, false},
-		{"a batch beyond the bound is refused", strings.Repeat(" ", maxBatchBytes) + batch("alice"), 413, false},
+		{"a batch over 8 MiB is kept", strings.Repeat(" ", 9<<20) + batch("alice"), 200, true},
+		{"an event beyond the bound is refused", strings.Repeat(" ", fact.MaxEventBytes) + batch("alice"), 413, false},
 	} {
 		t.Run(row.says, func(t *testing.T) {
 			for _, kind := range []string{"with its length", "in chunks"} {

@@ -1,7 +1,6 @@
 package fact
 
 import (
-	"fmt"
 	"net/url"
 	"slices"
 	"unique"
@@ -47,7 +46,7 @@ type Reading struct {
 	Key     Key
 	Fact    Fact
 
-	// Patch is the body of a patch or of a scale, so it has only what the user changed. It shares the memory of the events.
+	// Patch is the body of a patch or of a scale, so it has only what the user changed.
 	Patch []byte
 
 	// Creates reports whether the request has made the object.
@@ -65,31 +64,8 @@ type Ref struct {
 	Name      string `json:"name"`
 }
 
-// Decode reads an EventList of audit.k8s.io/v1 and returns one Reading for each event, in order. An event that cannot
-// be read gives Malformed and does not affect the others. A body that is not an EventList is an error.
-func Decode(body []byte) ([]Reading, error) {
-	var list eventList
-	if err := json.Unmarshal(body, &list); err != nil {
-		return nil, fmt.Errorf("decode audit events: %w", err)
-	}
-	if list.Kind != "EventList" || list.APIVersion != "audit.k8s.io/v1" {
-		return nil, fmt.Errorf("decode audit events: want an EventList of audit.k8s.io/v1, got %.64q of %.64q", list.Kind, list.APIVersion)
-	}
-	readings := make([]Reading, 0, len(list.Items))
-	for i := range list.Items {
-		readings = append(readings, list.Items[i].read())
-	}
-	return readings, nil
-}
-
 // These types have the fields of audit.k8s.io/v1 that are needed. The decoder matches names by case, because users
 // choose the fields of their objects: a field called METADATA must not count as metadata.
-type eventList struct {
-	Kind       string `json:"kind"`
-	APIVersion string `json:"apiVersion"`
-	Items      []item `json:"items"`
-}
-
 type event struct {
 	AuditID                  string           `json:"auditID"`
 	Stage                    string           `json:"stage"`
@@ -125,28 +101,39 @@ type options struct {
 }
 
 // sent is the body of a request.
-type sent struct {
-	text    []byte
-	options options
+type sent struct{ text []byte }
+
+// UnmarshalJSON copies the text, because the decoder uses its memory again.
+func (s *sent) UnmarshalJSON(b []byte) error {
+	s.text = slices.Clone(b)
+	return nil
 }
 
-// UnmarshalJSON never fails, because a JSON patch is a list.
-func (s *sent) UnmarshalJSON(b []byte) error {
+// options returns the body as the options of a deletion.
+func (s sent) options() options {
 	var o lenient[options]
-	_ = o.UnmarshalJSON(b)
-	*s = sent{text: b, options: o.value}
-	return nil
+	_ = o.UnmarshalJSON(s.text)
+	return o.value
+}
+
+type metadata struct {
+	Name            string    `json:"name"`
+	UID             types.UID `json:"uid"`
+	ResourceVersion string    `json:"resourceVersion"`
+}
+
+// listed is an object in the answer to the deletion of a collection.
+type listed struct {
+	Metadata metadata `json:"metadata"`
 }
 
 // answer is the object in the response, or the Status that some deletions return.
 type answer struct {
-	Kind       string `json:"kind"`
-	APIVersion string `json:"apiVersion"`
-	Metadata   struct {
-		UID             types.UID `json:"uid"`
-		ResourceVersion string    `json:"resourceVersion"`
-	} `json:"metadata"`
-	Details struct {
+	Kind       string            `json:"kind"`
+	APIVersion string            `json:"apiVersion"`
+	Metadata   metadata          `json:"metadata"`
+	Items      lenient[[]listed] `json:"items"`
+	Details    struct {
 		UID types.UID `json:"uid"`
 	} `json:"details"`
 }
@@ -233,7 +220,7 @@ func (i *item) dryRun() bool {
 	said := func(values []string) bool {
 		return slices.ContainsFunc(values, func(v string) bool { return v != "" })
 	}
-	return said(query["dryRun"]) || i.Verb == "delete" && said(i.RequestObject.options.DryRun)
+	return said(query["dryRun"]) || i.Verb == "delete" && said(i.RequestObject.options().DryRun)
 }
 
 // key returns the version or deletion that the event is about. It returns false if the event does not say.

@@ -1,6 +1,7 @@
 package fact
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 	"time"
@@ -36,7 +37,7 @@ func but(t *testing.T, pairs ...string) string {
 }
 
 func TestAWriteProvesItsAuthorForTheVersionItResultedIn(t *testing.T) {
-	got, err := Decode(list(patched))
+	got, err := decode(list(patched))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +61,7 @@ func TestOnlyTheWriteThatMadeAnObjectCreatesIt(t *testing.T) {
 		{"a server-side apply of a new object", true, []string{`"code":200`, `"code":201`}},
 		{"a create", true, []string{`"patch"`, `"create"`, `"code":200`, `"code":201`}},
 	} {
-		got, err := Decode(list(but(t, row.but...)))
+		got, err := decode(list(but(t, row.but...)))
 		if err != nil || got[0].Creates != row.made {
 			t.Errorf("%s: created %t, %v", row.says, got[0].Creates, err)
 		}
@@ -127,7 +128,7 @@ func TestDecodeTellsWhatAnEventProves(t *testing.T) {
 		{"a time that is none is no event", []string{"2030-01-02T03:04:05.020000Z", "yesterday"}, Malformed, Key{}, "", ""},
 	} {
 		t.Run(row.says, func(t *testing.T) {
-			got, err := Decode(list(but(t, row.changes...)))
+			got, err := decode(list(but(t, row.changes...)))
 			if err != nil || len(got) != 1 {
 				t.Fatalf("Decode = %v, %v", got, err)
 			}
@@ -140,7 +141,7 @@ func TestDecodeTellsWhatAnEventProves(t *testing.T) {
 }
 
 func TestOneBadEventCostsNoOther(t *testing.T) {
-	got, err := Decode(list(`7`, patched, `null`, `[]`, `{"user":[]}`, patched))
+	got, err := decode(list(`7`, patched, `null`, `[]`, `{"user":[]}`, patched))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,14 +157,14 @@ func TestOneBadEventCostsNoOther(t *testing.T) {
 
 func TestABodyThatIsNoEventListIsAnError(t *testing.T) {
 	for _, body := range []string{"", "{}", "[]", "null", patched, `{"kind":"EventList","apiVersion":"audit.k8s.io/v1beta1","items":[]}`, string(list(patched))[:200]} {
-		if got, err := Decode([]byte(body)); err == nil {
+		if got, err := decode([]byte(body)); err == nil {
 			t.Errorf("Decode(%.40q) = %v, want an error", body, got)
 		}
 	}
 }
 
 func TestAUserAgentIsCut(t *testing.T) {
-	got, err := Decode(list(but(t, "kubectl/v1.36.3", strings.Repeat("k", 5000))))
+	got, err := decode(list(but(t, "kubectl/v1.36.3", strings.Repeat("k", 5000))))
 	if err != nil || len(got) != 1 || len(got[0].Fact.UserAgent) != maxUserAgent {
 		t.Errorf("Decode = %v, %v", got, err)
 	}
@@ -175,7 +176,7 @@ func FuzzDecodeProvesNothingWithoutAUserAndAUID(f *testing.F) {
 	f.Add([]byte(strings.Repeat("[", 20_000)))
 	f.Add(list(strings.Replace(patched, `"metadata":{"name"`, `"METADATA":{"name"`, 1)))
 	f.Fuzz(func(t *testing.T, body []byte) {
-		readings, err := Decode(body)
+		readings, err := decode(body)
 		if err != nil && readings != nil {
 			t.Error("an error comes with readings")
 		}
@@ -193,3 +194,5 @@ func FuzzDecodeProvesNothingWithoutAUserAndAUID(f *testing.F) {
 		}
 	})
 }
+
+func decode(body []byte) ([]Reading, error) { return Decode(bytes.NewReader(body)) }

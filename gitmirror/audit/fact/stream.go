@@ -1,0 +1,115 @@
+package fact
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+)
+
+const (
+	// MaxEventBytes is the size of the largest event. A write has at most two objects of 3 MiB; the deletion of a
+	// collection has all its objects.
+	MaxEventBytes = 32 << 20
+
+	// maxReadings and maxPatchBytes bound what is kept of one batch. Beyond the second, facts have no Patch.
+	maxReadings   = 100_000
+	maxPatchBytes = 8 << 20
+)
+
+// ErrTooLarge means that the rest of a batch was not read.
+var ErrTooLarge = fmt.Errorf("an event is larger than %d bytes, or the batch is about more than %d objects", MaxEventBytes, maxReadings)
+
+// batch reads one EventList, an event at a time.
+type batch struct {
+	body     *io.LimitedReader
+	decoder  *json.Decoder
+	readings []Reading
+	patches  int // bytes
+}
+
+// Decode reads an EventList of audit.k8s.io/v1 of any size. It returns one Reading for each event, in order, and one for
+// each object of a deleted collection. An event that cannot be read gives Malformed and does not affect the others. A body
+// that is not an EventList is an error. With ErrTooLarge, it returns the readings so far.
+func Decode(body io.Reader) ([]Reading, error) {
+	b := batch{body: &io.LimitedReader{R: body, N: MaxEventBytes}}
+	b.decoder = json.NewDecoder(b.body)
+	var kind, version string
+	err := b.each('{', func() error {
+		switch key, err := b.decoder.Token(); {
+		case err != nil:
+			return err
+		case key == "kind":
+			return b.decoder.Decode(&kind)
+		case key == "apiVersion":
+			return b.decoder.Decode(&version)
+		case key == "items":
+			return b.each('[', b.event)
+		}
+		return b.decoder.Decode(new(json.RawMessage))
+	})
+	isList := kind == "EventList" && version == "audit.k8s.io/v1"
+	switch {
+	case isList && (b.body.N == 0 && err != nil || errors.Is(err, ErrTooLarge)):
+		return b.readings, ErrTooLarge
+	case err != nil && b.body.N == 0:
+		return nil, ErrTooLarge
+	case err != nil:
+		return nil, fmt.Errorf("decode audit events: %w", err)
+	case !isList || b.decoder.More():
+		return nil, fmt.Errorf("decode audit events: want one EventList of audit.k8s.io/v1, got %.64q of %.64q", kind, version)
+	}
+	return b.readings, nil
+}
+
+// each calls read for each member of an object or a list. null has none.
+func (b *batch) each(opening json.Delim, read func() error) error {
+	token, err := b.decoder.Token()
+	if err != nil || token == nil {
+		return err
+	}
+	if token != opening {
+		return fmt.Errorf("want %s", opening)
+	}
+	for b.decoder.More() {
+		if err := read(); err != nil {
+			return err
+		}
+	}
+	_, err = b.decoder.Token()
+	return err
+}
+
+func (b *batch) event() error {
+	if b.body.N = MaxEventBytes; len(b.readings) >= maxReadings {
+		return ErrTooLarge
+	}
+	var i item
+	if err := b.decoder.Decode(&i); err != nil {
+		return err
+	}
+	for _, one := range i.byObject() {
+		r := one.read()
+		if b.patches += len(r.Patch); b.patches > maxPatchBytes {
+			r.Patch = nil
+		}
+		b.readings = append(b.readings, r)
+	}
+	return nil
+}
+
+// byObject returns the deletion of a collection as the deletions of its objects, and any other event as it is.
+func (i item) byObject() []item {
+	objects := i.ResponseObject.value.Items.value
+	if i.Verb != "deletecollection" || i.ObjectRef == nil || len(objects) == 0 {
+		return []item{i}
+	}
+	all := make([]item, len(objects))
+	for n, object := range objects {
+		ref := *i.ObjectRef
+		ref.Name = object.Metadata.Name
+		i.Verb, i.ObjectRef, i.ResponseObject.value = "delete", &ref, answer{Metadata: object.Metadata}
+		all[n] = i
+	}
+	return all
+}
