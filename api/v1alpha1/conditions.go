@@ -116,6 +116,12 @@ const (
 	// ReasonSigningKeyMissing: the GitRepository accepts only signed commits, and the GitProvider has no key to sign them.
 	ReasonSigningKeyMissing Reason = "SigningKeyMissing"
 
+	// ReasonFetchFailed: gitmirror cannot fetch the branch, so it sees no push.
+	ReasonFetchFailed Reason = "FetchFailed"
+
+	// ReasonFieldLeft: a field was removed in Git, and stays live because another field manager owns it.
+	ReasonFieldLeft Reason = "FieldLeft"
+
 	// ReasonPushFailed: the repository did not accept a commit. gitmirror keeps the edits and pushes them again.
 	ReasonPushFailed Reason = "PushFailed"
 

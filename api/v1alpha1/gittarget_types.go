@@ -190,8 +190,8 @@ type GitTargetStatus struct {
 	// +optional
 	Commit string `json:"commit,omitempty"`
 
-	// RefusedCount is how many live objects have an edit that is not in Git because it cannot be written there. It
-	// starts from 0 when gitmirror restarts.
+	// RefusedCount is how many live objects have an edit that is not in Git because it cannot be written there. After
+	// a restart of gitmirror, it may lack some that are not among the newest five.
 	// +optional
 	RefusedCount int32 `json:"refusedCount,omitempty"`
 
@@ -227,6 +227,14 @@ type RefusedEdit struct {
 
 	// At is when the edit was refused, UTC.
 	At metav1.Time `json:"at"`
+
+	// Author is the username of the editor. Absent if it is not known.
+	// +optional
+	Author string `json:"author,omitempty"`
+
+	// Checksum tells a gitmirror that starts whether the object has changed since.
+	// +optional
+	Checksum string `json:"checksum,omitempty"`
 }
 
 // GitTarget mirrors objects of its own namespace into one folder on one branch.

@@ -28,7 +28,8 @@ const (
 	// RequestedAtAnnotation on a trigger asks for an apply of the branch's tip. Each new value asks once.
 	RequestedAtAnnotation = "holdfast.dev/requestedAt"
 
-	// ConfirmDeletionsAnnotation on a GitTarget is how many documents gitmirror may remove at once, after it has refused to.
+	// ConfirmDeletionsAnnotation on a GitTarget is how many documents gitmirror may remove, after it has refused to. Each new
+	// value counts once. Any text may follow the number, after a dash.
 	ConfirmDeletionsAnnotation = "holdfast.dev/confirm-deletions"
 
 	// HolderLabel is on the Lease of every running holder, with the value "true".

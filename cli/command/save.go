@@ -102,6 +102,9 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		case done && applied != nil && applied.Status == metav1.ConditionFalse:
 			return errors.New("the commit is not applied: " + applied.Message)
 		case done && (r.Spec.CatchUp == "" || r.Status.Commit == "" || applied != nil && applied.Status == metav1.ConditionTrue):
+			if c := status.Get(r.Status.Conditions, v1alpha1.ConditionEditsAccepted); c != nil && c.Status == metav1.ConditionFalse {
+				return errors.New(c.Message)
+			}
 			return nil
 		}
 		select {

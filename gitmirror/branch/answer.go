@@ -94,7 +94,7 @@ func (s State) committed(e Committed) State {
 			t.retryAt = e.Now.Add(folderRetry)
 			continue
 		}
-		w.refused = d.Refused
+		w.refused, w.deletions = d.Refused, d.Deletions
 		if d.Commit == "" {
 			t.refuse(e.Now, w)
 			nothing[w.ID] = true

@@ -22,7 +22,7 @@ func (s State) edited(e Edited) State {
 	return s.collect(e.Now, windowEdit{Edit: e.Edit, number: s.edits, base: base, bytes: e.Bytes}, s.waitingSave(e.Edit.Target, e.Edit.Author))
 }
 
-// collect puts an edit into its commit window, which save gets if it is not nil. The objects that existed before the start become one commit, whatever the target's limits are.
+// collect puts an edit into its commit window, which save gets if it is not nil. The objects that existed before the start become one commit for each author, whatever the target's limits are.
 func (s State) collect(now time.Time, e windowEdit, save *saving) State {
 	limits := s.targets[e.Target].settings
 	if e.Initial {
@@ -105,6 +105,9 @@ func (s State) addWrites(closed []commitWindow) State {
 		}
 		for _, e := range c.edits {
 			w.Intents = append(w.Intents, e.Intent)
+			if e.Confirmed {
+				w.Confirmed = append(w.Confirmed, e.Intent.Object)
+			}
 			if e.Impersonator != "" && !slices.Contains(w.Impersonators, e.Impersonator) {
 				w.Impersonators = append(w.Impersonators, e.Impersonator)
 			}

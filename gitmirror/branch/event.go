@@ -83,10 +83,11 @@ type Committed struct {
 
 // Done is the result of planning one write.
 type Done struct {
-	Write   string
-	Commit  string             // "": the branch has the changes already, they were refused, or there is an Err
-	Refused []manifest.Refusal // intents left out of the commit
-	Err     error              // the target's folder cannot be written
+	Write     string
+	Commit    string             // "": the branch has the changes already, they were refused, or there is an Err
+	Refused   []manifest.Refusal // intents left out of the commit
+	Deletions Deletions
+	Err       error // the target's folder cannot be written
 }
 
 // Pushed answers Push. A nil Err means that the remote branch was read back at the last commit.

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/holdfast-gitops/holdfast/internal/manifest"
@@ -71,7 +72,34 @@ func message(w Write, author Author, plan manifest.Result) string {
 	if w.Message == "" {
 		text = strings.TrimSpace(emptyLines.ReplaceAllString(text, "\n\n"))
 	}
-	return text + "\n\n" + trailers(w) + "\n"
+	return withTrailers(text, trailers(w))
+}
+
+var (
+	// divider is a line at which git stops reading a message.
+	divider        = regexp.MustCompile(`(?m)^(---(\s|$)|# -+ >8)`)
+	endsInTrailers = regexp.MustCompile(`\S\s*\n(\n[A-Za-z][\w-]*: .+)+\n*$`)
+	ownTrailer     = regexp.MustCompile(`(?im)^(` + trailer + `|` + edited + `|` + impersonated + `)`)
+)
+
+// withTrailers returns a message that ends in ours. Trailers of the text, such as Signed-off-by, join them, because
+// Git reads only the last paragraph. If one poses as ours, they stay text.
+func withTrailers(text, ours string) string {
+	text = divider.ReplaceAllString(withoutControls(text), " $1")
+	if own := endsInTrailers.FindString(text); own != "" && !ownTrailer.MatchString(own) {
+		return strings.TrimRight(text, "\n") + "\n" + ours + "\n"
+	}
+	return text + "\n\n" + ours + "\n"
+}
+
+// withoutControls replaces the characters that Git refuses, or that a terminal would obey.
+func withoutControls(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) && r != '\n' && r != '\t' {
+			return '?'
+		}
+		return r
+	}, strings.ReplaceAll(text, "\r\n", "\n"))
 }
 
 var emptyLines = regexp.MustCompile(`\n{3,}`)

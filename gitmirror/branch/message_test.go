@@ -75,7 +75,7 @@ func TestATemplateFramesTheMessage(t *testing.T) {
 	web, db := object("Deployment", "team-a", "web"), object("Deployment", "team-a", "db")
 	w := Write{ID: "w-7", Author: AuthorOf("alice"), Style: Style{Message: "live: {subject}\n\n{objects}\n\nSigned-off-by: {author} <{email}>\n"}}
 	got := message(w, Author{Name: "Alice", Email: "alice@corp.example"}, manifest.Result{Written: []manifest.Identity{web, db}})
-	const signed = "\n\nSigned-off-by: Alice <alice@corp.example>\n\nKubernetes-User: alice\nHoldfast-Write: w-7\n"
+	const signed = "\n\nSigned-off-by: Alice <alice@corp.example>\nKubernetes-User: alice\nHoldfast-Write: w-7\n"
 	if diff := cmp.Diff("live: update 2 objects in team-a\n\nupdate Deployment team-a/web\nupdate Deployment team-a/db"+signed, got); diff != "" {
 		t.Errorf("message (-want +got):\n%s", diff)
 	}

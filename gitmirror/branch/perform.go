@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/manifest"
 )
@@ -128,10 +127,12 @@ func (p *performer) commit(ctx context.Context, e Commit) Event {
 		}
 	}
 	parent, stuck := e.Base, map[string]bool{}
+	deletions := map[types.NamespacedName]Deletions{}
 	for _, w := range e.Writes {
 		if stuck[w.Target.String()] {
 			continue
 		}
+		w.Recent = w.Recent.plus(deletions[w.Target])
 		d, err := p.commitOne(parent, e.Base, w, signer)
 		if err != nil {
 			return Committed{Now: p.now(), Err: err}
@@ -141,6 +142,7 @@ func (p *performer) commit(ctx context.Context, e Commit) Event {
 			p.history.record(d.Commit, w)
 		}
 		stuck[w.Target.String()] = d.Err != nil
+		deletions[w.Target] = deletions[w.Target].plus(d.Deletions)
 		out.Done = append(out.Done, d)
 	}
 	out.Now = p.now()
@@ -167,12 +169,16 @@ func (p *performer) commitOne(parent, tip string, w Write, signer gitstore.Signe
 		}
 		since = old
 	}
-	plan, err := p.plan(w, folder, since)
+	plan, err := p.planner.Plan(w.Folder, w.Reading, folder, since, w.Intents)
+	rest, held, deletions := holdDeletions(w, plan.Removed)
+	if len(held) > 0 {
+		plan, err = p.planner.Plan(w.Folder, w.Reading, folder, since, rest)
+	}
 	if err != nil {
 		d.Err = err
 		return d, nil
 	}
-	d.Refused = plan.Refused
+	d.Refused, d.Deletions = slices.Concat(plan.Refused, held), deletions
 	if len(plan.Files) == 0 && !w.Empty {
 		return d, nil
 	}
@@ -194,31 +200,6 @@ func (p *performer) commitOne(parent, tip string, w Write, signer gitstore.Signe
 	d.Commit = made.Hash
 	p.made[made.Hash] = made
 	return d, nil
-}
-
-// maxRemoved is how many documents a write may remove unless a user has confirmed more.
-const maxRemoved = 10
-
-// plan plans a write. If it would remove too many documents, it refuses all its deletions.
-func (p *performer) plan(w Write, t, since manifest.Tree) (manifest.Result, error) {
-	plan, err := p.planner.Plan(w.Folder, w.Reading, t, since, w.Intents)
-	n := len(plan.Removed)
-	if err != nil || n <= maxRemoved || n == w.Confirmed {
-		return plan, err
-	}
-	var refused []manifest.Refusal
-	rest := slices.DeleteFunc(slices.Clone(w.Intents), func(in manifest.Intent) bool {
-		remove := in.Gone && slices.Contains(plan.Removed, in.Object)
-		if remove {
-			refused = append(refused, manifest.Refusal{Intent: in, Reason: fmt.Sprintf(
-				"%d objects were deleted at once, and their documents stay until you confirm it. To remove them too, run: "+
-					"kubectl annotate --overwrite gittarget %s -n %s %s=%d", n, w.Target.Name, w.Target.Namespace, v1alpha1.ConfirmDeletionsAnnotation, n)})
-		}
-		return remove
-	})
-	plan, err = p.planner.Plan(w.Folder, w.Reading, t, since, rest)
-	plan.Refused = append(plan.Refused, refused...)
-	return plan, err
 }
 
 func (p *performer) push(ctx context.Context, e Push) Event {

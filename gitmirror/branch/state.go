@@ -19,6 +19,9 @@ type Edit struct {
 	Impersonator string
 	// Initial reports whether the object existed before gitmirror started. The next start finds it again.
 	Initial bool
+
+	// Confirmed reports whether a user has confirmed this deletion, so that it does not count against the limit.
+	Confirmed bool
 }
 
 // Kept is an edit that is not settled, as the journal keeps it.
@@ -45,8 +48,6 @@ type TargetSettings struct {
 	Reading manifest.Reading
 	// Suspended reports whether the target's writes must wait.
 	Suspended bool
-	// Confirmed is how many documents one write may remove, beyond the usual limit. 0: no more than that.
-	Confirmed int
 }
 
 // Write is a commit window that closed and is to become one commit.
@@ -64,9 +65,11 @@ type Write struct {
 	Impersonators []string
 	Style         Style
 	Reading       manifest.Reading
-	Confirmed     int
 	Message       string // of a Save; "": as Style says
 	Empty         bool   // a commit is made even if nothing changes
+
+	Confirmed []manifest.Identity // the objects whose deletion a user has confirmed
+	Recent    Deletions           // of the target, before this write
 }
 
 // pending is a write that is not settled.
@@ -83,6 +86,8 @@ type pending struct {
 	bare    string             // newest commit without that message
 	// restored reports whether its edits are from before the start.
 	restored bool
+
+	deletions Deletions // of its newest plan
 }
 
 // mergeBase is the newest tip that was known when an edit came. Later edits share it until a sync finds a push of another client.
@@ -106,6 +111,8 @@ type target struct {
 	removed  bool      // the target is dropped when it has no writes left
 
 	suspendedSince time.Time // zero unless settings.Suspended
+
+	deletions []pastDeletions
 }
 
 // rejection is the server's refusal of a push that had the commits of one author only.

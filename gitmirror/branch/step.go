@@ -173,7 +173,7 @@ func (s State) batchOf(now time.Time, rejected bool) (out []Write, next time.Tim
 			break
 		}
 		write := w.Write
-		write.Base, write.Style, write.Reading, write.Confirmed = w.base.commit, t.settings.Style, t.settings.Reading, t.settings.Confirmed
+		write.Base, write.Style, write.Reading, write.Recent = w.base.commit, t.settings.Style, t.settings.Reading, t.recentDeletions(now)
 		if w.unsaid != "" {
 			write.Message, write.Empty = "", false
 		}

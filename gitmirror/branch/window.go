@@ -24,6 +24,7 @@ type commitWindow struct {
 	opened, last time.Time     // when the first and the newest edit arrived
 	made         time.Time     // when the newest edit was made: the API server's clock, which only dates the commit
 	idle, max    time.Duration // the target's limits when the newest edit came
+	initial      bool          // all edits are objects from before the start
 	write        string        // ID of its write; "": a new one
 	save         *saving       // the Save that has it; nil: none
 }
@@ -38,7 +39,8 @@ func (w commitWindow) closesAt() time.Time {
 }
 
 // windows are the open commit windows, in the order they opened. A target has at most one. So the windows of a target
-// close in the order in which its edits came, and the history reads as it happened.
+// close in the order in which its edits came, and the history reads as it happened. Objects from before the start have
+// no order, so each of their authors has a window.
 type windows []commitWindow
 
 // nextAt returns when the next window closes by itself; false when none is open.
@@ -57,15 +59,16 @@ func (ws windows) nextAt() (time.Time, bool) {
 // between its edits and this one. save is the Save that waits for such an edit; nil: there is none.
 func (ws *windows) add(now time.Time, e windowEdit, limits TargetSettings, save *saving) []commitWindow {
 	closed := ws.end(now, func(w commitWindow) bool {
-		return w.target == e.Target && (w.author != e.Author || w.edits[0].base != e.base)
+		beside := e.Initial && w.initial
+		return w.target == e.Target && (w.author != e.Author && !beside || w.edits[0].base != e.base)
 	})
-	i := slices.IndexFunc(*ws, func(w commitWindow) bool { return w.target == e.Target })
+	i := slices.IndexFunc(*ws, func(w commitWindow) bool { return w.target == e.Target && w.author == e.Author })
 	if i < 0 {
 		i = len(*ws)
-		*ws = append(*ws, commitWindow{target: e.Target, author: e.Author, opened: now})
+		*ws = append(*ws, commitWindow{target: e.Target, author: e.Author, opened: now, initial: true})
 	}
 	w := &(*ws)[i]
-	w.edits = append(w.edits, e)
+	w.edits, w.initial = append(w.edits, e), w.initial && e.Initial
 	w.last, w.made = later(w.last, now), later(w.made, e.At)
 	if w.save == nil {
 		w.idle, w.max = limits.Idle, limits.Max

@@ -108,10 +108,12 @@ func TestManyDeletionsAtOnceWaitUntilAUserConfirmsTheirNumber(t *testing.T) {
 		return w.retried("the deletions to be settled", func(s branch.Snapshot) bool { return s.TipKnown && !s.Busy }).Targets[name("apps")].Refused
 	}
 	refused := remove(collect)
-	if len(refused) != 11 || !strings.HasSuffix(refused[0].Reason, "kubectl annotate --overwrite gittarget apps -n team-a holdfast.dev/confirm-deletions=11") {
+	if len(refused) != 11 || !strings.HasSuffix(refused[0].Reason, "kubectl annotate --overwrite gittarget apps -n team-a holdfast.dev/confirm-deletions=11-$(date +%s)") {
 		t.Errorf("refused %+v", refused)
 	}
-	collect.Confirmed = 11
+	for i := range gone {
+		gone[i].Confirmed = true
+	}
 	remove(collect)
 	if got := w.server.Git("ls-tree", "-r", "--name-only", "main"); got != "apps/kept.yaml" {
 		t.Errorf("left are %q", got)

@@ -25,10 +25,15 @@ type Last struct {
 // Found returns the edits that users made of a live object while gitmirror did not watch it, and that the next apply would undo. overtaken
 // are those whose field a push has changed since. What gitmirror itself has committed before is older than they are.
 //
+// It finds none in an object that Flux leaves alone, because a difference there may be a push.
+//
 // It compares with the document that was applied last and not with the newest one, because a push may not be applied yet. Comparing
 // values is not enough, because the applier may replace values of Git, and the API server adds defaults. So a field counts if its value
 // differs and no applier owns it any more. A field that was not applied counts if a user has written it since the last apply.
 func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits, overtaken []manifest.Change) {
+	if LeftAlone(live.Object) || LeftAlone(last.Applied) {
+		return nil, nil
+	}
 	if last.Applied == nil {
 		now := withoutAutoscaled(manifest.WithoutDefaults(manifest.Sanitize(live.Object)), live)
 		return changedSince(last, now, live, ignored), nil
@@ -44,6 +49,7 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 			c, shortened := manifest.RemovesElements(c) // the applier still owns the rest of such a list
 			changed := manifest.Applied(was, c) || !manifest.Has(was, c.Path) && addedSince(live, c, last.At)
 			switch {
+			case c.Remove && base["apiVersion"] != live.GetAPIVersion() && c.Path[0].Key != "metadata": // this version may lack the field
 			case manifest.Identifies(c.Path), !changed, !shortened && ownedByApplier(live, c), c.In(last.Tip), !manifest.Same(last.Applied, last.Tried, c.Path):
 			case PlacedByFlux(live) && !manifest.Has(was, c.Path) && manifest.HasVariable(last.Own, c.Path): // a rename that is committed
 			case manifest.Same(last.Own, last.Tip, c.Path):

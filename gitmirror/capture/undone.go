@@ -137,6 +137,15 @@ func (e *Edits) Forget(c Candidate) {
 	e.kept = slices.DeleteFunc(e.kept, func(k *edited) bool { return k.object == c.intent.Object && k.at.Equal(c.Seen) })
 }
 
+// Refuse forgets an edit that cannot be written to Git. An apply is expected to undo it.
+func (e *Edits) Refuse(in manifest.Intent) {
+	e.kept = slices.DeleteFunc(e.kept, func(k *edited) bool {
+		return k.object == in.Object && (k.gone && in.Gone || slices.ContainsFunc(in.Changes, func(c manifest.Change) bool {
+			return slices.Equal(c.Path, k.change.Path) && reflect.DeepEqual(c.Value, k.change.Value)
+		}))
+	})
+}
+
 // Judge returns the edits that are undone, with their fate. says reports for each edit whether a commit has it. What is superseded
 // is forgotten.
 func (e *Edits) Judge(b Branch, says func(commit string, edits []manifest.Intent) []bool) []Undone {

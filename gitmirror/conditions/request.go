@@ -73,6 +73,9 @@ func Request(s RequestSeen) (st v1alpha1.CommitRequestStatus, wait time.Duration
 	} else {
 		l.set(v1alpha1.ConditionPushed, found, "")
 	}
+	if refused := s.refused(); refused != "" {
+		l.set(v1alpha1.ConditionEditsAccepted, Fault{Reason: v1alpha1.ReasonEditRefused, Message: refused}, "")
+	}
 	if !failures[found.Reason] {
 		st.Conditions = l.ready(Fault{}, found.Message)
 		status.Set(&st.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, found.Reason, s.Request.Generation, s.Now, "%s", found.Message)
@@ -81,6 +84,25 @@ func Request(s RequestSeen) (st v1alpha1.CommitRequestStatus, wait time.Duration
 	}
 	st.Conditions = l.ready(found, "")
 	return st, 0
+}
+
+// recentRefusal is how long before a request the refusal of its author's edit counts for it.
+const recentRefusal = 5 * time.Minute
+
+// refused says which edit of the author is not in Git; or "". Its commit window may have closed before the request.
+func (s RequestSeen) refused() string {
+	if s.Result == v1alpha1.ReasonCommitted && s.Text != "" {
+		return s.Text
+	}
+	if s.Result == "" || s.Target == nil {
+		return ""
+	}
+	for _, edit := range s.Target.Status.Refused {
+		if edit.Author == s.Request.Status.Author && s.Now.Sub(edit.At.Time) < recentRefusal {
+			return fmt.Sprintf("the edit of %s cannot be written to Git: %s", edit.Object, edit.Reason)
+		}
+	}
+	return ""
 }
 
 // failures are the results that a user must do something about.

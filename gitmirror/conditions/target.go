@@ -33,6 +33,7 @@ type TargetSeen struct {
 	Streams      []Stream
 	Pending      int    // how many edits wait for a commit or a push
 	PushErr      string // why the repository does not take commits; "" while it does
+	FetchErr     string // why the branch cannot be fetched
 	PathErr      string // why the folder cannot be edited
 	Pushed       string // newest commit pushed for the target
 
@@ -211,6 +212,8 @@ func pushFault(s TargetSeen) Fault {
 		return unsigned
 	case s.PushErr != "":
 		return Fault{Reason: v1alpha1.ReasonPushFailed, Message: "gitmirror keeps the edits and tries again to push them: " + s.PushErr}
+	case s.FetchErr != "":
+		return Fault{Reason: v1alpha1.ReasonFetchFailed, Message: "gitmirror cannot fetch the branch, so it sees no push and could push no edit: " + s.FetchErr}
 	case s.Pending > 0:
 		return Fault{Reason: v1alpha1.ReasonProgressing, Passing: true, Message: "edits are being collected or pushed"}
 	}

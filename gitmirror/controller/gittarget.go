@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/cache"
@@ -36,12 +34,17 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
+// rereadAfter is when a GitTarget tries again to read its applier, or the resources of the cluster.
+const rereadAfter = 2 * time.Second
+
 // Mirror is what the reconcilers need of package mirror.
 type Mirror interface {
 	// Set starts mirroring a target, or changes how it is mirrored.
 	Set(t mirror.Target) error
 	// Remove stops mirroring a target. Edits that were captured before are still pushed.
 	Remove(name types.NamespacedName)
+	// Pause keeps the edits of a target out of Git until the next Set.
+	Pause(name types.NamespacedName)
 	// State returns the state of a target, and false if it is not mirrored.
 	State(name types.NamespacedName) (mirror.State, bool)
 	// Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or
@@ -61,7 +64,7 @@ type Mirror interface {
 type GitTargetReconciler struct {
 	client.Client
 	Live   client.Reader // without a cache, for appliers
-	Mapper meta.RESTMapper
+	Mapper *Mapper
 	Mirror Mirror
 	Clock  clock.PassiveClock
 
@@ -92,20 +95,26 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if fault := conditions.Validate(seen); fault.None() {
+	var retry ctrl.Result
+	switch fault := conditions.Validate(seen); {
+	case fault.None():
 		target := mirrored(seen, resources)
 		if err := r.appliedElsewhere(ctx, seen, &target); err != nil {
 			return ctrl.Result{}, err
 		}
 		if seen.Trigger != nil && seen.Trigger.Reported().Source != nil {
 			if err := readAs(ctx, recentSpecs{r.Live, r.specs, *seen.Trigger.Reported()}, seen.Trigger, &target); err != nil {
-				ctrl.LoggerFrom(ctx).Error(err, "cannot read what the applier changes; an edit may be overridden", "applier", seen.Trigger.Applier())
+				// Its settings decide where an edit may go, so the edits wait.
+				seen.PathErr = fmt.Sprintf("cannot read how %s applies it: %v", seen.Trigger.Applier(), err)
+				target.Suspended, target.Unheld, retry.RequeueAfter = true, true, rereadAfter
 			}
 		}
 		if err := r.Mirror.Set(target); err != nil {
 			return ctrl.Result{}, err
 		}
-	} else {
+	case fault.Reason == v1alpha1.ReasonGitProviderNotFound, fault.Reason == v1alpha1.ReasonKubeProviderNotFound:
+		r.Mirror.Pause(req.NamespacedName) // the provider may be back in a moment
+	default:
 		r.Mirror.Remove(req.NamespacedName)
 	}
 	if state, ok := r.Mirror.State(req.NamespacedName); ok {
@@ -113,19 +122,27 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 			seen.Streams = append(seen.Streams, conditions.Stream(stream))
 		}
 		seen.Pending, seen.Pushed = state.Pending, state.Pushed
-		seen.PushErr, seen.PathErr, seen.Refused = state.PushErr, state.PathErr, state.Refused
+		seen.PushErr, seen.PathErr, seen.Refused = state.PushErr, cmp.Or(seen.PathErr, state.PathErr), state.Refused
+		if seen.FetchErr = state.FetchErr; state.Unserved {
+			r.Mapper.forget()
+			retry.RequeueAfter = rereadAfter
+		}
 		seen.Overridden, seen.LeftOut, seen.Withheld = state.Overridden, state.LeftOut, state.Withheld
 	}
 	if seen.Pushed == "" {
 		seen.Pushed = t.Status.Commit
 	}
 	next := conditions.Target(seen)
-	return again(writeStatus(ctx, r.Client, "GitTarget", &t, t.Status, next))
+	result, err := again(writeStatus(ctx, r.Client, "GitTarget", &t, t.Status, next))
+	if err == nil && result.IsZero() {
+		result = retry
+	}
+	return result, err
 }
 
 // observe reads the objects that the target refers to, and the resources that its WatchRules name.
 func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget) (conditions.TargetSeen, []mirror.Resource, error) {
-	seen := conditions.TargetSeen{Now: r.Clock.Now().UTC(), Target: t, LeftOut: t.Status.LeftOut, Withheld: t.Status.Withheld}
+	seen := conditions.TargetSeen{Now: r.Clock.Now().UTC(), Target: t, LeftOut: t.Status.LeftOut, Withheld: t.Status.Withheld, Refused: t.Status.Refused}
 	var err error
 	if seen.Provider, err = get(ctx, r, t.Namespace, t.Spec.GitProviderRef.Name, &v1alpha1.GitProvider{}); err != nil {
 		return seen, nil, err
@@ -149,13 +166,17 @@ func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget
 	if err := r.List(ctx, &rules, client.InNamespace(t.Namespace)); err != nil {
 		return seen, nil, fmt.Errorf("list WatchRules: %w", err)
 	}
+	mapper, err := r.Mapper.get()
+	if err != nil {
+		return seen, nil, err
+	}
 	var resources []mirror.Resource
 	for i := range rules.Items {
 		rule := &rules.Items[i]
 		if rule.Spec.GitTargetRef.Name != t.Name || !rule.DeletionTimestamp.IsZero() {
 			continue
 		}
-		named, fault := Resolve(r.Mapper, rule)
+		named, fault := Resolve(mapper, rule)
 		if fault.Passing { // keep mirroring as before
 			return seen, nil, fmt.Errorf("resolve WatchRule %s: %s", rule.Name, fault.Message)
 		}
@@ -228,8 +249,8 @@ func mirrored(s conditions.TargetSeen, resources []mirror.Resource) mirror.Targe
 		Reading: reading(s),
 		Ignored: ignored(s.Trigger),
 	}
-	t.Confirmed, _ = strconv.Atoi(s.Target.Annotations[v1alpha1.ConfirmDeletionsAnnotation]) // 0 if it is no number
-	if spec.ApplyTriggerRef == nil || s.Target.Status.Commit == "" {                         // else the applier would apply the other content of a branch made anew
+	t.Confirmed, t.Refused = s.Target.Annotations[v1alpha1.ConfirmDeletionsAnnotation], s.Target.Status.Refused
+	if spec.ApplyTriggerRef == nil || s.Target.Status.Commit == "" { // else the applier would apply the other content of a branch made anew
 		t.Parent = spec.ParentBranch
 	}
 	t.Unheld = s.Trigger == nil

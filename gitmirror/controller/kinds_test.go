@@ -112,7 +112,7 @@ func TestAServerThatDoesNotAnswerFaultsNoRuleAndStopsNothing(t *testing.T) {
 		t.Errorf("fault %+v", fault)
 	}
 	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: holding(t, target("web", "repo"), rule("", "services")), Mapper: down{}, Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	r := GitTargetReconciler{Client: holding(t, target("web", "repo"), rule("", "services")), Mapper: mapperOf(down{}), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err == nil {
 		t.Error("not tried again")
 	}
@@ -138,14 +138,14 @@ func complete() (*v1alpha1.GitTarget, []client.Object) {
 func TestATargetIsMirroredAsItAndWhatItRefersToSay(t *testing.T) {
 	_, objs := complete()
 	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: holding(t, objs...), Mapper: served(), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 		t.Fatal(err)
 	}
 	want := []mirror.Target{{
 		Name: shop, Provider: types.NamespacedName{Namespace: "shop", Name: "repo"}, URL: "https://git.example/shop", Branch: "main", Folder: "apps",
 		Idle: 5 * time.Second, Max: 30 * time.Second, Triggered: true, Unheld: true, Reading: manifest.Reading{Substitution: v1alpha1.SubstitutionMaybe, Namespace: "shop"}, // the trigger has not said
-		Resources: []mirror.Resource{{GroupVersionResource: schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"}, Kind: "Deployment", Namespace: "shop"}},
+		Resources: []mirror.Resource{{GroupVersionResource: schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"}, Kind: "Deployment", Namespace: "shop", Served: "v1 v1beta1"}},
 	}}
 	want[0].Style.Committer.Name, want[0].Style.Committer.Email = "Holdfast", "holdfast@holdfast.invalid"
 	if diff := cmp.Diff(want, m.set); diff != "" || len(m.removed) != 0 {
@@ -164,7 +164,7 @@ func TestATargetWithoutATriggerIsMirroredAsItsFolderIsApplied(t *testing.T) {
 			Source: &v1alpha1.TriggerSource{URL: "https://git.example/shop.git", Branch: "main", Path: folder, Substitution: v1alpha1.SubstitutionAlways},
 		}})
 		m := &fakeMirror{}
-		r := GitTargetReconciler{Client: holding(t, objs...), Mapper: served(), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+		r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 			t.Fatal(err)
 		}
@@ -218,7 +218,7 @@ func TestARuleMirrorsOtherNamespacesWithTheGrant(t *testing.T) {
 		objs[2].(*v1alpha1.KubeProvider).Spec.AllowCrossNamespace.Sources = row.granted
 		m := &fakeMirror{}
 		c := holding(t, append(objs, other)...)
-		r := GitTargetReconciler{Client: c, Mapper: served(), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+		r := GitTargetReconciler{Client: c, Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 			t.Fatal(err)
 		}
@@ -252,7 +252,6 @@ func TestATargetThatMayNotWriteOrIsGoneIsNotMirrored(t *testing.T) {
 	}
 	for says, change := range map[string]func(*v1alpha1.GitTarget, []client.Object){
 		"a branch that is not allowed": func(t *v1alpha1.GitTarget, _ []client.Object) { t.Spec.Branch = "release" },
-		"a provider that is not there": func(t *v1alpha1.GitTarget, _ []client.Object) { t.Spec.GitProviderRef.Name = "none" },
 		"another name":                 func(t *v1alpha1.GitTarget, _ []client.Object) { t.Name = "other" },
 		"a namespace that is not admitted": func(_ *v1alpha1.GitTarget, objs []client.Object) {
 			objs[2].(*v1alpha1.KubeProvider).Spec.AccessFrom = &v1alpha1.AccessFrom{NamespaceSelectors: []v1alpha1.NamespaceSelector{
@@ -265,7 +264,7 @@ func TestATargetThatMayNotWriteOrIsGoneIsNotMirrored(t *testing.T) {
 			spec, objs := complete()
 			change(spec, objs)
 			m := &fakeMirror{}
-			r := GitTargetReconciler{Client: holding(t, objs...), Mapper: served(), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+			r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 			if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 				t.Fatal(err)
 			}
@@ -283,7 +282,7 @@ func TestALabelOnTheNamespaceHealsATargetThatWasNotAdmitted(t *testing.T) {
 	}}
 	c := holding(t, append(objs, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop", Labels: map[string]string{"team": "shop"}}})...)
 	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: c, Mapper: served(), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	r := GitTargetReconciler{Client: c, Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 		t.Fatal(err)
 	}
@@ -459,5 +458,22 @@ func TestAnObjectThatIsGoneByTheTimeOfTheWriteNeedsNone(t *testing.T) {
 	}
 	if _, err := again(errDown); !errors.Is(err, errDown) {
 		t.Errorf("another error ends as %v", err)
+	}
+}
+
+func mapperOf(m meta.RESTMapper) *Mapper {
+	return &Mapper{New: func() (meta.RESTMapper, error) { return m, nil }}
+}
+
+func TestATargetKeepsItsEditsWhileItsProviderIsMissing(t *testing.T) {
+	spec, objs := complete()
+	spec.Spec.GitProviderRef.Name = "none"
+	m := &fakeMirror{}
+	r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
+		t.Fatal(err)
+	}
+	if len(m.paused) != 1 || len(m.set)+len(m.removed) != 0 {
+		t.Errorf("paused %v, set %v, removed %v", m.paused, m.set, m.removed)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/manifest"
@@ -51,6 +52,14 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 			return err
 		}
 		changes, target.Closed = ofKustomization(k.Spec), true
+		for _, ignore := range k.Spec.Ignore {
+			rule := capture.DriftRule{Pointers: ignore.Paths}
+			if s := ignore.Target; s != nil {
+				rule.Group, rule.Kind, rule.Namespace, rule.Name = s.Group, s.Kind, s.Namespace, s.Name
+				rule.Labels, rule.Annotations = s.LabelSelector, s.AnnotationSelector
+			}
+			target.Drift = append(target.Drift, rule)
+		}
 		if p := k.Spec.PostBuild; p != nil {
 			r.Inline, target.InlineOnly = slices.Sorted(maps.Keys(p.Substitute)), len(p.SubstituteFrom) == 0
 		}

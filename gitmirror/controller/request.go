@@ -48,8 +48,9 @@ const requestWorkers = 4
 
 // remembered is what gitmirror remembers of a trigger.
 type remembered struct {
-	trigger types.UID
-	targets []types.NamespacedName // the last that bound or overlapped it; a hand-back waits for their edits
+	trigger    types.UID
+	targets    []types.NamespacedName // the last that bound or overlapped it; a hand-back waits for their edits
+	repairOwed bool                   // a Repair was pending at the start, and the tip is not applied yet
 	apply.Memory
 }
 
@@ -109,6 +110,9 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	}
 	same := func(a, b string) bool { return r.Mirror.Same(targets.own, a, b) }
 	mem.Memory = mem.Moved(branch, same).Saw(*st, branch.Tip, lease, now)
+	if mem.repairOwed = mem.repairOwed && (branch.Blind || branch.Busy || !apply.Settled(*st, branch.Tip)); mem.repairOwed {
+		targets.repairPending, targets.repairSince = true, cmp.Or(targets.repairSince, branch.MovedAt)
+	}
 	claim := mem.Holder(*st, lease, now)
 	next := requested{Request: st.Request, RepairPending: targets.repairPending, Conditions: conditions.Trigger(t, claim, now)}
 	seen := apply.Seen{
@@ -198,7 +202,7 @@ func (r *RequestReconciler) recall(t v1alpha1.Trigger) *remembered {
 	name := client.ObjectKeyFromObject(t)
 	m := r.memory[name]
 	if m == nil || m.trigger != t.GetUID() {
-		m = &remembered{trigger: t.GetUID()}
+		m = &remembered{trigger: t.GetUID(), repairOwed: t.Reported().RepairPending}
 		r.memory[name] = m
 	}
 	return m

@@ -39,6 +39,7 @@ var (
 type fakeMirror struct {
 	states  map[string]mirror.State // by target
 	set     []mirror.Target
+	paused  []types.NamespacedName
 	removed []types.NamespacedName
 	pushed  []types.NamespacedName
 	undone  []capture.Undone
@@ -54,6 +55,8 @@ func (m *fakeMirror) Same(types.NamespacedName, string, string) bool { return fa
 func (m *fakeMirror) Edited(types.NamespacedName, []types.NamespacedName, string, string) ([]manifest.Identity, bool) {
 	return nil, false
 }
+
+func (m *fakeMirror) Pause(name types.NamespacedName) { m.paused = append(m.paused, name) }
 
 func (m *fakeMirror) HasEdits(name types.NamespacedName) bool { return m.states[name.Name].Busy }
 

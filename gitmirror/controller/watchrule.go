@@ -121,7 +121,14 @@ func resolve(mapper meta.RESTMapper, gr schema.GroupResource, field string, ever
 		return mirror.Resource{}, conditions.Fault{Reason: v1alpha1.ReasonResourceNotWatchable, Message: fmt.Sprintf(
 			"%s: %q is cluster-scoped; remove it from the rule, or set spec.sourceNamespace to \"*\"", field, gr)}
 	}
-	return mirror.Resource{GroupVersionResource: mapping.Resource, Kind: mapping.GroupVersionKind.Kind}, conditions.Fault{}
+	res := mirror.Resource{GroupVersionResource: mapping.Resource, Kind: mapping.GroupVersionKind.Kind}
+	all, _ := mapper.RESTMappings(mapping.GroupVersionKind.GroupKind()) // the mapper has just found the kind
+	for _, other := range all {
+		if other.Resource.Version != res.Version {
+			res.Served = cmp.Or(res.Served, res.Version) + " " + other.Resource.Version
+		}
+	}
+	return res, conditions.Fault{}
 }
 
 // mappingOf returns the mapping of exactly that resource, in the version that the API server prefers. A RESTMapper is

@@ -36,15 +36,9 @@ func (m *Mirror) compare(name types.NamespacedName) {
 		return
 	}
 	t := r.target.Load()
-	live := map[manifest.Identity]*unstructured.Unstructured{}
-	resources := map[manifest.Identity]string{}
-	for res, sub := range r.subs {
+	for _, sub := range r.subs {
 		if !sub.Status().Running() {
 			return
-		}
-		for _, obj := range sub.Objects() {
-			id := capture.IdentityOf(obj)
-			live[id], resources[id] = obj, res.Resource
 		}
 	}
 	tip := r.worker.Snapshot()
@@ -58,8 +52,13 @@ func (m *Mirror) compare(name types.NamespacedName) {
 		return
 	}
 	repo := m.repos[repoKey{t.Provider, t.URL}]
+	live, resources := r.liveObjects()
 	m.lines.Go(func() {
-		if r.submitFound(r.find(repo, *t, tip.Tip, live, resources)) {
+		found, err := r.find(repo, *t, tip.Tip, live, resources)
+		m.mu.Lock()
+		r.uncompared, r.comparing = err, err == nil // the next poll tries again
+		m.mu.Unlock()
+		if err == nil && r.submitFound(found) {
 			r.endComparison()
 			m.news.add(&name)
 		}
@@ -74,10 +73,14 @@ func (r *running) endComparison() {
 }
 
 // find returns the edits of live objects that are newer than the last apply. It reports those whose field a push has changed since.
-func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map[manifest.Identity]*unstructured.Unstructured, resources map[manifest.Identity]string) []foundEdits {
+func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map[manifest.Identity]*unstructured.Unstructured, resources map[manifest.Identity]Resource) ([]foundEdits, error) {
 	m, start, ids := r.mirror, time.Now(), slices.Collect(maps.Keys(live))
 	documents := func(commit string) (map[manifest.Identity]map[string]any, error) {
-		return branch.Documents(repo, m.index, commit, t.settings(), ids)
+		docs, err := branch.Documents(repo, m.index, commit, t.settings(), ids)
+		if errors.Is(err, gitstore.ErrPath) || errors.Is(err, gitstore.ErrTooLarge) {
+			return nil, nil // no edit can be written to such a folder
+		}
+		return docs, err
 	}
 	since := t.Applied
 	applied, err := documents(since)
@@ -87,23 +90,24 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 		since = tip
 	}
 	tried := applied
-	var errTried error
 	if t.Tried != "" && err == nil {
-		tried, errTried = documents(t.Tried)
+		if docs, err := documents(t.Tried); err == nil { // else a force push has taken the bad commit back
+			tried = docs
+		}
 	}
 	commit, errWalk := branch.Newest(repo, tip, since)
 	own, errOwn := documents(commit)
 	newest, errTip := documents(tip)
-	if err := errors.Join(errTried, errWalk, errOwn, errTip); err != nil {
-		m.opts.Log.Error(err, "cannot find edits that were made while gitmirror did not run; the next apply may undo them", "target", r.name, "commit", t.Applied)
+	if err := errors.Join(errWalk, errOwn, errTip); err != nil {
+		return nil, fmt.Errorf("look for edits from before the start, which each apply waits for: %w", err)
 	}
 	var found []foundEdits
 	for id := range live {
-		if applied[id] == nil && own[id] == nil {
+		if applied[id] == nil && own[id] == nil || wasRefused(t.Refused, live[id]) {
 			continue
 		}
 		last := capture.Last{Applied: applied[id], Tried: tried[id], Own: own[id], Tip: newest[id], At: t.AppliedAt}
-		edits, overtaken := capture.Found(last, live[id], t.Ignored)
+		edits, overtaken := capture.Found(last, live[id], append(capture.Drifting(t.Drift, live[id]), t.Ignored...))
 		if t.mayHaveSecrets() {
 			var lost manifest.Path
 			if lost, edits = capture.LostVariable(last, live[id], edits); lost != nil {
@@ -118,12 +122,12 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 		}
 		if len(edits) > 0 {
 			found = append(found, foundEdits{
-				object: live[id], intent: manifest.Intent{Object: id, Resource: resources[id], Changes: edits},
+				object: live[id], intent: manifest.Intent{Object: id, Resource: resources[id].Resource, Changes: edits},
 				awaited: audit.Awaited(capture.WrittenAt(live[id], start), start),
 			})
 		}
 	}
-	return append(found, r.findDeleted(repo, t, commit, tip, live)...)
+	return append(found, r.findDeleted(repo, t, commit, tip, live)...), nil
 }
 
 // findDeleted returns the deletions of objects that Git had at gitmirror's newest commit, and that the next apply would create. Nothing says
@@ -134,14 +138,14 @@ func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip s
 	own, errOwn := branch.Documents(repo, r.mirror.index, commit, t.settings(), ids)
 	newest, errTip := branch.Documents(repo, r.mirror.index, tip, t.settings(), ids)
 	if err := errors.Join(err, errOwn, errTip); err != nil {
-		return nil // find has logged it
+		return nil // find has read the same, so the folder cannot be edited
 	}
 	var found []foundEdits
 	for id, doc := range own {
 		i := slices.IndexFunc(t.Resources, func(res Resource) bool {
 			return res.Group == id.Group && res.Kind == id.Kind && (res.Namespace == "" || res.Namespace == id.Namespace)
 		})
-		if i < 0 || !manifest.Same(doc, newest[id], nil) {
+		if i < 0 || capture.LeftAlone(doc) || !manifest.Same(doc, newest[id], nil) {
 			continue
 		}
 		id.Version = t.Resources[i].Version // as in live
@@ -202,7 +206,7 @@ func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named b
 				if skip == "" && edit.Intent.Kept == "" && r.leaveOut(id, &by, "") {
 					return
 				}
-				r.submitDecided(edit, skip, seen)
+				r.submitDecided(edit, skip, seen, false)
 			default:
 				r.mirror.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
 					"%s is in Git and was not there when gitmirror started, and no audit event says that a user has deleted it. The next apply creates it; to keep it away, delete its document", id)})

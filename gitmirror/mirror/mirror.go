@@ -132,6 +132,7 @@ func (m *Mirror) tell(ctx context.Context, names map[types.NamespacedName]struct
 		m.judgeFolder(name)
 		m.compare(name)
 		m.confirm(name)
+		m.checkApply(name)
 		if ctx.Err() == nil {
 			m.opts.Changed(ctx, name)
 		}
@@ -178,19 +179,27 @@ func (m *Mirror) Set(t Target) error {
 		return err
 	}
 	b.targets[t.Name] = struct{}{}
-	moved := r == nil || r.target.Load().Compare != t.Compare || r.target.Load().Applied != t.Applied
+	moved := r == nil || r.target.Load().Compare != t.Compare || r.target.Load().Applied != t.Applied || r.target.Load().Confirmed != t.Confirmed
 	if r == nil {
 		r = m.newRunning(t, key, b.worker)
 		m.targets[t.Name] = r
 	}
-	settings := t.settings()
-	settings.Reading.Secrets = r
-	b.worker.SetTarget(t.Name, settings)
 	r.set(t)
-	if moved && !r.compared.Load() {
+	if moved {
 		m.news.add(&t.Name)
 	}
 	return nil
+}
+
+// Pause keeps the edits of a target out of Git until the next Set. It does nothing if the target is not mirrored.
+func (m *Mirror) Pause(name types.NamespacedName) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if r := m.targets[name]; r != nil && !m.stopping {
+		t := *r.target.Load()
+		t.Suspended = true
+		r.set(t)
+	}
 }
 
 // Remove stops mirroring a target. Edits that were captured before are still pushed.

@@ -10,11 +10,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
 )
 
 // running is a mirrored target. Each target has its own subscriptions and its own joiner, so that targets do not wait
@@ -39,15 +41,19 @@ type running struct {
 	writers     writers
 	unproven    atomic.Int64 // see maxUnproven
 
-	withheldBefore  []string // Target.Withheld at the start; under the mirror's lock
-	journalReported bool     // under the mirror's lock
+	withheldBefore  []string               // Target.Withheld at the start; under the mirror's lock
+	refusedBefore   []v1alpha1.RefusedEdit // those of Target.Refused at the start that still stand; under the mirror's lock
+	checked         string                 // the applied commit that checkApply has seen; under the mirror's lock
+	journalReported bool                   // under the mirror's lock
 
-	confirmed int // the newest Target.Confirmed that confirm has seen; only tell uses it
+	confirmed string // the newest Target.Confirmed that confirm has seen; only tell uses it
 
-	judged string // newest commit at which edits could be written to the folder; only tell uses it
-	unfit  error  // why no edit can be written to the folder; under the mirror's lock
+	judged   string           // newest commit at which edits could be written to the folder; only tell uses it
+	versions documentVersions // at that commit; only tell writes it, under the mirror's lock
+	unfit    error            // why no edit can be written to the folder; under the mirror's lock
 
 	comparing  bool        // compare has begun; under the mirror's lock
+	uncompared error       // why compare must begin again; under the mirror's lock
 	compared   atomic.Bool // edits from before the start were looked for
 	editsLock  sync.Mutex
 	later      []capture.Candidate // changes since the start, those of the last keepLater, until compared is true
@@ -71,6 +77,7 @@ func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running 
 		name: t.Name, key: key, mirror: m, worker: w, joiner: audit.NewJoiner[change](m.opts.Facts),
 		ctx: ctx, cancel: cancel, subs: map[Resource]*watch.Subscription{}, substitutes: newSubstitutes(),
 		writers: writers{known: t.Editors}, withheldBefore: slices.Clone(t.Withheld),
+		refusedBefore: slices.Clone(t.Refused), confirmed: t.Confirmed,
 	}
 	r.target.Store(&t)
 	m.lines.Go(func() {
@@ -84,9 +91,13 @@ func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running 
 	return r
 }
 
-// set subscribes to the resources of t, and ends subscriptions to other resources. The caller must hold the mirror's
-// lock.
+// set gives t to the branch worker, subscribes to its resources, and ends other subscriptions. The caller must hold
+// the mirror's lock.
 func (r *running) set(t Target) {
+	settings := t.settings()
+	settings.Reading.Secrets = r
+	r.worker.SetTarget(t.Name, settings)
+	t.Resources = r.versions.choose(t.Resources)
 	r.target.Store(&t)
 	r.writers.setList(t.Editors.Listed)
 	wanted := map[Resource]bool{}
@@ -102,8 +113,23 @@ func (r *running) set(t Target) {
 		if !wanted[res] {
 			sub.Close()
 			delete(r.subs, res)
+			if slices.ContainsFunc(t.Resources, res.replaces) && r.compared.CompareAndSwap(true, false) {
+				r.comparing = false // neither watch has the edits between the two
+			}
 		}
 	}
+}
+
+// liveObjects returns the watched objects, and the resource of each. The caller must hold the mirror's lock.
+func (r *running) liveObjects() (map[manifest.Identity]*unstructured.Unstructured, map[manifest.Identity]Resource) {
+	live, resources := map[manifest.Identity]*unstructured.Unstructured{}, map[manifest.Identity]Resource{}
+	for res, sub := range r.subs {
+		for _, obj := range sub.Objects() {
+			id := capture.IdentityOf(obj)
+			live[id], resources[id] = obj, res
+		}
+	}
+	return live, resources
 }
 
 // finish waits for the end of the streams, and lets the last changes go on to the branch worker.
@@ -132,7 +158,7 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 			if skip == capture.PlacedByApplier && !c.Initial {
 				r.remember(c)
 			}
-			if len(r.worker.Snapshot().Targets[r.name].Refused) > 0 {
+			if len(t.Refused)+len(r.worker.Snapshot().Targets[r.name].Refused) > 0 {
 				r.mirror.news.add(&r.name) // an apply may have undone a refused edit
 			}
 			continue
@@ -176,7 +202,7 @@ func (r *running) awaitCreator(sub *watch.Subscription, c capture.Candidate, unt
 		}
 	}()
 	submit := func(by *fact.Fact) {
-		if slices.ContainsFunc(sub.Objects(), func(o *unstructured.Unstructured) bool { return o.GetUID() == c.Key.UID }) {
+		if sub.Has(c.Key.UID) {
 			r.decide(c, by)
 		}
 	}
@@ -220,7 +246,7 @@ func (r *running) submit(joined <-chan struct{}) {
 		select {
 		case a := <-r.joiner.Out():
 			r.decide(a.Payload.Candidate, a.Fact)
-			if a.Payload.inHand && r.inHand.Add(-1) == 0 {
+			if a.Payload.inHand && r.inHand.Add(-1) == 0 || len(r.target.Load().Refused) > 0 { // an apply may have undone one
 				r.mirror.news.add(&r.name)
 			}
 		case <-joined:
@@ -235,11 +261,12 @@ func (r *running) decide(c capture.Candidate, f *fact.Fact) {
 	if skip == "" {
 		edit, skip = r.admit(edit, c, f)
 	}
-	r.submitDecided(edit, skip, c.Seen)
+	r.submitDecided(edit, skip, c.Seen, c.Initial)
 }
 
 // submitDecided submits an edit unless there is a reason to skip it. It blocks while the branch worker has too many edits.
-func (r *running) submitDecided(edit capture.Edit, skip capture.Skip, seen time.Time) {
+// initial reports whether the edit is an object from before the start.
+func (r *running) submitDecided(edit capture.Edit, skip capture.Skip, seen time.Time, initial bool) {
 	t := r.target.Load()
 	if skip != "" {
 		r.mirror.opts.Metrics.skipped(skip)
@@ -262,7 +289,7 @@ func (r *running) submitDecided(edit capture.Edit, skip capture.Skip, seen time.
 		by = t.Style.Committer
 	}
 	r.mirror.opts.Metrics.edited(edit)
-	err := r.worker.Submit(r.ctx, branch.Edit{Target: r.name, Author: by, Impersonator: edit.Impersonator, Intent: edit.Intent, At: made, Seen: seen, Initial: edit.Resync})
+	err := r.worker.Submit(r.ctx, branch.Edit{Target: r.name, Author: by, Impersonator: edit.Impersonator, Intent: edit.Intent, At: made, Seen: seen, Initial: initial})
 	if err != nil {
 		r.mirror.opts.Log.Error(err, "edit not accepted by the branch worker", "target", r.name, "object", edit.Intent.Object.String(), "author", by.Name)
 	}

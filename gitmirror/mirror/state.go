@@ -6,19 +6,19 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
-	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/manifest"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 )
+
+// fetchPatience is how long fetches may fail before the state says so.
+const fetchPatience = 10 * time.Second
 
 // Refusal is an edit that cannot be written to Git.
 type Refusal struct {
@@ -54,16 +54,18 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 	if inHand == 0 {
 		s.StuckSince = own.StuckSince
 	}
-	if err := cmp.Or(own.Err, r.unfit); err != nil {
+	if err := cmp.Or(own.Err, r.unfit, r.uncompared); err != nil {
 		s.PathErr = err.Error()
 	}
 	if own.Rejected != nil {
 		s.PushErr = rejected(own.Rejected)
 	}
-	// A missing branch and a file that is too large are always errors. An unreachable repository is an error only if edits wait.
+	// A missing branch and a file that is too large are always errors. Other failures are if edits wait, or if they last.
 	lasting := errors.Is(snap.Err, gitstore.ErrBranchNotFound) || errors.Is(snap.Err, branch.ErrBranchGone) || errors.Is(snap.Err, gitstore.ErrTooLarge)
 	if snap.Err != nil && (s.Pending > 0 || lasting) {
 		s.PushErr = snap.Err.Error()
+	} else if snap.Err != nil && time.Since(snap.ErrSince) >= fetchPatience {
+		s.FetchErr = snap.Err.Error()
 	}
 	for _, res := range r.target.Load().Resources {
 		stream := Stream{Resource: res.GroupResource().String()}
@@ -72,6 +74,7 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 			stream.Synced = st.Running()
 			if st.Err != nil {
 				stream.Err, stream.Denied = st.Err.Error(), apierrors.IsForbidden(st.Err)
+				s.Unserved = s.Unserved || apierrors.IsNotFound(st.Err)
 			}
 		}
 		s.Blind = s.Blind || !stream.Synced
@@ -79,15 +82,12 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 	}
 	s.Blind = s.Blind || m.stopping || r.target.Load().Compare && !r.compared.Load()
 	s.Withheld = r.withheldObjects(own.Refused, s.Blind)
-	for _, edit := range r.standing(own.Refused) {
-		s.Refused = append(s.Refused, v1alpha1.RefusedEdit{Object: edit.Object.String(), Reason: status.Message("%s", edit.Reason), At: metav1.NewTime(edit.At)})
-		s.RefusedObjects = append(s.RefusedObjects, edit.Object)
-	}
+	s.Refused, s.RefusedObjects = r.standing(own.Refused, s.Blind)
 	return s, true
 }
 
 // judgeFolder lists the files of the target's folder when the branch has a new commit. So the state says before the first edit whether edits can
-// be written there.
+// be written there, and the resources are watched in the versions of their documents.
 func (m *Mirror) judgeFolder(name types.NamespacedName) {
 	m.mu.Lock()
 	r := m.targets[name]
@@ -99,37 +99,25 @@ func (m *Mirror) judgeFolder(name types.NamespacedName) {
 	repo := m.repos[repoKey{t.Provider, t.URL}]
 	m.mu.Unlock()
 	snap := r.worker.Snapshot()
-	if !snap.TipKnown || snap.Tip == r.judged {
+	versioned := slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Served != "" })
+	if !snap.TipKnown || snap.Tip == r.judged && (!versioned || r.versions != nil) {
 		return
 	}
 	unfit := branch.Unfit(repo, snap.Tip, t.settings())
+	var objects []manifest.Identity
+	if unfit == nil && versioned {
+		objects, unfit = branch.Objects(repo, m.index, snap.Tip, t.settings())
+	}
 	if unfit == nil {
 		r.judged = snap.Tip
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r.unfit = unfit
-}
-
-// standing returns the refused edits that the live objects still have, newest first. The caller must hold the mirror's
-// lock.
-func (r *running) standing(refused []branch.Refused) []branch.Refused {
-	if len(refused) == 0 {
-		return nil
+	if unfit == nil && versioned && m.targets[name] == r && !m.stopping {
+		r.versions = versionsOf(objects)
+		r.set(*r.target.Load())
 	}
-	live := map[manifest.Identity]*unstructured.Unstructured{}
-	for _, sub := range r.subs {
-		for _, obj := range sub.Objects() {
-			live[capture.IdentityOf(obj)] = obj
-		}
-	}
-	var out []branch.Refused
-	for _, edit := range slices.Backward(refused) {
-		if capture.Stands(edit.Intent, live[edit.Object]) {
-			out = append(out, edit)
-		}
-	}
-	return out
 }
 
 // rejected returns the message for commits that the server refuses.
@@ -163,6 +151,9 @@ func (m *Mirror) reportRefusals(ctx context.Context, name types.NamespacedName) 
 			m.opts.Log.Info("some refused edits have no Event", "target", name, "count", missed)
 		}
 		r.reported = refused.Sequence
+		r.editsLock.Lock()
+		r.edits.Refuse(refused.Intent)
+		r.editsLock.Unlock()
 		m.opts.Metrics.refused.Inc()
 		m.opts.Log.Info("edit refused", "target", name, "object", refused.Object.String(), "author", refused.Author.Name, "reason", refused.Reason)
 		m.opts.Refused(ctx, name, Refusal{Object: refused.Object, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(

@@ -12,11 +12,12 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/manifest"
 )
 
-// Resource is a mirrored resource in the version of the API server.
+// Resource is a mirrored resource.
 type Resource struct {
 	schema.GroupVersionResource
 	Kind      string
 	Namespace string // of the watched objects; "": all
+	Served    string // its versions, the preferred one first, with spaces between; "": there is only one
 }
 
 // Target is a GitTarget with the values from the objects that it refers to.
@@ -48,24 +49,26 @@ type Target struct {
 
 	Editors capture.Editors // its LeftOut counts only when the target starts
 
-	Ignored []capture.Ignored // fields whose changes are no edits, because the applier ignores them
+	Ignored []capture.Ignored   // fields whose changes are no edits, because the applier ignores them
+	Drift   []capture.DriftRule // fields that the applier does not update
 
 	Reading manifest.Reading // how the applier reads the folder's documents
 
-	Withheld   []string // as in the GitTarget's status; it counts only when the target starts
-	InlineOnly bool     // the Kustomization takes no variable from a Secret or ConfigMap
+	Withheld   []string               // as in the GitTarget's status; it counts only when the target starts
+	Refused    []v1alpha1.RefusedEdit // the same
+	InlineOnly bool                   // the Kustomization takes no variable from a Secret or ConfigMap
 
 	Closed bool // the applier applies nothing from other folders but what kustomizations name
 
-	Suspended   bool // nothing is written to Git
-	KeepDeleted bool // the documents of deleted objects stay
-	Confirmed   int  // how many documents one commit may remove, beyond the usual limit
+	Suspended   bool   // nothing is written to Git
+	KeepDeleted bool   // the documents of deleted objects stay
+	Confirmed   string // the value of the annotation confirm-deletions
 }
 
 // settings returns what the branch worker needs of the target.
 func (t Target) settings() branch.TargetSettings {
 	return branch.TargetSettings{
-		Folder: t.Folder, Parent: t.Parent, Idle: t.Idle, Max: t.Max, Style: t.Style, Reading: t.Reading, Suspended: t.Suspended, Confirmed: t.Confirmed,
+		Folder: t.Folder, Parent: t.Parent, Idle: t.Idle, Max: t.Max, Style: t.Style, Reading: t.Reading, Suspended: t.Suspended,
 	}
 }
 
@@ -79,12 +82,14 @@ type Stream struct {
 
 // State is the state of a target.
 type State struct {
-	Streams []Stream
-	Blind   bool // a resource is not watched at this moment, so gitmirror may miss edits
-	Pending int  // how many edits wait to be pushed
+	Streams  []Stream
+	Blind    bool // a resource is not watched at this moment, so gitmirror may miss edits
+	Unserved bool // the cluster does not serve a resource in its version
+	Pending  int  // how many edits wait to be pushed
 	// Suspended reports whether they wait because the target is suspended. It and StuckSince change together.
 	Suspended bool
 	PushErr   string // why the repository does not accept them
+	FetchErr  string // why the branch cannot be fetched, if no edit waits
 	PathErr   string // why the folder cannot be edited
 	Pushed    string // newest commit pushed for the target since the start
 

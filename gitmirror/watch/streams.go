@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 )
 
@@ -113,6 +114,13 @@ func (s *Subscription) Objects() []*unstructured.Unstructured {
 	s.stream.mu.Lock()
 	defer s.stream.mu.Unlock()
 	return slices.Collect(maps.Values(s.stream.states.known))
+}
+
+// Has reports whether the object exists, as far as the stream knows.
+func (s *Subscription) Has(uid types.UID) bool {
+	s.stream.mu.Lock()
+	defer s.stream.mu.Unlock()
+	return s.stream.states.known[uid] != nil
 }
 
 // Status returns the present state of the stream.

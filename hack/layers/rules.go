@@ -48,6 +48,7 @@ var Holdfast = Rules{
 		"gitmirror/branch/save.go",
 		"gitmirror/branch/snapshot.go",
 		"gitmirror/branch/state.go",
+		"gitmirror/branch/deletions.go",
 		"gitmirror/branch/step.go",
 		"gitmirror/branch/style.go",
 		"gitmirror/branch/weight.go",

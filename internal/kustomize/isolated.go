@@ -29,6 +29,12 @@ type request struct {
 	Files  map[string][]byte `json:"files"`
 }
 
+// interrupted is the error of a build that did not get to its end, for example on a busy machine.
+type interrupted struct{ error }
+
+// Interrupted marks the error for package manifest.
+func (interrupted) Interrupted() {}
+
 // Isolated returns a function that does the same as Build, each time in a process of its own. program is the path of a program that
 // calls Serve.
 func Isolated(program string) func(folder string, read func(file string) ([]byte, error)) ([]map[string]any, error) {
@@ -52,11 +58,11 @@ func Isolated(program string) func(folder string, read func(file string) ([]byte
 		var failed *exec.ExitError
 		switch {
 		case ctx.Err() != nil:
-			return nil, fmt.Errorf("kustomize needs more than %s for %s", within, folder)
-		case errors.As(err, &failed):
+			return nil, interrupted{fmt.Errorf("kustomize needs more than %s for %s", within, folder)}
+		case errors.As(err, &failed) && failed.Exited():
 			return nil, errors.New(string(bytes.TrimSpace(failed.Stderr)))
 		case err != nil:
-			return nil, fmt.Errorf("start kustomize: %w", err)
+			return nil, interrupted{fmt.Errorf("run kustomize: %w", err)}
 		}
 		var objects []map[string]any
 		return objects, json.Unmarshal(answer, &objects)

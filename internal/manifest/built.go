@@ -167,7 +167,13 @@ func (ks kustomizations) connect() bool {
 
 // objects builds a folder with the new content of files. If part is not nil, it leaves out all other resources.
 func (p *plan) objects(folder string, files map[string][]byte, part map[string]bool) (map[Identity]map[string]any, error) {
+	if p.interrupted != nil {
+		return nil, p.interrupted
+	}
 	list, err := p.build(folder, func(file string) ([]byte, error) { return p.source(file, files, part) })
+	if errors.As(err, new(interface{ Interrupted() })) {
+		p.interrupted = err
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -24,7 +25,7 @@ func (p *plan) create(in Intent, s v1alpha1.Substitution) (string, []byte, error
 		return "", nil, err
 	}
 	if !in.Create || p.generator(in.Object) != nil {
-		return "", nil, refusal(p.noDocument(in.Object))
+		return "", nil, refusal(cmp.Or(p.madeOtherwise(in.Object), "it has no document in this folder; make one there to have its edits kept"))
 	}
 	if was, then := p.since.said(in.Object); then != nil {
 		return "", nil, refusal(fmt.Sprintf("%s was deleted in Git at the same time as this edit or later, and Git counts; to have the object, put it back", was.file))
@@ -42,6 +43,9 @@ func (p *plan) create(in Intent, s v1alpha1.Substitution) (string, []byte, error
 		file = usual
 	} else if p.flat != "" {
 		file = path.Join(p.folder, newFileOf("{kind}-{name}.yaml", in.Object, in.Resource))
+	}
+	if file, err = p.unreserved(file); err != nil {
+		return "", nil, err
 	}
 	if p.tooDeep(file) {
 		return "", nil, refusal(fmt.Sprintf("spec.newFilePath puts it into a subfolder, and %s reads none; set its spec.source.directory.recurse to true", p.flat))
@@ -107,19 +111,35 @@ func (p *plan) generator(id Identity) *located {
 	return nil
 }
 
-// noDocument says why an object has no document, and what to do.
-func (p *plan) noDocument(id Identity) string {
+// anyVariable matches a variable in a name that regexp.QuoteMeta has returned.
+var anyVariable = regexp.MustCompile(`\\\$\\\{[^}]*\}`)
+
+// mayBecome reports whether Flux can make name of a text with variables.
+func mayBecome(text, name string) bool {
+	if !strings.Contains(text, "${") {
+		return text == name
+	}
+	matched, _ := regexp.MatchString("^"+anyVariable.ReplaceAllString(regexp.QuoteMeta(text), ".*")+"$", name)
+	return matched
+}
+
+// madeOtherwise says how the folder makes an object that has no document of its name, and what to do; or "".
+func (p *plan) madeOtherwise(id Identity) string {
 	if k := p.generator(id); k != nil {
 		return fmt.Sprintf("%s makes it with a generator; change it there", k)
 	}
 	for other, places := range p.places {
 		for _, at := range places {
-			if other.Kind == id.Kind && other.Group == id.Group && strings.Contains(id.Name, other.Name) && errors.Is(at.obstacle, errUnsupported) {
+			switch {
+			case other.Kind != id.Kind, other.Group != id.Group:
+			case strings.Contains(id.Name, other.Name) && errors.Is(at.obstacle, errUnsupported):
 				return at.obstacle.Error()
+			case mayBecome(other.Name, id.Name) && (at.Namespace == "" || id.Namespace == "" || mayBecome(at.Namespace, id.Namespace)):
+				return fmt.Sprintf("%s names it by a variable; change it there", at.file)
 			}
 		}
 	}
-	return "it has no document in this folder; make one there to have its edits kept"
+	return ""
 }
 
 // withoutSet returns a new object without the labels and annotations that the kustomizations around its file set to the same values. A user

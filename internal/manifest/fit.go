@@ -24,7 +24,7 @@ func (u *unfit) add(c Change, why error) {
 	}
 }
 
-// refusal returns the refusal of those of changes that u names; nil: there are none.
+// refusal returns the refusal of an edit with these changes; nil: u names none.
 func (u *unfit) refusal(file string, changes []Change) error {
 	if len(u.fields) == 0 {
 		return nil
@@ -41,15 +41,13 @@ func (u *unfit) refusal(file string, changes []Change) error {
 		}
 	}
 	if len(u.fields) < len(changes) {
-		text += "; the other fields of the edit are in Git"
+		text += "; so the other fields of this edit are not written either"
 	}
-	return partly{refusal(text), slices.DeleteFunc(slices.Clone(changes), func(c Change) bool {
-		return !slices.ContainsFunc(u.fields, func(p Path) bool { return slices.Equal(p, c.Path) })
-	})}
+	return refusal(text)
 }
 
-// edit returns text, the file of at, with the changes of in that have a place there. The error is a refusal of the others; nil:
-// there are none.
+// edit returns text, the file of at, with the changes of in. If one has no place there, it refuses all, because a part of
+// a request may be worse than none.
 func (p *plan) edit(at place, text []byte, s v1alpha1.Substitution, in Intent) ([]byte, error) {
 	in.Changes = slices.Clone(in.Changes)
 	for i, c := range in.Changes {
@@ -79,31 +77,26 @@ func (p *plan) edit(at place, text []byte, s v1alpha1.Substitution, in Intent) (
 			after = next
 		}
 	}
-	if at.builtIn() != "" && len(fit) > 0 {
+	if at.builtIn() != "" && len(fit) > 0 && len(no.fields) == 0 {
 		lost, err := p.lost(at.route, in.Object, map[string][]byte{at.file: after}, fit)
 		if err != nil {
 			return text, refusal(err.Error())
 		}
-		if len(lost) > 0 {
-			for i, c := range fit {
-				if lost[i] != nil {
-					no.add(c, lost[i])
-				}
-			}
-			kept := slices.DeleteFunc(slices.Clone(fit), func(c Change) bool {
-				return slices.ContainsFunc(no.fields, func(p Path) bool { return slices.Equal(p, c.Path) })
-			})
-			if after, err = Edit(text, at.Index, kept); err != nil {
-				return text, refusal(fmt.Sprintf("%s: %v", at.file, err))
+		for i, c := range fit {
+			if lost[i] != nil {
+				no.add(c, lost[i])
 			}
 		}
 	}
-	return after, no.refusal(at.file, in.Changes)
+	if err := no.refusal(at.file, in.Changes); err != nil {
+		return text, err
+	}
+	return after, nil
 }
 
 // sift returns the changes of in as the document must say them, without those that it may not say.
 func (p *plan) sift(at place, text []byte, s v1alpha1.Substitution, in Intent) (fit []Change, no unfit, err error) {
-	if len(in.Changes) == 1 && s == "" && p.since == nil && len(at.through) == 0 && len(p.secrets) == 0 && !bytes.Contains(text, []byte("${")) {
+	if len(in.Changes) == 1 && at.Version == in.Object.Version && s == "" && p.since == nil && len(at.through) == 0 && len(p.secrets) == 0 && !bytes.Contains(text, []byte("${")) {
 		return in.Changes, no, nil
 	}
 	now, err := document(text, at.Index)
@@ -117,8 +110,8 @@ func (p *plan) sift(at place, text []byte, s v1alpha1.Substitution, in Intent) (
 	renameContainers(now, changes)
 	_, then := p.since.said(in.Object)
 	for _, c := range changes {
-		var err error
-		if p.since != nil {
+		err := fitsVersion(now, at.Version, in.Object.Version, c)
+		if err == nil && p.since != nil {
 			err = overtaken(then, now, c)
 		}
 		if err == nil {

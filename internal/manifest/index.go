@@ -44,7 +44,7 @@ func (s scanned) weight() int {
 }
 
 // Build returns the objects that kustomize makes of a folder. read returns the content of a file by its path from the repository's root,
-// and fs.ErrNotExist if there is none.
+// and fs.ErrNotExist if there is none. An error with a method Interrupted() says nothing about the folder.
 type Build func(folder string, read func(file string) ([]byte, error)) ([]map[string]any, error)
 
 // NewIndex returns an Index of at most maxFiles blobs; it panics when maxFiles is not positive.

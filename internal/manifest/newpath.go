@@ -56,6 +56,15 @@ func newFileOf(template string, id Identity, resource string) string {
 // habit returns the file that the folder's other files suggest for a new document of id: in the folder of those about its kind and
 // namespace, and named as they are. If there are none, it looks at folders with several kinds. "": there is no habit.
 func (p *plan) habit(id Identity) string {
+	key := Identity{Group: id.Group, Kind: id.Kind, Namespace: id.Namespace}
+	if _, known := p.habits[key]; !known {
+		p.habits[key] = p.usualWay(key)
+	}
+	return strings.NewReplacer("{name}", id.Name, "{kind}", strings.ToLower(id.Kind)).Replace(p.habits[key])
+}
+
+// usualWay is habit, with {name} and {kind} in the place of the object's.
+func (p *plan) usualWay(id Identity) string {
 	documents := map[string]int{} // by file
 	for _, places := range p.places {
 		for _, at := range places {
@@ -89,7 +98,7 @@ func (p *plan) habit(id Identity) string {
 			}
 		}
 		if best != "" {
-			return strings.NewReplacer("{name}", id.Name, "{kind}", strings.ToLower(id.Kind)).Replace(best)
+			return best
 		}
 	}
 	return ""

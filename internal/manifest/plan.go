@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -106,10 +107,10 @@ type Reading struct {
 
 // Plan returns the files that make intents true in folder, "." for the repository's root. Intents take effect in order, also on one document. An object whose document already says so is neither
 // written nor refused. Where the object has a document only Changes are written, also with Create: what Git says beyond them
-// stays. What cannot be written, an object or some of its changes, is refused and the rest goes on.
+// stays. An intent that cannot be written whole is refused, and the others go on.
 //
 // since is the folder as it was when the edits were made; nil: only these edits have changed it. A field that a later push has set
-// is refused. It fails on a folder outside the repository, and when a Tree does.
+// is refused. It fails on a folder outside the repository, when a Tree does, and when a build is interrupted.
 func (ix *Index) Plan(folder string, r Reading, t, since Tree, intents []Intent) (Result, error) {
 	if intents = rejoin(intents); len(intents) > 1 {
 		result, done, err := ix.plan(folder, r, t, since, intents, true)
@@ -139,6 +140,7 @@ func (ix *Index) plan(folder string, r Reading, t, since Tree, intents []Intent,
 	for _, in := range intents {
 		_, known, _ := p.find(in.Object)
 		file, text, err := p.carryOut(in, substitutionOf(r.Substitution, in.Whole))
+		err = cmp.Or(p.interrupted, err)
 		var r refusal
 		if err != nil && !errors.As(err, &r) {
 			return Result{}, false, fmt.Errorf("plan folder %s: %w", folder, err)
@@ -146,10 +148,6 @@ func (ix *Index) plan(folder string, r Reading, t, since Tree, intents []Intent,
 		if err != nil {
 			refused := in
 			refused.Withheld = errors.As(err, new(withheld))
-			var some partly
-			if errors.As(err, &some) {
-				refused.Changes = some.changes
-			}
 			refused.Changes = p.refused(in.Object, refused.Changes)
 			result.Refused = append(result.Refused, Refusal{Intent: refused, Reason: redact(string(r), p.secrets)})
 		}
@@ -194,14 +192,6 @@ type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
-// partly is the refusal of some changes of an intent. The others are carried out.
-type partly struct {
-	refusal
-	changes []Change
-}
-
-func (p partly) Unwrap() error { return p.refusal }
-
 // carryOut returns the file that makes in true and its new text, nil if the file goes. The file is "" when nothing is left to write.
 func (p *plan) carryOut(in Intent, s v1alpha1.Substitution) (string, []byte, error) {
 	if in.Object.Group == "" && in.Object.Kind == "Secret" {
@@ -214,8 +204,8 @@ func (p *plan) carryOut(in Intent, s v1alpha1.Substitution) (string, []byte, err
 	switch {
 	case found && !within(p.folder, at.file) && slices.ContainsFunc(in.Others, func(folder string) bool { return within(folder, at.file) }):
 		return "", nil, nil
-	case !found && in.Gone && p.generator(in.Object) != nil:
-		return "", nil, refusal(p.noDocument(in.Object))
+	case !found && in.Gone && p.madeOtherwise(in.Object) != "":
+		return "", nil, refusal(p.madeOtherwise(in.Object))
 	case !found && (in.Gone || in.Foreign || in.Create && !p.namespaces[in.Object.Namespace] && !p.namespaces[""]):
 		return "", nil, nil
 	case !found:

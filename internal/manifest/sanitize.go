@@ -51,6 +51,7 @@ var marks = []string{
 	"argocd.argoproj.io/refresh", "argocd.argoproj.io/refresh-timestamp", "argocd.argoproj.io/application-set-refresh",
 	"argocd.argoproj.io/hydrate", "argocd.argoproj.io/hydrate-timestamp",
 	"rollout.argoproj.io/revision", "argo-rollouts.argoproj.io/managed-by-rollouts",
+	"autoscaling.alpha.kubernetes.io/conditions", "autoscaling.alpha.kubernetes.io/current-metrics",
 	"deployment.kubernetes.io/", "deprecated.daemonset.template.generation",
 	"control-plane.alpha.kubernetes.io/leader", "endpoints.kubernetes.io/last-change-trigger-time",
 	"pv.kubernetes.io/", "volume.kubernetes.io/selected-node", "volume.kubernetes.io/storage-provisioner",

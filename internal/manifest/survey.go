@@ -22,6 +22,9 @@ type place struct {
 
 // plan is what is known about a folder while intents are carried out.
 type plan struct {
+	interrupted error               // a build that may succeed another time; no refusal counts then
+	habits      map[Identity]string // by kind and namespace, as wayOf has them
+
 	folder     string
 	tree       Tree
 	places     map[Identity][]place // by identity without version and namespace
@@ -69,7 +72,7 @@ func (ix *Index) survey(folder string, r Reading, t Tree) (*plan, error) {
 		spelling: make(map[string]string, len(files)), files: make(map[string]bool, len(files)), namespaces: map[string]bool{r.Namespace: true}, edited: map[string][]byte{},
 		kustomize: kustomizations{in: map[string]*located{}, listedIn: map[string][]*located{}, patches: map[string]*located{}, applied: map[string]bool{}},
 		build:     ix.build, settings: r.Overrides, newFile: r.NewFile, behind: map[string]int{},
-		guard: r.Guard, templates: Templates{}, inline: r.Inline, unknownApplier: r.Applier == ""}
+		habits: map[Identity]string{}, guard: r.Guard, templates: Templates{}, inline: r.Inline, unknownApplier: r.Applier == ""}
 	if err := p.kustomize.override(r); err != nil {
 		return nil, err
 	}

@@ -397,6 +397,14 @@ spec:
                       description: At is when the edit was refused, UTC.
                       format: date-time
                       type: string
+                    author:
+                      description: Author is the username of the editor. Absent if
+                        it is not known.
+                      type: string
+                    checksum:
+                      description: Checksum tells a gitmirror that starts whether
+                        the object has changed since.
+                      type: string
                     object:
                       description: Object with the edit, such as apps/Deployment team-a/web.
                       type: string
@@ -413,8 +421,8 @@ spec:
                 x-kubernetes-list-type: atomic
               refusedCount:
                 description: |-
-                  RefusedCount is how many live objects have an edit that is not in Git because it cannot be written there. It
-                  starts from 0 when gitmirror restarts.
+                  RefusedCount is how many live objects have an edit that is not in Git because it cannot be written there. After
+                  a restart of gitmirror, it may lack some that are not among the newest five.
                 format: int32
                 type: integer
               withheld:

@@ -1,0 +1,105 @@
+package capture
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
+)
+
+// An apply does not always make the live object agree with Git. What it leaves is no edit.
+
+// LeftAlone reports whether a document or a live object tells Flux not to update the object.
+func LeftAlone(object map[string]any) bool {
+	o := unstructured.Unstructured{Object: object}
+	return slices.ContainsFunc([]map[string]string{o.GetAnnotations(), o.GetLabels()}, func(marks map[string]string) bool {
+		ssa := marks["kustomize.toolkit.fluxcd.io/ssa"]
+		return strings.EqualFold(ssa, "IfNotPresent") || strings.EqualFold(ssa, "Ignore") ||
+			strings.EqualFold(marks["kustomize.toolkit.fluxcd.io/reconcile"], "disabled")
+	})
+}
+
+// DriftRule is an entry in spec.ignore of a Kustomization. An empty field selects every object.
+type DriftRule struct {
+	Group, Kind, Namespace, Name string // regular expressions
+	Labels, Annotations          string // label selectors
+	Pointers                     []string
+}
+
+// Drifting returns the fields of live that the rules leave as they are.
+func Drifting(rules []DriftRule, live *unstructured.Unstructured) (all []Ignored) {
+	matches := func(pattern, text string) bool {
+		matched, _ := regexp.MatchString("^(?:"+pattern+")$", text) // with a bad rule, Flux applies nothing
+		return matched || pattern == ""
+	}
+	selects := func(selector string, set labels.Set) bool {
+		parsed, err := labels.Parse(selector)
+		return err == nil && parsed.Matches(set)
+	}
+	id := IdentityOf(live)
+	for _, r := range rules {
+		if matches(r.Group, id.Group) && matches(r.Kind, id.Kind) && matches(r.Namespace, id.Namespace) && matches(r.Name, id.Name) &&
+			selects(r.Labels, live.GetLabels()) && selects(r.Annotations, live.GetAnnotations()) {
+			all = append(all, Ignored{Group: "*", Kind: "*", Pointers: r.Pointers})
+		}
+	}
+	return all
+}
+
+// Leftover is a field that Git does not have any more, and that stays live because another manager owns it.
+type Leftover struct {
+	Field   manifest.Path
+	Manager string
+	Pointer string // to the field in the live object (RFC 6901)
+}
+
+// HasEditor reports whether a manager other than an applier owns a part of live, besides its status.
+func HasEditor(live *unstructured.Unstructured) bool { return editorOf(live, nil) != "" }
+
+// editorOf returns such a manager of the field, or "".
+func editorOf(live *unstructured.Unstructured, field manifest.Path) (manager string) {
+	for key, entry := range entries(live) {
+		if key.subresource != "status" && !appliers[key.manager] && !bookkeeping[key.manager] && has(entry["fieldsV1"], live.Object, field) {
+			manager = max(manager, key.manager)
+		}
+	}
+	return manager
+}
+
+// Leftovers returns the fields that the document had before, that it lacks after, and that live still has.
+func (e Editors) Leftovers(before, after map[string]any, live *unstructured.Unstructured) (all []Leftover) {
+	var kept []manifest.Change
+	for _, c := range manifest.Diff(manifest.Sanitize(after), manifest.Sanitize(before)) {
+		for _, c := range manifest.Keys(c) {
+			if !c.Remove && !manifest.Has(after, c.Path) && manifest.Has(live.Object, c.Path) && c.In(live.Object) {
+				kept = append(kept, c)
+			}
+		}
+	}
+	kept, _ = Editors{LeftOut: e.LeftOut}.ByManagers(kept, live) // a user may leave a field to an autoscaler on purpose
+	for _, c := range kept {
+		if manager := editorOf(live, c.Path); manager != "" {
+			all = append(all, Leftover{c.Path, manager, pointerTo(live.Object, c.Path)})
+		}
+	}
+	return all
+}
+
+// pointerTo returns the JSON pointer to a field that value has.
+func pointerTo(value any, field manifest.Path) (pointer string) {
+	for _, step := range field {
+		switch v := value.(type) {
+		case map[string]any:
+			value, pointer = v[step.Key], pointer+"/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(step.Key)
+		case []any:
+			i := slices.IndexFunc(v, func(e any) bool { m, _ := e.(map[string]any); return m["name"] == step.Name })
+			value, pointer = v[i], fmt.Sprint(pointer, "/", i)
+		}
+	}
+	return pointer
+}

@@ -1,0 +1,66 @@
+package mirror
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// standing returns the refused edits that the live objects still have, newest first, and their objects. One from before
+// the start stands until its object changes. blind reports whether some live objects are not known. The caller must hold
+// the mirror's lock.
+func (r *running) standing(refused []branch.Refused, blind bool) (edits []v1alpha1.RefusedEdit, objects []manifest.Identity) {
+	if len(refused)+len(r.refusedBefore) == 0 {
+		return nil, nil
+	}
+	live := map[string]*unstructured.Unstructured{}
+	for _, sub := range r.subs {
+		for _, obj := range sub.Objects() {
+			live[capture.IdentityOf(obj).String()] = obj
+		}
+	}
+	for _, edit := range slices.Backward(refused) {
+		if name := edit.Object.String(); capture.Stands(edit.Intent, live[name]) {
+			objects, edits = append(objects, edit.Object), append(edits, v1alpha1.RefusedEdit{
+				Object: name, Author: edit.Author.User, Reason: status.Message("%s", edit.Reason), At: metav1.NewTime(edit.At), Checksum: checksum(live[name]),
+			})
+		}
+	}
+	r.refusedBefore = slices.DeleteFunc(r.refusedBefore, func(old v1alpha1.RefusedEdit) bool {
+		return !blind && old.Checksum != checksum(live[old.Object]) ||
+			slices.ContainsFunc(edits, func(again v1alpha1.RefusedEdit) bool { return again.Object == old.Object })
+	})
+	for _, old := range r.refusedBefore {
+		if obj := live[old.Object]; obj != nil {
+			objects = append(objects, capture.IdentityOf(obj))
+		}
+	}
+	return append(edits, r.refusedBefore...), objects
+}
+
+// wasRefused reports whether live is as a refused edit left it before the start.
+func wasRefused(before []v1alpha1.RefusedEdit, live *unstructured.Unstructured) bool {
+	return slices.ContainsFunc(before, func(old v1alpha1.RefusedEdit) bool {
+		return old.Object == capture.IdentityOf(live).String() && old.Checksum == checksum(live)
+	})
+}
+
+// checksum changes with the content of an object, which may be nil. It is too short to confirm a guess of a secret.
+func checksum(live *unstructured.Unstructured) string {
+	if live == nil {
+		return "deleted"
+	}
+	text, _ := json.Marshal(manifest.Sanitize(live.Object)) // it came as JSON
+	sum := sha256.Sum256(append(text, live.GetUID()...))
+	return hex.EncodeToString(sum[:2])
+}
