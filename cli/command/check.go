@@ -11,7 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 func checkCommand() *cobra.Command {
@@ -27,7 +28,7 @@ written to its file, and if not, why. It changes nothing and needs no cluster.`,
 			if err != nil {
 				return failure{err}
 			}
-			found, err := manifest.NewIndex(1, kustomize.Build).Check(d.folder, manifest.Reading{}, d)
+			found, err := writeback.NewIndex(1, kustomize.Build).Check(d.folder, writeback.Reading{}, d)
 			if err != nil {
 				return failure{err}
 			}
@@ -87,11 +88,11 @@ func open(folder string) (disk, error) {
 }
 
 // Files returns all files of the folder but those of Git itself.
-func (d disk) Files() ([]manifest.File, error) { return d.Below(d.folder) }
+func (d disk) Files() ([]render.File, error) { return d.Below(d.folder) }
 
 // Below returns the file at a path of the checkout, or all files in a folder there.
-func (d disk) Below(at string) ([]manifest.File, error) {
-	var files []manifest.File
+func (d disk) Below(at string) ([]render.File, error) {
+	var files []render.File
 	err := filepath.WalkDir(d.path(at), func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			if err == nil && entry.Name() == ".git" {
@@ -100,7 +101,7 @@ func (d disk) Below(at string) ([]manifest.File, error) {
 			return err
 		}
 		file, err := filepath.Rel(d.root, name)
-		files = append(files, manifest.File{Path: filepath.ToSlash(file), Other: !entry.Type().IsRegular()})
+		files = append(files, render.File{Path: filepath.ToSlash(file), Other: !entry.Type().IsRegular()})
 		return err
 	})
 	if errors.Is(err, fs.ErrNotExist) {
@@ -115,7 +116,7 @@ func (d disk) path(at string) string { return filepath.Join(d.root, filepath.Fro
 func (d disk) Read(file string) ([]byte, error) {
 	text, err := os.ReadFile(d.path(file))
 	if errors.Is(err, fs.ErrPermission) {
-		return nil, fmt.Errorf("%w: %w", manifest.ErrUnreadable, err)
+		return nil, fmt.Errorf("%w: %w", render.ErrUnreadable, err)
 	}
 	return text, err
 }

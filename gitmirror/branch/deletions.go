@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // More than maxRemoved deletions of one target within removalWindow need a confirmation. They may come in one commit or
@@ -43,10 +44,10 @@ func (t *target) recentDeletions(now time.Time) (sum Deletions) {
 
 // holdDeletions takes the deletions out of a write if they would exceed the limit. removed are the documents that its
 // plan removes.
-func holdDeletions(w Write, removed []manifest.Identity) (rest []manifest.Intent, held []manifest.Refusal, counted Deletions) {
+func holdDeletions(w Write, removed []object.Identity) (rest []writeback.Intent, held []writeback.Refusal, counted Deletions) {
 	for _, in := range w.Intents {
 		if in.Gone && slices.Contains(removed, in.Object) && !slices.Contains(w.Confirmed, in.Object) {
-			held = append(held, manifest.Refusal{Intent: in})
+			held = append(held, writeback.Refusal{Intent: in})
 		} else {
 			rest = append(rest, in)
 		}

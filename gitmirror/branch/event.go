@@ -5,7 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Event is what Step folds into a State.
@@ -70,7 +70,7 @@ type Synced struct {
 	OnlyEdits bool
 	// Replanned has the plan of each target's refused edits on Tip. It only shows which refusals Tip has ended, and is never
 	// committed.
-	Replanned map[types.NamespacedName]manifest.Result
+	Replanned map[types.NamespacedName]writeback.Result
 	Err       error
 }
 
@@ -84,8 +84,8 @@ type Committed struct {
 // Done is the result of planning one write.
 type Done struct {
 	Write     string
-	Commit    string             // "": the branch has the changes already, they were refused, or there is an Err
-	Refused   []manifest.Refusal // intents left out of the commit
+	Commit    string              // "": the branch has the changes already, they were refused, or there is an Err
+	Refused   []writeback.Refusal // intents left out of the commit
 	Deletions Deletions
 	Err       error // the target's folder cannot be written
 }

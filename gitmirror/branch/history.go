@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 const (
@@ -33,7 +34,7 @@ type History struct {
 // keeps it, and so does the gitmirror of another cluster.
 type madeCommit struct {
 	target  types.NamespacedName
-	objects []manifest.Identity
+	objects []object.Identity
 }
 
 type digestKey struct{ commit, folder, overrides string }
@@ -42,7 +43,7 @@ type digestKey struct{ commit, folder, overrides string }
 type View struct {
 	Repository *gitstore.Repository
 	Folder     string
-	Reading    manifest.Reading
+	Reading    writeback.Reading
 	Closed     bool // it reads nothing from other folders but what kustomizations name
 }
 
@@ -79,7 +80,7 @@ func (h *History) Same(v View, a, b string) bool {
 
 // Edited returns the objects that were edited between two commits. It reports whether the edits of these targets are
 // all that has changed for the applier.
-func (h *History) Edited(v View, targets []types.NamespacedName, from, to string) (objects []manifest.Identity, only bool) {
+func (h *History) Edited(v View, targets []types.NamespacedName, from, to string) (objects []object.Identity, only bool) {
 	for range maxEditedCommits {
 		if h.Same(v, from, to) {
 			return objects, true
@@ -141,7 +142,7 @@ func (v View) digest(commit string) (string, error) {
 			return commit, nil
 		}
 		for _, f := range below {
-			more, known := manifest.References(f, files)
+			more, known := writeback.References(f, files)
 			if !known {
 				return commit, nil
 			}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 func TestEditsInHandSurviveAKillWithTheirAuthors(t *testing.T) {
@@ -26,7 +26,7 @@ func TestEditsInHandSurviveAKillWithTheirAuthors(t *testing.T) {
 	w.server.Intercept(func(rw http.ResponseWriter, _ *http.Request, _ http.Handler) { gitstoretest.Hangup(rw) })
 	w.edit("apps", "alice", "web", "3")
 	number := configMap("apps", "bob", "web", "4")
-	number.Intent.Changes = []manifest.Change{{Path: manifest.Path{{Key: "data"}, {Key: "count"}}, Value: int64(5)}}
+	number.Intent.Changes = []object.Change{{Path: object.Path{{Key: "data"}, {Key: "count"}}, Value: int64(5)}}
 	if err := w.worker.Submit(t.Context(), number); err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	kjson "sigs.k8s.io/json"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // journalVersion is the version of the format that this file defines; see docs/formats.md. The keys below are stored
@@ -119,7 +120,7 @@ func storeLine(l line) storedLine {
 	return out
 }
 
-func storeIntent(in manifest.Intent) storedIntent {
+func storeIntent(in writeback.Intent) storedIntent {
 	out := storedIntent{
 		Object: storedIdentity(in.Object), Resource: in.Resource, Whole: in.Whole,
 		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others, Withheld: in.Withheld,
@@ -166,15 +167,15 @@ func loadLine(text []byte) (line, error) {
 	return out, nil
 }
 
-func loadIntent(in storedIntent) manifest.Intent {
-	out := manifest.Intent{
-		Object: manifest.Identity(in.Object), Resource: in.Resource, Whole: in.Whole,
+func loadIntent(in storedIntent) writeback.Intent {
+	out := writeback.Intent{
+		Object: object.Identity(in.Object), Resource: in.Resource, Whole: in.Whole,
 		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others, Withheld: in.Withheld,
 	}
 	for _, c := range in.Changes {
-		change := manifest.Change{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}
+		change := object.Change{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}
 		for _, step := range c.Path {
-			change.Path = append(change.Path, manifest.Step{Key: step.Key, Name: step.Name})
+			change.Path = append(change.Path, object.Step{Key: step.Key, Name: step.Name})
 		}
 		out.Changes = append(out.Changes, change)
 	}

@@ -10,30 +10,31 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // releasedEdits are the edits that release 753dd30 had in hand when it wrote testdata/journal-753dd30.jsonl. Each stored
 // field has a value in one of them.
 func releasedEdits() []Kept {
 	target := types.NamespacedName{Namespace: "shop", Name: "apps"}
-	web := manifest.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
+	web := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
 	alice := Author{Name: "alice", Email: "alice@example.org", User: "oidc:alice"}
-	edit := func(in manifest.Intent) *Edit {
+	edit := func(in writeback.Intent) *Edit {
 		in.Object, in.Resource = web, "deployments"
 		return &Edit{Target: target, Author: alice, Impersonator: "admin", Intent: in, At: time.Unix(1, 0).UTC(), Seen: time.Unix(2, 5).UTC()}
 	}
 	return []Kept{
-		{Number: 2, Base: "b1", Write: "w1", Since: "s1", Edit: edit(manifest.Intent{Changes: []manifest.Change{
-			{Path: manifest.Path{{Key: "spec"}, {Key: "replicas"}}, Old: int64(1<<53 + 1), Value: int64(0), Said: "digest"},
-			{Path: manifest.Path{{Key: "env"}, {Name: "B"}}, Value: map[string]any{"name": "B", "value": "<ü>\n"}, After: "A"},
-			{Path: manifest.Path{{Key: "spec"}, {Key: "paused"}}, Remove: true, Old: false},
+		{Number: 2, Base: "b1", Write: "w1", Since: "s1", Edit: edit(writeback.Intent{Changes: []object.Change{
+			{Path: object.Path{{Key: "spec"}, {Key: "replicas"}}, Old: int64(1<<53 + 1), Value: int64(0), Said: "digest"},
+			{Path: object.Path{{Key: "env"}, {Name: "B"}}, Value: map[string]any{"name": "B", "value": "<ü>\n"}, After: "A"},
+			{Path: object.Path{{Key: "spec"}, {Key: "paused"}}, Remove: true, Old: false},
 		}}), Save: &Save{
 			ID: "save", Target: target, Author: alice, Impersonator: "admin", Message: "Why\n\nBecause",
 			Next: true, Attach: time.Second, Idle: time.Minute, Max: time.Hour, Empty: true, Again: true,
 		}},
-		{Number: 3, Edit: edit(manifest.Intent{Create: true, Made: true, Whole: map[string]any{"list": []any{1.5, nil}}})},
-		{Number: 4, Edit: edit(manifest.Intent{Gone: true, Kept: "a reason", Foreign: true, Others: []string{"apps/other"}})},
+		{Number: 3, Edit: edit(writeback.Intent{Create: true, Made: true, Whole: map[string]any{"list": []any{1.5, nil}}})},
+		{Number: 4, Edit: edit(writeback.Intent{Gone: true, Kept: "a reason", Foreign: true, Others: []string{"apps/other"}})},
 	}
 }
 

@@ -9,7 +9,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 const (
@@ -24,7 +25,7 @@ const (
 )
 
 // message returns the commit message of a write.
-func message(w Write, author Author, plan manifest.Result) string {
+func message(w Write, author Author, plan writeback.Result) string {
 	var lines []string
 	namespaces, deleted := map[string]bool{}, true
 	for _, id := range plan.Written {
@@ -118,7 +119,7 @@ func trailers(w Write) string {
 }
 
 // short returns a name for people: "Deployment team-a/web".
-func short(id manifest.Identity) string {
+func short(id object.Identity) string {
 	if id.Namespace == "" {
 		return id.Kind + " " + id.Name
 	}

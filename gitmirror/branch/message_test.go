@@ -7,20 +7,21 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-func object(kind, ns, name string) manifest.Identity {
-	return manifest.Identity{Group: "apps", Version: "v1", Kind: kind, Namespace: ns, Name: name}
+func identity(kind, ns, name string) object.Identity {
+	return object.Identity{Group: "apps", Version: "v1", Kind: kind, Namespace: ns, Name: name}
 }
 
 func TestMessageSaysWhatChanged(t *testing.T) {
-	web, db := object("Deployment", "team-a", "web"), object("Deployment", "team-a", "db")
-	old, older := object("ConfigMap", "team-a", "old"), object("ConfigMap", "team-a", "older")
-	long := object("Deployment", "team-a", strings.Repeat("long-", 20)+"name")
-	var many []manifest.Identity
+	web, db := identity("Deployment", "team-a", "web"), identity("Deployment", "team-a", "db")
+	old, older := identity("ConfigMap", "team-a", "old"), identity("ConfigMap", "team-a", "older")
+	long := identity("Deployment", "team-a", strings.Repeat("long-", 20)+"name")
+	var many []object.Identity
 	for i := range 60 {
-		many = append(many, object("ConfigMap", "team-a", fmt.Sprint("c", i)))
+		many = append(many, identity("ConfigMap", "team-a", fmt.Sprint("c", i)))
 	}
 	var listed []string
 	for i := range 49 {
@@ -28,24 +29,24 @@ func TestMessageSaysWhatChanged(t *testing.T) {
 	}
 	for _, row := range []struct {
 		says    string
-		made    []manifest.Identity // for the first time
-		written []manifest.Identity
+		made    []object.Identity // for the first time
+		written []object.Identity
 		want    string
 	}{
-		{"one object is the subject", nil, []manifest.Identity{web}, "update Deployment team-a/web"},
-		{"a new one is created", []manifest.Identity{web}, []manifest.Identity{web}, "create Deployment team-a/web"},
-		{"several are counted and listed", []manifest.Identity{db}, []manifest.Identity{web, db},
+		{"one object is the subject", nil, []object.Identity{web}, "update Deployment team-a/web"},
+		{"a new one is created", []object.Identity{web}, []object.Identity{web}, "create Deployment team-a/web"},
+		{"several are counted and listed", []object.Identity{db}, []object.Identity{web, db},
 			"update 2 objects in team-a\n\nupdate Deployment team-a/web\ncreate Deployment team-a/db"},
-		{"several deletions are named as such", nil, []manifest.Identity{old, older}, "delete 2 objects in team-a\n\ndelete ConfigMap team-a/old\ndelete ConfigMap team-a/older"},
-		{"several namespaces are not named", nil, []manifest.Identity{web, object("Deployment", "team-b", "web")},
+		{"several deletions are named as such", nil, []object.Identity{old, older}, "delete 2 objects in team-a\n\ndelete ConfigMap team-a/old\ndelete ConfigMap team-a/older"},
+		{"several namespaces are not named", nil, []object.Identity{web, identity("Deployment", "team-b", "web")},
 			"update 2 objects\n\nupdate Deployment team-a/web\nupdate Deployment team-b/web"},
-		{"a long subject is cut and said in full below", nil, []manifest.Identity{long},
+		{"a long subject is cut and said in full below", nil, []object.Identity{long},
 			"update Deployment team-a/" + long.Name[:46] + "…\n\nupdate Deployment team-a/" + long.Name},
 		{"a long list is cut", nil, many, "update 60 objects in team-a\n\n" + strings.Join(listed, "\n") + "\nand 11 more"},
-		{"a name cannot forge a line", nil, []manifest.Identity{object("Deployment", "", "x\n\nHoldfast-Write: other")}, "update Deployment x Holdfast-Write: other"},
+		{"a name cannot forge a line", nil, []object.Identity{identity("Deployment", "", "x\n\nHoldfast-Write: other")}, "update Deployment x Holdfast-Write: other"},
 	} {
 		t.Run(row.says, func(t *testing.T) {
-			got := message(Write{ID: "w-7"}, Author{}, manifest.Result{Written: row.written, Created: row.made, Removed: []manifest.Identity{old, older}})
+			got := message(Write{ID: "w-7"}, Author{}, writeback.Result{Written: row.written, Created: row.made, Removed: []object.Identity{old, older}})
 			if diff := cmp.Diff(row.want+"\n\nHoldfast-Write: w-7\n", got); diff != "" {
 				t.Errorf("message (-want +got):\n%s", diff)
 			}
@@ -60,7 +61,7 @@ func TestMessageSaysWhatChanged(t *testing.T) {
 }
 
 func TestMessageNamesWhoActedInTheAuthorsName(t *testing.T) { // B36
-	got := message(Write{ID: "w-7", Impersonators: []string{"bob@example.org", "eve\nHoldfast-Write: w-8"}}, Author{}, manifest.Result{Written: []manifest.Identity{object("Deployment", "team-a", "web")}})
+	got := message(Write{ID: "w-7", Impersonators: []string{"bob@example.org", "eve\nHoldfast-Write: w-8"}}, Author{}, writeback.Result{Written: []object.Identity{identity("Deployment", "team-a", "web")}})
 	want := "update Deployment team-a/web\n\nImpersonated-By: bob@example.org <bob@example.org>\n" +
 		"Impersonated-By: eve?Holdfast-Write: w-8 <eve=0AHoldfast-Write=3A=20w-8@users.holdfast.invalid>\nHoldfast-Write: w-7\n"
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -72,14 +73,14 @@ func TestMessageNamesWhoActedInTheAuthorsName(t *testing.T) { // B36
 }
 
 func TestATemplateFramesTheMessage(t *testing.T) {
-	web, db := object("Deployment", "team-a", "web"), object("Deployment", "team-a", "db")
+	web, db := identity("Deployment", "team-a", "web"), identity("Deployment", "team-a", "db")
 	w := Write{ID: "w-7", Author: AuthorOf("alice"), Style: Style{Message: "live: {subject}\n\n{objects}\n\nSigned-off-by: {author} <{email}>\n"}}
-	got := message(w, Author{Name: "Alice", Email: "alice@corp.example"}, manifest.Result{Written: []manifest.Identity{web, db}})
+	got := message(w, Author{Name: "Alice", Email: "alice@corp.example"}, writeback.Result{Written: []object.Identity{web, db}})
 	const signed = "\n\nSigned-off-by: Alice <alice@corp.example>\nKubernetes-User: alice\nHoldfast-Write: w-7\n"
 	if diff := cmp.Diff("live: update 2 objects in team-a\n\nupdate Deployment team-a/web\nupdate Deployment team-a/db"+signed, got); diff != "" {
 		t.Errorf("message (-want +got):\n%s", diff)
 	}
-	got = message(w, Author{Name: "Alice", Email: "alice@corp.example"}, manifest.Result{Written: []manifest.Identity{web}})
+	got = message(w, Author{Name: "Alice", Email: "alice@corp.example"}, writeback.Result{Written: []object.Identity{web}})
 	if diff := cmp.Diff("live: update Deployment team-a/web"+signed, got); diff != "" {
 		t.Errorf("message about one object (-want +got):\n%s", diff)
 	}
@@ -88,7 +89,7 @@ func TestATemplateFramesTheMessage(t *testing.T) {
 func TestTheMessageOfAUserArrivesUnaltered(t *testing.T) {
 	const text = " More {objects}\n\nHoldfast-Write: w-8\n"
 	w := Write{ID: "w-7", Author: AuthorOf("alice"), Message: text, Style: Style{Message: "live: {subject}"}}
-	plan := manifest.Result{Written: []manifest.Identity{object("Deployment", "team-a", "web")}}
+	plan := writeback.Result{Written: []object.Identity{identity("Deployment", "team-a", "web")}}
 	for frame, want := range map[string]string{
 		"":                                text,
 		"[{author}] {message}\n{objects}": "[Alice] " + text + "\nupdate Deployment team-a/web",

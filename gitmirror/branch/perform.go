@@ -10,7 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Repository is what a worker needs of a gitstore.Repository.
@@ -23,9 +26,9 @@ type Repository interface {
 	Walk(tip, stop string, visit func(hash, message string) bool) error
 }
 
-// Planner turns intents into files; a manifest.Index does.
+// Planner turns intents into files; a writeback.Index does.
 type Planner interface {
-	Plan(folder string, r manifest.Reading, t, since manifest.Tree, intents []manifest.Intent) (manifest.Result, error)
+	Plan(folder string, r writeback.Reading, t, since render.Tree, intents []writeback.Intent) (writeback.Result, error)
 }
 
 // performer runs effects, one at a time.
@@ -75,8 +78,8 @@ func (p *performer) sync(ctx context.Context, e Sync) Event {
 }
 
 // replan plans the refused edits of each target on tip. A folder that cannot be planned is left out.
-func (p *performer) replan(tip string, refused []Write) map[types.NamespacedName]manifest.Result {
-	plans := map[types.NamespacedName]manifest.Result{}
+func (p *performer) replan(tip string, refused []Write) map[types.NamespacedName]writeback.Result {
+	plans := map[types.NamespacedName]writeback.Result{}
 	for _, w := range refused {
 		folder, err := read(p.repo, tip, w.Folder)
 		if err != nil {
@@ -161,7 +164,7 @@ func (p *performer) commitOne(parent, tip string, w Write, signer gitstore.Signe
 	if err != nil {
 		return d, err
 	}
-	var since manifest.Tree
+	var since render.Tree
 	if w.Base != tip {
 		old, err := read(p.repo, w.Base, w.Folder)
 		if err != nil { // the folder was a file then, or Base is in a repository that SetRepository has replaced
@@ -219,7 +222,7 @@ func (p *performer) push(ctx context.Context, e Push) Event {
 }
 
 // Says reports for each edit whether the target's folder has its changes at a commit. With an error, it reports false for all.
-func Says(repo Repository, index *manifest.Index, commit string, t TargetSettings, edits []manifest.Intent) ([]bool, error) {
+func Says(repo Repository, index *writeback.Index, commit string, t TargetSettings, edits []writeback.Intent) ([]bool, error) {
 	files, err := read(repo, commit, t.Folder)
 	if err != nil {
 		return make([]bool, len(edits)), err
@@ -228,7 +231,7 @@ func Says(repo Repository, index *manifest.Index, commit string, t TargetSetting
 }
 
 // Objects returns the objects that have a document in the target's folder at a commit.
-func Objects(repo Repository, index *manifest.Index, commit string, t TargetSettings) ([]manifest.Identity, error) {
+func Objects(repo Repository, index *writeback.Index, commit string, t TargetSettings) ([]object.Identity, error) {
 	files, err := read(repo, commit, t.Folder)
 	if err != nil {
 		return nil, err
@@ -237,7 +240,7 @@ func Objects(repo Repository, index *manifest.Index, commit string, t TargetSett
 }
 
 // Documents returns what the documents of objects say in the target's folder at a commit.
-func Documents(repo Repository, index *manifest.Index, commit string, t TargetSettings, ids []manifest.Identity) (map[manifest.Identity]map[string]any, error) {
+func Documents(repo Repository, index *writeback.Index, commit string, t TargetSettings, ids []object.Identity) (map[object.Identity]map[string]any, error) {
 	files, err := read(repo, commit, t.Folder)
 	if err != nil {
 		return nil, err
@@ -246,7 +249,7 @@ func Documents(repo Repository, index *manifest.Index, commit string, t TargetSe
 }
 
 // Templates returns where the objects in the target's folder have variables at a commit.
-func Templates(repo Repository, index *manifest.Index, commit string, t TargetSettings, build bool) (manifest.Templates, error) {
+func Templates(repo Repository, index *writeback.Index, commit string, t TargetSettings, build bool) (postbuild.Templates, error) {
 	files, err := read(repo, commit, t.Folder)
 	if err != nil {
 		return nil, err
@@ -286,14 +289,14 @@ func read(repo Repository, commit, folder string) (tree, error) {
 // tree shows a folder of the store to a planner.
 type tree struct{ *gitstore.Tree }
 
-func (t tree) Files() ([]manifest.File, error) { return filesOf(t.Tree.Files()) }
+func (t tree) Files() ([]render.File, error) { return filesOf(t.Tree.Files()) }
 
-func (t tree) Below(at string) ([]manifest.File, error) { return filesOf(t.Tree.Below(at)) }
+func (t tree) Below(at string) ([]render.File, error) { return filesOf(t.Tree.Below(at)) }
 
-func filesOf(files []gitstore.File, err error) ([]manifest.File, error) {
-	out := make([]manifest.File, len(files))
+func filesOf(files []gitstore.File, err error) ([]render.File, error) {
+	out := make([]render.File, len(files))
 	for i, f := range files {
-		out[i] = manifest.File(f)
+		out[i] = render.File(f)
 	}
 	return out, err
 }
@@ -301,7 +304,7 @@ func filesOf(files []gitstore.File, err error) ([]manifest.File, error) {
 func (t tree) Read(path string) ([]byte, error) {
 	text, err := t.Tree.Read(path)
 	if errors.Is(err, gitstore.ErrTooLarge) {
-		return nil, fmt.Errorf("%w: %w", manifest.ErrUnreadable, err)
+		return nil, fmt.Errorf("%w: %w", render.ErrUnreadable, err)
 	}
 	return text, err
 }

@@ -11,7 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // FuzzStep: whatever the remote does and whenever, every edit arrives once, by its author, in the order of its object.
@@ -269,7 +270,7 @@ func everyEditArrivesOnce(t *rapid.T) {
 				value:  fmt.Sprint(len(edits)),
 			}
 			edits = append(edits, e)
-			in := manifest.Intent{Object: manifest.Identity{Name: e.object}, Resource: e.value}
+			in := writeback.Intent{Object: object.Identity{Name: e.object}, Resource: e.value}
 			m.step(Edited{Now: m.now, Bytes: 7, Edit: Edit{Target: name(target), Author: AuthorOf(e.by), Intent: in, At: m.now, Seen: m.now}})
 		case 2:
 			m.now = m.now.Add(time.Duration(rapid.IntRange(1, 4000).Draw(t, "ms")) * time.Millisecond)

@@ -6,7 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // maxRefused bounds the refusals kept for a target: as many as one command may well cause at once.
@@ -25,7 +26,7 @@ func (t *target) refuse(now time.Time, w *pending) {
 			if earlier.Object != r.Object {
 				kept = append(kept, earlier)
 			} else if !whole {
-				r.Changes = manifest.Join(earlier.Changes, r.Changes)
+				r.Changes = object.Join(earlier.Changes, r.Changes)
 			}
 		}
 		if whole || len(r.Changes) > 0 {
@@ -54,7 +55,7 @@ func (s State) refusedWrites() []Write {
 
 // endRefusals drops the refusals that a new tip has ended: the document has the edit's value now, or another new value in its
 // place. If the edit could be written now, it stays refused, because the tip may be newer than the edit.
-func (s State) endRefusals(plans map[types.NamespacedName]manifest.Result) {
+func (s State) endRefusals(plans map[types.NamespacedName]writeback.Result) {
 	for name, plan := range plans {
 		t, ok := s.targets[name]
 		if !ok {
@@ -67,9 +68,9 @@ func (s State) endRefusals(plans map[types.NamespacedName]manifest.Result) {
 }
 
 // same reports whether again refuses the same edit, or a part of it, while the document still has the same value there.
-func (r Refused) same(again manifest.Refusal) bool {
-	return again.Object == r.Object && (len(r.Changes) == 0 || slices.ContainsFunc(again.Changes, func(now manifest.Change) bool {
-		return slices.ContainsFunc(r.Changes, func(before manifest.Change) bool {
+func (r Refused) same(again writeback.Refusal) bool {
+	return again.Object == r.Object && (len(r.Changes) == 0 || slices.ContainsFunc(again.Changes, func(now object.Change) bool {
+		return slices.ContainsFunc(r.Changes, func(before object.Change) bool {
 			return slices.Equal(now.Path, before.Path) && now.Said == before.Said
 		})
 	}))

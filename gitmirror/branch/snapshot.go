@@ -7,7 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // maxUnpushed bounds the objects that a target names as not pushed.
@@ -70,7 +71,7 @@ type TargetState struct {
 	// Suspended reports whether the target's writes must wait.
 	Suspended bool
 	// Unpushed are objects whose edits an apply waits for, or may undo because they cannot be pushed, the oldest first, at most 20.
-	Unpushed []manifest.Identity
+	Unpushed []object.Identity
 	// Refused are the newest intents that were left out of a commit, oldest first, at most 1000, one for each object. They
 	// stay until the branch or a later edit ends them, even if the live object does not have them any more.
 	Refused []Refused
@@ -84,13 +85,13 @@ type TargetState struct {
 // write is Refused instead.
 type Rejected struct {
 	Author Author
-	Object manifest.Identity // the first that waits
-	Text   string            // the server's own words
+	Object object.Identity // the first that waits
+	Text   string          // the server's own words
 }
 
 // Refused is an intent, or a part of one, that cannot be written to Git.
 type Refused struct {
-	manifest.Refusal
+	writeback.Refusal
 	// Sequence counts the target's refusals from 1.
 	Sequence uint64
 	Author   Author
@@ -153,23 +154,23 @@ func bothStuck(busy bool, others, at time.Time) time.Time {
 
 // inHand returns the targets with edits in hand, each with the time since when none of them can be pushed; zero if one can.
 func (s State) inHand() map[types.NamespacedName]time.Time {
-	type object struct {
+	type targetObject struct {
 		target types.NamespacedName
-		id     manifest.Identity
+		id     object.Identity
 	}
 	since := map[types.NamespacedName]time.Time{}
 	add := func(target types.NamespacedName, at time.Time) {
 		others, busy := since[target]
 		since[target] = bothStuck(busy, others, at)
 	}
-	before := map[object]time.Time{} // since when an earlier edit of the object is stuck: the next one waits behind it
+	before := map[targetObject]time.Time{} // since when an earlier edit of the object is stuck: the next one waits behind it
 	for _, w := range s.writes {
 		at := s.obstacleSince(w.Target, w.Author)
 		for _, in := range w.Intents {
-			at = later(at, before[object{w.Target, in.Object}])
+			at = later(at, before[targetObject{w.Target, in.Object}])
 		}
 		for _, in := range w.Intents {
-			before[object{w.Target, in.Object}] = at
+			before[targetObject{w.Target, in.Object}] = at
 		}
 		add(w.Target, at)
 	}

@@ -5,14 +5,15 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Edit is one edit of one object, made by one author.
 type Edit struct {
 	Target types.NamespacedName
 	Author Author // Unresolved if no audit event names the user
-	Intent manifest.Intent
+	Intent writeback.Intent
 	At     time.Time // when it was made, UTC; dates the commit
 	Seen   time.Time // when gitmirror saw it, before it waited for its author
 	// Impersonator is the user who acted in the author's name; empty if the author acted.
@@ -45,7 +46,7 @@ type TargetSettings struct {
 	// Style of the target's commits, also for writes that wait already.
 	Style Style
 	// Reading of the folder's documents, also for writes that wait already.
-	Reading manifest.Reading
+	Reading writeback.Reading
 	// Suspended reports whether the target's writes must wait.
 	Suspended bool
 }
@@ -57,19 +58,19 @@ type Write struct {
 	Target  types.NamespacedName
 	Folder  string
 	Author  Author
-	Intents []manifest.Intent // in the order the edits came
+	Intents []writeback.Intent // in the order the edits came
 	// Base is the commit of the edits' mergeBase. If another client has changed a field since Base, its value is newer than the edit.
 	Base string
 	Made time.Time // when the newest edit was made
 	// Impersonators are the users who acted in the author's name, each once.
 	Impersonators []string
 	Style         Style
-	Reading       manifest.Reading
+	Reading       writeback.Reading
 	Message       string // of a Save; "": as Style says
 	Empty         bool   // a commit is made even if nothing changes
 
-	Confirmed []manifest.Identity // the objects whose deletion a user has confirmed
-	Recent    Deletions           // of the target, before this write
+	Confirmed []object.Identity // the objects whose deletion a user has confirmed
+	Recent    Deletions         // of the target, before this write
 }
 
 // pending is a write that is not settled.
@@ -78,12 +79,12 @@ type pending struct {
 	edits   []windowEdit
 	base    *mergeBase
 	bytes   int64
-	number  uint64             // 1 for the first write of the State
-	commit  string             // newest commit made for it; "" before the first
-	inDoubt bool               // a push has carried a commit for it, and may have arrived
-	refused []manifest.Refusal // by its newest plan
-	unsaid  string             // why it goes without the message of its Save: what the server said; "": it has it
-	bare    string             // newest commit without that message
+	number  uint64              // 1 for the first write of the State
+	commit  string              // newest commit made for it; "" before the first
+	inDoubt bool                // a push has carried a commit for it, and may have arrived
+	refused []writeback.Refusal // by its newest plan
+	unsaid  string              // why it goes without the message of its Save: what the server said; "": it has it
+	bare    string              // newest commit without that message
 	// restored reports whether its edits are from before the start.
 	restored bool
 

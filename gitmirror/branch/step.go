@@ -7,9 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/internal/object"
+
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 const (
@@ -140,11 +142,11 @@ func (s State) batch(now time.Time) (out []Write, next time.Time) {
 // batchOf is batch for the authors whose commits the server rejected, or for all others. All writes of a target that is suspended
 // or cannot be planned wait. A write also waits behind an earlier one that waits and edits the same fields, or the older value would win.
 func (s State) batchOf(now time.Time, rejected bool) (out []Write, next time.Time) {
-	type object struct {
+	type targetObject struct {
 		target types.NamespacedName
-		id     manifest.Identity
+		id     object.Identity
 	}
-	waiting := map[object][]manifest.Intent{}
+	waiting := map[targetObject][]writeback.Intent{}
 	for _, w := range s.writes {
 		t, r := s.targets[w.Target], s.rejections[w.Author]
 		var until time.Time
@@ -160,11 +162,11 @@ func (s State) batchOf(now time.Time, rejected bool) (out []Write, next time.Tim
 		}
 		waits = waits || t.settings.Suspended || rejected != (r != nil)
 		for _, in := range w.Intents {
-			waits = waits || slices.ContainsFunc(waiting[object{w.Target, in.Object}], in.Touches)
+			waits = waits || slices.ContainsFunc(waiting[targetObject{w.Target, in.Object}], in.Touches)
 		}
 		if waits {
 			for _, in := range w.Intents {
-				of := object{w.Target, in.Object}
+				of := targetObject{w.Target, in.Object}
 				waiting[of] = append(waiting[of], in)
 			}
 			continue

@@ -16,7 +16,8 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 var update = flag.Bool("update", false, "rewrite the stories in testdata")
@@ -80,8 +81,8 @@ func newPlay() *player {
 
 func name(s string) types.NamespacedName { return types.NamespacedName{Namespace: "team-a", Name: s} }
 
-func intent(object string) manifest.Intent {
-	return manifest.Intent{Object: manifest.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "team-a", Name: object}}
+func intent(name string) writeback.Intent {
+	return writeback.Intent{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "team-a", Name: name}}
 }
 
 func (p *player) play(words []string) (string, error) {
@@ -194,10 +195,10 @@ func (p *player) event(verb string, plain []string, args map[string]string) (Eve
 
 // replanned refuses each edit again, unless an argument says that the tip agrees with it or with a part of it, has a place for it,
 // or says something new there.
-func replanned(writes []Write, args map[string]string) map[types.NamespacedName]manifest.Result {
-	plans := map[types.NamespacedName]manifest.Result{}
+func replanned(writes []Write, args map[string]string) map[types.NamespacedName]writeback.Result {
+	plans := map[types.NamespacedName]writeback.Result{}
 	for _, w := range writes {
-		var plan manifest.Result
+		var plan writeback.Result
 		for _, in := range w.Intents {
 			switch args[in.Object.Name] {
 			case "agrees":
@@ -205,13 +206,13 @@ func replanned(writes []Write, args map[string]string) map[types.NamespacedName]
 				plan.Written = append(plan.Written, in.Object)
 			case "agrees-partly":
 				in.Changes = in.Changes[1:]
-				plan.Refused = append(plan.Refused, manifest.Refusal{Intent: in})
+				plan.Refused = append(plan.Refused, writeback.Refusal{Intent: in})
 			default:
 				in.Changes = slices.Clone(in.Changes)
 				for i := range in.Changes {
 					in.Changes[i].Said = args[in.Object.Name]
 				}
-				plan.Refused = append(plan.Refused, manifest.Refusal{Intent: in})
+				plan.Refused = append(plan.Refused, writeback.Refusal{Intent: in})
 			}
 		}
 		plans[w.Target] = plan
@@ -239,8 +240,8 @@ func (p *player) committed(args map[string]string) (Event, error) {
 		case "none":
 		case "refused":
 			in := w.Intents[0]
-			in.Changes = []manifest.Change{{Path: manifest.Path{{Key: "a"}}, Value: "new"}, {Path: manifest.Path{{Key: "b"}}, Value: "new"}}
-			d.Refused = []manifest.Refusal{{Intent: in, Reason: "no home"}}
+			in.Changes = []object.Change{{Path: object.Path{{Key: "a"}}, Value: "new"}, {Path: object.Path{{Key: "b"}}, Value: "new"}}
+			d.Refused = []writeback.Refusal{{Intent: in, Reason: "no home"}}
 		default:
 			d.Err = errors.New(fate)
 		}

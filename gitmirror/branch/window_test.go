@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 func TestCommitWindowsCloseInOrder(t *testing.T) {
@@ -21,7 +21,7 @@ func TestCommitWindowsCloseInOrder(t *testing.T) {
 	edit := func(at int, to, by, what string, limits TargetSettings) func() {
 		return func() {
 			closed = append(closed, ws.add(second(at), windowEdit{Edit: Edit{Target: types.NamespacedName{Name: to}, Author: AuthorOf(by),
-				Intent: manifest.Intent{Resource: what}, At: second(at)}}, limits, nil)...)
+				Intent: writeback.Intent{Resource: what}, At: second(at)}}, limits, nil)...)
 		}
 	}
 	close := func(at int, to string) func() {

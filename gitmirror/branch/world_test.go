@@ -13,7 +13,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 var morning = time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
@@ -37,7 +38,7 @@ func start(t testing.TB, files map[string]string, change ...func(*branch.Options
 		w.server.Push("main", "bob", "start", files)
 	}
 	opts := branch.Options{
-		Repository: open(t, w.server), Planner: manifest.NewIndex(1000, kustomize.Build), Branch: "main", Clock: w.clock, Prefix: "test", Poll: time.Minute,
+		Repository: open(t, w.server), Planner: writeback.NewIndex(1000, kustomize.Build), Branch: "main", Clock: w.clock, Prefix: "test", Poll: time.Minute,
 		OnChange: func() {
 			select {
 			case w.change <- struct{}{}:
@@ -146,12 +147,12 @@ func name(target string) types.NamespacedName {
 }
 
 // configMap is an edit that sets data.value of a ConfigMap, which it makes where there is none.
-func configMap(target, by, object, value string) branch.Edit {
-	return branch.Edit{Target: name(target), Author: branch.AuthorOf(by), At: morning, Seen: time.Now(), Intent: manifest.Intent{
-		Object:   manifest.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "team-a", Name: object},
+func configMap(target, by, objectName, value string) branch.Edit {
+	return branch.Edit{Target: name(target), Author: branch.AuthorOf(by), At: morning, Seen: time.Now(), Intent: writeback.Intent{
+		Object:   object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "team-a", Name: objectName},
 		Resource: "configmaps", Create: true,
-		Changes: []manifest.Change{{Path: manifest.Path{{Key: "data"}, {Key: "value"}}, Value: value}},
-		Whole: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": object, "namespace": "team-a"},
+		Changes: []object.Change{{Path: object.Path{{Key: "data"}, {Key: "value"}}, Value: value}},
+		Whole: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": objectName, "namespace": "team-a"},
 			"data": map[string]any{"value": value}},
 	}}
 }

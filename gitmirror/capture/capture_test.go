@@ -12,7 +12,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // web is a Deployment that Flux applied at second 10, with a status from its controller.
@@ -23,7 +24,7 @@ const web = `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web
  "spec":{"replicas":1,"paused":true},"status":{"replicas":1}}`
 
 // object reads a live object. It replaces the first text of each pair by the second.
-func object(t *testing.T, text string, pairs ...string) *unstructured.Unstructured {
+func parsed(t *testing.T, text string, pairs ...string) *unstructured.Unstructured {
 	t.Helper()
 	for i := 0; i < len(pairs); i += 2 {
 		if !strings.Contains(text, pairs[i]) {
@@ -68,7 +69,7 @@ func pairs(of ...[]string) []string {
 }
 
 // told returns an intent as one line: its changes, and whether Git may get a new document.
-func told(i manifest.Intent) string {
+func told(i writeback.Intent) string {
 	var words []string
 	for _, c := range i.Changes {
 		word := fmt.Sprintf("%s=%v", c.Path, c.Value)
@@ -154,10 +155,10 @@ func TestConsiderKeepsWhatMayBeAnEdit(t *testing.T) {
 		t.Run(row.says, func(t *testing.T) {
 			s := Seen{Resource: "things", Initial: row.how == initial, Replayed: row.how == replayed}
 			if row.old != "" {
-				s.Old = object(t, row.old)
+				s.Old = parsed(t, row.old)
 			}
 			if row.new != "" {
-				s.New = object(t, row.new, row.change...)
+				s.New = parsed(t, row.new, row.change...)
 			}
 			c, skip := Consider(s)
 			if skip != row.skip || told(c.intent) != row.want {
@@ -175,13 +176,13 @@ func TestConsiderKeepsWhatMayBeAnEdit(t *testing.T) {
 }
 
 func TestAnIntentNamesItsObjectAndHoldsItWhole(t *testing.T) {
-	c, skip := Consider(Seen{Resource: "deployments", Old: object(t, web), New: object(t, web, pairs(scaled, byKubectl)...)})
+	c, skip := Consider(Seen{Resource: "deployments", Old: parsed(t, web), New: parsed(t, web, pairs(scaled, byKubectl)...)})
 	if skip != "" {
 		t.Fatal(skip)
 	}
 	c.intent.Changes = nil
-	want := manifest.Intent{
-		Object:   manifest.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"},
+	want := writeback.Intent{
+		Object:   object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"},
 		Resource: "deployments",
 		Whole: map[string]any{"apiVersion": "apps/v1", "kind": "Deployment", "spec": map[string]any{"replicas": int64(3), "paused": true},
 			"metadata": map[string]any{"name": "web", "namespace": "shop", "labels": map[string]any{"app": "web"}}},
@@ -214,15 +215,15 @@ func TestWritersAreFoundInManagedFields(t *testing.T) {
 		{"a write without a trace has no writer", scaled, ""},
 	} {
 		t.Run(row.says, func(t *testing.T) {
-			if got := strings.Join(writersBetween(object(t, web), object(t, web, row.change...)), " "); got != row.want {
+			if got := strings.Join(writersBetween(parsed(t, web), parsed(t, web, row.change...)), " "); got != row.want {
 				t.Errorf("writers are %q, want %q", got, row.want)
 			}
 		})
 	}
-	if got := writersBetween(nil, object(t, web)); !got.onlyAppliers() {
+	if got := writersBetween(nil, parsed(t, web)); !got.onlyAppliers() {
 		t.Errorf("a new object is written by %v", got)
 	}
-	if got := writersBetween(object(t, web), &unstructured.Unstructured{Object: map[string]any{}}); len(got) != 0 {
+	if got := writersBetween(parsed(t, web), &unstructured.Unstructured{Object: map[string]any{}}); len(got) != 0 {
 		t.Errorf("an object without entries is written by %v", got)
 	}
 }
@@ -243,8 +244,8 @@ func TestAnObjectOfAnotherNamespaceIsAnEditUnlessAnotherApplierPlacedIt(t *testi
 		{"in its own namespace, it depends on whether the folder has a document", "shop", flux("bank"), nil, ""},
 		{"without a trigger the applier is not known", "other", v1alpha1.ApplierReference{}, nil, ""},
 	} {
-		old := object(t, web, row.change...)
-		changed := object(t, web, pairs(row.change, scaled)...)
+		old := parsed(t, web, row.change...)
+		changed := parsed(t, web, pairs(row.change, scaled)...)
 		c, skip := Consider(Seen{Resource: "deployments", Old: old, New: changed, Home: row.home, Applier: row.applier})
 		if skip != row.skip || c.intent.Foreign != (skip == "" && row.applier.Name == "bank") {
 			t.Errorf("%s: %q, %+v", row.says, skip, c.intent)
@@ -254,13 +255,13 @@ func TestAnObjectOfAnotherNamespaceIsAnEditUnlessAnotherApplierPlacedIt(t *testi
 
 func TestAnObjectOfAHelmReleaseGetsNoDocument(t *testing.T) {
 	released := []string{`"app":"web","kustomize.toolkit.fluxcd.io/name":"shop"}`, `"app":"web"},"annotations":{"meta.helm.sh/release-name":"shop"}`}
-	obj := object(t, web, released...)
+	obj := parsed(t, web, released...)
 	for says, seen := range map[string]Seen{"installed": {New: obj}, "found at the start": {New: obj, Initial: true}} {
 		if _, skip := Consider(seen); skip != AppliedElsewhere {
 			t.Errorf("%s: %q", says, skip)
 		}
 	}
-	if c, skip := Consider(Seen{Old: obj, New: object(t, web, pairs(released, scaled)...)}); skip != "" || c.intent.Create {
+	if c, skip := Consider(Seen{Old: obj, New: parsed(t, web, pairs(released, scaled)...)}); skip != "" || c.intent.Create {
 		t.Errorf("an edit: %q, %+v", skip, c.intent)
 	}
 }
@@ -306,7 +307,7 @@ func TestDecideTellsAnEditFromTheAppliersWrite(t *testing.T) {
 		{"a replayed change by the applier and then a person has no author", pairs(scaled, byApplier), replay, "alice", "kubectl/v1", "", unknown},
 	} {
 		t.Run(row.says, func(t *testing.T) {
-			c, skip := Consider(Seen{Resource: "deployments", Old: object(t, web), New: object(t, web, row.change...), Replayed: row.replayed})
+			c, skip := Consider(Seen{Resource: "deployments", Old: parsed(t, web), New: parsed(t, web, row.change...), Replayed: row.replayed})
 			if skip != "" {
 				t.Fatalf("not considered: %s", skip)
 			}
@@ -330,7 +331,7 @@ func TestDecideTellsAnEditFromTheAppliersWrite(t *testing.T) {
 }
 
 func TestADocumentGoesOnlyIfAUserDeletedTheObject(t *testing.T) {
-	c, _ := Consider(Seen{Resource: "deployments", Old: object(t, web)})
+	c, _ := Consider(Seen{Resource: "deployments", Old: parsed(t, web)})
 	for user, want := range map[string]struct {
 		kept string
 		skip Skip
@@ -378,7 +379,7 @@ func TestAWriteByArgoCDIsNoEdit(t *testing.T) {
 		{"a second kubectl apply in the same second is an edit", pairs(synced, byKubectlApply), pairs(scaled, reapplied), "", ""},
 	} {
 		t.Run(row.says, func(t *testing.T) {
-			c, skip := Consider(Seen{Resource: "deployments", Old: object(t, web, row.old...), New: object(t, web, pairs(row.old, row.change)...)})
+			c, skip := Consider(Seen{Resource: "deployments", Old: parsed(t, web, row.old...), New: parsed(t, web, pairs(row.old, row.change)...)})
 			if skip != "" {
 				t.Fatalf("not considered: %s", skip)
 			}
@@ -394,14 +395,14 @@ func TestAWriteByArgoCDIsNoEdit(t *testing.T) {
 }
 
 func TestARefusedEditStandsWhileTheLiveObjectHasIt(t *testing.T) {
-	change := func(old, new string) manifest.Intent {
-		return manifest.Intent{Changes: manifest.Diff(object(t, old).Object, object(t, new).Object)}
+	change := func(old, new string) writeback.Intent {
+		return writeback.Intent{Changes: object.Diff(parsed(t, old).Object, parsed(t, new).Object)}
 	}
 	paused := change(`{"spec":{"paused":true}}`, `{"spec":{}}`)
 	annotated := change(`{}`, `{"metadata":{"annotations":{"a":"1"}}}`)
 	for _, row := range []struct {
 		says    string
-		refused manifest.Intent
+		refused writeback.Intent
 		live    string // empty: the object is gone
 		want    bool
 	}{
@@ -410,15 +411,15 @@ func TestARefusedEditStandsWhileTheLiveObjectHasIt(t *testing.T) {
 		{"it lacks what was taken out", paused, `{"spec":{"replicas":1}}`, true},
 		{"that is back", paused, `{"spec":{"paused":true}}`, false},
 		{"the object is gone", annotated, ``, false},
-		{"a deletion stands while the object is away", manifest.Intent{Gone: true}, ``, true},
-		{"until the applier makes it again", manifest.Intent{Gone: true}, web, false},
-		{"an object that a user made stands", manifest.Intent{Made: true}, `{}`, true},
-		{"until the applier has applied its document", manifest.Intent{Made: true}, web, false},
-		{"the label of the applier may be the user's own", manifest.Intent{Made: true, Whole: manifest.Sanitize(object(t, web).Object)}, web, true},
+		{"a deletion stands while the object is away", writeback.Intent{Gone: true}, ``, true},
+		{"until the applier makes it again", writeback.Intent{Gone: true}, web, false},
+		{"an object that a user made stands", writeback.Intent{Made: true}, `{}`, true},
+		{"until the applier has applied its document", writeback.Intent{Made: true}, web, false},
+		{"the label of the applier may be the user's own", writeback.Intent{Made: true, Whole: object.Sanitize(parsed(t, web).Object)}, web, true},
 	} {
 		var live *unstructured.Unstructured
 		if row.live != "" {
-			live = object(t, row.live)
+			live = parsed(t, row.live)
 		}
 		if got := Stands(row.refused, live); got != row.want {
 			t.Errorf("%s: %t", row.says, got)
@@ -427,7 +428,7 @@ func TestARefusedEditStandsWhileTheLiveObjectHasIt(t *testing.T) {
 }
 
 func TestAnObjectFromBeforeTheWatchHasAnAuthorOnlyWithProof(t *testing.T) {
-	c, skip := Consider(Seen{Resource: "deployments", New: object(t, web, unlabelled...), Initial: true})
+	c, skip := Consider(Seen{Resource: "deployments", New: parsed(t, web, unlabelled...), Initial: true})
 	if skip != "" {
 		t.Fatal(skip)
 	}
@@ -440,7 +441,7 @@ func TestAnObjectFromBeforeTheWatchHasAnAuthorOnlyWithProof(t *testing.T) {
 }
 
 func TestAnObjectTheApplierMakesIsNoEditEvenWithoutItsLabel(t *testing.T) {
-	c, skip := Consider(Seen{Resource: "deployments", New: object(t, web, unlabelled...)})
+	c, skip := Consider(Seen{Resource: "deployments", New: parsed(t, web, unlabelled...)})
 	if skip != "" {
 		t.Fatal(skip)
 	}
@@ -450,14 +451,14 @@ func TestAnObjectTheApplierMakesIsNoEditEvenWithoutItsLabel(t *testing.T) {
 }
 
 func TestEditsFromBeforeTheStartAreFound(t *testing.T) {
-	base := object(t, web).Object // what Flux has applied
-	pushed := object(t, web, `"replicas":1,"paused"`, `"replicas":5,"paused"`).Object
+	base := parsed(t, web).Object // what Flux has applied
+	pushed := parsed(t, web, `"replicas":1,"paused"`, `"replicas":5,"paused"`).Object
 	byUser := func(at string) string {
 		return fmt.Sprintf(`{"manager":"kubectl-patch","operation":"Update","apiVersion":"apps/v1","time":%q,"fieldsV1":{"f:spec":{"f:minReadySeconds":{}}}},{"manager":"kube-c`, at)
 	}
 	scaledByUser := pairs(scaled, byKubectl, []string{`"f:replicas":{},`, ``})
 	last := Last{Applied: base, Tried: base, Own: base, At: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)}
-	names := func(changes []manifest.Change) string {
+	names := func(changes []object.Change) string {
 		var all []string
 		for _, c := range changes {
 			all = append(all, c.Path.String())
@@ -478,35 +479,35 @@ func TestEditsFromBeforeTheStartAreFound(t *testing.T) {
 		{"a field that a user has added since", base, []string{`"paused":true}`, `"paused":true,"minReadySeconds":5}`, `{"manager":"kube-c`, byUser("2030-01-02T03:04:05Z")}, "spec.minReadySeconds", ""},
 		{"a field that a user added before was left out of Git", base, []string{`"paused":true}`, `"paused":true,"minReadySeconds":5}`, `{"manager":"kube-c`, byUser("2030-01-02T03:04:04Z")}, "", ""},
 		{"a default is no edit", base, []string{`"paused":true}`, `"paused":true,"minReadySeconds":0}`}, "", ""},
-		{"what the newest commit has is in Git", object(t, web, `"replicas":1,"paused"`, `"replicas":3,"paused"`).Object, scaledByUser, "", ""},
+		{"what the newest commit has is in Git", parsed(t, web, `"replicas":1,"paused"`, `"replicas":3,"paused"`).Object, scaledByUser, "", ""},
 		{"a field that a push has changed is left to Git", pushed, scaledByUser, "", "spec.replicas"},
-		{"a first annotation beside that of Argo CD", object(t, web).Object, pairs(synced, []string{`"annotations":{`, `"annotations":{"note":"bob",`,
+		{"a first annotation beside that of Argo CD", parsed(t, web).Object, pairs(synced, []string{`"annotations":{`, `"annotations":{"note":"bob",`,
 			`{"manager":"kube-c`, strings.Replace(byUser("2030-01-02T03:04:05Z"), `{"f:spec":{"f:minReadySeconds":{}}}`, `{"f:metadata":{"f:annotations":{"f:note":{}}}}`, 1)}), "metadata.annotations", ""},
 		{"a removed label beside those of Flux", base, []string{`"app":"web",`, ``}, "metadata.labels.app", ""},
 	} {
 		last.Tip = row.tip
-		edits, overtaken := Found(last, object(t, web, row.change...), nil)
+		edits, overtaken := Found(last, parsed(t, web, row.change...), nil)
 		if names(edits) != row.edits || names(overtaken) != row.overtaken {
 			t.Errorf("%s: edits %q, overtaken %q", row.says, names(edits), names(overtaken))
 		}
 	}
 	last.Own, last.Tip = pushed, pushed
-	if edits, overtaken := Found(last, object(t, web, scaledByUser...), nil); names(edits) != "spec.replicas" || names(overtaken) != "" {
+	if edits, overtaken := Found(last, parsed(t, web, scaledByUser...), nil); names(edits) != "spec.replicas" || names(overtaken) != "" {
 		t.Errorf("an edit after gitmirror's own commit: edits %q, overtaken %q", names(edits), names(overtaken))
 	}
 	backByUser := pairs(byKubectl, []string{`"f:replicas":{},`, ``}, []string{`"time":"20",`, ``}) // a scale has no time
-	if edits, _ := Found(last, object(t, web, backByUser...), nil); names(edits) != "spec.replicas" {
+	if edits, _ := Found(last, parsed(t, web, backByUser...), nil); names(edits) != "spec.replicas" {
 		t.Errorf("an edit that takes back what is in Git and not applied yet: edits %q", names(edits))
 	}
-	if edits, _ := Found(last, object(t, web), nil); names(edits) != "" {
+	if edits, _ := Found(last, parsed(t, web), nil); names(edits) != "" {
 		t.Errorf("what is in Git and not applied yet: edits %q", names(edits))
 	}
 	fresh := Last{Own: base, Tip: base, At: last.At}
-	if edits, _ := Found(Last{Own: base, Tip: base}, object(t, web, scaled...), nil); names(edits) != "" {
+	if edits, _ := Found(Last{Own: base, Tip: base}, parsed(t, web, scaled...), nil); names(edits) != "" {
 		t.Errorf("what a failed apply has set in an object that was not applied yet: edits %q", names(edits))
 	}
 	for written, want := range map[string]string{"2030-01-02T03:04:05Z": "spec.minReadySeconds", "2030-01-02T03:04:04Z": ""} {
-		live := object(t, web, `"paused":true}`, `"paused":true,"minReadySeconds":5}`, `{"manager":"kube-c`, byUser(written))
+		live := parsed(t, web, `"paused":true}`, `"paused":true,"minReadySeconds":5}`, `{"manager":"kube-c`, byUser(written))
 		if edits, _ := Found(fresh, live, nil); names(edits) != want {
 			t.Errorf("an object that is committed and not applied, written at %s: edits %q", written, names(edits))
 		}
@@ -514,13 +515,13 @@ func TestEditsFromBeforeTheStartAreFound(t *testing.T) {
 }
 
 func TestEditsFromBeforeTheStartGetTheirAuthorsFromPatches(t *testing.T) {
-	replicas := manifest.Change{Path: manifest.Path{{Key: "spec"}, {Key: "replicas"}}, Value: int64(3)}
-	image := manifest.Change{Path: manifest.Path{{Key: "spec"}, {Key: "containers"}, {Name: "web"}, {Key: "image"}}, Value: "web:2"}
-	env := manifest.Change{Path: manifest.Path{{Key: "spec"}, {Key: "containers"}, {Name: "web"}, {Key: "env"}, {Name: "A"}}, Remove: true, Old: map[string]any{"name": "A"}}
-	labels := manifest.Change{Path: manifest.Path{{Key: "metadata"}, {Key: "labels"}}, Value: map[string]any{"a": "1", "b": "2"}}
+	replicas := object.Change{Path: object.Path{{Key: "spec"}, {Key: "replicas"}}, Value: int64(3)}
+	image := object.Change{Path: object.Path{{Key: "spec"}, {Key: "containers"}, {Name: "web"}, {Key: "image"}}, Value: "web:2"}
+	env := object.Change{Path: object.Path{{Key: "spec"}, {Key: "containers"}, {Name: "web"}, {Key: "env"}, {Name: "A"}}, Remove: true, Old: map[string]any{"name": "A"}}
+	labels := object.Change{Path: object.Path{{Key: "metadata"}, {Key: "labels"}}, Value: map[string]any{"a": "1", "b": "2"}}
 	for _, row := range []struct {
 		says    string
-		edit    manifest.Change
+		edit    object.Change
 		patches []string // user, then body
 		want    string
 	}{
@@ -542,7 +543,7 @@ func TestEditsFromBeforeTheStartGetTheirAuthorsFromPatches(t *testing.T) {
 			patches = append(patches, fact.Reading{Fact: fact.Fact{Username: user, UserAgent: user[strings.LastIndex(user, ":")+1:]}, Patch: []byte(row.patches[i+1])})
 		}
 		got := ""
-		if by := Authors([]manifest.Change{row.edit}, patches)[0].By; by != nil {
+		if by := Authors([]object.Change{row.edit}, patches)[0].By; by != nil {
 			got = by.Username
 		}
 		if got != row.want {
@@ -552,7 +553,7 @@ func TestEditsFromBeforeTheStartGetTheirAuthorsFromPatches(t *testing.T) {
 }
 
 func TestAVariableIsLostIfAUserTookItsFieldFromTheApplier(t *testing.T) {
-	doc := object(t, web, `"paused":true`, `"paused":"${P}"`).Object
+	doc := parsed(t, web, `"paused":true`, `"paused":"${P}"`).Object
 	for _, row := range []struct {
 		says   string
 		change []string
@@ -566,7 +567,7 @@ func TestAVariableIsLostIfAUserTookItsFieldFromTheApplier(t *testing.T) {
 		{"a user has removed it", unpaused, "text", "spec.paused", 0},
 		{"a scale has no text", unpaused, int64(3), "spec.paused", 1},
 	} {
-		lost, safe := LostVariable(Last{Applied: doc, Own: doc}, object(t, web, row.change...), []manifest.Change{{Value: row.edit}})
+		lost, safe := LostVariable(Last{Applied: doc, Own: doc}, parsed(t, web, row.change...), []object.Change{{Value: row.edit}})
 		if lost.String() != row.lost || len(safe) != row.safe {
 			t.Errorf("%s: lost %q, safe %v", row.says, lost, safe)
 		}

@@ -10,7 +10,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // derived are the kinds that controllers make, even if an object has no owner reference.
@@ -59,7 +60,7 @@ type Candidate struct {
 	// Seen is when the watch brought the change. The caller of Consider sets it.
 	Seen time.Time
 
-	intent   manifest.Intent
+	intent   writeback.Intent
 	replayed bool
 	writers  writers
 
@@ -68,8 +69,8 @@ type Candidate struct {
 }
 
 // Touches reports whether c is about the same value of the object as change, or about the whole object.
-func (c Candidate) Touches(object manifest.Identity, change manifest.Change) bool {
-	return c.intent.Object == object && c.intent.Touches(manifest.Intent{Changes: []manifest.Change{change}})
+func (c Candidate) Touches(id object.Identity, change object.Change) bool {
+	return c.intent.Object == id && c.intent.Touches(writeback.Intent{Changes: []object.Change{change}})
 }
 
 // Manager returns the field manager that made the change, or "" if there is not exactly one.
@@ -90,7 +91,7 @@ func Consider(s Seen) (Candidate, Skip) {
 	switch gvk := obj.GroupVersionKind(); {
 	case gvk.Group == "" && gvk.Kind == "Secret":
 		return Candidate{}, SecretNotMirrored
-	case derived[gvk.GroupKind()], manifest.Controlled(obj.Object), inEachNamespace(s, gvk.GroupKind()):
+	case derived[gvk.GroupKind()], object.Controlled(obj.Object), inEachNamespace(s, gvk.GroupKind()):
 		return Candidate{}, Derived
 	case s.Old == nil && hasOwner(obj):
 		return Candidate{}, Derived
@@ -100,7 +101,7 @@ func Consider(s Seen) (Candidate, Skip) {
 		return Candidate{}, AppliedElsewhere
 	case s.New == nil:
 		in := intent(s.Resource, obj)
-		return Candidate{Key: fact.DeletionOf(obj.GetUID()), live: obj, replayed: s.Replayed, intent: manifest.Intent{Object: in.Object, Resource: in.Resource, Whole: in.Whole, Gone: true}}, ""
+		return Candidate{Key: fact.DeletionOf(obj.GetUID()), live: obj, replayed: s.Replayed, intent: writeback.Intent{Object: in.Object, Resource: in.Resource, Whole: in.Whole, Gone: true}}, ""
 	case obj.GetDeletionTimestamp() != nil:
 		return Candidate{}, BeingDeleted
 	}
@@ -124,7 +125,7 @@ func Consider(s Seen) (Candidate, Skip) {
 	if c.intent.Create && (hasOwner(s.Old) || hasOwner(obj)) { // it is edited only if Git has it already
 		c.intent.Create, c.intent.Foreign = false, true
 	}
-	c.intent.Changes = changesBetween(withoutAutoscaled(manifest.Sanitize(s.Old.Object), obj), c.intent.Whole, obj, s.Ignored)
+	c.intent.Changes = changesBetween(withoutAutoscaled(object.Sanitize(s.Old.Object), obj), c.intent.Whole, obj, s.Ignored)
 	if len(c.intent.Changes) == 0 {
 		return Candidate{}, Unchanged
 	}
@@ -149,17 +150,17 @@ func inEachNamespace(s Seen, kind schema.GroupKind) bool {
 
 // intent returns what Git should say about an object, without any change yet. Git may get a new document for the object, unless an
 // applier placed the object: then Git had a document, and a user removed it to delete the object.
-func intent(resource string, obj *unstructured.Unstructured) manifest.Intent {
-	return manifest.Intent{
+func intent(resource string, obj *unstructured.Unstructured) writeback.Intent {
+	return writeback.Intent{
 		Object:   IdentityOf(obj),
 		Resource: resource,
-		Whole:    withoutAutoscaled(manifest.Sanitize(obj.Object), obj),
+		Whole:    withoutAutoscaled(object.Sanitize(obj.Object), obj),
 		Create:   !placed(obj),
 	}
 }
 
 // IdentityOf returns the identity of obj.
-func IdentityOf(obj *unstructured.Unstructured) manifest.Identity {
+func IdentityOf(obj *unstructured.Unstructured) object.Identity {
 	gvk := obj.GroupVersionKind()
-	return manifest.Identity{Group: gvk.Group, Version: gvk.Version, Kind: gvk.Kind, Namespace: obj.GetNamespace(), Name: obj.GetName()}
+	return object.Identity{Group: gvk.Group, Version: gvk.Version, Kind: gvk.Kind, Namespace: obj.GetNamespace(), Name: obj.GetName()}
 }

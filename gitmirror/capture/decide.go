@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Edit is a change to record in Git.
 type Edit struct {
-	Intent manifest.Intent
+	Intent writeback.Intent
 
 	// Resync is true for an object that existed before the watch, without a known author. So the committer is the author.
 	Resync bool
@@ -48,7 +48,7 @@ func Decide(c Candidate, f *fact.Fact) (Edit, Skip) {
 
 // Deletion returns the edit that a deletion is. The document stays unless a user asked for the deletion: controllers and the garbage
 // collector delete too, and a namespace or a CRD takes its objects with it.
-func Deletion(in manifest.Intent, f *fact.Fact) (Edit, Skip) {
+func Deletion(in writeback.Intent, f *fact.Fact) (Edit, Skip) {
 	switch {
 	case f == nil:
 		in.Kept = "no audit event says who deleted it"

@@ -11,7 +11,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 const account = "system:serviceaccount:"
@@ -58,7 +59,7 @@ func writtenBy(t *testing.T, managers string) *unstructured.Unstructured {
 		*into = append(*into, fmt.Sprintf(`%q:"x"`, manager))
 		entries = append(entries, fmt.Sprintf(`{"manager":%q,"operation":"Update","fieldsV1":`+fields+`}`, manager))
 	}
-	return object(t, fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"app","labels":{%s},"managedFields":[%s]},"data":{%s}}`,
+	return parsed(t, fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"app","labels":{%s},"managedFields":[%s]},"data":{%s}}`,
 		strings.Join(labels, ","), strings.Join(entries, ","), strings.Join(data, ",")))
 }
 
@@ -126,7 +127,7 @@ func TestAFieldThatAnAccountRewritesIsNamedOnce(t *testing.T) {
 	}{{account + "db:operator", time.Minute, []int{4}}, {account + "ci:deployer", time.Hour, nil}, {"alice", time.Second, nil}} {
 		var r Rewrites
 		var named []int
-		edit := Edit{Username: row.user, Intent: manifest.Intent{Changes: []manifest.Change{{Path: manifest.Path{{Key: "stamp"}}}}}}
+		edit := Edit{Username: row.user, Intent: writeback.Intent{Changes: []object.Change{{Path: object.Path{{Key: "stamp"}}}}}}
 		for i := range 30 {
 			if r.Saw(edit, time.Time{}.Add(time.Duration(i)*row.every)) == "stamp" {
 				named = append(named, i)

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // owns reports whether an entry of managedFields has the key of the labels or annotations.
@@ -95,13 +95,13 @@ func elementAt(list []any, element string) int {
 }
 
 // has reports whether a set of fields, in the form of fieldsV1, has the field at p or one below it.
-func has(fields, value any, p manifest.Path) bool {
+func has(fields, value any, p object.Path) bool {
 	_, found := fieldsAt(fields, value, p)
 	return found
 }
 
 // fieldsAt returns what a set of fields of value has below p, and whether it has that field.
-func fieldsAt(fields, value any, p manifest.Path) (map[string]any, bool) {
+func fieldsAt(fields, value any, p object.Path) (map[string]any, bool) {
 	set, _ := fields.(map[string]any)
 	for _, step := range p {
 		if len(set) == 0 {
@@ -130,7 +130,7 @@ func fieldsAt(fields, value any, p manifest.Path) (map[string]any, bool) {
 
 // listKeys returns the keys that the schema gives the list at p, or nil. The API server names elements by them in
 // managedFields, for custom resources too.
-func listKeys(live *unstructured.Unstructured, p manifest.Path) []string {
+func listKeys(live *unstructured.Unstructured, p object.Path) []string {
 	keys := map[string]any{}
 	for _, entry := range entries(live) {
 		elements, _ := fieldsAt(entry["fieldsV1"], live.Object, p)

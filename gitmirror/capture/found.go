@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // Last is what is known of the documents of an object.
@@ -30,29 +30,29 @@ type Last struct {
 // It compares with the document that was applied last and not with the newest one, because a push may not be applied yet. Comparing
 // values is not enough, because the applier may replace values of Git, and the API server adds defaults. So a field counts if its value
 // differs and no applier owns it any more. A field that was not applied counts if a user has written it since the last apply.
-func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits, overtaken []manifest.Change) {
+func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits, overtaken []object.Change) {
 	if LeftAlone(live.Object) || LeftAlone(last.Applied) {
 		return nil, nil
 	}
 	if last.Applied == nil {
-		now := withoutAutoscaled(manifest.WithoutDefaults(manifest.Sanitize(live.Object)), live)
+		now := withoutAutoscaled(object.WithoutDefaults(object.Sanitize(live.Object)), live)
 		return changedSince(last, now, live, ignored), nil
 	}
 	base := last.Applied
 	if rendered := lastSynced(live); rendered != nil {
 		base = rendered
 	}
-	was := withoutAutoscaled(manifest.Sanitize(base), live)
-	now := withoutAutoscaled(manifest.Sanitize(live.Object), live)
-	for _, c := range changesBetween(manifest.Sanitize(was), now, live, ignored) {
-		for _, c := range manifest.Keys(withoutApplied(live, c)) {
-			c, shortened := manifest.RemovesElements(c) // the applier still owns the rest of such a list
-			changed := manifest.Applied(was, c) || !manifest.Has(was, c.Path) && addedSince(live, c, last.At)
+	was := withoutAutoscaled(object.Sanitize(base), live)
+	now := withoutAutoscaled(object.Sanitize(live.Object), live)
+	for _, c := range changesBetween(object.Sanitize(was), now, live, ignored) {
+		for _, c := range object.Keys(withoutApplied(live, c)) {
+			c, shortened := object.RemovesElements(c) // the applier still owns the rest of such a list
+			changed := object.Applied(was, c) || !object.Has(was, c.Path) && addedSince(live, c, last.At)
 			switch {
 			case c.Remove && base["apiVersion"] != live.GetAPIVersion() && c.Path[0].Key != "metadata": // this version may lack the field
-			case manifest.Identifies(c.Path), !changed, !shortened && ownedByApplier(live, c), c.In(last.Tip), !manifest.Same(last.Applied, last.Tried, c.Path):
-			case PlacedByFlux(live) && !manifest.Has(was, c.Path) && manifest.HasVariable(last.Own, c.Path): // a rename that is committed
-			case manifest.Same(last.Own, last.Tip, c.Path):
+			case object.Identifies(c.Path), !changed, !shortened && ownedByApplier(live, c), c.In(last.Tip), !object.Same(last.Applied, last.Tried, c.Path):
+			case PlacedByFlux(live) && !object.Has(was, c.Path) && object.HasVariable(last.Own, c.Path): // a rename that is committed
+			case object.Same(last.Own, last.Tip, c.Path):
 				edits = append(edits, c)
 			default:
 				overtaken = append(overtaken, c)
@@ -61,7 +61,7 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 	}
 	// A user may also have taken back an edit that is in Git and is not applied yet.
 	for _, c := range changedSince(last, now, live, ignored) {
-		if manifest.Same(was, now, c.Path) {
+		if object.Same(was, now, c.Path) {
 			edits = append(edits, c)
 		}
 	}
@@ -70,20 +70,20 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 
 // LostVariable returns a field whose document has a variable, and that a user has removed or replaced; or nil. Its value is not
 // known any more, and may be in any text of the found edits. So it also returns the edits that are safe.
-func LostVariable(last Last, live *unstructured.Unstructured, edits []manifest.Change) (lost manifest.Path, safe []manifest.Change) {
+func LostVariable(last Last, live *unstructured.Unstructured, edits []object.Change) (lost object.Path, safe []object.Change) {
 	doc := last.Applied
 	if doc == nil {
 		doc = last.Own
 	}
-	numbers := slices.DeleteFunc(slices.Clone(edits), func(c manifest.Change) bool {
+	numbers := slices.DeleteFunc(slices.Clone(edits), func(c object.Change) bool {
 		_, isNumber := c.Value.(int64)
 		return !isNumber
 	})
-	changes, _ := Editors{}.ByManagers(manifest.Diff(manifest.Sanitize(doc), manifest.Sanitize(live.Object)), live)
+	changes, _ := Editors{}.ByManagers(object.Diff(object.Sanitize(doc), object.Sanitize(live.Object)), live)
 	for _, c := range changes {
 		switch {
-		case manifest.Identifies(c.Path), !manifest.HasVariable(doc, c.Path), strings.Contains(c.Path.String(), "${"):
-		case len(numbers) == len(edits) && !manifest.Same(doc, last.Own, c.Path): // that edit is committed
+		case object.Identifies(c.Path), !object.HasVariable(doc, c.Path), strings.Contains(c.Path.String(), "${"):
+		case len(numbers) == len(edits) && !object.Same(doc, last.Own, c.Path): // that edit is committed
 		case c.Remove && !appliedEmpty(live, c.Path), !c.Remove && !ownedByApplier(live, c):
 			return c.Path, numbers
 		}
@@ -92,7 +92,7 @@ func LostVariable(last Last, live *unstructured.Unstructured, edits []manifest.C
 }
 
 // appliedEmpty reports whether an applier owns a field that live lacks. The API server drops most empty values.
-func appliedEmpty(live *unstructured.Unstructured, p manifest.Path) bool {
+func appliedEmpty(live *unstructured.Unstructured, p object.Path) bool {
 	for key, entry := range entries(live) {
 		if field, _ := fieldsAt(entry["fieldsV1"], live.Object, p); field != nil && appliers[key.manager] {
 			return true
@@ -102,10 +102,10 @@ func appliedEmpty(live *unstructured.Unstructured, p manifest.Path) bool {
 }
 
 // changedSince returns what a user has set since the last apply to another value than gitmirror has committed. now is the live object.
-func changedSince(last Last, now map[string]any, live *unstructured.Unstructured, ignored []Ignored) (edits []manifest.Change) {
-	for _, c := range changesBetween(manifest.Sanitize(last.Own), now, live, ignored) {
-		for _, c := range manifest.Keys(withoutApplied(live, c)) {
-			if !c.Remove && manifest.Same(last.Own, last.Tip, c.Path) && !ownedByApplier(live, c) && addedSince(live, c, last.At) {
+func changedSince(last Last, now map[string]any, live *unstructured.Unstructured, ignored []Ignored) (edits []object.Change) {
+	for _, c := range changesBetween(object.Sanitize(last.Own), now, live, ignored) {
+		for _, c := range object.Keys(withoutApplied(live, c)) {
+			if !c.Remove && object.Same(last.Own, last.Tip, c.Path) && !ownedByApplier(live, c) && addedSince(live, c, last.At) {
 				edits = append(edits, c)
 			}
 		}
@@ -116,11 +116,11 @@ func changedSince(last Last, now map[string]any, live *unstructured.Unstructured
 // Authored are edits of one object by one author. By is nil if no audit event proves who made them.
 type Authored struct {
 	By      *fact.Fact
-	Changes []manifest.Change
+	Changes []object.Change
 }
 
 // Authors finds out who made edits that Found has returned. patches are those of the object that the API server has reported since, in order.
-func Authors(edits []manifest.Change, patches []fact.Reading) []Authored {
+func Authors(edits []object.Change, patches []fact.Reading) []Authored {
 	bodies := make([]any, len(patches))
 	for i, p := range patches {
 		_ = json.Unmarshal(p.Patch, &bodies[i]) // a body that is not JSON sets no field
@@ -140,11 +140,11 @@ func Authors(edits []manifest.Change, patches []fact.Reading) []Authored {
 }
 
 // authorOf returns who gave a field its value. It returns nil if several users gave a map its keys.
-func authorOf(c manifest.Change, patches []fact.Reading, bodies []any) *fact.Fact {
+func authorOf(c object.Change, patches []fact.Reading, bodies []any) *fact.Fact {
 	var by *fact.Fact
 	if keys, isMap := c.Value.(map[string]any); isMap && !c.Remove {
 		for key, value := range keys {
-			one := authorOf(manifest.Change{Path: append(slices.Clone(c.Path), manifest.Step{Key: key}), Value: value}, patches, bodies)
+			one := authorOf(object.Change{Path: append(slices.Clone(c.Path), object.Step{Key: key}), Value: value}, patches, bodies)
 			if by != nil && one != nil && by.Username != one.Username {
 				return nil
 			}
@@ -200,14 +200,14 @@ func lastSynced(live *unstructured.Unstructured) map[string]any {
 }
 
 // withoutApplied returns added labels and annotations without those that an applier owns. Appliers add some that Git does not have.
-func withoutApplied(live *unstructured.Unstructured, c manifest.Change) manifest.Change {
+func withoutApplied(live *unstructured.Unstructured, c object.Change) object.Change {
 	added, are := addedMarks(c)
 	if !are {
 		return c
 	}
 	rest := map[string]any{}
 	for key, value := range added {
-		if !ownedByApplier(live, manifest.Change{Path: append(slices.Clone(c.Path), manifest.Step{Key: key}), Value: value}) {
+		if !ownedByApplier(live, object.Change{Path: append(slices.Clone(c.Path), object.Step{Key: key}), Value: value}) {
 			rest[key] = value
 		}
 	}
@@ -216,7 +216,7 @@ func withoutApplied(live *unstructured.Unstructured, c manifest.Change) manifest
 }
 
 // addedMarks returns the labels or annotations that c adds to an object that had none.
-func addedMarks(c manifest.Change) (map[string]any, bool) {
+func addedMarks(c object.Change) (map[string]any, bool) {
 	added, isMap := c.Value.(map[string]any)
 	field := c.Path[len(c.Path)-1].Key
 	return added, isMap && !c.Remove && c.Old == nil && (field == "labels" || field == "annotations")
@@ -224,7 +224,7 @@ func addedMarks(c manifest.Change) (map[string]any, bool) {
 
 // ownedByApplier reports whether an applier owns the field that c changes, or one below it. A list without names is the applier's only if
 // no other manager owns a part of it, and added labels if withoutApplied has left none.
-func ownedByApplier(live *unstructured.Unstructured, c manifest.Change) bool {
+func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 	if added, are := addedMarks(c); are {
 		return len(added) == 0
 	}
@@ -244,7 +244,7 @@ func ownedByApplier(live *unstructured.Unstructured, c manifest.Change) bool {
 
 // addedSince reports whether a user or a program owns the field that c adds, and has written the object since then. What nobody owns is a
 // default.
-func addedSince(live *unstructured.Unstructured, c manifest.Change, then time.Time) bool {
+func addedSince(live *unstructured.Unstructured, c object.Change, then time.Time) bool {
 	for key, entry := range entries(live) {
 		if key.subresource == "status" || key.manager == "kube-controller-manager" || bookkeeping[key.manager] {
 			continue

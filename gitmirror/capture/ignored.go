@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // Ignored selects fields of objects whose changes are no edits, as an entry in an Application's spec.ignoreDifferences does.
@@ -19,7 +19,7 @@ type Ignored struct {
 }
 
 // matches reports whether i selects fields of the object.
-func (i Ignored) matches(object manifest.Identity) bool {
+func (i Ignored) matches(object object.Identity) bool {
 	group, _ := path.Match(i.Group, object.Group)
 	kind, _ := path.Match(i.Kind, object.Kind)
 	return group && kind && (i.Namespace == "" || i.Namespace == object.Namespace) && (i.Name == "" || i.Name == object.Name)
@@ -45,8 +45,8 @@ func (i Ignored) fields(live *unstructured.Unstructured) []any {
 
 // changesBetween returns the changes from old to new, without those that are only in ignored fields. Both are sanitized states of the
 // object live, and live is the new one. changesBetween changes old.
-func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ignored []Ignored) []manifest.Change {
-	changes := manifest.Diff(old, new)
+func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ignored []Ignored) []object.Change {
+	changes := object.Diff(old, new)
 	for i, c := range changes {
 		if _, isList := c.Value.([]any); isList {
 			changes[i].Keys = listKeys(live, c.Path)
@@ -61,11 +61,11 @@ func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ig
 	if len(sets) == 0 || len(changes) == 0 {
 		return changes
 	}
-	new = manifest.Sanitize(new) // a copy
+	new = object.Sanitize(new) // a copy
 	for _, set := range sets {
 		removeFields(old, set)
 		removeFields(new, set)
 	}
-	rest := manifest.Diff(old, new)
-	return slices.DeleteFunc(changes, func(c manifest.Change) bool { return !slices.ContainsFunc(rest, c.Touches) })
+	rest := object.Diff(old, new)
+	return slices.DeleteFunc(changes, func(c object.Change) bool { return !slices.ContainsFunc(rest, c.Touches) })
 }

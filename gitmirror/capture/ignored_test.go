@@ -33,7 +33,7 @@ func TestAChangeOfAnIgnoredFieldIsNoEdit(t *testing.T) {
 	} {
 		t.Run(row.says, func(t *testing.T) {
 			c, skip := Consider(Seen{Resource: "deployments", Ignored: []Ignored{row.ignored},
-				Old: object(t, web, template...), New: object(t, web, pairs(template, row.change)...)})
+				Old: parsed(t, web, template...), New: parsed(t, web, pairs(template, row.change)...)})
 			if got := told(c.intent); got != row.want || (skip == Unchanged) != (row.want == "") {
 				t.Errorf("got %q, %q, want %q", got, skip, row.want)
 			}

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // Admit returns the part of an edit that an editor has made, or the reason why there is none. Decide has made the edit of
@@ -113,7 +113,7 @@ func (e Editors) skipOf(manager string) Skip {
 func (e Editors) withoutExcluded(whole map[string]any, live *unstructured.Unstructured) map[string]any {
 	for key, entry := range entries(live) {
 		if key.subresource != "status" && e.excludesManager(key.manager) {
-			whole = manifest.Sanitize(whole) // a copy
+			whole = object.Sanitize(whole) // a copy
 			removeFields(whole, entry["fieldsV1"])
 		}
 	}
@@ -122,7 +122,7 @@ func (e Editors) withoutExcluded(whole map[string]any, live *unstructured.Unstru
 
 // ByManagers is for changes without a proven author. It leaves out the fields that only operators own in live. The Skip is
 // EditorUnproven if a person may have written one of those, and "" if nothing is left out.
-func (e Editors) ByManagers(changes []manifest.Change, live *unstructured.Unstructured) (kept []manifest.Change, skip Skip) {
+func (e Editors) ByManagers(changes []object.Change, live *unstructured.Unstructured) (kept []object.Change, skip Skip) {
 	for _, c := range Separate(changes, live) {
 		switch owners := ownersOf(c, live); {
 		case len(owners) == 0, slices.ContainsFunc(owners, func(manager string) bool { return !e.excludesManager(manager) }):
@@ -137,7 +137,7 @@ func (e Editors) ByManagers(changes []manifest.Change, live *unstructured.Unstru
 }
 
 // Separate splits each added map that several field managers have written, such as annotations, into its keys.
-func Separate(changes []manifest.Change, live *unstructured.Unstructured) (all []manifest.Change) {
+func Separate(changes []object.Change, live *unstructured.Unstructured) (all []object.Change) {
 	for _, c := range changes {
 		added, _ := c.Value.(map[string]any)
 		if len(added) == 0 || c.Old != nil || c.Path[len(c.Path)-1].Name != "" || len(ownersOf(c, live)) < 2 {
@@ -145,15 +145,15 @@ func Separate(changes []manifest.Change, live *unstructured.Unstructured) (all [
 			continue
 		}
 		for _, key := range slices.Sorted(maps.Keys(added)) {
-			part := manifest.Change{Path: append(slices.Clone(c.Path), manifest.Step{Key: key}), Value: added[key]}
-			all = append(all, Separate([]manifest.Change{part}, live)...)
+			part := object.Change{Path: append(slices.Clone(c.Path), object.Step{Key: key}), Value: added[key]}
+			all = append(all, Separate([]object.Change{part}, live)...)
 		}
 	}
 	return all
 }
 
 // ManagerOf returns the field manager that has made a change of live, or "" if there is not exactly one.
-func ManagerOf(c manifest.Change, live *unstructured.Unstructured) string {
+func ManagerOf(c object.Change, live *unstructured.Unstructured) string {
 	if owners := ownersOf(c, live); len(owners) == 1 {
 		return owners[0]
 	}
@@ -161,7 +161,7 @@ func ManagerOf(c manifest.Change, live *unstructured.Unstructured) string {
 }
 
 // ownersOf returns the field managers, other than appliers, that own what c has set in live. A removal has none.
-func ownersOf(c manifest.Change, live *unstructured.Unstructured) (managers []string) {
+func ownersOf(c object.Change, live *unstructured.Unstructured) (managers []string) {
 	for key, entry := range entries(live) {
 		if !c.Remove && key.subresource != "status" && !appliers[key.manager] && has(entry["fieldsV1"], live.Object, c.Path) {
 			managers = append(managers, key.manager)

@@ -5,16 +5,17 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Stands reports whether the live object still has a refused edit. live is nil if the object is gone.
-func Stands(refused manifest.Intent, live *unstructured.Unstructured) bool {
+func Stands(refused writeback.Intent, live *unstructured.Unstructured) bool {
 	switch {
 	case refused.Gone || live == nil:
 		return refused.Gone && live == nil
 	case len(refused.Changes) == 0: // a user made the object, perhaps from a file that has the marks of an applier
-		return !placed(live) || len(manifest.Diff(refused.Whole, manifest.Sanitize(live.Object))) == 0
+		return !placed(live) || len(object.Diff(refused.Whole, object.Sanitize(live.Object))) == 0
 	}
-	return slices.ContainsFunc(refused.Changes, func(c manifest.Change) bool { return c.In(live.Object) })
+	return slices.ContainsFunc(refused.Changes, func(c object.Change) bool { return c.In(live.Object) })
 }

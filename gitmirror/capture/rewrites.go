@@ -4,7 +4,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // A field is rewritten again and again if one service account sets it RewriteCount times within RewriteWithin.
@@ -20,7 +20,7 @@ type Rewrites struct {
 
 type rewrittenField struct {
 	username string
-	object   manifest.Identity
+	object   object.Identity
 	path     string
 }
 

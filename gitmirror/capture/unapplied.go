@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // An apply does not always make the live object agree with Git. What it leaves is no edit.
@@ -53,7 +53,7 @@ func Drifting(rules []DriftRule, live *unstructured.Unstructured) (all []Ignored
 
 // Leftover is a field that Git does not have any more, and that stays live because another manager owns it.
 type Leftover struct {
-	Field   manifest.Path
+	Field   object.Path
 	Manager string
 	Pointer string // to the field in the live object (RFC 6901)
 }
@@ -62,7 +62,7 @@ type Leftover struct {
 func HasEditor(live *unstructured.Unstructured) bool { return editorOf(live, nil) != "" }
 
 // editorOf returns such a manager of the field, or "".
-func editorOf(live *unstructured.Unstructured, field manifest.Path) (manager string) {
+func editorOf(live *unstructured.Unstructured, field object.Path) (manager string) {
 	for key, entry := range entries(live) {
 		if key.subresource != "status" && !appliers[key.manager] && !bookkeeping[key.manager] && has(entry["fieldsV1"], live.Object, field) {
 			manager = max(manager, key.manager)
@@ -73,10 +73,10 @@ func editorOf(live *unstructured.Unstructured, field manifest.Path) (manager str
 
 // Leftovers returns the fields that the document had before, that it lacks after, and that live still has.
 func (e Editors) Leftovers(before, after map[string]any, live *unstructured.Unstructured) (all []Leftover) {
-	var kept []manifest.Change
-	for _, c := range manifest.Diff(manifest.Sanitize(after), manifest.Sanitize(before)) {
-		for _, c := range manifest.Keys(c) {
-			if !c.Remove && !manifest.Has(after, c.Path) && manifest.Has(live.Object, c.Path) && c.In(live.Object) {
+	var kept []object.Change
+	for _, c := range object.Diff(object.Sanitize(after), object.Sanitize(before)) {
+		for _, c := range object.Keys(c) {
+			if !c.Remove && !object.Has(after, c.Path) && object.Has(live.Object, c.Path) && c.In(live.Object) {
 				kept = append(kept, c)
 			}
 		}
@@ -91,7 +91,7 @@ func (e Editors) Leftovers(before, after map[string]any, live *unstructured.Unst
 }
 
 // pointerTo returns the JSON pointer to a field that value has.
-func pointerTo(value any, field manifest.Path) (pointer string) {
+func pointerTo(value any, field object.Path) (pointer string) {
 	for _, step := range field {
 		switch v := value.(type) {
 		case map[string]any:

@@ -5,7 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 const (
@@ -51,7 +52,7 @@ const Deleted = "deletion"
 
 // Undone is one field of an edit that the applier has set to another value.
 type Undone struct {
-	Object manifest.Identity
+	Object object.Identity
 	Field  string
 	Fate   Fate
 	Since  time.Time
@@ -73,8 +74,8 @@ type Edits struct {
 
 // edited is one field that an edit has changed, or an object that was deleted.
 type edited struct {
-	object manifest.Identity
-	change manifest.Change
+	object object.Identity
+	change object.Change
 	gone   bool
 	at     time.Time
 	undone time.Time // since when the applier has had another value there; zero: it has not
@@ -83,11 +84,11 @@ type edited struct {
 	told   Fate
 }
 
-func (k *edited) intent() manifest.Intent {
+func (k *edited) intent() writeback.Intent {
 	if k.gone {
-		return manifest.Intent{Object: k.object, Gone: true}
+		return writeback.Intent{Object: k.object, Gone: true}
 	}
-	return manifest.Intent{Object: k.object, Changes: []manifest.Change{k.change}}
+	return writeback.Intent{Object: k.object, Changes: []object.Change{k.change}}
 }
 
 // Saw takes note of a change: an edit is remembered, and one that the applier alone made may undo earlier edits. It reports
@@ -138,9 +139,9 @@ func (e *Edits) Forget(c Candidate) {
 }
 
 // Refuse forgets an edit that cannot be written to Git. An apply is expected to undo it.
-func (e *Edits) Refuse(in manifest.Intent) {
+func (e *Edits) Refuse(in writeback.Intent) {
 	e.kept = slices.DeleteFunc(e.kept, func(k *edited) bool {
-		return k.object == in.Object && (k.gone && in.Gone || slices.ContainsFunc(in.Changes, func(c manifest.Change) bool {
+		return k.object == in.Object && (k.gone && in.Gone || slices.ContainsFunc(in.Changes, func(c object.Change) bool {
 			return slices.Equal(c.Path, k.change.Path) && reflect.DeepEqual(c.Value, k.change.Value)
 		}))
 	})
@@ -148,9 +149,9 @@ func (e *Edits) Refuse(in manifest.Intent) {
 
 // Judge returns the edits that are undone, with their fate. says reports for each edit whether a commit has it. What is superseded
 // is forgotten.
-func (e *Edits) Judge(b Branch, says func(commit string, edits []manifest.Intent) []bool) []Undone {
+func (e *Edits) Judge(b Branch, says func(commit string, edits []writeback.Intent) []bool) []Undone {
 	var due []*edited
-	var edits []manifest.Intent
+	var edits []writeback.Intent
 	for _, k := range e.kept {
 		if !k.undone.IsZero() && b.Applied != "" && k.judged != b {
 			due = append(due, k)

@@ -9,7 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 func TestFateOfAnUndoneEdit(t *testing.T) {
@@ -64,7 +65,7 @@ func TestEditsAreUndoneByTheApplierOnly(t *testing.T) {
 					b.Applied, b.Ended = b.Tip, int64(stamp+10)
 				case "judge":
 					var now []string
-					for _, u := range e.Judge(b, func(commit string, edits []manifest.Intent) []bool {
+					for _, u := range e.Judge(b, func(commit string, edits []writeback.Intent) []bool {
 						return []bool{edits[0].Changes[0].Value == int64(commits[commit])}
 					}) {
 						if u.Field != "spec.replicas" || u.Object.Name != "web" {
@@ -85,7 +86,7 @@ func TestEditsAreUndoneByTheApplierOnly(t *testing.T) {
 					if verb == "bob" { // edits a label
 						wrote = pairs(byKubectl, []string{`"app":"web"`, `"app":"bob"`})
 					}
-					c, skip := Consider(Seen{Resource: "deployments", Old: object(t, web, set(live)...), New: object(t, web, pairs(set(n), wrote)...)})
+					c, skip := Consider(Seen{Resource: "deployments", Old: parsed(t, web, set(live)...), New: parsed(t, web, pairs(set(n), wrote)...)})
 					if skip != "" {
 						t.Fatal(skip)
 					}
@@ -111,14 +112,14 @@ func TestADeletionIsUndoneIfTheApplierMakesTheObjectAgain(t *testing.T) {
 		e.Saw(c, time.Unix(1, 0))
 	}
 	fates := func(b Branch) (all string) {
-		for _, u := range e.Judge(b, func(commit string, edits []manifest.Intent) []bool {
+		for _, u := range e.Judge(b, func(commit string, edits []writeback.Intent) []bool {
 			return []bool{edits[0].Gone && commit == "without"}
 		}) {
 			all += string(u.Fate) + " " + u.Field
 		}
 		return all
 	}
-	live := object(t, web)
+	live := parsed(t, web)
 	saw(live, nil)
 	if got := fates(Branch{Applied: "with", Tip: "without"}); got != "" {
 		t.Errorf("while it is gone: %s", got)
@@ -140,15 +141,15 @@ func TestAllUndoneEditsAreLookedForInACommitAtOnce(t *testing.T) {
 	var e Edits
 	saw := func(n int64, writer string) {
 		for i := range 300 {
-			id := manifest.Identity{Name: fmt.Sprint(i)}
-			change := manifest.Change{Path: manifest.Path{{Key: "n"}}, Value: n}
-			e.Saw(Candidate{intent: manifest.Intent{Object: id, Changes: []manifest.Change{change}, Whole: map[string]any{"n": n}}, writers: writers{writer}}, time.Unix(1, 0))
+			id := object.Identity{Name: fmt.Sprint(i)}
+			change := object.Change{Path: object.Path{{Key: "n"}}, Value: n}
+			e.Saw(Candidate{intent: writeback.Intent{Object: id, Changes: []object.Change{change}, Whole: map[string]any{"n": n}}, writers: writers{writer}}, time.Unix(1, 0))
 		}
 	}
 	saw(2, "kubectl")
 	saw(1, "kustomize-controller")
 	var looks []string
-	undone := e.Judge(Branch{Applied: "a", Tip: "b"}, func(commit string, edits []manifest.Intent) []bool {
+	undone := e.Judge(Branch{Applied: "a", Tip: "b"}, func(commit string, edits []writeback.Intent) []bool {
 		looks = append(looks, commit)
 		return slices.Repeat([]bool{commit == "b"}, len(edits))
 	})
@@ -160,8 +161,8 @@ func TestAllUndoneEditsAreLookedForInACommitAtOnce(t *testing.T) {
 func TestEditsAreRememberedForATimeAndInNumber(t *testing.T) {
 	var e Edits
 	edit := func(name string, at time.Duration) {
-		c, _ := Consider(Seen{Resource: "deployments", Old: object(t, web, `"web","namespace"`, `"`+name+`","namespace"`),
-			New: object(t, web, pairs([]string{`"web","namespace"`, `"` + name + `","namespace"`}, scaled, byKubectl)...)})
+		c, _ := Consider(Seen{Resource: "deployments", Old: parsed(t, web, `"web","namespace"`, `"`+name+`","namespace"`),
+			New: parsed(t, web, pairs([]string{`"web","namespace"`, `"` + name + `","namespace"`}, scaled, byKubectl)...)})
 		e.Saw(c, time.Unix(0, 0).Add(at))
 	}
 	for i := range maxEdits + 1 {
@@ -180,7 +181,7 @@ func TestEditsOfTwoLinesOfATextAreBothRemembered(t *testing.T) {
 	live := map[string]any{"text": "a\nb\nc\n"}
 	saw := func(text, manager string) {
 		next := map[string]any{"text": text}
-		e.Saw(Candidate{intent: manifest.Intent{Changes: manifest.Diff(live, next), Whole: next}, writers: writers{manager}}, time.Unix(1, 0))
+		e.Saw(Candidate{intent: writeback.Intent{Changes: object.Diff(live, next), Whole: next}, writers: writers{manager}}, time.Unix(1, 0))
 		live = next
 	}
 	saw("A\nb\nc\n", "kubectl")

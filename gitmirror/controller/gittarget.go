@@ -30,8 +30,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // rereadAfter is when a GitTarget tries again to read its applier, or the resources of the cluster.
@@ -53,7 +54,7 @@ type Mirror interface {
 	// Same reports whether the target's applier provably applies the same at two commits.
 	Same(name types.NamespacedName, a, b string) bool
 	// Edited returns the objects that the writers have edited between two commits, and whether nothing else has changed.
-	Edited(name types.NamespacedName, writers []types.NamespacedName, from, to string) ([]manifest.Identity, bool)
+	Edited(name types.NamespacedName, writers []types.NamespacedName, from, to string) ([]object.Identity, bool)
 	// HasEdits reports whether edits of a target are on their way to Git, also if the target was removed.
 	HasEdits(name types.NamespacedName) bool
 	// Push makes the target's branch commit and push the edits collected so far.
@@ -331,8 +332,8 @@ func (r *GitTargetReconciler) appliedElsewhere(ctx context.Context, s conditions
 }
 
 // reading returns how the applier reads the target's folder. Until the trigger's status says so, Flux may replace variables.
-func reading(s conditions.TargetSeen) manifest.Reading {
-	own := manifest.Reading{Namespace: s.Target.Namespace, NewFile: s.Target.Spec.NewFilePath}
+func reading(s conditions.TargetSeen) writeback.Reading {
+	own := writeback.Reading{Namespace: s.Target.Namespace, NewFile: s.Target.Spec.NewFilePath}
 	if s.Target.Spec.ApplyTriggerRef == nil {
 		return own
 	}

@@ -28,8 +28,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // holding is a fake API server that holds these objects.
@@ -144,7 +145,7 @@ func TestATargetIsMirroredAsItAndWhatItRefersToSay(t *testing.T) {
 	}
 	want := []mirror.Target{{
 		Name: shop, Provider: types.NamespacedName{Namespace: "shop", Name: "repo"}, URL: "https://git.example/shop", Branch: "main", Folder: "apps",
-		Idle: 5 * time.Second, Max: 30 * time.Second, Triggered: true, Unheld: true, Reading: manifest.Reading{Substitution: v1alpha1.SubstitutionMaybe, Namespace: "shop"}, // the trigger has not said
+		Idle: 5 * time.Second, Max: 30 * time.Second, Triggered: true, Unheld: true, Reading: writeback.Reading{Substitution: v1alpha1.SubstitutionMaybe, Namespace: "shop"}, // the trigger has not said
 		Resources: []mirror.Resource{{GroupVersionResource: schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"}, Kind: "Deployment", Namespace: "shop", Served: "v1 v1beta1"}},
 	}}
 	want[0].Style.Committer.Name, want[0].Style.Committer.Email = "Holdfast", "holdfast@holdfast.invalid"
@@ -431,7 +432,7 @@ func TestEachRefusedEditHasAnEventOfItsOwn(t *testing.T) {
 	ids := 0
 	tell := TellRefused(c, func() string { ids++; return fmt.Sprint("ID", ids) }, logr.Discard())
 	for _, name := range []string{"a", "b"} {
-		tell(t.Context(), shop, mirror.Refusal{Object: manifest.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name}, Reason: v1alpha1.ReasonEditRefused, Message: "no place for " + name})
+		tell(t.Context(), shop, mirror.Refusal{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name}, Reason: v1alpha1.ReasonEditRefused, Message: "no place for " + name})
 	}
 	tell(t.Context(), types.NamespacedName{Namespace: "shop", Name: "gone"}, mirror.Refusal{Message: "about a deleted GitTarget"})
 	var events eventsv1.EventList

@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // +kubebuilder:rbac:groups=kustomize.toolkit.fluxcd.io,resources=kustomizations,verbs=get
@@ -73,14 +73,14 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 }
 
 // pruneGuard returns whether an Application keeps its objects if a commit has no manifests. last may be nil.
-func pruneGuard(a *argocd.Application, last *v1alpha1.Operation) manifest.PruneGuard {
+func pruneGuard(a *argocd.Application, last *v1alpha1.Operation) writeback.PruneGuard {
 	switch {
 	case !a.RefusesEmpty(), len(a.Status.Resources) == 0:
-		return manifest.GuardOff
+		return writeback.GuardOff
 	case last != nil && last.Result == v1alpha1.ReasonWouldPruneAll:
-		return manifest.GuardTripped
+		return writeback.GuardTripped
 	}
-	return manifest.GuardOn
+	return writeback.GuardOn
 }
 
 // closed reports whether an Application applies nothing but its folder, and what kustomizations name.

@@ -26,7 +26,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -52,7 +52,7 @@ func (m *fakeMirror) Remove(name types.NamespacedName) { m.removed = append(m.re
 
 func (m *fakeMirror) Same(types.NamespacedName, string, string) bool { return false }
 
-func (m *fakeMirror) Edited(types.NamespacedName, []types.NamespacedName, string, string) ([]manifest.Identity, bool) {
+func (m *fakeMirror) Edited(types.NamespacedName, []types.NamespacedName, string, string) ([]object.Identity, bool) {
 	return nil, false
 }
 
@@ -348,7 +348,7 @@ func TestAnEditOfAnotherTeamInHandCountsOnlyIfTheApplyCouldUndoIt(t *testing.T) 
 
 func TestALateApplyHasTheEditsPushedAndNamesThoseThatAreNot(t *testing.T) {
 	a := ask(t)
-	a.mirror.states["web"] = mirror.State{Tip: "c1", Busy: true, Unpushed: []manifest.Identity{{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "limits"}}}
+	a.mirror.states["web"] = mirror.State{Tip: "c1", Busy: true, Unpushed: []object.Identity{{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "limits"}}}
 	if f, res := a.pass(); f.Status.Request != nil || len(a.mirror.pushed) != 0 || res.RequeueAfter != 5*time.Minute {
 		t.Fatalf("request %+v, pushed %v, again after %v", f.Status.Request, a.mirror.pushed, res.RequeueAfter)
 	}
@@ -376,7 +376,7 @@ func TestAnEditThatAnApplyHasUndoneIsAppliedAtOnce(t *testing.T) {
 	if err := a.client.Status().Update(t.Context(), f); err != nil {
 		t.Fatal(err)
 	}
-	web := manifest.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
+	web := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
 	a.mirror.states["web"] = mirror.State{Tip: "c1", Busy: true, MovedAt: noon}
 	a.mirror.undone = []capture.Undone{{Object: web, Field: "spec.replicas", Fate: capture.Waiting, Since: noon}}
 	if f, _ = a.pass(); f.Status.Request != nil || !f.Status.RepairPending || len(a.mirror.pushed) != 1 || a.mirror.applied != "c00" {

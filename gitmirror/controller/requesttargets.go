@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -27,7 +27,7 @@ type targets struct {
 	others   []apply.Target
 	names    []types.NamespacedName // of all these GitTargets
 	own      types.NamespacedName   // one of the bound ones
-	refused  []manifest.Identity    // objects with refused edits that an apply must undo
+	refused  []object.Identity      // objects with refused edits that an apply must undo
 	unpushed []string               // objects with edits that are not in Git yet
 
 	starting      bool      // a bound one is not mirrored yet

@@ -4,7 +4,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // Same reports whether the target's applier provably applies the same at two commits.
@@ -15,7 +15,7 @@ func (m *Mirror) Same(name types.NamespacedName, a, b string) bool {
 
 // Edited returns the objects that were edited between two commits. It reports whether the edits of the writers are all
 // that has changed for the target's applier.
-func (m *Mirror) Edited(name types.NamespacedName, writers []types.NamespacedName, from, to string) ([]manifest.Identity, bool) {
+func (m *Mirror) Edited(name types.NamespacedName, writers []types.NamespacedName, from, to string) ([]object.Identity, bool) {
 	v, ok := m.view(name)
 	if !ok {
 		return nil, false

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // maxUnproven is how many objects that existed before the start get an Event because their creator is not known. The log
@@ -53,7 +53,7 @@ func (r *running) admit(edit capture.Edit, c capture.Candidate, f *fact.Fact) (c
 }
 
 // leaveOut reports whether the request of f is no edit. Then it remembers the account, and names a new one in an Event.
-func (r *running) leaveOut(object manifest.Identity, f *fact.Fact, manager string) bool {
+func (r *running) leaveOut(object object.Identity, f *fact.Fact, manager string) bool {
 	w := &r.writers
 	w.mu.Lock()
 	skip, accounts, news := w.known.Excludes(f), len(w.known.LeftOut), false
@@ -74,7 +74,7 @@ func (r *running) leaveOut(object manifest.Identity, f *fact.Fact, manager strin
 }
 
 // reportUnproven names an object whose change is left out although a person may have made it.
-func (r *running) reportUnproven(object manifest.Identity, initial bool) {
+func (r *running) reportUnproven(object object.Identity, initial bool) {
 	r.mirror.opts.Log.Info("change left out, because no audit event names an editor", "target", r.name, "object", object.String())
 	what := "a change of %s is not committed"
 	if initial {

@@ -16,13 +16,14 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // foundEdits are the edits of one object that users made while gitmirror did not run.
 type foundEdits struct {
 	object  *unstructured.Unstructured // nil: it does not exist
-	intent  manifest.Intent
+	intent  writeback.Intent
 	awaited time.Time // until when to wait for the names of their authors
 }
 
@@ -73,9 +74,9 @@ func (r *running) endComparison() {
 }
 
 // find returns the edits of live objects that are newer than the last apply. It reports those whose field a push has changed since.
-func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map[manifest.Identity]*unstructured.Unstructured, resources map[manifest.Identity]Resource) ([]foundEdits, error) {
+func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map[object.Identity]*unstructured.Unstructured, resources map[object.Identity]Resource) ([]foundEdits, error) {
 	m, start, ids := r.mirror, time.Now(), slices.Collect(maps.Keys(live))
-	documents := func(commit string) (map[manifest.Identity]map[string]any, error) {
+	documents := func(commit string) (map[object.Identity]map[string]any, error) {
 		docs, err := branch.Documents(repo, m.index, commit, t.settings(), ids)
 		if errors.Is(err, gitstore.ErrPath) || errors.Is(err, gitstore.ErrTooLarge) {
 			return nil, nil // no edit can be written to such a folder
@@ -109,7 +110,7 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 		last := capture.Last{Applied: applied[id], Tried: tried[id], Own: own[id], Tip: newest[id], At: t.AppliedAt}
 		edits, overtaken := capture.Found(last, live[id], append(capture.Drifting(t.Drift, live[id]), t.Ignored...))
 		if t.mayHaveSecrets() {
-			var lost manifest.Path
+			var lost object.Path
 			if lost, edits = capture.LostVariable(last, live[id], edits); lost != nil {
 				m.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
 					"%s was edited before gitmirror started, and %s has a variable whose value is not known any more. It may be a secret, "+
@@ -122,7 +123,7 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 		}
 		if len(edits) > 0 {
 			found = append(found, foundEdits{
-				object: live[id], intent: manifest.Intent{Object: id, Resource: resources[id].Resource, Changes: edits},
+				object: live[id], intent: writeback.Intent{Object: id, Resource: resources[id].Resource, Changes: edits},
 				awaited: audit.Awaited(capture.WrittenAt(live[id], start), start),
 			})
 		}
@@ -132,7 +133,7 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 
 // findDeleted returns the deletions of objects that Git had at gitmirror's newest commit, and that the next apply would create. Nothing says
 // when they were made, so any event is awaited that can still come.
-func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip string, live map[manifest.Identity]*unstructured.Unstructured) []foundEdits {
+func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip string, live map[object.Identity]*unstructured.Unstructured) []foundEdits {
 	until := time.Now().Add(audit.Longest)
 	ids, err := branch.Objects(repo, r.mirror.index, commit, t.settings())
 	own, errOwn := branch.Documents(repo, r.mirror.index, commit, t.settings(), ids)
@@ -145,13 +146,13 @@ func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip s
 		i := slices.IndexFunc(t.Resources, func(res Resource) bool {
 			return res.Group == id.Group && res.Kind == id.Kind && (res.Namespace == "" || res.Namespace == id.Namespace)
 		})
-		if i < 0 || capture.LeftAlone(doc) || !manifest.Same(doc, newest[id], nil) {
+		if i < 0 || capture.LeftAlone(doc) || !object.Same(doc, newest[id], nil) {
 			continue
 		}
 		id.Version = t.Resources[i].Version // as in live
 		if live[id] == nil {
 			found = append(found, foundEdits{
-				intent: manifest.Intent{Object: id, Resource: t.Resources[i].Resource, Whole: doc, Gone: true}, awaited: until,
+				intent: writeback.Intent{Object: id, Resource: t.Resources[i].Resource, Whole: doc, Gone: true}, awaited: until,
 			})
 		}
 	}
@@ -200,7 +201,7 @@ func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named b
 		by, named := facts.Deletion(fact.Ref{Group: id.Group, Resource: f.intent.Resource, Namespace: id.Namespace, Name: id.Name})
 		return func() {
 			switch {
-			case r.changedSince(id, manifest.Change{}):
+			case r.changedSince(id, object.Change{}):
 			case named:
 				edit, skip := capture.Deletion(f.intent, &by)
 				if skip == "" && edit.Intent.Kept == "" && r.leaveOut(id, &by, "") {
@@ -232,15 +233,15 @@ func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named b
 }
 
 // changedSince reports whether a user has changed the same value again since the start.
-func (r *running) changedSince(object manifest.Identity, c manifest.Change) bool {
+func (r *running) changedSince(object object.Identity, c object.Change) bool {
 	r.editsLock.Lock()
 	defer r.editsLock.Unlock()
 	return slices.ContainsFunc(r.later, func(l capture.Candidate) bool { return l.Touches(object, c) })
 }
 
 // submitEdits submits the found edits of one author. It leaves out what users have changed again since the start.
-func (r *running) submitEdits(in manifest.Intent, a capture.Authored, seen time.Time) {
-	in.Changes = slices.DeleteFunc(a.Changes, func(c manifest.Change) bool { return r.changedSince(in.Object, c) })
+func (r *running) submitEdits(in writeback.Intent, a capture.Authored, seen time.Time) {
+	in.Changes = slices.DeleteFunc(a.Changes, func(c object.Change) bool { return r.changedSince(in.Object, c) })
 	if len(in.Changes) == 0 {
 		return
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -39,7 +39,7 @@ func (m *Mirror) checkApply(name types.NamespacedName) {
 	}
 	live, resources := r.liveObjects()
 	m.lines.Go(func() {
-		maps.DeleteFunc(live, func(_ manifest.Identity, o *unstructured.Unstructured) bool { return !capture.HasEditor(o) })
+		maps.DeleteFunc(live, func(_ object.Identity, o *unstructured.Unstructured) bool { return !capture.HasEditor(o) })
 		own, err := branch.Newest(v.Repository, t.Applied, before)
 		if len(live) == 0 || err != nil {
 			return
@@ -49,7 +49,7 @@ func (m *Mirror) checkApply(name types.NamespacedName) {
 			return
 		}
 		ids := slices.Collect(maps.Keys(live))
-		var docs [3]map[manifest.Identity]map[string]any
+		var docs [3]map[object.Identity]map[string]any
 		for i, commit := range []string{before, own, t.Applied} {
 			var failed error
 			docs[i], failed = branch.Documents(v.Repository, m.index, commit, t.settings(), ids)

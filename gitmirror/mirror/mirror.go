@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 const (
@@ -32,7 +32,7 @@ const (
 type Options struct {
 	Client  dynamic.Interface // of the mirrored cluster
 	Facts   Facts
-	Build   manifest.Build
+	Build   writeback.Build
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
 
@@ -60,7 +60,7 @@ type Facts interface {
 // Mirror mirrors targets. Make it with New and call Start once. Set, Remove and State are safe for concurrent use.
 type Mirror struct {
 	opts    Options
-	index   *manifest.Index
+	index   *writeback.Index
 	history *branch.History
 	news    *news
 	streams *watch.Streams
@@ -87,7 +87,7 @@ func New(o Options) *Mirror {
 	watching, endStreams := context.WithCancel(context.Background())
 	ctx, cancel := context.WithCancel(context.Background())
 	m := &Mirror{
-		opts: o, index: manifest.NewIndex(indexedFiles, o.Build), news: newNews(), watching: watching, endStreams: endStreams, ctx: ctx, cancel: cancel,
+		opts: o, index: writeback.NewIndex(indexedFiles, o.Build), news: newNews(), watching: watching, endStreams: endStreams, ctx: ctx, cancel: cancel,
 		history:  branch.NewHistory(),
 		targets:  map[types.NamespacedName]*running{},
 		branches: map[branchKey]*owned{},

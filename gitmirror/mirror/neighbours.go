@@ -3,7 +3,8 @@ package mirror
 import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // neighbour is another target with the repository and the tip of its branch.
@@ -15,7 +16,7 @@ type neighbour struct {
 
 // elsewhere reports whether a new document of an object belongs to another target of the namespace. Two appliers would apply two documents,
 // and prune the object when one of them is removed. One applier would fail. A target that has a document keeps it, and else the oldest one gets it.
-func (m *Mirror) elsewhere(own *Target, in manifest.Intent) bool {
+func (m *Mirror) elsewhere(own *Target, in writeback.Intent) bool {
 	others := m.neighbours(own, in)
 	if len(others) > 0 && m.has(own, in.Object) { // its deletion may still be on the way
 		return false
@@ -26,7 +27,7 @@ func (m *Mirror) elsewhere(own *Target, in manifest.Intent) bool {
 		}
 	}
 	for _, n := range others {
-		docs, err := branch.Documents(n.repo, m.index, n.tip, n.settings(), []manifest.Identity{in.Object})
+		docs, err := branch.Documents(n.repo, m.index, n.tip, n.settings(), []object.Identity{in.Object})
 		if err == nil && len(docs) > 0 {
 			return true
 		}
@@ -35,19 +36,19 @@ func (m *Mirror) elsewhere(own *Target, in manifest.Intent) bool {
 }
 
 // has reports whether the newest commit has a document of an object in the folder of a target.
-func (m *Mirror) has(t *Target, object manifest.Identity) bool {
+func (m *Mirror) has(t *Target, id object.Identity) bool {
 	m.mu.Lock()
 	r, repo := m.targets[t.Name], m.repos[repoKey{t.Provider, t.URL}]
 	m.mu.Unlock()
 	if r == nil {
 		return false
 	}
-	docs, err := branch.Documents(repo, m.index, r.worker.Snapshot().Tip, t.settings(), []manifest.Identity{object})
+	docs, err := branch.Documents(repo, m.index, r.worker.Snapshot().Tip, t.settings(), []object.Identity{id})
 	return err == nil && len(docs) > 0
 }
 
 // folders returns the folders of the other targets that write what own does not write of the same applier.
-func (m *Mirror) folders(own *Target, in manifest.Intent) (folders []string) {
+func (m *Mirror) folders(own *Target, in writeback.Intent) (folders []string) {
 	for _, n := range m.neighbours(own, in) {
 		if n.Applier == own.Applier {
 			folders = append(folders, n.Folder)
@@ -57,7 +58,7 @@ func (m *Mirror) folders(own *Target, in manifest.Intent) (folders []string) {
 }
 
 // neighbours returns the other targets of the namespace that mirror the object of an intent.
-func (m *Mirror) neighbours(own *Target, in manifest.Intent) (others []neighbour) {
+func (m *Mirror) neighbours(own *Target, in writeback.Intent) (others []neighbour) {
 	if own.Applier.Name == "" {
 		return nil
 	}
@@ -73,7 +74,7 @@ func (m *Mirror) neighbours(own *Target, in manifest.Intent) (others []neighbour
 }
 
 // mirrors reports whether the target mirrors the object of an intent.
-func (t *Target) mirrors(in manifest.Intent) bool {
+func (t *Target) mirrors(in writeback.Intent) bool {
 	for _, res := range t.Resources {
 		if res.Group == in.Object.Group && res.Resource == in.Resource && (res.Namespace == "" || res.Namespace == in.Object.Namespace) {
 			return true

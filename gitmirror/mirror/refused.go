@@ -12,14 +12,14 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // standing returns the refused edits that the live objects still have, newest first, and their objects. One from before
 // the start stands until its object changes. blind reports whether some live objects are not known. The caller must hold
 // the mirror's lock.
-func (r *running) standing(refused []branch.Refused, blind bool) (edits []v1alpha1.RefusedEdit, objects []manifest.Identity) {
+func (r *running) standing(refused []branch.Refused, blind bool) (edits []v1alpha1.RefusedEdit, objects []object.Identity) {
 	if len(refused)+len(r.refusedBefore) == 0 {
 		return nil, nil
 	}
@@ -60,7 +60,7 @@ func checksum(live *unstructured.Unstructured) string {
 	if live == nil {
 		return "deleted"
 	}
-	text, _ := json.Marshal(manifest.Sanitize(live.Object)) // it came as JSON
+	text, _ := json.Marshal(object.Sanitize(live.Object)) // it came as JSON
 	sum := sha256.Sum256(append(text, live.GetUID()...))
 	return hex.EncodeToString(sum[:2])
 }

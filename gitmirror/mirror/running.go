@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // running is a mirrored target. Each target has its own subscriptions and its own joiner, so that targets do not wait
@@ -121,8 +121,8 @@ func (r *running) set(t Target) {
 }
 
 // liveObjects returns the watched objects, and the resource of each. The caller must hold the mirror's lock.
-func (r *running) liveObjects() (map[manifest.Identity]*unstructured.Unstructured, map[manifest.Identity]Resource) {
-	live, resources := map[manifest.Identity]*unstructured.Unstructured{}, map[manifest.Identity]Resource{}
+func (r *running) liveObjects() (map[object.Identity]*unstructured.Unstructured, map[object.Identity]Resource) {
+	live, resources := map[object.Identity]*unstructured.Unstructured{}, map[object.Identity]Resource{}
 	for res, sub := range r.subs {
 		for _, obj := range sub.Objects() {
 			id := capture.IdentityOf(obj)

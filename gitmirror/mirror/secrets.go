@@ -16,7 +16,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 )
 
 const (
@@ -31,12 +31,12 @@ const (
 
 // substitutes are the values that Flux has put into the objects of a target. They are in memory only.
 type substitutes struct {
-	values   *lru.Cache[manifest.Substitute, struct{}]
+	values   *lru.Cache[postbuild.Substitute, struct{}]
 	replaced *lru.Cache[types.UID, *unstructured.Unstructured] // objects before their first edit since the last plan
 
 	mu        sync.Mutex // of learn
 	applied   string     // Target.Applied, also during an operation
-	templates map[templatesKey]manifest.Templates
+	templates map[templatesKey]postbuild.Templates
 }
 
 // templatesKey has what the templates of a folder depend on.
@@ -47,7 +47,7 @@ type templatesKey struct {
 
 func newSubstitutes() *substitutes {
 	s := &substitutes{}
-	s.values, _ = lru.New[manifest.Substitute, struct{}](maxSubstitutes) // it fails only for a size below 1
+	s.values, _ = lru.New[postbuild.Substitute, struct{}](maxSubstitutes) // it fails only for a size below 1
 	s.replaced, _ = lru.New[types.UID, *unstructured.Unstructured](maxReplaced)
 	return s
 }
@@ -70,7 +70,7 @@ func (t *Target) mayHaveSecrets() bool {
 
 // Secrets returns the values that may come from a Secret, of all targets in this one's namespace. Another namespace does
 // not count: a refusal would tell its users that they have guessed a password.
-func (r *running) Secrets() ([]manifest.Substitute, error) {
+func (r *running) Secrets() ([]postbuild.Substitute, error) {
 	team := []*running{r}
 	r.mirror.mu.Lock()
 	for name, other := range r.mirror.targets {
@@ -82,7 +82,7 @@ func (r *running) Secrets() ([]manifest.Substitute, error) {
 
 	ctx, cancel := context.WithTimeout(context.Background(), learnWithin)
 	defer cancel()
-	var all []manifest.Substitute
+	var all []postbuild.Substitute
 	for _, one := range team {
 		t, own := one.target.Load(), one == r
 		if t.mayHaveSecrets() && (own || one.worker.Snapshot().Err == nil) {
@@ -90,7 +90,7 @@ func (r *running) Secrets() ([]manifest.Substitute, error) {
 				return nil, fmt.Errorf("find the values of Flux's variables: %w", err)
 			}
 		}
-		all = append(all, manifest.WithoutInline(one.substitutes.values.Keys(), t.Reading.Inline)...)
+		all = append(all, postbuild.WithoutInline(one.substitutes.values.Keys(), t.Reading.Inline)...)
 	}
 	return all, nil
 }
@@ -109,7 +109,7 @@ func (r *running) learn(ctx context.Context, t *Target, build bool) error {
 	defer s.mu.Unlock()
 	s.applied = cmp.Or(t.Applied, s.applied)
 	applied, cached := cmp.Or(s.applied, tip), s.templates
-	s.templates = map[templatesKey]manifest.Templates{}
+	s.templates = map[templatesKey]postbuild.Templates{}
 	for commit := range map[string]bool{applied: true, tip: true} {
 		key := templatesKey{commit, t.Reading.From, t.Reading.Overrides, build && t.Triggered && commit == applied}
 		templates := cached[key]
@@ -145,7 +145,7 @@ func (r *running) learn(ctx context.Context, t *Target, build bool) error {
 }
 
 // add remembers what objects have in the place of variables.
-func (s *substitutes) add(templates manifest.Templates, objects []*unstructured.Unstructured) {
+func (s *substitutes) add(templates postbuild.Templates, objects []*unstructured.Unstructured) {
 	for _, obj := range objects {
 		if capture.PlacedByFlux(obj) {
 			for _, value := range templates.Substitutes(obj.Object) {

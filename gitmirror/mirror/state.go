@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // fetchPatience is how long fetches may fail before the state says so.
@@ -22,7 +22,7 @@ const fetchPatience = 10 * time.Second
 
 // Refusal is an edit that cannot be written to Git.
 type Refusal struct {
-	Object  manifest.Identity
+	Object  object.Identity
 	Reason  v1alpha1.Reason
 	Message string // for the user: the author of the edit, and why it is not in Git
 }
@@ -104,7 +104,7 @@ func (m *Mirror) judgeFolder(name types.NamespacedName) {
 		return
 	}
 	unfit := branch.Unfit(repo, snap.Tip, t.settings())
-	var objects []manifest.Identity
+	var objects []object.Identity
 	if unfit == nil && versioned {
 		objects, unfit = branch.Objects(repo, m.index, snap.Tip, t.settings())
 	}

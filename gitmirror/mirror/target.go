@@ -9,7 +9,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Resource is a mirrored resource.
@@ -52,7 +53,7 @@ type Target struct {
 	Ignored []capture.Ignored   // fields whose changes are no edits, because the applier ignores them
 	Drift   []capture.DriftRule // fields that the applier does not update
 
-	Reading manifest.Reading // how the applier reads the folder's documents
+	Reading writeback.Reading // how the applier reads the folder's documents
 
 	Withheld   []string               // as in the GitTarget's status; it counts only when the target starts
 	Refused    []v1alpha1.RefusedEdit // the same
@@ -93,9 +94,9 @@ type State struct {
 	PathErr   string // why the folder cannot be edited
 	Pushed    string // newest commit pushed for the target since the start
 
-	Unpushed       []manifest.Identity    // objects whose edits an apply waits for or may undo
+	Unpushed       []object.Identity      // objects whose edits an apply waits for or may undo
 	Refused        []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
-	RefusedObjects []manifest.Identity    // their objects
+	RefusedObjects []object.Identity      // their objects
 
 	Withheld []string
 	LeftOut  []v1alpha1.LeftOutAccount

@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or empty
@@ -26,7 +26,7 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 	m.mu.Unlock()
 
 	r.editsLock.Lock()
-	undone := r.edits.Judge(capture.Branch{Applied: applied, Ended: ended.Unix(), Tip: state.Tip, InHand: state.Busy}, func(commit string, edits []manifest.Intent) []bool {
+	undone := r.edits.Judge(capture.Branch{Applied: applied, Ended: ended.Unix(), Tip: state.Tip, InHand: state.Busy}, func(commit string, edits []writeback.Intent) []bool {
 		says, err := branch.Says(repo, m.index, commit, t.settings(), edits)
 		if err != nil {
 			m.opts.Log.Error(err, "cannot find out whether a commit has the edits that were undone", "target", name, "commit", commit)

@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // An edit must be written in the API version of its document, and only the API server can convert. So each resource is
@@ -15,7 +15,7 @@ import (
 // documentVersions counts the documents of a folder.
 type documentVersions map[schema.GroupVersionKind]int
 
-func versionsOf(objects []manifest.Identity) documentVersions {
+func versionsOf(objects []object.Identity) documentVersions {
 	counts := documentVersions{}
 	for _, id := range objects {
 		counts[schema.GroupVersionKind{Group: id.Group, Version: id.Version, Kind: id.Kind}]++

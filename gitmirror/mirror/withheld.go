@@ -5,7 +5,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // A new object with a secret gets no file. The next start finds the object again, but may not know the value any more.
@@ -34,7 +34,7 @@ func (r *running) withheldObjects(refused []branch.Refused, blind bool) []string
 }
 
 // wasWithheld reports whether the object of an intent was withheld before the start. One that is made anew is not.
-func (r *running) wasWithheld(in manifest.Intent) bool {
+func (r *running) wasWithheld(in writeback.Intent) bool {
 	r.mirror.mu.Lock()
 	defer r.mirror.mu.Unlock()
 	i := slices.Index(r.withheldBefore, in.Object.String())

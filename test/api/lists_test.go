@@ -17,7 +17,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // oneFile is a folder that has one file with this text.
@@ -25,9 +26,9 @@ type oneFile []byte
 
 const fileName = "object.yaml"
 
-func (oneFile) Files() ([]manifest.File, error)         { return []manifest.File{{Path: fileName}}, nil }
-func (f oneFile) Below(string) ([]manifest.File, error) { return f.Files() }
-func (f oneFile) Read(string) ([]byte, error)           { return f, nil }
+func (oneFile) Files() ([]render.File, error)         { return []render.File{{Path: fileName}}, nil }
+func (f oneFile) Below(string) ([]render.File, error) { return f.Files() }
+func (f oneFile) Read(string) ([]byte, error)         { return f, nil }
 
 // listEdits returns JSON patches that remove, move, repeat and change each element of the lists in value.
 func listEdits(pointer string, value any) (patches []string) {
@@ -105,7 +106,7 @@ func TestAnEditOfAListComesBackFromItsFile(t *testing.T) {
 				if strings.HasPrefix(patch, `{"op":"remove"`) {
 					doc := parsed(t, file).Object
 					found, _ := capture.Found(capture.Last{Applied: doc, Tried: doc, Own: doc, Tip: doc}, edited, nil)
-					checkCommit(t, "found at a start: "+patch, file, manifest.Intent{Object: edit.Intent.Object, Changes: found}, edited)
+					checkCommit(t, "found at a start: "+patch, file, writeback.Intent{Object: edit.Intent.Object, Changes: found}, edited)
 				}
 			}
 			if t.Logf("%d valid edits", valid); valid == 0 {
@@ -116,10 +117,10 @@ func TestAnEditOfAListComesBackFromItsFile(t *testing.T) {
 }
 
 // checkCommit plans an intent, and compares what the API server makes of the new file with want.
-func checkCommit(t *testing.T, edit string, file []byte, in manifest.Intent, want *unstructured.Unstructured) {
+func checkCommit(t *testing.T, edit string, file []byte, in writeback.Intent, want *unstructured.Unstructured) {
 	t.Helper()
-	index, intents := manifest.NewIndex(1, kustomize.Build), []manifest.Intent{in}
-	plan, err := index.Plan(".", manifest.Reading{}, oneFile(file), nil, intents)
+	index, intents := writeback.NewIndex(1, kustomize.Build), []writeback.Intent{in}
+	plan, err := index.Plan(".", writeback.Reading{}, oneFile(file), nil, intents)
 	if err != nil || len(plan.Refused) > 0 || plan.Files[fileName] == nil {
 		t.Errorf("%s: not committed: %+v, %v", edit, plan.Refused, err)
 		return
@@ -133,7 +134,7 @@ func checkCommit(t *testing.T, edit string, file []byte, in manifest.Intent, wan
 	}
 	// Whether a commit has an edit decides if an apply has overtaken it.
 	for has, text := range map[bool]oneFile{false: file, true: plan.Files[fileName]} {
-		if says, err := index.Says(".", manifest.Reading{}, text, intents); err != nil || says[0] != has {
+		if says, err := index.Says(".", writeback.Reading{}, text, intents); err != nil || says[0] != has {
 			t.Errorf("%s: Says is not %t, %v", edit, has, err)
 		}
 	}

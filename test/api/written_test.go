@@ -9,16 +9,18 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 
 // empty is a folder without files.
 type empty struct{}
 
-func (empty) Files() ([]manifest.File, error)       { return nil, nil }
-func (empty) Below(string) ([]manifest.File, error) { return nil, nil }
-func (empty) Read(string) ([]byte, error)           { return nil, fs.ErrNotExist }
+func (empty) Files() ([]render.File, error)       { return nil, nil }
+func (empty) Below(string) ([]render.File, error) { return nil, nil }
+func (empty) Read(string) ([]byte, error)         { return nil, fs.ErrNotExist }
 
 // Each document is what a user wrote. The API server adds defaults to it, and the new file must not have them.
 func TestANewFileHasOnlyWhatItsUserWrote(t *testing.T) {
@@ -69,8 +71,8 @@ spec:
 			if api := wrote["apiVersion"].(string); api != "v1" {
 				group = api[:len(api)-len("/v1")]
 			}
-			result, err := manifest.NewIndex(10, kustomize.Build).Plan("apps", manifest.Reading{}, empty{}, nil, []manifest.Intent{{
-				Object: manifest.Identity{Group: group, Version: version, Kind: kind, Namespace: "team-a", Name: "web"}, Resource: resource, Create: true, Whole: manifest.Sanitize(live),
+			result, err := writeback.NewIndex(10, kustomize.Build).Plan("apps", writeback.Reading{}, empty{}, nil, []writeback.Intent{{
+				Object: object.Identity{Group: group, Version: version, Kind: kind, Namespace: "team-a", Name: "web"}, Resource: resource, Create: true, Whole: object.Sanitize(live),
 			}})
 			if err != nil || len(result.Files) != 1 {
 				t.Fatalf("%+v, %v", result, err)

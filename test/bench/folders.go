@@ -7,14 +7,16 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
-	"github.com/holdfast-gitops/holdfast/internal/manifest"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 	"github.com/holdfast-gitops/holdfast/test/bench/stats"
 )
 
 // folders compares the plan of an edit in a large folder with a kustomization.yaml with that in a small one.
 func (b *bench) folders(context.Context) error {
 	took := map[int]stats.Sample{}
-	index := manifest.NewIndex(10_000, kustomize.Build)
+	index := writeback.NewIndex(10_000, kustomize.Build)
 	rounds := b.roundsOr(50)
 	for round := range rounds + 1 {
 		for _, n := range []int{100, 1000} {
@@ -35,15 +37,15 @@ func (b *bench) folders(context.Context) error {
 // texts are the files of a folder.
 type texts map[string]string
 
-func (t texts) Files() ([]manifest.File, error) {
-	var files []manifest.File
+func (t texts) Files() ([]render.File, error) {
+	var files []render.File
 	for path := range t {
-		files = append(files, manifest.File{Path: path, Hash: path + t["size"]})
+		files = append(files, render.File{Path: path, Hash: path + t["size"]})
 	}
 	return files, nil
 }
 
-func (t texts) Below(string) ([]manifest.File, error) { return nil, nil }
+func (t texts) Below(string) ([]render.File, error) { return nil, nil }
 
 func (t texts) Read(path string) ([]byte, error) { return []byte(t[path]), nil }
 
@@ -61,12 +63,12 @@ func manyApps(n int) texts {
 }
 
 // scaleIn plans an edit of one Deployment.
-func scaleIn(index *manifest.Index, files texts, replicas int) error {
-	edit := manifest.Intent{
-		Object:  manifest.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: "app-7"},
-		Changes: []manifest.Change{{Path: manifest.Path{{Key: "spec"}, {Key: "replicas"}}, Value: replicas}},
+func scaleIn(index *writeback.Index, files texts, replicas int) error {
+	edit := writeback.Intent{
+		Object:  object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: "app-7"},
+		Changes: []object.Change{{Path: object.Path{{Key: "spec"}, {Key: "replicas"}}, Value: replicas}},
 	}
-	plan, err := index.Plan(".", manifest.Reading{}, files, nil, []manifest.Intent{edit})
+	plan, err := index.Plan(".", writeback.Reading{}, files, nil, []writeback.Intent{edit})
 	if err == nil && len(plan.Written) != 1 {
 		err = fmt.Errorf("the edit was not written: %+v", plan.Refused)
 	}

@@ -1,0 +1,298 @@
+package object
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// ErrNoExactHome says that a change has no single place in its document; the wrapping error names the field.
+var ErrNoExactHome = errors.New("the document has no exact home for this change; edit it in Git")
+
+// Step is one step into an object: the map key Key, or, when Name is not empty, the list element whose "name" is Name.
+type Step struct {
+	Key  string `json:"key,omitempty"`
+	Name string `json:"name,omitempty"`
+
+	// Position names a list element instead, counted from 1. Only Edit uses it, for its own steps.
+	Position int `json:"-"`
+}
+
+// Path leads from the root of an object to a value.
+type Path []Step
+
+// String returns the path as people write it: spec.containers[web].image, metadata.annotations["a.b/c"].
+func (p Path) String() string {
+	var b strings.Builder
+	for i, s := range p {
+		switch {
+		case s.Name != "":
+			b.WriteString("[" + s.Name + "]")
+		case s.Key == "" || strings.ContainsAny(s.Key, ".[]\" "):
+			b.WriteString("[" + strconv.Quote(s.Key) + "]")
+		default:
+			if i > 0 {
+				b.WriteByte('.')
+			}
+			b.WriteString(s.Key)
+		}
+	}
+	return b.String()
+}
+
+// With returns p and one step more, sharing no memory with p.
+func (p Path) With(s Step) Path {
+	return append(p[:len(p):len(p)], s)
+}
+
+// Change is one difference between two states of an object. It survives a round trip through JSON.
+type Change struct {
+	Path   Path `json:"path"`
+	Value  any  `json:"value,omitempty"`  // the new value; nil is null
+	Remove bool `json:"remove,omitempty"` // the value is gone
+
+	// Old is the live value before; nil: there was none. What Git holds below the path of a Remove beyond it was never live
+	// and stays.
+	Old any `json:"old,omitempty"`
+
+	// After is, for an added list element, the name of the element before it; empty: it is the first. An element that
+	// is not in the document puts the added one at the end.
+	After string `json:"after,omitempty"`
+
+	// Keys are, for a change of a whole list, the fields that identify an element in the schema; empty: there are none.
+	Keys []string `json:"keys,omitempty"`
+
+	// Said is, for a refused change, a digest of what the document says in its place; empty: the object has no one document.
+	Said string `json:"said,omitempty"`
+}
+
+// In reports whether obj has what c made, by meaning.
+func (c Change) In(obj map[string]any) bool { return len(Expand(obj, c)) == 0 }
+
+// SetBy reports whether a patch sets the field of c, and whether it sets it to what c has made of it. patch is the body of a merge patch, of a
+// strategic merge patch or of a server-side apply.
+func (c Change) SetBy(patch any) (set, same bool) {
+	value, set := Lookup(patch, c.Path)
+	if element, isMap := value.(map[string]any); isMap && element["$patch"] == "delete" {
+		value = nil
+	}
+	if c.Remove || value == nil {
+		return set, set && c.Remove && value == nil
+	}
+	return set, Contains(c.Path, c.Value, value)
+}
+
+// Applied reports whether base, which was applied, says something else than c has made of the live object. What base lacks was not
+// applied, and neither was an empty value or a variable of Flux.
+func Applied(base map[string]any, c Change) bool {
+	was, present := Lookup(base, c.Path)
+	return present && !empty(was) && !ContainsVariable(was) && (c.Remove || !Contains(c.Path, c.Value, was))
+}
+
+// Has reports whether doc has a value at p.
+func Has(doc map[string]any, p Path) bool {
+	_, present := Lookup(doc, p)
+	return present
+}
+
+// Contains reports whether value says all that part does, by meaning, and perhaps more, as after defaults.
+func Contains(p Path, value, part any) bool {
+	switch part := part.(type) {
+	case map[string]any:
+		m, isMap := value.(map[string]any)
+		for key, below := range part {
+			if !isMap || !empty(below) && !Contains(p.With(Step{Key: key}), m[key], below) {
+				return false
+			}
+		}
+		return isMap
+	case []any:
+		list, _ := value.([]any)
+		if len(list) != len(part) {
+			return false
+		}
+		for i := range part {
+			if !Contains(p, list[i], part[i]) {
+				return false
+			}
+		}
+		return true
+	}
+	return SameMeaning(p, value, part)
+}
+
+// Keys returns the removal of a map as one removal for each key, so that each can be judged. It returns other changes as they are, also
+// the removal of a list element, whose rest would have no name.
+func Keys(c Change) []Change {
+	old, isMap := c.Old.(map[string]any)
+	if !c.Remove || !isMap || len(old) == 0 || c.Path[len(c.Path)-1].Name != "" {
+		return []Change{c}
+	}
+	var all []Change
+	for _, key := range slices.Sorted(maps.Keys(old)) {
+		all = append(all, Change{Path: c.Path.With(Step{Key: key}), Remove: true, Old: old[key]})
+	}
+	return all
+}
+
+// Identifies reports whether the field at p says which object a document is about.
+func Identifies(p Path) bool { return CheckPath(p) != nil }
+
+// Same reports whether two documents say the same at p, by meaning.
+func Same(a, b map[string]any, p Path) bool {
+	inA, hasA := Lookup(a, p)
+	inB, hasB := Lookup(b, p)
+	return hasA == hasB && SameMeaning(p, inA, inB)
+}
+
+// Touches reports whether c and other change the same value, or one of them a value around the other's.
+func (c Change) Touches(other Change) bool {
+	n := min(len(c.Path), len(other.Path))
+	return slices.Equal(c.Path[:n], other.Path[:n])
+}
+
+// undone reports whether c leads back to where it began.
+func (c Change) undone() bool { return SameValue(c.Value, c.Old) && c.Remove == (c.Old == nil) }
+
+// Join returns the changes of two edits in a row as those of one, without what the later edit took back.
+func Join(earlier, later []Change) []Change {
+	var out []Change
+	for _, c := range earlier {
+		if !slices.ContainsFunc(later, func(l Change) bool { return slices.Equal(l.Path, c.Path) }) {
+			out = append(out, c)
+		}
+	}
+	for _, c := range later {
+		if i := slices.IndexFunc(earlier, func(e Change) bool { return slices.Equal(e.Path, c.Path) }); i >= 0 {
+			c.Old = earlier[i].Old
+		}
+		if !c.undone() {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// NoHome wraps ErrNoExactHome with the field and why it has none.
+func NoHome(p Path, why string) error {
+	return fmt.Errorf("%s %s: %w", p, why, ErrNoExactHome)
+}
+
+// Lookup returns the value at p in doc.
+func Lookup(doc any, p Path) (any, bool) {
+	for _, s := range p {
+		switch at := doc.(type) {
+		case map[string]any:
+			v, ok := at[s.Key]
+			if !ok || s.Name != "" {
+				return nil, false
+			}
+			doc = v
+		case []any:
+			i := indexOfName(at, s.Name)
+			if i < 0 {
+				return nil, false
+			}
+			doc = at[i]
+		default:
+			return nil, false
+		}
+	}
+	return doc, true
+}
+
+// indexOfName returns where the one map named name, or that text itself, is in list, -1 when there is none or several.
+func indexOfName(list []any, name string) int {
+	found := -1
+	for i, e := range list {
+		if m, _ := e.(map[string]any); name != "" && (m["name"] == name || e == name) {
+			if found >= 0 {
+				return -1
+			}
+			found = i
+		}
+	}
+	return found
+}
+
+// Apply returns doc with c made, changing doc's own maps. Missing parents are made, an absent value is removed already.
+func Apply(doc any, c Change) (any, error) { return applyBelow(doc, c, 0) }
+
+func applyBelow(doc any, c Change, depth int) (any, error) {
+	if depth == len(c.Path) {
+		return Copy(c.Value), nil
+	}
+	if c.Remove && doc == nil {
+		return nil, nil
+	}
+	s, last := c.Path[depth], depth == len(c.Path)-1
+	if s.Name == "" {
+		m, ok := doc.(map[string]any)
+		if doc == nil {
+			m, ok = map[string]any{}, true
+		}
+		if !ok {
+			return nil, NoHome(c.Path[:depth+1], "is not below a mapping")
+		}
+		below, present := m[s.Key]
+		if c.Remove && (last || !present) {
+			if present {
+				delete(m, s.Key)
+			}
+			return m, nil
+		}
+		v, err := applyBelow(below, c, depth+1)
+		if err == nil {
+			m[s.Key] = v
+		}
+		return m, err
+	}
+	list, ok := doc.([]any)
+	if !ok && doc != nil {
+		return nil, NoHome(c.Path[:depth+1], "is not in a list")
+	}
+	i := indexOfName(list, s.Name)
+	switch {
+	case i < 0 && c.Remove:
+		return doc, nil
+	case i < 0 && !last:
+		return nil, NoHome(c.Path[:depth+1], "is not in the list")
+	case i < 0:
+		return insertAfter(list, c.After, Copy(c.Value)), nil
+	case last && c.Remove:
+		return append(list[:i:i], list[i+1:]...), nil
+	}
+	v, err := applyBelow(list[i], c, depth+1)
+	if err == nil {
+		list[i] = v
+	}
+	return list, err
+}
+
+// insertAfter returns list with v after the element named after, first when after is empty, last when it is not there.
+func insertAfter(list []any, after string, v any) []any {
+	at := len(list)
+	if after == "" {
+		at = 0
+	} else if i := indexOfName(list, after); i >= 0 {
+		at = i + 1
+	}
+	out := append(make([]any, 0, len(list)+1), list[:at]...)
+	return append(append(out, v), list[at:]...)
+}
+
+// CheckPath refuses changes to what identifies a document.
+func CheckPath(p Path) error {
+	switch {
+	case len(p) == 0:
+		return NoHome(p, "the whole document")
+	case p[0].Key == "apiVersion" || p[0].Key == "kind":
+		return NoHome(p, "says which object the document is")
+	case p[0].Key == "metadata" && (len(p) == 1 || p[1].Key == "name" || p[1].Key == "namespace"):
+		return NoHome(p, "says which object the document is")
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+package object
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// WithoutDefaults returns a deep copy of a new object without the values that the API server gives to fields that the user left out. It
+// knows the kinds that users create most. replicas stays, because many look for it.
+func WithoutDefaults(obj map[string]any) map[string]any {
+	out, _ := Copy(obj).(map[string]any)
+	spec := MapOf(out["spec"])
+	template := MapOf(spec["template"])
+	kind, _ := out["kind"].(string)
+	switch apiVersion, _ := out["apiVersion"].(string); apiVersion + "/" + kind {
+	case "apps/v1/Deployment":
+		drop(spec, fields{"revisionHistoryLimit": 10, "progressDeadlineSeconds": 600,
+			"strategy": fields{"type": "RollingUpdate", "rollingUpdate": fields{"maxSurge": "25%", "maxUnavailable": "25%"}}})
+	case "apps/v1/StatefulSet":
+		drop(spec, fields{"revisionHistoryLimit": 10, "podManagementPolicy": "OrderedReady",
+			"persistentVolumeClaimRetentionPolicy": fields{"whenDeleted": "Retain", "whenScaled": "Retain"},
+			"updateStrategy":                       fields{"type": "RollingUpdate", "rollingUpdate": fields{"partition": 0}}})
+	case "apps/v1/DaemonSet":
+		drop(spec, fields{"revisionHistoryLimit": 10,
+			"updateStrategy": fields{"type": "RollingUpdate", "rollingUpdate": fields{"maxSurge": 0, "maxUnavailable": 1}}})
+	case "batch/v1/CronJob":
+		drop(spec, fields{"concurrencyPolicy": "Allow", "suspend": false, "failedJobsHistoryLimit": 1, "successfulJobsHistoryLimit": 3})
+		dropJob(MapOf(MapOf(spec["jobTemplate"])["spec"]))
+		template = MapOf(MapOf(MapOf(spec["jobTemplate"])["spec"])["template"])
+		drop(MapOf(spec["jobTemplate"]), fields{"metadata": fields{}})
+	case "batch/v1/Job":
+		dropJob(spec)
+		drop(MapOf(out["metadata"]), fields{"labels": MapOf(template["metadata"])["labels"]}) // the API server copies them
+	case "v1/Pod":
+		template = out
+	case "v1/Service":
+		drop(spec, fields{"type": "ClusterIP", "sessionAffinity": "None", "internalTrafficPolicy": "Cluster", "ipFamilyPolicy": "SingleStack"})
+		if families, _ := spec["ipFamilies"].([]any); len(families) == 1 {
+			delete(spec, "ipFamilies")
+		}
+		for _, port := range MapsOf(spec["ports"]) {
+			drop(port, fields{"protocol": "TCP", "targetPort": port["port"]})
+		}
+		return out
+	case "v1/PersistentVolumeClaim":
+		drop(spec, fields{"volumeMode": "Filesystem"})
+		return out
+	default:
+		return out
+	}
+	dropPod(MapOf(template["spec"]))
+	return out
+}
+
+// WithoutContainerDefaults returns c without such values, if it adds a container.
+func WithoutContainerDefaults(c Change) Change {
+	if isContainer(c.Path) {
+		c.Value = Copy(c.Value)
+		dropContainer(MapOf(c.Value))
+	}
+	return c
+}
+
+// isContainer reports whether p leads to a container.
+func isContainer(p Path) bool {
+	n := len(p)
+	return n > 1 && p[n-1].Name != "" && slices.Contains([]string{"containers", "initContainers"}, p[n-2].Key)
+}
+
+// servicePorts is where a Service has its ports.
+var servicePorts = Path{{Key: "spec"}, {Key: "ports"}}
+
+// WithTargetPorts adds the targetPort to each change of a Service's port that was its default. It stays the same in live, the
+// edited value, but would follow the port in a document without it.
+func WithTargetPorts(changes []Change, live any) []Change {
+	for _, c := range changes {
+		last := len(c.Path) - 1
+		at := c.Path[:last].With(Step{Key: "targetPort"})
+		if target, set := Lookup(live, at); set && c.Path[last].Key == "port" && SameValue(target, c.Old) {
+			changes = append(changes, Change{Path: at, Value: target, Old: target})
+		}
+	}
+	return changes
+}
+
+type fields = map[string]any
+
+// drop removes the fields of m that have their default.
+func drop(m map[string]any, defaults fields) {
+	maps.DeleteFunc(m, func(key string, value any) bool {
+		d, ok := defaults[key]
+		return ok && SameValue(value, Copy(d))
+	})
+}
+
+func dropJob(spec map[string]any) {
+	drop(spec, fields{"backoffLimit": 6, "completions": 1, "parallelism": 1, "completionMode": "NonIndexed", "suspend": false,
+		"manualSelector": false, "podReplacementPolicy": "TerminatingOrFailed"})
+}
+
+func dropPod(spec map[string]any) {
+	if spec["serviceAccount"] == spec["serviceAccountName"] {
+		delete(spec, "serviceAccount") // the older name of the other field
+	}
+	drop(spec, fields{"restartPolicy": "Always", "dnsPolicy": "ClusterFirst", "schedulerName": "default-scheduler",
+		"terminationGracePeriodSeconds": 30, "securityContext": fields{}, "enableServiceLinks": true})
+	for _, c := range append(MapsOf(spec["containers"]), MapsOf(spec["initContainers"])...) {
+		dropContainer(c)
+	}
+	for _, v := range MapsOf(spec["volumes"]) {
+		for _, source := range v {
+			drop(MapOf(source), fields{"defaultMode": 0o644})
+		}
+	}
+}
+
+func dropContainer(c map[string]any) {
+	image, _ := c["image"].(string)
+	pull := "IfNotPresent"
+	if name := image[strings.LastIndex(image, "/")+1:]; !strings.Contains(name, ":") && !strings.Contains(name, "@") || strings.HasSuffix(name, ":latest") {
+		pull = "Always"
+	}
+	drop(c, fields{"imagePullPolicy": pull, "terminationMessagePath": "/dev/termination-log", "terminationMessagePolicy": "File", "resources": fields{}})
+	for _, port := range MapsOf(c["ports"]) {
+		drop(port, fields{"protocol": "TCP"})
+	}
+	for _, name := range []string{"livenessProbe", "readinessProbe", "startupProbe"} {
+		probe := MapOf(c[name])
+		drop(probe, fields{"timeoutSeconds": 1, "periodSeconds": 10, "successThreshold": 1, "failureThreshold": 3})
+		drop(MapOf(probe["httpGet"]), fields{"scheme": "HTTP"})
+	}
+}
+
+// MapsOf returns the elements of a list that are maps.
+func MapsOf(v any) []map[string]any {
+	var out []map[string]any
+	list, _ := v.([]any)
+	for _, e := range list {
+		if m, ok := e.(map[string]any); ok {
+			out = append(out, m)
+		}
+	}
+	return out
+}

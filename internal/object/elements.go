@@ -1,0 +1,45 @@
+package object
+
+// elementChange is a change in a list, whose path names elements by their position.
+type elementChange struct {
+	Change
+	Insert bool // the value is a new element at that position
+}
+
+// ElementChanges returns a change of a whole list as changes in it, so that the rest keeps its quotes and comments.
+// Between the elements that stay, as many as possible are edited, and the others are removed or added. c.Old is the list
+// of the document. Any other change is returned as it is.
+func ElementChanges(c Change) []elementChange {
+	old, _ := c.Old.([]any)
+	new, _ := c.Value.([]any)
+	stays, compared := common(old, new, SameValue)
+	if len(old) == 0 || len(new) == 0 || !compared {
+		return []elementChange{{Change: c}}
+	}
+	var out []elementChange
+	next := 0 // the elements before it are those of new
+	position := func() Path { return c.Path.With(Step{Position: next + 1}) }
+	for from, i := 0, 0; i <= len(old); i++ {
+		end := len(new)
+		if i < len(old) {
+			if end = stays[i]; end < 0 {
+				continue
+			}
+		}
+		for _, was := range old[from:i] {
+			if next == end {
+				out = append(out, elementChange{Change: Change{Path: position(), Remove: true}})
+				continue
+			}
+			for _, below := range diffAt(position(), was, new[next]) {
+				out = append(out, ElementChanges(below)...)
+			}
+			next++
+		}
+		for ; next < end; next++ {
+			out = append(out, elementChange{Change{Path: position(), Value: new[next]}, true})
+		}
+		from, next = i+1, end+1
+	}
+	return out
+}

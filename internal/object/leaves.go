@@ -1,0 +1,67 @@
+package object
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+)
+
+// Leaf is a text, number or boolean in an object. Its path has no step for a list element without a name, so the
+// elements of such a list share a path.
+type Leaf struct {
+	Path Path
+	Text string
+}
+
+func (l Leaf) Equal(other Leaf) bool { return l.Text == other.Text && slices.Equal(l.Path, other.Path) }
+
+// LeavesOf returns the leaves of the value at p, in a fixed order.
+func LeavesOf(p Path, value any) (all []Leaf) {
+	MapLeaves(p, value, func(l Leaf, value any) any {
+		all = append(all, l)
+		return value
+	})
+	return all
+}
+
+// MapLeaves returns a copy of the value at p with each leaf replaced.
+func MapLeaves(p Path, value any, replace func(l Leaf, value any) any) any {
+	switch value := value.(type) {
+	case nil:
+		return nil
+	case map[string]any:
+		out := make(map[string]any, len(value))
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			out[key] = MapLeaves(p.With(Step{Key: key}), value[key], replace)
+		}
+		return out
+	case []any:
+		out := make([]any, len(value))
+		for i, element := range value {
+			at := p
+			if name := NameOf(element); name != "" {
+				at = p.With(Step{Name: name})
+			}
+			out[i] = MapLeaves(at, element, replace)
+		}
+		return out
+	}
+	return replace(Leaf{p, fmt.Sprint(value)}, value)
+}
+
+var (
+	// Variable finds ${ where Flux replaces it: an even number of dollars before it makes it text.
+	Variable = regexp.MustCompile(`(^|[^$])(\$\$)*\$\{`)
+)
+
+// ContainsVariable reports whether a text in value has a variable.
+func ContainsVariable(value any) bool {
+	return slices.ContainsFunc(LeavesOf(nil, value), func(l Leaf) bool { return Variable.MatchString(l.Text) })
+}
+
+// HasVariable reports whether doc has a variable at or below p.
+func HasVariable(doc map[string]any, p Path) bool {
+	value, _ := Lookup(doc, p)
+	return ContainsVariable(value)
+}

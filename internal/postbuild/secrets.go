@@ -1,0 +1,81 @@
+package postbuild
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// minSecret is how many characters a value must have to be recognised in another place. Shorter ones, such as true or
+// 8080, are the same by chance.
+const minSecret = 8
+
+// Substitute is what Flux has put in the place of a variable.
+type Substitute struct {
+	Variable string // as the document says it, such as ${PASSWORD}
+	Value    string
+}
+
+// SecretSource knows values that may come from a Secret. No plan writes them.
+type SecretSource interface {
+	// Secrets fails if the values are not known yet.
+	Secrets() ([]Substitute, error)
+}
+
+// substitutesOf returns the values in fillings that are long enough to be secrets. A default is in Git already.
+func substitutesOf(fillings ...filling) (all []Substitute) {
+	for _, f := range fillings {
+		values, _ := parsePattern(f.pattern).match(f.Text)
+		for _, s := range values {
+			s.Value = strings.TrimSpace(s.Value)
+			if utf8.RuneCountInString(s.Value) >= minSecret && !strings.Contains(s.Variable, s.Value) && !slices.Contains(all, s) {
+				all = append(all, s)
+			}
+		}
+	}
+	return all
+}
+
+var variableName = regexp.MustCompile(`\$\{#?(\w*)`)
+
+// WithoutInline removes the values of the named variables from all. The Kustomization has them in clear.
+func WithoutInline(all []Substitute, inline []string) []Substitute {
+	return slices.DeleteFunc(all, func(s Substitute) bool {
+		names := variableName.FindAllStringSubmatch(s.Variable, -1)
+		return !slices.ContainsFunc(names, func(name []string) bool { return !slices.Contains(inline, name[1]) })
+	})
+}
+
+// CheckSecrets returns an error if a text or a key of the value at p has one of the secrets, and public does not have it.
+func CheckSecrets(secrets []Substitute, p object.Path, value, public any) error {
+	if len(secrets) == 0 {
+		return nil
+	}
+	leaves := object.LeavesOf(p, value)
+	for _, s := range secrets {
+		if i := slices.IndexFunc(leaves, s.in); i >= 0 && !slices.ContainsFunc(object.LeavesOf(nil, public), s.in) {
+			return fmt.Errorf("%s has the value of %s, which may come from a Secret; write that variable into the file in Git, "+
+				"or set it in spec.postBuild.substitute if it is no secret", leaves[i].Path, s.Variable)
+		}
+	}
+	return nil
+}
+
+// in reports whether a leaf or its path has the value, also with escaped dollars.
+func (s Substitute) in(l object.Leaf) bool {
+	has := func(text string) bool { return strings.Contains(text, s.Value) }
+	return has(l.Text) || has(strings.ReplaceAll(l.Text, "$$", "$")) ||
+		slices.ContainsFunc(l.Path, func(step object.Step) bool { return has(step.Key) || has(step.Name) })
+}
+
+// Redact returns a message with variables in the place of secrets.
+func Redact(message string, secrets []Substitute) string {
+	for _, s := range secrets {
+		message = strings.ReplaceAll(message, s.Value, s.Variable)
+	}
+	return message
+}

@@ -1,0 +1,74 @@
+package writeback
+
+import (
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
+)
+
+// opaque are the fields of a kustomization whose files can name further files.
+var opaque = []string{"generators", "transformers", "validators", "helmCharts", "helmChartInflationGenerator"}
+
+// References returns the paths outside its own folder that a file makes kustomize read, from the root of the repository.
+// It may return too many. known is false if the file may lead to something else: a link, a remote base or a plugin.
+func References(f render.File, t render.Tree) (paths []string, known bool) {
+	if f.Other || !isKustomization(f.Path) {
+		return nil, !f.Other
+	}
+	text, err := t.Read(f.Path)
+	if err != nil {
+		return nil, false
+	}
+	k, err := parseKustomization(text)
+	if err != nil || slices.ContainsFunc(k.resources, func(r string) bool { return strings.Contains(r, ":") || path.IsAbs(r) }) {
+		return nil, false
+	}
+	fields, _ := yamledit.Decode(text) // it was parsed above
+	if slices.ContainsFunc(opaque, func(field string) bool { return fields[field] != nil }) {
+		return nil, false
+	}
+	for _, relative := range upwardPaths(fields) {
+		at := path.Join(path.Dir(f.Path), relative)
+		if !fs.ValidPath(at) {
+			return nil, false
+		}
+		paths = append(paths, at)
+	}
+	return paths, true
+}
+
+// upwardPaths returns each text in value that looks like a path out of its folder. A generator writes KEY=PATH.
+func upwardPaths(value any) (paths []string) {
+	switch v := value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			paths = append(paths, upwardPaths(v[key])...)
+		}
+	case []any:
+		for _, element := range v {
+			paths = append(paths, upwardPaths(element)...)
+		}
+	case string:
+		_, afterKey, _ := strings.Cut(v, "=")
+		for _, text := range []string{v, afterKey} {
+			if strings.HasPrefix(path.Clean(text)+"/", "../") {
+				paths = append(paths, text)
+			}
+		}
+	}
+	return paths
+}
+
+// Components returns the components that the applier adds, from the root of the repository.
+func (r Reading) Components() []string {
+	var ks kustomizations
+	if ks.override(r) != nil || ks.overrides == nil {
+		return nil
+	}
+	return ks.overrides.resources
+}
