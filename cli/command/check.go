@@ -1,122 +1,133 @@
 package command
 
 import (
-	"errors"
+	"cmp"
+	"encoding/json"
 	"fmt"
-	"io/fs"
+	"io"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
+	"github.com/holdfast-gitops/holdfast/cli/checkout"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
+// checkedFiles is how many parsed files a check remembers.
+const checkedFiles = 50_000
+
 func checkCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "check FOLDER",
-		Short: "Say which objects of a folder Holdfast can edit, before you install it",
-		Long: `Reads a folder of a checkout, as gitmirror reads the folder of a GitTarget. It prints a line for each object: whether live edits can be
-written to its file, and if not, why. It changes nothing and needs no cluster.`,
-		Example: `  holdfast check clusters/production/team-a`,
-		Args:    cobra.ExactArgs(1),
+	var output string
+	cmd := &cobra.Command{
+		Use:   "check [FOLDER]",
+		Short: "Say which objects of a repository Holdfast can edit, before you install it",
+		Long: `At the root of a checkout, finds the Kustomizations and Applications, and says whether each can be held. Elsewhere, reads the folder as
+gitmirror reads that of a GitTarget. It plans trial edits of each rendered object, and prints whether they can be written, or why not.
+It changes nothing, fetches nothing and needs no cluster.`,
+		Example: "  holdfast check\n  holdfast check clusters/production/team-a",
+		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			d, err := open(args[0])
-			if err != nil {
+			if output != "" && output != "json" {
+				return fmt.Errorf("--output is %q; the only format is json", output)
+			}
+			if err := check(cmd, cmp.Or(append(args, ".")...), output == "json"); err != nil {
 				return failure{err}
 			}
-			found, err := writeback.NewIndex(1, kustomize.Build).Check(d.folder, writeback.Reading{}, d)
-			if err != nil {
-				return failure{err}
-			}
-			good := 0
-			for _, f := range found {
-				at, err := filepath.Rel(d.path(d.folder), d.path(f.File))
-				if err != nil {
-					return failure{err}
-				}
-				line := filepath.Join(args[0], at)
-				if f.Object.Kind != "" {
-					line += ": " + f.Object.String()
-				}
-				switch {
-				case f.Obstacle != "":
-					line += ": no: " + f.Obstacle
-				case len(f.Except) > 0:
-					line += ": yes, except " + strings.Join(f.Except, ", ")
-				default:
-					line += ": yes"
-				}
-				if f.Obstacle == "" {
-					good++
-				}
-				fmt.Fprintln(cmd.OutOrStdout(), line)
-			}
-			fmt.Fprintf(cmd.OutOrStdout(), "live edits of %d of %d objects can be written\n", good, len(found))
 			return nil
 		},
 	}
+	cmd.Flags().StringVarP(&output, "output", "o", "", "json: print one report for programs")
+	return cmd
 }
 
-// disk is a folder of a checkout.
-type disk struct {
-	root   string // of the checkout, or the folder itself if it is in none
-	folder string // from the root, with slashes
-}
-
-// open returns a folder as Git has it.
-func open(folder string) (disk, error) {
-	if info, err := os.Stat(folder); err != nil {
-		return disk{}, err
-	} else if !info.IsDir() {
-		return disk{}, fmt.Errorf("%s is not a folder; give the folder that Flux or Argo CD applies", folder)
-	}
-	at, err := filepath.Abs(folder)
+func check(cmd *cobra.Command, folder string, asJSON bool) error {
+	d, err := checkout.Open(cmd.Context(), folder)
 	if err != nil {
-		return disk{}, err
-	}
-	for root := at; root != filepath.Dir(root); root = filepath.Dir(root) {
-		if _, err := os.Lstat(filepath.Join(root, ".git")); err == nil {
-			below, err := filepath.Rel(root, at)
-			return disk{root, filepath.ToSlash(below)}, err
-		}
-	}
-	return disk{at, "."}, nil
-}
-
-// Files returns all files of the folder but those of Git itself.
-func (d disk) Files() ([]render.File, error) { return d.Below(d.folder) }
-
-// Below returns the file at a path of the checkout, or all files in a folder there.
-func (d disk) Below(at string) ([]render.File, error) {
-	var files []render.File
-	err := filepath.WalkDir(d.path(at), func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			if err == nil && entry.Name() == ".git" {
-				return filepath.SkipDir
-			}
-			return err
-		}
-		file, err := filepath.Rel(d.root, name)
-		files = append(files, render.File{Path: filepath.ToSlash(file), Other: !entry.Type().IsRegular()})
 		return err
-	})
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
 	}
-	return files, err
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	var report checkout.Report
+	out := cmd.OutOrStdout()
+	err = d.Check(render.New(checkedFiles, kustomize.Isolated(cmd.Context(), self)), func(a checkout.Applier) {
+		if report.Add(a); asJSON {
+			printLine(cmd.ErrOrStderr(), "checked "+cmp.Or(a.Name, a.Folder))
+			return
+		}
+		if a.Name == "" && a.Folder != d.Folder && slices.ContainsFunc(a.Objects, func(o checkout.Object) bool { return !render.Within(a.Folder, o.File) }) {
+			printLine(out, "overlay "+a.Folder)
+		}
+		printApplier(out, a, func(file string) string {
+			relative, _ := filepath.Rel(d.Folder, file) // both are from the root
+			return filepath.Join(folder, relative)
+		})
+	})
+	switch {
+	case err != nil:
+		return cmp.Or(cmd.Context().Err(), err)
+	case asJSON:
+		encoder := json.NewEncoder(out)
+		encoder.SetIndent("", "  ")
+		return encoder.Encode(report)
+	}
+	fmt.Fprintf(out, "live edits of %d of %d objects can be written", report.Writable, report.Objects)
+	if report.Appliers[0].Name == "" && len(cmd.Flags().Args()) > 0 {
+		fmt.Fprintln(out)
+		return nil
+	}
+	fmt.Fprintf(out, " (%d %%)\n", 100*report.Writable/max(report.Objects, 1))
+	printCounts(out, "not written", report.Causes)
+	printCounts(out, "sources whose objects are not counted", report.Omitted)
+	return nil
 }
 
-func (d disk) path(at string) string { return filepath.Join(d.root, filepath.FromSlash(at)) }
-
-// Read returns the content of a file.
-func (d disk) Read(file string) ([]byte, error) {
-	text, err := os.ReadFile(d.path(file))
-	if errors.Is(err, fs.ErrPermission) {
-		return nil, fmt.Errorf("%w: %w", render.ErrUnreadable, err)
+func printApplier(out io.Writer, a checkout.Applier, shown func(file string) string) {
+	indent := ""
+	if a.Name != "" {
+		verdict := strings.TrimSpace("can be held " + a.Condition)
+		if a.Obstacle != "" {
+			verdict = "cannot be held: " + a.Obstacle
+		} else if a.Skipped != "" {
+			verdict = "not checked: " + a.Skipped
+		}
+		printLine(out, fmt.Sprintf("%s (%s): %s", a.Name, cmp.Or(a.Folder, a.File), verdict))
+		indent = "  "
 	}
-	return text, err
+	for _, c := range a.Omitted {
+		printLine(out, indent+shown(c.File)+": no: "+c.Message)
+	}
+	for _, o := range a.Objects {
+		verdict, separator := "yes", ", except "
+		if o.Refusal != nil {
+			verdict = "no: " + o.Refusal.Message
+		}
+		for _, c := range o.Except {
+			why, _, _ := strings.Cut(strings.Replace(c.Message, c.Field, "it", 1), "; ")
+			verdict, separator = fmt.Sprintf("%s%s%s (%s)", verdict, separator, c.Field, why), ", "
+		}
+		printLine(out, fmt.Sprintf("%s%s: %s: %s", indent, shown(o.File), o, verdict))
+	}
+}
+
+// printLine prints text of a repository on one line, and without codes for the terminal.
+func printLine(out io.Writer, text string) {
+	fmt.Fprintln(out, strings.Join(strings.FieldsFunc(text, unicode.IsControl), " "))
+}
+
+func printCounts(out io.Writer, title string, counts map[render.Code]int) {
+	var parts []string
+	for _, code := range slices.SortedFunc(maps.Keys(counts), func(a, b render.Code) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+		parts = append(parts, fmt.Sprint(counts[code], " ", code))
+	}
+	if len(parts) > 0 {
+		fmt.Fprintf(out, "%s: %s\n", title, strings.Join(parts, ", "))
+	}
 }

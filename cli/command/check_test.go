@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+
 	"github.com/google/go-cmp/cmp"
 )
 
@@ -146,4 +148,9 @@ func TestCheckKnowsTheFoldersThatPeopleHave(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMain(m *testing.M) {
+	kustomize.ServeIfAsked()
+	os.Exit(m.Run())
 }

@@ -72,7 +72,7 @@ func BenchmarkManyEdits(b *testing.B) {
 // startReal is start with a real clock, a journal and the target apps.
 func startReal(b *testing.B, files map[string]string) *world {
 	w := start(b, files, func(o *branch.Options) {
-		o.Clock, o.Journal, o.Planner = clock.RealClock{}, filepath.Join(b.TempDir(), "journal"), writeback.NewIndex(20_000, kustomize.Build)
+		o.Clock, o.Journal, o.Planner = clock.RealClock{}, filepath.Join(b.TempDir(), "journal"), writeback.NewPlanner(20_000, kustomize.Build)
 	})
 	w.worker.SetTarget(name("apps"), atOnce)
 	w.settled()

@@ -47,7 +47,7 @@ func (t *target) recentDeletions(now time.Time) (sum Deletions) {
 func holdDeletions(w Write, removed []object.Identity) (rest []writeback.Intent, held []writeback.Refusal, counted Deletions) {
 	for _, in := range w.Intents {
 		if in.Gone && slices.Contains(removed, in.Object) && !slices.Contains(w.Confirmed, in.Object) {
-			held = append(held, writeback.Refusal{Intent: in})
+			held = append(held, writeback.Refusal{Intent: in, Code: writeback.Unsafe})
 		} else {
 			rest = append(rest, in)
 		}

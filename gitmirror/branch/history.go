@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -37,7 +39,7 @@ type madeCommit struct {
 	objects []object.Identity
 }
 
-type digestKey struct{ commit, folder, overrides string }
+type digestKey struct{ commit, folder, components string }
 
 // View is what one applier reads of a repository.
 type View struct {
@@ -104,7 +106,7 @@ func (h *History) digest(v View, commit string) string {
 	if !v.Closed {
 		return commit
 	}
-	key := digestKey{commit, v.Folder, v.Reading.Overrides}
+	key := digestKey{commit, v.Folder, strings.Join(v.Reading.Components(), "\n")}
 	digest, ok := h.digests.Get(key)
 	if ok {
 		return digest
@@ -142,7 +144,7 @@ func (v View) digest(commit string) (string, error) {
 			return commit, nil
 		}
 		for _, f := range below {
-			more, known := writeback.References(f, files)
+			more, known := render.References(f, files)
 			if !known {
 				return commit, nil
 			}

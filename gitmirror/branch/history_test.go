@@ -3,8 +3,11 @@ package branch_test
 import (
 	"testing"
 
+	"sigs.k8s.io/kustomize/api/types"
+
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -40,7 +43,7 @@ func TestACommitConcernsAnApplierUnlessItIsProvablyUnrelated(t *testing.T) {
 		if _, err := repo.Fetch(t.Context(), "main"); err != nil {
 			t.Fatal(err)
 		}
-		v := branch.View{Repository: repo, Folder: row.folder, Closed: true, Reading: writeback.Reading{Overrides: `{"components":["of-the-applier"]}`}}
+		v := branch.View{Repository: repo, Folder: row.folder, Closed: true, Reading: writeback.Reading{Settings: render.Settings{Overrides: types.Kustomization{Components: []string{"of-the-applier"}}}}}
 		if _, onlyEdits := history.Edited(v, nil, before, after); history.Same(v, before, after) != row.same || onlyEdits != row.same {
 			t.Errorf("%s after a push to %s: want the same: %t", row.folder, row.changed, row.same)
 		}

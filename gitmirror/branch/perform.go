@@ -10,8 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -26,7 +24,7 @@ type Repository interface {
 	Walk(tip, stop string, visit func(hash, message string) bool) error
 }
 
-// Planner turns intents into files; a writeback.Index does.
+// Planner turns intents into files; a writeback.Planner does.
 type Planner interface {
 	Plan(folder string, r writeback.Reading, t, since render.Tree, intents []writeback.Intent) (writeback.Result, error)
 }
@@ -221,40 +219,13 @@ func (p *performer) push(ctx context.Context, e Push) Event {
 	return out
 }
 
-// Says reports for each edit whether the target's folder has its changes at a commit. With an error, it reports false for all.
-func Says(repo Repository, index *writeback.Index, commit string, t TargetSettings, edits []writeback.Intent) ([]bool, error) {
-	files, err := read(repo, commit, t.Folder)
-	if err != nil {
-		return make([]bool, len(edits)), err
-	}
-	return index.Says(t.Folder, t.Reading, files, edits)
-}
-
-// Objects returns the objects that have a document in the target's folder at a commit.
-func Objects(repo Repository, index *writeback.Index, commit string, t TargetSettings) ([]object.Identity, error) {
+// Render returns what the target's applier makes of a commit.
+func Render(repo Repository, r *render.Renderer, commit string, t TargetSettings) (*render.Snapshot, error) {
 	files, err := read(repo, commit, t.Folder)
 	if err != nil {
 		return nil, err
 	}
-	return index.Objects(t.Folder, t.Reading, files)
-}
-
-// Documents returns what the documents of objects say in the target's folder at a commit.
-func Documents(repo Repository, index *writeback.Index, commit string, t TargetSettings, ids []object.Identity) (map[object.Identity]map[string]any, error) {
-	files, err := read(repo, commit, t.Folder)
-	if err != nil {
-		return nil, err
-	}
-	return index.Documents(t.Folder, t.Reading, files, ids)
-}
-
-// Templates returns where the objects in the target's folder have variables at a commit.
-func Templates(repo Repository, index *writeback.Index, commit string, t TargetSettings, build bool) (postbuild.Templates, error) {
-	files, err := read(repo, commit, t.Folder)
-	if err != nil {
-		return nil, err
-	}
-	return index.Templates(t.Folder, t.Reading, files, build)
+	return r.Render(t.Folder, t.Reading.Settings, files)
 }
 
 // Newest returns the newest commit after since that a branch worker made, or since if there is none.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 )
 
 // Last is what is known of the documents of an object.
@@ -37,6 +38,9 @@ func Found(last Last, live *unstructured.Unstructured, ignored []Ignored) (edits
 	if last.Applied == nil {
 		now := withoutAutoscaled(object.WithoutDefaults(object.Sanitize(live.Object)), live)
 		return changedSince(last, now, live, ignored), nil
+	}
+	if name := object.IdentityOf(last.Applied).Name; name != "" && !postbuild.MayBecome(name, live.GetName()) {
+		return nil, nil // an older object of a generator, which was not pruned
 	}
 	base := last.Applied
 	if rendered := lastSynced(live); rendered != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,21 +24,31 @@ type recentSpecs struct {
 	trigger v1alpha1.TriggerStatus
 }
 
-// Get reads an object. Of a Kustomization, it may read only the spec.
+// Get reads an object. Of a Kustomization and a GitRepository, it may read only the spec.
 func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
-	k, ofFlux := into.(*kustomizev1.Kustomization)
+	read := func() error { return r.Reader.Get(ctx, key, into, opts...) }
 	op := r.trigger.Operation
-	if !ofFlux || r.known == nil || op == nil || r.trigger.Due == v1alpha1.ApplySpecChanged || !apply.TakesCommits(r.trigger) {
-		return r.Reader.Get(ctx, key, into, opts...)
+	if r.known == nil || op == nil || r.trigger.Due == v1alpha1.ApplySpecChanged || !apply.TakesCommits(r.trigger) {
+		return read()
 	}
-	version := op.ApplierUID + op.SpecDigest
-	if spec, known := r.known.Get(version); known {
-		k.Spec = spec.(kustomizev1.KustomizationSpec)
+	switch obj := into.(type) {
+	case *kustomizev1.Kustomization:
+		return recent(r.known, op.ApplierUID+op.SpecDigest, &obj.Spec, read)
+	case *sourcev1.GitRepository:
+		return recent(r.known, key.String(), &obj.Spec, read)
+	}
+	return read()
+}
+
+// recent fills spec from known, or by read.
+func recent[Spec any](known *cache.Expiring, key string, spec *Spec, read func() error) error {
+	if kept, ok := known.Get(key); ok {
+		*spec = kept.(Spec)
 		return nil
 	}
-	err := r.Reader.Get(ctx, key, k, opts...)
+	err := read()
 	if err == nil {
-		r.known.Set(version, k.Spec, specLasts)
+		known.Set(key, *spec, specLasts)
 	}
 	return err
 }

@@ -31,6 +31,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -333,7 +334,7 @@ func (r *GitTargetReconciler) appliedElsewhere(ctx context.Context, s conditions
 
 // reading returns how the applier reads the target's folder. Until the trigger's status says so, Flux may replace variables.
 func reading(s conditions.TargetSeen) writeback.Reading {
-	own := writeback.Reading{Namespace: s.Target.Namespace, NewFile: s.Target.Spec.NewFilePath}
+	own := writeback.Reading{Settings: render.Settings{Namespace: s.Target.Namespace}, NewFile: s.Target.Spec.NewFilePath}
 	if s.Target.Spec.ApplyTriggerRef == nil {
 		return own
 	}

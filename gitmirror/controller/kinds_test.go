@@ -29,6 +29,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -145,7 +146,7 @@ func TestATargetIsMirroredAsItAndWhatItRefersToSay(t *testing.T) {
 	}
 	want := []mirror.Target{{
 		Name: shop, Provider: types.NamespacedName{Namespace: "shop", Name: "repo"}, URL: "https://git.example/shop", Branch: "main", Folder: "apps",
-		Idle: 5 * time.Second, Max: 30 * time.Second, Triggered: true, Unheld: true, Reading: writeback.Reading{Substitution: v1alpha1.SubstitutionMaybe, Namespace: "shop"}, // the trigger has not said
+		Idle: 5 * time.Second, Max: 30 * time.Second, Triggered: true, Unheld: true, Reading: writeback.Reading{Settings: render.Settings{Substitution: v1alpha1.SubstitutionMaybe, Namespace: "shop"}}, // the trigger has not said
 		Resources: []mirror.Resource{{GroupVersionResource: schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"}, Kind: "Deployment", Namespace: "shop", Served: "v1 v1beta1"}},
 	}}
 	want[0].Style.Committer.Name, want[0].Style.Committer.Email = "Holdfast", "holdfast@holdfast.invalid"

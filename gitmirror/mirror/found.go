@@ -77,7 +77,7 @@ func (r *running) endComparison() {
 func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map[object.Identity]*unstructured.Unstructured, resources map[object.Identity]Resource) ([]foundEdits, error) {
 	m, start, ids := r.mirror, time.Now(), slices.Collect(maps.Keys(live))
 	documents := func(commit string) (map[object.Identity]map[string]any, error) {
-		docs, err := branch.Documents(repo, m.index, commit, t.settings(), ids)
+		docs, err := m.documents(repo, commit, t.settings(), ids)
 		if errors.Is(err, gitstore.ErrPath) || errors.Is(err, gitstore.ErrTooLarge) {
 			return nil, nil // no edit can be written to such a folder
 		}
@@ -135,9 +135,9 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 // when they were made, so any event is awaited that can still come.
 func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip string, live map[object.Identity]*unstructured.Unstructured) []foundEdits {
 	until := time.Now().Add(audit.Longest)
-	ids, err := branch.Objects(repo, r.mirror.index, commit, t.settings())
-	own, errOwn := branch.Documents(repo, r.mirror.index, commit, t.settings(), ids)
-	newest, errTip := branch.Documents(repo, r.mirror.index, tip, t.settings(), ids)
+	ids, err := r.mirror.objects(repo, commit, t.settings())
+	own, errOwn := r.mirror.documents(repo, commit, t.settings(), ids)
+	newest, errTip := r.mirror.documents(repo, tip, t.settings(), ids)
 	if err := errors.Join(err, errOwn, errTip); err != nil {
 		return nil // find has read the same, so the folder cannot be edited
 	}

@@ -52,7 +52,7 @@ func (m *Mirror) checkApply(name types.NamespacedName) {
 		var docs [3]map[object.Identity]map[string]any
 		for i, commit := range []string{before, own, t.Applied} {
 			var failed error
-			docs[i], failed = branch.Documents(v.Repository, m.index, commit, t.settings(), ids)
+			docs[i], failed = m.documents(v.Repository, commit, t.settings(), ids)
 			err = errors.Join(err, failed)
 		}
 		for id, now := range docs[2] {

@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -32,7 +33,7 @@ const (
 type Options struct {
 	Client  dynamic.Interface // of the mirrored cluster
 	Facts   Facts
-	Build   writeback.Build
+	Build   render.Build
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
 
@@ -60,7 +61,7 @@ type Facts interface {
 // Mirror mirrors targets. Make it with New and call Start once. Set, Remove and State are safe for concurrent use.
 type Mirror struct {
 	opts    Options
-	index   *writeback.Index
+	index   writeback.Planner
 	history *branch.History
 	news    *news
 	streams *watch.Streams
@@ -87,7 +88,7 @@ func New(o Options) *Mirror {
 	watching, endStreams := context.WithCancel(context.Background())
 	ctx, cancel := context.WithCancel(context.Background())
 	m := &Mirror{
-		opts: o, index: writeback.NewIndex(indexedFiles, o.Build), news: newNews(), watching: watching, endStreams: endStreams, ctx: ctx, cancel: cancel,
+		opts: o, index: writeback.NewPlanner(indexedFiles, o.Build), news: newNews(), watching: watching, endStreams: endStreams, ctx: ctx, cancel: cancel,
 		history:  branch.NewHistory(),
 		targets:  map[types.NamespacedName]*running{},
 		branches: map[branchKey]*owned{},

@@ -1,7 +1,6 @@
 package mirror
 
 import (
-	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -27,7 +26,7 @@ func (m *Mirror) elsewhere(own *Target, in writeback.Intent) bool {
 		}
 	}
 	for _, n := range others {
-		docs, err := branch.Documents(n.repo, m.index, n.tip, n.settings(), []object.Identity{in.Object})
+		docs, err := m.documents(n.repo, n.tip, n.settings(), []object.Identity{in.Object})
 		if err == nil && len(docs) > 0 {
 			return true
 		}
@@ -43,7 +42,7 @@ func (m *Mirror) has(t *Target, id object.Identity) bool {
 	if r == nil {
 		return false
 	}
-	docs, err := branch.Documents(repo, m.index, r.worker.Snapshot().Tip, t.settings(), []object.Identity{id})
+	docs, err := m.documents(repo, r.worker.Snapshot().Tip, t.settings(), []object.Identity{id})
 	return err == nil && len(docs) > 0
 }
 

@@ -41,8 +41,8 @@ type substitutes struct {
 
 // templatesKey has what the templates of a folder depend on.
 type templatesKey struct {
-	commit, from, overrides string
-	built                   bool
+	commit, settings string
+	built            bool
 }
 
 func newSubstitutes() *substitutes {
@@ -90,7 +90,7 @@ func (r *running) Secrets() ([]postbuild.Substitute, error) {
 				return nil, fmt.Errorf("find the values of Flux's variables: %w", err)
 			}
 		}
-		all = append(all, postbuild.WithoutInline(one.substitutes.values.Keys(), t.Reading.Inline)...)
+		all = append(all, postbuild.WithoutInline(one.substitutes.values.Keys(), t.Reading.Inline())...)
 	}
 	return all, nil
 }
@@ -111,11 +111,13 @@ func (r *running) learn(ctx context.Context, t *Target, build bool) error {
 	applied, cached := cmp.Or(s.applied, tip), s.templates
 	s.templates = map[templatesKey]postbuild.Templates{}
 	for commit := range map[string]bool{applied: true, tip: true} {
-		key := templatesKey{commit, t.Reading.From, t.Reading.Overrides, build && t.Triggered && commit == applied}
+		key := templatesKey{commit, t.Reading.Key(), build && t.Triggered && commit == applied}
 		templates := cached[key]
 		if templates == nil {
-			var err error
-			templates, err = branch.Templates(repo, m.index, commit, t.settings(), key.built)
+			rendered, err := branch.Render(repo, m.index.Renderer, commit, t.settings())
+			if err == nil {
+				templates, err = rendered.Templates(key.built)
+			}
 			if err != nil && commit == tip { // a force push may have dropped the applied commit
 				return err
 			}

@@ -106,7 +106,7 @@ func (m *Mirror) judgeFolder(name types.NamespacedName) {
 	unfit := branch.Unfit(repo, snap.Tip, t.settings())
 	var objects []object.Identity
 	if unfit == nil && versioned {
-		objects, unfit = branch.Objects(repo, m.index, snap.Tip, t.settings())
+		objects, unfit = m.objects(repo, snap.Tip, t.settings())
 	}
 	if unfit == nil {
 		r.judged = snap.Tip

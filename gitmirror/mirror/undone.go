@@ -6,7 +6,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -27,7 +26,7 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 
 	r.editsLock.Lock()
 	undone := r.edits.Judge(capture.Branch{Applied: applied, Ended: ended.Unix(), Tip: state.Tip, InHand: state.Busy}, func(commit string, edits []writeback.Intent) []bool {
-		says, err := branch.Says(repo, m.index, commit, t.settings(), edits)
+		says, err := m.says(repo, commit, t.settings(), edits)
 		if err != nil {
 			m.opts.Log.Error(err, "cannot find out whether a commit has the edits that were undone", "target", name, "commit", commit)
 		}

@@ -99,6 +99,8 @@ type IgnoreDifference struct {
 
 // Status is what the application-controller reports.
 type Status struct {
+	ControllerNamespace string `json:"controllerNamespace,omitempty"`
+
 	SourceType     string           `json:"sourceType,omitempty"` // Directory, Kustomize, Helm or Plugin
 	Sync           SyncStatus       `json:"sync,omitempty"`
 	Resources      []ResourceStatus `json:"resources,omitempty"`   // as of that comparison

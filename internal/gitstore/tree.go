@@ -13,7 +13,7 @@ import (
 
 const (
 	// MaxFileBytes is the largest file Read returns.
-	MaxFileBytes = 1 << 20
+	MaxFileBytes = 8 << 20
 	// maxFiles bounds the files of one folder.
 	maxFiles = 100_000
 )

@@ -17,8 +17,19 @@ type Step struct {
 	Key  string `json:"key,omitempty"`
 	Name string `json:"name,omitempty"`
 
-	// Position names a list element instead, counted from 1. Only Edit uses it, for its own steps.
+	// Position names a list element instead, counted from 1. No stored change has one.
 	Position int `json:"-"`
+}
+
+// InList reports whether s leads to an element of a list.
+func (s Step) InList() bool { return s.Name != "" || s.Position > 0 }
+
+// Index returns where the element of s is in list, or -1.
+func (s Step) Index(list []any) int {
+	if s.Position > 0 && s.Position <= len(list) {
+		return s.Position - 1
+	}
+	return indexOfName(list, s.Name)
 }
 
 // Path leads from the root of an object to a value.
@@ -29,6 +40,8 @@ func (p Path) String() string {
 	var b strings.Builder
 	for i, s := range p {
 		switch {
+		case s.Position > 0:
+			fmt.Fprintf(&b, "[%d]", s.Position-1)
 		case s.Name != "":
 			b.WriteString("[" + s.Name + "]")
 		case s.Key == "" || strings.ContainsAny(s.Key, ".[]\" "):
@@ -139,7 +152,7 @@ func Keys(c Change) []Change {
 }
 
 // Identifies reports whether the field at p says which object a document is about.
-func Identifies(p Path) bool { return CheckPath(p) != nil }
+func Identifies(p Path) bool { return checkPath(p) != nil }
 
 // Same reports whether two documents say the same at p, by meaning.
 func Same(a, b map[string]any, p Path) bool {
@@ -187,12 +200,12 @@ func Lookup(doc any, p Path) (any, bool) {
 		switch at := doc.(type) {
 		case map[string]any:
 			v, ok := at[s.Key]
-			if !ok || s.Name != "" {
+			if !ok || s.InList() {
 				return nil, false
 			}
 			doc = v
 		case []any:
-			i := indexOfName(at, s.Name)
+			i := s.Index(at)
 			if i < 0 {
 				return nil, false
 			}
@@ -229,7 +242,7 @@ func applyBelow(doc any, c Change, depth int) (any, error) {
 		return nil, nil
 	}
 	s, last := c.Path[depth], depth == len(c.Path)-1
-	if s.Name == "" {
+	if !s.InList() {
 		m, ok := doc.(map[string]any)
 		if doc == nil {
 			m, ok = map[string]any{}, true
@@ -254,11 +267,11 @@ func applyBelow(doc any, c Change, depth int) (any, error) {
 	if !ok && doc != nil {
 		return nil, NoHome(c.Path[:depth+1], "is not in a list")
 	}
-	i := indexOfName(list, s.Name)
+	i := s.Index(list)
 	switch {
 	case i < 0 && c.Remove:
 		return doc, nil
-	case i < 0 && !last:
+	case i < 0 && (!last || s.Position > 0):
 		return nil, NoHome(c.Path[:depth+1], "is not in the list")
 	case i < 0:
 		return insertAfter(list, c.After, Copy(c.Value)), nil
@@ -284,8 +297,8 @@ func insertAfter(list []any, after string, v any) []any {
 	return append(append(out, v), list[at:]...)
 }
 
-// CheckPath refuses changes to what identifies a document.
-func CheckPath(p Path) error {
+// checkPath refuses changes to what identifies a document.
+func checkPath(p Path) error {
 	switch {
 	case len(p) == 0:
 		return NoHome(p, "the whole document")

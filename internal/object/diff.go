@@ -40,7 +40,7 @@ func Expand(doc map[string]any, c Change) []Change {
 // removals returns c, or where at holds members that c.Old does not, the removal of the others. A list element goes with all
 // that the document says of it, because what is left of it would have no name.
 func removals(c Change, at any) []Change {
-	if c.Path[len(c.Path)-1].Name != "" {
+	if c.Path[len(c.Path)-1].InList() {
 		return []Change{c}
 	}
 	var out []Change
@@ -196,4 +196,19 @@ func keepsOrder(old, new []any) bool {
 		last = max(last, i)
 	}
 	return true
+}
+
+// Make makes changes in doc, as far as doc lacks them. It fails with ErrNoExactHome if one has no place.
+func Make(doc map[string]any, changes ...Change) error {
+	for _, c := range changes {
+		if err := checkPath(c.Path); err != nil {
+			return err
+		}
+		for _, lacking := range Expand(doc, c) {
+			if _, err := Apply(doc, lacking); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

@@ -1,7 +1,7 @@
 package object
 
-// elementChange is a change in a list, whose path names elements by their position.
-type elementChange struct {
+// ElementChange is a change in a list, whose path names elements by their position.
+type ElementChange struct {
 	Change
 	Insert bool // the value is a new element at that position
 }
@@ -9,14 +9,14 @@ type elementChange struct {
 // ElementChanges returns a change of a whole list as changes in it, so that the rest keeps its quotes and comments.
 // Between the elements that stay, as many as possible are edited, and the others are removed or added. c.Old is the list
 // of the document. Any other change is returned as it is.
-func ElementChanges(c Change) []elementChange {
+func ElementChanges(c Change) []ElementChange {
 	old, _ := c.Old.([]any)
 	new, _ := c.Value.([]any)
 	stays, compared := common(old, new, SameValue)
 	if len(old) == 0 || len(new) == 0 || !compared {
-		return []elementChange{{Change: c}}
+		return []ElementChange{{Change: c}}
 	}
-	var out []elementChange
+	var out []ElementChange
 	next := 0 // the elements before it are those of new
 	position := func() Path { return c.Path.With(Step{Position: next + 1}) }
 	for from, i := 0, 0; i <= len(old); i++ {
@@ -28,7 +28,7 @@ func ElementChanges(c Change) []elementChange {
 		}
 		for _, was := range old[from:i] {
 			if next == end {
-				out = append(out, elementChange{Change: Change{Path: position(), Remove: true}})
+				out = append(out, ElementChange{Change: Change{Path: position(), Remove: true}})
 				continue
 			}
 			for _, below := range diffAt(position(), was, new[next]) {
@@ -37,7 +37,7 @@ func ElementChanges(c Change) []elementChange {
 			next++
 		}
 		for ; next < end; next++ {
-			out = append(out, elementChange{Change{Path: position(), Value: new[next]}, true})
+			out = append(out, ElementChange{Change{Path: position(), Value: new[next]}, true})
 		}
 		from, next = i+1, end+1
 	}

@@ -46,22 +46,26 @@ func HasRenamed(doc map[string]any, c Change) bool {
 	return isContainer(c.Path) && present && made
 }
 
-// RenameInPlace returns a removal as a change of the name, if one of the later changes adds the same element at the same
-// place. That change then finds nothing to do, and the element keeps its text.
-func RenameInPlace(doc map[string]any, c Change, later []Change) Change {
-	element, _ := Lookup(doc, c.Path)
-	i := renamedBy(later, c, element)
-	if i < 0 || Has(doc, later[i].Path) {
-		return c
+// RenamedInPlace returns changes of doc in which a removal is a change of the name, if another change adds the same
+// element at the same place. So the element keeps its text.
+func RenamedInPlace(doc map[string]any, changes []Change) []Change {
+	for n := 0; n < len(changes); n++ {
+		c := changes[n]
+		element, _ := Lookup(doc, c.Path)
+		i := renamedBy(changes, c, element)
+		if i < n {
+			continue
+		}
+		parent, _ := Lookup(doc, c.Path[:len(c.Path)-1])
+		list, _ := parent.([]any)
+		before := ""
+		if at := indexOfName(list, NameOf(element)); at > 0 {
+			before = NameOf(list[at-1])
+		}
+		if before == changes[i].After {
+			changes[n] = Change{Path: c.Path.With(Step{Key: "name"}), Value: NameOf(changes[i].Value)}
+			changes = slices.Delete(changes, i, i+1)
+		}
 	}
-	parent, _ := Lookup(doc, c.Path[:len(c.Path)-1])
-	list, _ := parent.([]any)
-	before := ""
-	if at := indexOfName(list, NameOf(element)); at > 0 {
-		before = NameOf(list[at-1])
-	}
-	if before != later[i].After {
-		return c
-	}
-	return Change{Path: c.Path.With(Step{Key: "name"}), Value: NameOf(later[i].Value)}
+	return changes
 }

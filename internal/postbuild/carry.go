@@ -100,6 +100,9 @@ func (k *carrier) patternAt(l object.Leaf) string {
 // carry returns the pattern for a leaf of the edit, or "".
 func (k *carrier) carry(l object.Leaf) string {
 	pattern := k.patternAt(k.origin(l))
+	if pattern == "" {
+		return k.editedPattern(l)
+	}
 	k.carried[pattern] = true
 	return pattern
 }

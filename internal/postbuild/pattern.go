@@ -1,6 +1,7 @@
 package postbuild
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 )
@@ -65,4 +66,21 @@ func (p parsedPattern) match(text string) ([]Substitute, bool) {
 func fits(pattern, text string) bool {
 	_, ok := parsePattern(pattern).match(text)
 	return ok
+}
+
+// MayBecome reports whether Flux can make a name from a text, which may have variables.
+func MayBecome(text, name string) bool {
+	return text == name || strings.Contains(text, "${") && fits(text, name)
+}
+
+var simpleVariable = regexp.MustCompile(`\$\{(\w+)(:?[-=][^{}]*)?\}`)
+
+// FillName returns a name with the values of those variables that are known.
+func FillName(name string, known map[string]string) string {
+	if !strings.Contains(name, "${") {
+		return name
+	}
+	return simpleVariable.ReplaceAllStringFunc(name, func(variable string) string {
+		return cmp.Or(known[simpleVariable.FindStringSubmatch(variable)[1]], variable)
+	})
 }

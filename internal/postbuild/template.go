@@ -105,6 +105,7 @@ func templateKey(obj map[string]any) object.Identity {
 	return id
 }
 
+// Add adds the template of a document.
 func (ts Templates) Add(doc map[string]any) {
 	if t := templateOf(doc); len(t) > 0 {
 		ts[templateKey(doc)] = append(ts[templateKey(doc)], t...)
@@ -139,7 +140,15 @@ func (ts Templates) HasKind(group, kind string) bool {
 
 // Substitutes returns the values that a live object has in the place of variables, if they are long enough to be secrets.
 func (ts Templates) Substitutes(live map[string]any) []Substitute {
-	t := ts[templateKey(live)]
+	key := templateKey(live)
+	t := slices.Clip(ts[key])
+	if len(t) == 0 {
+		for id, other := range ts {
+			if id.Kind == key.Kind && id.Group == key.Group && MayBecome(id.Name, key.Name) {
+				t = append(t, other...)
+			}
+		}
+	}
 	if len(t) == 0 {
 		return nil
 	}

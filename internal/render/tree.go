@@ -2,6 +2,8 @@ package render
 
 import (
 	"errors"
+	"slices"
+	"strings"
 )
 
 // ErrUnreadable is what a Tree wraps when it does not show a file, such as a very large one: what is in it counts as
@@ -24,4 +26,44 @@ type Tree interface {
 	Below(path string) ([]File, error)
 	// Read returns the content of a regular one of these files. ErrUnreadable leaves that file out of the plan.
 	Read(path string) ([]byte, error)
+}
+
+// Within reports whether file is folder or below it.
+func Within(folder, file string) bool {
+	rest, below := strings.CutPrefix(file, folder)
+	return folder == "." && !strings.HasPrefix(file, "../") || below && (rest == "" || rest[0] == '/')
+}
+
+// changed is a Tree with other content for some files of its folder. nil removes a file.
+type changed struct {
+	Tree
+	files map[string][]byte
+}
+
+func (c changed) Files() ([]File, error) {
+	files, err := c.Tree.Files()
+	return c.update(".", files), err
+}
+
+func (c changed) Below(at string) ([]File, error) {
+	files, err := c.Tree.Below(at)
+	return c.update(at, files), err
+}
+
+func (c changed) update(at string, files []File) []File {
+	files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { _, replaced := c.files[f.Path]; return replaced })
+	for file, text := range c.files {
+		if text != nil && Within(at, file) {
+			files = append(files, File{Path: file, Hash: digest(text)})
+		}
+	}
+	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })
+	return files
+}
+
+func (c changed) Read(file string) ([]byte, error) {
+	if text, replaced := c.files[file]; replaced {
+		return text, nil
+	}
+	return c.Tree.Read(file)
 }

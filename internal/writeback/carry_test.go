@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 
@@ -53,7 +54,7 @@ func TestAValueTakesItsVariableAlong(t *testing.T) {
 			in := Intent{Object: object.Identity{Kind: "Thing", Name: "app"}, Whole: edited, Changes: object.Diff(filled(t, git), edited)}
 			for _, s := range []v1alpha1.Substitution{v1alpha1.SubstitutionAlways, v1alpha1.SubstitutionMaybe, ""} { // "": no trigger
 				files := &folder{files: map[string]string{"app.yaml": git}}
-				got, err := NewIndex(1, kustomize.Build).Plan(".", Reading{Substitution: s, Inline: []string{"ZONE"}}, files, nil, []Intent{in})
+				got, err := NewPlanner(1, kustomize.Build).Plan(".", Reading{Settings: render.Settings{Substitution: s, Variables: map[string]string{"ZONE": "eu-west-1"}}}, files, nil, []Intent{in})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -93,7 +94,7 @@ func TestValuesAreLearnedFromLiveFields(t *testing.T) {
 			if row.kustomization != "" {
 				f.files["apps/kustomization.yaml"] = row.kustomization
 			}
-			templates, err := NewIndex(2, kustomize.Build).Templates("apps", Reading{}, f, true)
+			templates, err := rendered(t, f).Templates(true)
 			got := ""
 			for _, s := range templates.Substitutes(filled(t, thing("app", row.live))) {
 				got += s.Value

@@ -1,99 +1,91 @@
 package writeback
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 
-// Finding says whether edits of an object can be written to its document.
+// Finding says whether edits of a rendered object can be written.
 type Finding struct {
-	File   string
-	Object object.Identity // zero: the file cannot be read
-
-	// Obstacle is why no edit can be written. Empty: edits can be written, except those of the fields in Except, which a
-	// kustomization sets.
-	Obstacle string
-	Except   []string
+	*render.Object
+	Refusal *Refusal  // why no trial edit was written; nil: one was
+	Except  []Refusal // the trial edits that were refused, if another was written
 }
 
-// Check returns a finding for each document of a folder, sorted by file. It judges as Plan does.
-func (ix *Index) Check(folder string, r Reading, t render.Tree) ([]Finding, error) {
-	p, err := ix.survey(folder, r, t)
-	if err != nil {
-		return nil, fmt.Errorf("read folder %s: %w", folder, err)
+// Check plans trial edits of each object of a snapshot.
+func Check(s *render.Snapshot) ([]Finding, error) {
+	if err := s.Prepare(s.Objects...); err != nil {
+		return nil, err
 	}
-	var all []Finding
-	for file, err := range p.unreadable {
-		all = append(all, Finding{File: file, Obstacle: fmt.Sprintf("it cannot be read: %v", err)})
-	}
-	builds := map[string]*outcome{}
-	for _, places := range p.places {
-		for _, at := range places {
-			f := Finding{File: at.file, Object: at.Identity}
-			if err := p.judge(at, builds, &f); err != nil {
-				f.Obstacle = err.Error()
+	findings, trials := make([]Finding, len(s.Objects)), make([]int, len(s.Objects))
+	byIdentity := map[object.Identity][]int{}
+	var rounds [][]Intent
+	for i, o := range s.Objects {
+		content, _ := s.Content(o) // the plan names the problem
+		written := content
+		if !o.Generated {
+			written, _ = s.Source(o)
+		}
+		changes := trialEdits(content, written, i)
+		findings[i].Object, trials[i] = o, len(changes)
+		if byIdentity[o.Identity] = append(byIdentity[o.Identity], i); len(byIdentity[o.Identity]) > 1 {
+			continue
+		}
+		for round, c := range changes {
+			if round == len(rounds) {
+				rounds = append(rounds, nil)
 			}
-			all = append(all, f)
+			rounds[round] = append(rounds[round], Intent{Object: o.Identity, Changes: []object.Change{c}})
 		}
 	}
-	slices.SortFunc(all, func(a, b Finding) int {
-		return cmp.Or(strings.Compare(a.File, b.File), strings.Compare(a.Object.String(), b.Object.String()))
+	for _, intents := range rounds {
+		result, err := newPlan(Reading{Settings: s.Settings}, s).run(intents)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range result.Refused {
+			for _, i := range byIdentity[r.Object] {
+				f := &findings[i]
+				if f.Except = append(f.Except, r); len(f.Except) == trials[i] {
+					f.Refusal, f.Except = &f.Except[0], nil
+				}
+			}
+		}
+	}
+	return findings, nil
+}
+
+// trialEdits returns the edits that users make most: an annotation, the first image, the replicas, and the first other
+// value that the document has. n makes the values differ from those of other objects.
+func trialEdits(content, written map[string]any, n int) []object.Change {
+	text := fmt.Sprint("trial-", n)
+	edits := []object.Change{{Path: object.Path{{Key: "metadata"}, {Key: "annotations"}, {Key: "example.org/trial"}}, Value: text}}
+	tried := map[string]bool{}
+	object.MapLeaves(nil, content, func(l object.Leaf, old any) any {
+		c, key := object.Change{Path: l.Path, Old: old, Value: l.Text + text}, l.Path[len(l.Path)-1].Key
+		switch number, isNumber := old.(int64); {
+		case key == "image":
+			c.Value = render.ParseImage(l.Text).Name + ":" + text
+		case isNumber:
+			c.Value = number + 1
+		}
+		if key != "image" && key != "replicas" {
+			key = "other"
+		}
+		value, _ := object.Lookup(content, l.Path) // the path of a leaf skips lists without names
+		if !tried[key] && value == old && (key != "other" || object.Has(written, l.Path)) &&
+			!strings.Contains(l.Text, "$") && !slices.ContainsFunc(l.Path, identifying) && !isReference(l.Path) {
+			tried[key], edits = true, append(edits, c)
+		}
+		return old
 	})
-	return all, nil
+	return edits
 }
 
-// outcome is what a folder with a kustomization makes.
-type outcome struct {
-	objects map[object.Identity]map[string]any
-	err     error
-}
-
-// judge returns why no edit of a document can be written. It adds the fields that a kustomization sets to f. builds has the folders
-// that were built before.
-func (p *plan) judge(at place, builds map[string]*outcome, f *Finding) error {
-	if err := at.refuses(); err != nil {
-		return err
-	}
-	if _, _, err := p.find(at.Identity); err != nil {
-		return err
-	}
-	folder := at.builtIn()
-	if folder == "" {
-		return nil
-	}
-	b := &outcome{err: errConnected}
-	if !p.kustomize.connect() {
-		b.objects, b.err = p.objects(folder, nil, at.part(map[string][]byte{at.file: nil}))
-	}
-	if b.err != nil {
-		if builds[folder] == nil {
-			builds[folder] = &outcome{}
-			builds[folder].objects, builds[folder].err = p.objects(folder, nil, nil)
-		}
-		b = builds[folder]
-	}
-	if b.err != nil {
-		return b.err
-	}
-	text, err := p.read(at.file)
-	if err != nil {
-		return err
-	}
-	says, err := yamledit.DecodeAt(text, at.Index)
-	if err != nil {
-		return err
-	}
-	id := same(at.Identity, b.objects)
-	for _, c := range object.Diff(b.objects[id], says) {
-		if !c.Remove { // a field that only the build has is nothing that a user wrote
-			f.Except = append(f.Except, fmt.Sprintf("%s (%s sets it)", c.Path, p.decider(at.route, id, map[string][]byte{at.file: text}, c)))
-		}
-	}
-	return nil
+func identifying(s object.Step) bool {
+	return slices.Contains([]string{"apiVersion", "kind", "metadata", "name", "namespace", "selector", "matchLabels", "binaryData"}, s.Key)
 }

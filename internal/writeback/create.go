@@ -1,228 +1,156 @@
 package writeback
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
 	"maps"
 	"path"
-	"regexp"
-	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 
 // maxAnnotations is how many bytes the annotations of an object may have.
 const maxAnnotations = 256 << 10
 
-// create returns the new file of an object that has no document.
-func (p *plan) create(in Intent, s v1alpha1.Substitution) (string, []byte, error) {
-	if err := p.withhold(in); err != nil {
-		return "", nil, err
-	}
-	if err := p.refuseUnreadable(); err != nil {
-		return "", nil, err
-	}
-	if !in.Create || p.generator(in.Object) != nil {
-		return "", nil, refusal(cmp.Or(p.madeOtherwise(in.Object), "it has no document in this folder; make one there to have its edits kept"))
-	}
-	if was, then := p.since.said(in.Object); then != nil {
-		return "", nil, refusal(fmt.Sprintf("%s was deleted in Git at the same time as this edit or later, and Git counts; to have the object, put it back", was.file))
-	}
-	if p.liftsGuard() {
-		return "", nil, errLiftsGuard
-	}
-	file, err := NewFilePath(p.folder, in.Object, in.Resource)
-	if err != nil {
-		return "", nil, refusal(err.Error())
-	}
-	if p.newFile != "" {
-		file = path.Join(p.folder, newFileOf(p.newFile, in.Object, in.Resource))
-	} else if usual := p.habit(in.Object); usual != "" && segment.MatchString(in.Object.Name) && !p.files[usual] {
-		file = usual
-	} else if p.flat != "" {
-		file = path.Join(p.folder, newFileOf("{kind}-{name}.yaml", in.Object, in.Resource))
-	}
-	if file, err = p.unreserved(file); err != nil {
-		return "", nil, err
-	}
-	if p.tooDeep(file) {
-		return "", nil, refusal(fmt.Sprintf("spec.newFilePath puts it into a subfolder, and %s reads none; set its spec.source.directory.recurse to true", p.flat))
-	}
-	for at := file; at != "."; at = path.Dir(at) {
-		switch known, ok := p.spelling[strings.ToLower(at)]; {
-		case ok && known != at:
-			return "", nil, refusal(fmt.Sprintf("%s would differ from %s only in case", at, known))
-		case p.files[at]:
-			return "", nil, refusal(fmt.Sprintf("%s exists and is not its document; move or remove that file", at))
+// mayCreate returns why an object gets no new file, wherever that would be.
+func (p *plan) mayCreate(in *Intent) error {
+	if len(p.variables.Secrets) > 0 {
+		if err := postbuild.CheckSecrets(p.variables.Secrets, nil, object.WithoutDefaults(in.Whole), in.Object.String()); err != nil {
+			return Withheld.In("", "%v", err)
 		}
 	}
-	in.Whole = p.withoutSet(file, object.WithoutDefaults(in.Whole))
-	whole, err := postbuild.Escape(s, in.Whole)
+	switch was, _ := contentOf(p.since, in.Object); {
+	case in.Withheld:
+		return Withheld.In("", "it had the value of a variable that may come from a Secret; write its file in Git, or delete it and create it without that value")
+	case was != nil:
+		return Overtaken.In(was.File, "%s was deleted in Git at the same time as this edit or later, and Git counts; to have the object, put it back", was.File)
+	case p.liftsGuard():
+		return errLiftsGuard
+	case object.IdentityOf(in.Whole) != in.Object.Unversioned() || in.Whole["sops"] != nil:
+		return NoPlace.In("", "its state is not the object it should be")
+	case byHelm(in.Whole):
+		return p.omitted(render.Chart, render.Unreadable, render.BuildFailed)
+	}
+	return p.omitted(render.Unreadable, render.BuildFailed)
+}
+
+// create writes the file of a new object.
+func (d *draft) create(j *job, w way) error {
+	whole, err := postbuild.Escape(postbuild.SubstitutionOf(d.Substitution, j.Whole), object.WithoutDefaults(j.Whole))
 	if err != nil {
-		return "", nil, refusal(err.Error())
+		return Variable.In("", "%v", err)
 	}
-	text, err := yamledit.Marshal(object.MapOf(whole))
+	j.want = object.MapOf(whole)
+	id, spell := j.Object, sourceName
+	if id.Name, err = d.sourceNameOf(j); err != nil {
+		return err
+	}
+	if w.literal {
+		spell = currentName
+	}
+	_, err = d.addFile(id, j.Resource, object.MapOf(d.mapNames(nil, j.want, spell)))
+	return err
+}
+
+// addFile writes a new document, and enters it into the nearest kustomization. It returns the file.
+func (d *draft) addFile(id object.Identity, resource string, fields map[string]any) (string, error) {
+	file, err := d.pathFor(id, resource)
+	if err == nil {
+		file, err = d.claim(file)
+	}
 	if err != nil {
-		return "", nil, refusal(err.Error())
+		return "", err
 	}
-	if p.clientSide != "" && len(text) > maxAnnotations {
-		return "", nil, refusal(fmt.Sprintf("%s cannot apply objects over 256 KiB, and all its syncs would fail; add ServerSideApply=true to its sync options", p.clientSide))
-	}
-	docs, err := yamledit.Scan(text)
+	l, err := d.now.LayerAround(file)
 	if err != nil {
-		return "", nil, refusal(err.Error())
+		return "", err
 	}
-	if len(docs) != 1 || docs[0].Unversioned() != in.Object.Unversioned() || docs[0].Sealed {
-		return "", nil, refusal("its state is not the object it should be")
+	switch namespace := postbuild.FillName(l.Namespace(), d.Variables); {
+	case d.mayList(l) != nil:
+		return "", d.mayList(l)
+	case l.Problem() != nil:
+		return "", l.Problem()
+	case namespace != "" && id.Namespace != "" && !postbuild.MayBecome(namespace, id.Namespace):
+		return "", Overridden.In(l.File, "%s puts all its objects into the namespace %s", d.now.Folder, namespace)
 	}
-	r, err := p.list(file, text, in)
-	if err != nil {
-		return "", nil, refusal(err.Error())
-	}
-	p.add(place{file: file, Document: docs[0], route: r})
-	p.spell(file)
-	return file, text, nil
-}
-
-// refuseUnreadable names the first file that may hold the object's document. Files that are not applied hold none.
-func (p *plan) refuseUnreadable() error {
-	for _, file := range slices.Sorted(maps.Keys(p.unreadable)) {
-		if _, err := p.kustomize.route(file); !errors.Is(err, errNotApplied) {
-			return refusal(fmt.Sprintf("its document may be in %s, which cannot be read: %v", file, p.unreadable[file]))
-		}
-	}
-	return nil
-}
-
-// hashed is the end of the name of an object that a generator makes.
-var hashed = regexp.MustCompile(`^(-[2456789bcdfghkmt]{10})?$`)
-
-// generator returns the kustomization that makes an object with a generator; nil: none does.
-func (p *plan) generator(id object.Identity) *located {
-	for _, k := range p.kustomize.in {
-		for _, g := range k.generates {
-			if rest, ok := strings.CutPrefix(id.Name, g.Name); ok && g.Kind == id.Kind && id.Group == "" && hashed.MatchString(rest) {
-				return k
-			}
-		}
-	}
-	return nil
-}
-
-// anyVariable matches a variable in a name that regexp.QuoteMeta has returned.
-var anyVariable = regexp.MustCompile(`\\\$\\\{[^}]*\}`)
-
-// mayBecome reports whether Flux can make name of a text with variables.
-func mayBecome(text, name string) bool {
-	if !strings.Contains(text, "${") {
-		return text == name
-	}
-	matched, _ := regexp.MatchString("^"+anyVariable.ReplaceAllString(regexp.QuoteMeta(text), ".*")+"$", name)
-	return matched
-}
-
-// madeOtherwise says how the folder makes an object that has no document of its name, and what to do; or "".
-func (p *plan) madeOtherwise(id object.Identity) string {
-	if k := p.generator(id); k != nil {
-		return fmt.Sprintf("%s makes it with a generator; change it there", k)
-	}
-	for other, places := range p.places {
-		for _, at := range places {
-			switch {
-			case other.Kind != id.Kind, other.Group != id.Group:
-			case strings.Contains(id.Name, other.Name) && errors.Is(at.obstacle, errUnsupported):
-				return at.obstacle.Error()
-			case mayBecome(other.Name, id.Name) && (at.Namespace == "" || id.Namespace == "" || mayBecome(at.Namespace, id.Namespace)):
-				return fmt.Sprintf("%s names it by a variable; change it there", at.file)
-			}
-		}
-	}
-	return ""
-}
-
-// withoutSet returns a new object without the labels and annotations that the kustomizations around its file set to the same values. A user
-// may have copied them from another object.
-func (p *plan) withoutSet(file string, whole map[string]any) map[string]any {
-	r := route{}
-	if k := p.kustomize.above(file); k != nil {
-		r, _ = p.kustomize.route(path.Dir(k.file)) // list reports an error
-		r.through = append(r.through, k)
-	}
-	whole = object.MapOf(object.Copy(whole))
-	meta := object.MapOf(whole["metadata"])
-	for _, field := range []string{"labels", "annotations"} {
-		has := object.MapOf(meta[field])
-		for _, k := range r.through {
-			maps.DeleteFunc(has, func(key string, value any) bool { return k.sets[key] != nil && k.sets[key] == value })
-		}
-		if len(has) == 0 {
+	meta := object.MapOf(fields["metadata"])
+	meta["name"] = id.Name
+	for _, field := range []string{"labels", "annotations"} { // a user may have copied those that each object gets
+		maps.DeleteFunc(object.MapOf(meta[field]), func(key string, value any) bool {
+			common, by := d.now.Common(l, key)
+			return by != "" && common == value
+		})
+		if len(object.MapOf(meta[field])) == 0 {
 			delete(meta, field)
 		}
 	}
-	return whole
-}
-
-// outside returns why the list of a kustomization cannot be changed, if that is in a folder around this one.
-func (p *plan) outside(k *located) error {
-	if within(p.folder, k.file) {
-		return nil
-	}
-	return fmt.Errorf("%s lists the files of %s and is outside the folder of the GitTarget; make a GitTarget for %s", k, p.folder, path.Dir(k.file))
-}
-
-// list enters the new file of an object into the resources of the nearest kustomization around it, if there is one.
-func (p *plan) list(file string, text []byte, in Intent) (route, error) {
-	files := map[string][]byte{file: text}
-	k := p.kustomize.above(file)
-	if k != nil {
-		if err := p.outside(k); err != nil {
-			return route{}, err
-		}
-		p.kustomize.enter(k, file)
-		list, err := p.read(k.file)
-		if err != nil {
-			return route{}, fmt.Errorf("read %s: %w", k.file, err)
-		}
-		entry := strings.TrimPrefix(file, path.Dir(k.file)+"/")
-		// There is no element named After, so the entry is put behind all others.
-		if files[k.file], err = yamledit.Edit(list, 0, []object.Change{{Path: object.Path{{Key: "resources"}, {Name: entry}}, Value: entry, After: entry}}); err != nil {
-			return route{}, fmt.Errorf("%s: %w", k.file, err)
-		}
-	}
-	r, err := p.kustomize.route(file)
+	text, err := yamledit.Marshal(fields)
 	switch {
 	case err != nil:
-		return r, err
-	case r.namespace != "" && r.namespace != in.Object.Namespace:
-		return r, fmt.Errorf("%s puts all its objects into the namespace %s", r.through[len(r.through)-1], r.namespace)
+		return "", NoPlace.In(file, "%v", err)
+	case d.ClientSide && len(text) > maxAnnotations:
+		return "", Unsafe.In(file, "%s cannot apply objects over 256 KiB, and all its syncs would fail; add ServerSideApply=true to its sync options", d.Applier)
+	case l.File != "":
+		d.addEntry(l, "resources", strings.TrimPrefix(file, l.Folder+"/"))
 	}
-	for _, k := range r.through {
-		if k.selects && object.MapOf(in.Whole["spec"])["selector"] != nil {
-			return r, fmt.Errorf("%s adds its labels to each selector, so the object would get another one; write its file in Git", k)
+	d.texts[file] = text
+	return file, nil
+}
+
+func (d *draft) pathFor(id object.Identity, resource string) (string, error) {
+	folder := d.now.Folder
+	file, err := NewFilePath(folder, id, resource)
+	switch usual := d.habit(id); {
+	case err != nil:
+		return "", NoPlace.In("", "%v", err)
+	case d.NewFile != "":
+		return path.Join(folder, newFileOf(d.NewFile, id, resource)), nil
+	case usual != "" && segment.MatchString(id.Name) && d.existing(usual) == "" && d.owns(usual):
+		return usual, nil
+	case d.now.Flat():
+		return path.Join(folder, newFileOf("{kind}-{name}.yaml", id, resource)), nil
+	}
+	return file, nil
+}
+
+// affixes are what a build puts around the name of a new object.
+type affixes struct{ prefix, suffix string }
+
+type affixKey struct{ group, kind, namespace string }
+
+// sourceNameOf returns the name that the document of a new object needs, to come out with the live one. It learns that
+// from a build with the live name.
+func (d *draft) sourceNameOf(j *job) (string, error) {
+	id := j.Object
+	key := affixKey{id.Group, id.Kind, id.Namespace}
+	a, known := d.affixes[key]
+	if !known && d.now.Connected() {
+		probe := d.newDraft()
+		file, err := probe.addFile(id, j.Resource, object.MapOf(object.Copy(j.want)))
+		if err != nil {
+			return "", err
 		}
-	}
-	for field, value := range in.Whole {
-		if err := r.overrides(object.Change{Path: object.Path{{Key: field}}, Value: value}); err != nil {
-			return r, err
+		files, err := probe.flush()
+		if err != nil {
+			return "", err
 		}
-	}
-	if r.builtIn() != "" {
-		var whole []object.Change
-		for field, value := range in.Whole {
-			whole = append(whole, object.Change{Path: object.Path{{Key: field}}, Value: value})
+		after, err := d.now.With(files)
+		if err != nil {
+			return "", err
 		}
-		lost, err := p.lost(r, in.Object, files, whole)
-		if err != nil || len(lost) > 0 {
-			return r, errors.Join(err, errors.Join(slices.Collect(maps.Values(lost))...))
+		for _, o := range after.Objects {
+			if o.File == file {
+				a.prefix, a.suffix, _ = strings.Cut(o.Name, id.Name)
+			}
 		}
+		d.affixes[key] = a
 	}
-	if k != nil {
-		p.edited[k.file] = files[k.file]
+	name, begins := strings.CutPrefix(id.Name, a.prefix)
+	name, ends := strings.CutSuffix(name, a.suffix)
+	if !begins || !ends || name == "" {
+		return "", Overridden.In("", "the kustomization would rename it; create it as %s", a.prefix+name+a.suffix)
 	}
-	return r, nil
+	return name, nil
 }

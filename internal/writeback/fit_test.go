@@ -48,7 +48,7 @@ func TestAnEditDoesNotUndoALaterPush(t *testing.T) {
 				return &folder{files: map[string]string{"apps/web.yaml": web + "  at: " + text + "\n"}}
 			}
 			change := object.Change{Path: objecttest.Path(t, "spec.at"), Old: value(row.old), Value: value(row.live), Remove: row.live == none}
-			got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, says(row.now), says(row.then), []Intent{{Object: webID, Changes: []object.Change{change}}})
+			got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, says(row.now), says(row.then), []Intent{{Object: webID, Changes: []object.Change{change}}})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -71,25 +71,22 @@ func TestAnEditDoesNotUndoALaterPush(t *testing.T) {
 }
 
 func TestAnEditDoesNotBringBackADocumentThatALaterPushDeleted(t *testing.T) {
-	got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, &folder{}, &folder{files: map[string]string{"apps/web.yaml": web, "apps/kustomization.yaml": ""}}, []Intent{create("web")})
+	got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, &folder{}, &folder{files: map[string]string{"apps/web.yaml": web, "apps/kustomization.yaml": "resources: [web.yaml]"}}, []Intent{create("web")})
 	if err != nil || len(got.Files) > 0 || len(got.Refused) != 1 || !strings.Contains(got.Refused[0].Reason, "apps/web.yaml was deleted in Git") {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
 
 func TestAnEditIsWrittenWholeOrNotAtAll(t *testing.T) {
-	f := &folder{files: map[string]string{"apps/web.yaml": web + "  a: &a {b: 1}\n  at: *a\n"}}
+	f := &folder{files: map[string]string{"apps/web.yaml": web + "  at: text\n"}}
 	in := scaleTo(t, 3)
-	for _, field := range []string{"b", "c", "d", "e", "f", "g"} {
-		in.Changes = append(in.Changes, object.Change{Path: objecttest.Path(t, "spec.at."+field), Value: 2})
-	}
-	got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, f, nil, []Intent{in})
+	in.Changes = append(in.Changes, object.Change{Path: objecttest.Path(t, "spec.at.b"), Value: 2})
+	got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, f, nil, []Intent{in})
 	if err != nil || len(got.Files) > 0 || len(got.Refused) != 1 {
 		t.Fatalf("%+v, %v", got, err)
 	}
-	const want = "apps/web.yaml: spec.at.b is below an alias or an anchor: the document has no exact home for this change; edit it in Git; " +
-		"refused too: spec.at.c, spec.at.d, spec.at.e and 2 more; so the other fields of this edit are not written either"
-	if refused := got.Refused[0]; refused.Reason != want || len(refused.Changes) != 7 {
-		t.Errorf("refused %d changes: %s", len(refused.Changes), refused.Reason)
+	r := got.Refused[0]
+	if r.Code != NoPlace || r.File != "apps/web.yaml" || r.Path.String() != "spec.at.b" || len(r.Changes) != 2 || !strings.HasSuffix(r.Reason, "are not written either") {
+		t.Errorf("%+v", r)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 func TestNoNewFileLetsAnApplierPruneAllOtherObjects(t *testing.T) {
@@ -24,8 +25,8 @@ func TestNoNewFileLetsAnApplierPruneAllOtherObjects(t *testing.T) {
 		{"only a hook", GuardOn, files{"apps/web.yaml": hook}, true},
 		{"a manifest that the applier does not see", GuardTripped, files{"apps/web.yaml": web}, true},
 	} {
-		r := Reading{Guard: row.guard, Flat: true, Applier: "Application"}
-		got, err := NewIndex(2, kustomize.Build).Plan("apps", r, &folder{files: row.files}, nil, []Intent{create("debug")})
+		r := Reading{Guard: row.guard, Settings: render.Settings{Tool: render.ArgoCD, Applier: "Application"}}
+		got, err := NewPlanner(2, kustomize.Build).Plan("apps", r, &folder{files: row.files}, nil, []Intent{create("debug")})
 		if err != nil || (len(got.Files) == 0) != row.refused || row.refused && got.Refused[0].Reason != errLiftsGuard.Error() {
 			t.Errorf("%s: wrote %s, refused %v, %v", row.rule, got.Files, got.Refused, err)
 		}

@@ -1,6 +1,7 @@
 package writeback
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/objecttest"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // selecting is create for a Deployment with a selector.
@@ -68,8 +70,6 @@ func TestEditsInAFolderWithKustomizations(t *testing.T) {
 			gone(), map[string]string{"apps/web.yaml": removed, "apps/kustomization.yaml": "# ours\nresources:\n  - db.yaml # first\n"}, ""},
 		{"its last file stays, because kustomize builds no empty folder", map[string]string{"apps/kustomization.yaml": "resources: [shop, db.yaml]\nimages: [{name: web, newTag: '2'}]\n", "apps/shop/kustomization.yaml": "resources:\n- web.yaml\n", "apps/shop/web.yaml": web, "apps/db.yaml": db},
 			gone(), nil, "the last resource of apps/shop/kustomization.yaml"},
-		{"a document stays if a patch is for it", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml, db.yaml]\npatches: [{path: patch.yaml}]\n", "apps/web.yaml": web, "apps/db.yaml": db, "apps/patch.yaml": paused},
-			gone(), nil, "after the edit"},
 		{"a new object does not repeat a label that it gets anyway", map[string]string{"apps/kustomization.yaml": "labels: [{pairs: {team: shop}}]\n"},
 			labelled("shop"), map[string]string{newWeb: web, "apps/kustomization.yaml": "labels: [{pairs: {team: shop}}]\nresources:\n- team-a/apps/deployments/web.yaml\n"}, ""},
 		{"another value of the label is refused", map[string]string{"apps/kustomization.yaml": "labels: [{pairs: {team: shop}}]\n"}, labelled("other"), nil, "sets team on all its objects"},
@@ -84,36 +84,21 @@ func TestEditsInAFolderWithKustomizations(t *testing.T) {
 		{"and no deleted one leaves it", map[string]string{"kustomization.yaml": "resources: [apps/web.yaml, apps/db.yaml]\n", "apps/web.yaml": web, "apps/db.yaml": db}, gone(), nil, "outside the folder of the GitTarget"},
 		{"a value that the build gives back is written", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml]\nimages: [{name: web, newTag: '2'}]\npatches: [{path: patch.yaml}]\n", "apps/web.yaml": web, "apps/patch.yaml": paused},
 			scaleTo(t, 3), map[string]string{"apps/web.yaml": scaled}, ""},
-		{"a value that a patch sets is refused, with the place that decides", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml]\nimages: [{name: web, newTag: '2'}]\npatches: [{path: patch.yaml}]\n", "apps/web.yaml": web, "apps/patch.yaml": strings.Replace(paused, "paused: true", "replicas: 5", 1)},
-			scaleTo(t, 3), nil, "patches in apps/kustomization.yaml sets spec.replicas; change it there"},
 		{"an edit that would change another object is refused", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml, db.yaml]\nreplacements: [{source: {name: web, fieldPath: spec.replicas}, targets: [{select: {name: db}, fieldPaths: [spec.replicas]}]}]\n",
 			"apps/web.yaml": web, "apps/db.yaml": strings.Replace(web, "web", "db", 1)}, scaleTo(t, 3), nil, "would change apps/Deployment team-a/db too"},
 		{"a new object that the build gives back gets a file", map[string]string{"apps/kustomization.yaml": "configMapGenerator: [{name: a, literals: [b=c]}]\n"},
 			create("web"), map[string]string{newWeb: web, "apps/kustomization.yaml": "configMapGenerator: [{name: a, literals: [b=c]}]\nresources:\n- team-a/apps/deployments/web.yaml\n"}, ""},
 		{"another one does not", map[string]string{"apps/kustomization.yaml": "patches: [{target: {kind: Deployment}, patch: '- {op: replace, path: /spec/replicas, value: 7}'}]\n"}, create("web"), nil, "patches in apps/kustomization.yaml sets spec"},
-		{"a value that Git has, but a patch replaces, is refused too", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml]\npatches: [{path: patch.yaml}]\n", "apps/web.yaml": web, "apps/patch.yaml": strings.Replace(paused, "paused: true", "replicas: 5", 1)},
-			scaleTo(t, 2), nil, "patches in apps/kustomization.yaml sets spec.replicas"},
 		{"a new object would get another selector", map[string]string{"apps/kustomization.yaml": "commonLabels: {team: a}\n"}, selecting(), nil, "adds its labels to each selector"},
 		{"a base outside the folder counts for the builds", map[string]string{"apps/kustomization.yaml": "resources: [../base, web.yaml]\nreplicas: [{name: db, count: 7}]\n", "apps/web.yaml": web, "base/kustomization.yaml": "resources: [db.yaml]\n", "base/db.yaml": db},
 			scaleTo(t, 3), map[string]string{"apps/web.yaml": scaled}, ""},
-		{"its objects are not written", map[string]string{"apps/kustomization.yaml": "resources: [../base]\n", "base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": web},
-			scaleTo(t, 3), nil, "its document is in base/web.yaml, which is outside the folder of the GitTarget"},
-		{"a new object beside it is", map[string]string{"apps/kustomization.yaml": "namespace: team-a\nresources: [../base]\n", "base/kustomization.yaml": "resources: [db.yaml]\n", "base/db.yaml": db},
+		{"a new object beside it gets a file", map[string]string{"apps/kustomization.yaml": "namespace: team-a\nresources: [../base]\n", "base/kustomization.yaml": "resources: [db.yaml]\n", "base/db.yaml": db},
 			create("web"), map[string]string{newWeb: web, "apps/kustomization.yaml": "namespace: team-a\nresources: [../base, team-a/apps/deployments/web.yaml]\n"}, ""},
 		{"a base that does not exist is named", map[string]string{"apps/kustomization.yaml": "resources: [../base]\n"}, create("web"), nil, "apps/kustomization.yaml lists base, which does not exist"},
-		{"an object that gets another name names why", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml]\nnamePrefix: my-\n", "apps/web.yaml": strings.Replace(web, "name: web", "name: eb", 1)},
-			scaleTo(t, 3), nil, "apps/kustomization.yaml has namePrefix"},
-		{"an object that a kustomization makes names it", map[string]string{"apps/kustomization.yaml": "configMapGenerator: [{name: app, literals: [a=b]}]\n"},
-			Intent{Object: object.Identity{Kind: "ConfigMap", Namespace: "team-a", Name: "app-6ct58987ht"}, Changes: []object.Change{{Path: objecttest.Path(t, "data.a"), Value: "c"}}}, nil, "apps/kustomization.yaml makes it with a generator"},
-		{"it gets no document when a user makes it again", map[string]string{"apps/kustomization.yaml": "secretGenerator: []\nconfigMapGenerator: [{name: app, literals: [a=b]}]\n"},
-			Intent{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "team-a", Name: "app"}, Resource: "configmaps", Create: true, Made: true, Whole: map[string]any{}}, nil, "makes it with a generator"},
-		{"and its deletion is refused", map[string]string{"apps/kustomization.yaml": "configMapGenerator: [{name: app, literals: [a=b]}]\n"},
-			Intent{Object: object.Identity{Kind: "ConfigMap", Namespace: "team-a", Name: "app-6ct58987ht"}, Gone: true}, nil, "makes it with a generator"},
 		{"a file that is not applied does not matter for a new object", map[string]string{"apps/kustomization.yaml": "resources: []\n", "apps/chart/cm.yaml": "{{ if .x }}\n"},
 			create("web"), map[string]string{newWeb: web, "apps/kustomization.yaml": "resources:\n- team-a/apps/deployments/web.yaml\n"}, ""},
 		{"a folder that cannot be built is named", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml, gone.yaml]\nimages: []\n", "apps/web.yaml": web},
 			scaleTo(t, 3), nil, "apps/gone.yaml"},
-		{"also for a new object", map[string]string{"apps/kustomization.yaml": "namePrefix: a-\n"}, create("web"), nil, "apps/kustomization.yaml has namePrefix"},
 		{"a file that is not listed is not applied", map[string]string{"apps/kustomization.yaml": "resources: []\n", "apps/web.yaml": web},
 			scaleTo(t, 3), nil, "apps/kustomization.yaml does not list it"},
 		{"nor is a folder", map[string]string{"apps/kustomization.yaml": "resources: []\n", "apps/shop/kustomization.yaml": "resources: [web.yaml]\n", "apps/shop/web.yaml": web},
@@ -132,7 +117,7 @@ func TestEditsInAFolderWithKustomizations(t *testing.T) {
 			if row.files["kustomization.yaml"] != "" {
 				reading.From = "."
 			}
-			got, err := NewIndex(10, kustomize.Build).Plan("apps", reading, &folder{path: "apps", files: row.files}, nil, []Intent{row.intent})
+			got, err := NewPlanner(10, kustomize.Build).Plan("apps", reading, &folder{path: "apps", files: row.files}, nil, []Intent{row.intent})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -148,13 +133,14 @@ func TestEditsInAFolderWithKustomizations(t *testing.T) {
 }
 
 func TestManyEditsNeedOneBuildOfAFolderAndOneThatDoesNotComeOutIsNamed(t *testing.T) {
-	files := map[string]string{"apps/kustomization.yaml": "resources: [web.yaml, db.yaml, dns.yaml]\nreplicas: [{name: dns, count: 7}]\n" +
-		"replacements: [{source: {name: dns, fieldPath: metadata.name}, targets: [{select: {name: dns}, fieldPaths: ['metadata.annotations.of'], options: {create: true}}]}]\n"}
+	files := map[string]string{"apps/kustomization.yaml": "resources: [web.yaml, db.yaml, dns.yaml]\n" +
+		"replacements: [{source: {name: dns, fieldPath: metadata.name}, targets: [{select: {name: dns}, fieldPaths: ['metadata.annotations.of'], options: {create: true}}]},\n" +
+		"  {source: {name: dns, fieldPath: spec.size}, targets: [{select: {name: dns}, fieldPaths: [spec.replicas]}]}]\n"}
 	passing := create("tmp") // made and deleted again
 	passing.Made = true
 	var edits []Intent
 	for _, name := range []string{"web", "db", "dns"} {
-		files["apps/"+name+".yaml"] = strings.ReplaceAll(web, "web", name)
+		files["apps/"+name+".yaml"] = strings.ReplaceAll(web, "web", name) + "  size: 7\n"
 		in := scaleTo(t, 3)
 		in.Object.Name = name
 		edits = append(edits, in, Intent{Object: in.Object, Changes: []object.Change{{Path: objecttest.Path(t, "spec.replicas"), Value: 4, Old: 3}}})
@@ -165,14 +151,14 @@ func TestManyEditsNeedOneBuildOfAFolderAndOneThatDoesNotComeOutIsNamed(t *testin
 		refused       string
 	}{
 		{edits[:4], 2, 2, ""},
-		{edits, 0, 2, "replicas in apps/kustomization.yaml sets spec.replicas"},
+		{edits, 0, 2, "replacements in apps/kustomization.yaml sets spec.replicas"},
 		{edits[:1], 0, 1, ""},
 		{[]Intent{passing, {Object: passing.Object, Changes: edits[0].Changes, Create: true}, {Object: passing.Object, Gone: true}, edits[0]}, 2, 1, ""},
 	} {
 		builds := 0
-		got, err := NewIndex(10, func(folder string, read func(string) ([]byte, error)) ([]map[string]any, error) {
+		got, err := NewPlanner(10, func(folder string, files map[string][]byte) ([]json.RawMessage, error) {
 			builds++
-			return kustomize.Build(folder, read)
+			return kustomize.Build(folder, files)
 		}).Plan("apps", Reading{}, &folder{path: "apps", files: files}, nil, row.edits)
 		if err != nil || len(got.Files) != row.files || row.builds != 0 && builds != row.builds {
 			t.Errorf("%d builds, %d files, %v", builds, len(got.Files), err)
@@ -188,7 +174,7 @@ func TestAnEditThatChangesAnotherEditedObjectIsRefused(t *testing.T) {
 		"replacements: [{source: {name: web, fieldPath: spec.replicas}, targets: [{select: {name: db}, fieldPaths: [spec.replicas]}]}]\n"}
 	other := Intent{Object: webID, Changes: []object.Change{{Path: objecttest.Path(t, "spec.paused"), Value: true}}}
 	other.Object.Name = "db"
-	got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, &folder{path: "apps", files: files}, nil, []Intent{scaleTo(t, 3), other})
+	got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, &folder{path: "apps", files: files}, nil, []Intent{scaleTo(t, 3), other})
 	if err != nil || len(got.Files) != 1 || got.Files["apps/db.yaml"] == nil || len(got.Refused) != 1 || !strings.Contains(got.Refused[0].Reason, "would change apps/Deployment team-a/db too") {
 		t.Errorf("%v, refused %v, %v", slices.Collect(maps.Keys(got.Files)), got.Refused, err)
 	}
@@ -196,7 +182,11 @@ func TestAnEditThatChangesAnotherEditedObjectIsRefused(t *testing.T) {
 
 func TestEditsThatTheSettingsOfTheApplierReplace(t *testing.T) {
 	reading := func(overrides string) Reading {
-		return Reading{Namespace: "team-a", Applier: "Kustomization flux-system/web", Overrides: overrides}
+		s := render.Settings{Tool: render.Flux, Namespace: "team-a", Applier: "Kustomization flux-system/web"}
+		if err := json.Unmarshal([]byte(overrides), &s.Overrides); err != nil {
+			t.Fatal(err)
+		}
+		return Reading{Settings: s}
 	}
 	plain := map[string]string{"apps/web.yaml": web, "apps/db.yaml": strings.ReplaceAll(web, "web", "db")}
 	listed := map[string]string{"apps/web.yaml": web, "apps/kustomization.yaml": "resources: [web.yaml]\n"}
@@ -213,10 +203,9 @@ func TestEditsThatTheSettingsOfTheApplierReplace(t *testing.T) {
 		{"also in a folder with a kustomization", five, listed, scaleTo(t, 3), "patches in Kustomization flux-system/web sets spec.replicas"},
 		{"also of a new object", five, nil, create("web"), "patches in Kustomization flux-system/web sets spec"},
 		{"another new object is written", `{"images":[{"name":"web","newTag":"2"}]}`, nil, create("web"), ""},
-		{"a prefix is refused", `{"namePrefix":"a-"}`, plain, scaleTo(t, 3), "Kustomization flux-system/web has namePrefix"},
 		{"the namespace is that of all documents", `{"namespace":"team-a"}`, map[string]string{"apps/web.yaml": strings.Replace(web, "team-a", "x", 1)}, scaleTo(t, 3), ""},
 	} {
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", reading(row.overrides), &folder{files: row.files}, nil, []Intent{row.intent})
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", reading(row.overrides), &folder{files: row.files}, nil, []Intent{row.intent})
 		if err != nil {
 			t.Fatal(err)
 		}

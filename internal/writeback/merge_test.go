@@ -15,7 +15,7 @@ func TestARenamedContainerChangesOneLine(t *testing.T) {
 	const live = git + "    imagePullPolicy: IfNotPresent\n    env: [{name: TOKEN, value: of-an-operator}]\n"
 	rename := strings.NewReplacer("name: app", "name: main").Replace
 	in := Intent{Object: webID, Changes: object.Diff(filled(t, live), filled(t, rename(live)))}
-	got, err := NewIndex(1, nil).Plan(".", Reading{}, &folder{files: map[string]string{"web.yaml": git}}, nil, []Intent{in})
+	got, err := NewPlanner(1, nil).Plan(".", Reading{}, &folder{files: map[string]string{"web.yaml": git}}, nil, []Intent{in})
 	if err != nil || string(got.Files["web.yaml"]) != rename(git) {
 		t.Errorf("wrote %s, refused %v, %v", got.Files, got.Refused, err)
 	}
@@ -52,7 +52,7 @@ func TestAnEditKeepsWhatOnlyGitHas(t *testing.T) {
 				since = file(row.since)
 			}
 			id := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
-			got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, file(row.git), since, []Intent{{Object: id, Changes: object.Diff(obj(row.old), obj(row.live))}})
+			got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, file(row.git), since, []Intent{{Object: id, Changes: object.Diff(obj(row.old), obj(row.live))}})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // clusterFolder stands for the namespace of objects that have none; no namespace can have this name.
@@ -68,28 +69,24 @@ func (p *plan) habit(id object.Identity) string {
 // usualWay is habit, with {name} and {kind} in the place of the object's.
 func (p *plan) usualWay(id object.Identity) string {
 	documents := map[string]int{} // by file
-	for _, places := range p.places {
-		for _, at := range places {
-			documents[at.file]++
-		}
+	for _, o := range p.now.Objects {
+		documents[o.File]++
 	}
 	ofKind, ofAny := map[string]int{}, map[string]int{}
 	kinds := map[string]map[string]bool{}
-	for _, places := range p.places {
-		for _, at := range places {
-			way := wayOf(at)
-			if way == "" || documents[at.file] > 1 || at.Namespace != id.Namespace || at.obstacle != nil {
-				continue
-			}
-			if at.Kind == id.Kind && at.Group == id.Group {
-				ofKind[way]++
-			}
-			if kinds[way] == nil {
-				kinds[way] = map[string]bool{}
-			}
-			if kinds[way][at.Kind] = true; len(kinds[way]) > 1 {
-				ofAny[way]++
-			}
+	for _, o := range p.now.Objects {
+		way := wayOf(o)
+		if way == "" || documents[o.File] > 1 || o.Namespace != id.Namespace || o.Problem != nil || !p.owns(o.File) || len(p.twins(o)) > 0 {
+			continue
+		}
+		if o.Kind == id.Kind && o.Group == id.Group {
+			ofKind[way]++
+		}
+		if kinds[way] == nil {
+			kinds[way] = map[string]bool{}
+		}
+		if kinds[way][o.Kind] = true; len(kinds[way]) > 1 {
+			ofAny[way]++
 		}
 	}
 	for _, ways := range []map[string]int{ofKind, ofAny} {
@@ -107,8 +104,9 @@ func (p *plan) usualWay(id object.Identity) string {
 }
 
 // wayOf returns the path of a document's file with {name} and {kind} in place of the object's, or "" if it has no name there.
-func wayOf(at place) string {
-	dir, file := path.Split(at.file)
+func wayOf(o *render.Object) string {
+	at := o.Source
+	dir, file := path.Split(o.File)
 	base, kind := strings.TrimSuffix(file, path.Ext(file)), strings.ToLower(at.Kind)
 	if path.Ext(file) == ".json" { // a new file is YAML
 		return ""

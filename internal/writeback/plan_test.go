@@ -39,7 +39,7 @@ func (f *folder) Files() ([]render.File, error) {
 func (f *folder) Below(at string) ([]render.File, error) {
 	var out []render.File
 	for _, p := range slices.Sorted(maps.Keys(f.files)) {
-		if within(at, p) {
+		if render.Within(at, p) {
 			out = append(out, render.File{Path: p, Hash: f.files[p], Other: f.files[p] == link})
 		}
 	}
@@ -76,7 +76,7 @@ func create(name string) Intent {
 // huge is create for an object with more text than a file may have.
 func huge(name string) Intent {
 	in := create(name)
-	in.Whole["data"] = strings.Repeat("x", yamledit.MaxFileBytes)
+	in.Whole["data"] = strings.Repeat("x", yamledit.MaxDocumentBytes)
 	return in
 }
 
@@ -173,8 +173,6 @@ func TestPlanWritesWhatIsLeftToWrite(t *testing.T) {
 			[]Intent{create("web")}, map[string]string{newWeb: web}, ""},
 		{"an object that left Git is refused", nil, []Intent{scaleTo(t, 3)}, nil, "no document in this folder"},
 		{"an object with two documents is refused", map[string]string{"apps/a.yaml": web, "apps/b.yaml": web}, []Intent{scaleTo(t, 3)}, nil, "apps/a.yaml and another in apps/b.yaml"},
-		{"an item of a List is refused", map[string]string{"apps/l.yaml": "apiVersion: v1\nkind: List\nitems:\n- " + strings.ReplaceAll(strings.TrimSpace(web), "\n", "\n  ")},
-			[]Intent{scaleTo(t, 3)}, nil, "item of a List in apps/l.yaml"},
 		{"an encrypted document is refused", map[string]string{"apps/web.yaml": web + "sops:\n  mac: ENC[x]\n"}, []Intent{scaleTo(t, 3)}, nil, "encrypted by SOPS"},
 		{"a new object is refused while a file cannot be read, which may hold it", map[string]string{"apps/t.yaml": "{{ if .x }}\nkind: X\n"}, []Intent{create("web")}, nil, "apps/t.yaml"},
 		{"a name from a template cannot be read", map[string]string{"apps/t.yaml": "apiVersion: v1\nkind: X\nmetadata:\n  name: {{ .x }}\n"}, []Intent{create("web")}, nil, "apps/t.yaml"},
@@ -197,7 +195,7 @@ func TestPlanWritesWhatIsLeftToWrite(t *testing.T) {
 			map[string]string{"apps/web.yaml": scaled}, "no document"},
 	} {
 		t.Run(row.says, func(t *testing.T) {
-			got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, &folder{files: row.files}, nil, row.intents)
+			got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, &folder{files: row.files}, nil, row.intents)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -236,7 +234,7 @@ func TestADeletionRemovesOnlyWhatItsUserSaw(t *testing.T) {
 		{"also if that edit is in the same commit", []Intent{scaleTo(t, 3), goneScaled}, web, true},
 	} {
 		t.Run(row.says, func(t *testing.T) {
-			got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, tree(row.git), tree(web), row.intents)
+			got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, tree(row.git), tree(web), row.intents)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -267,7 +265,7 @@ func TestANewFileFollowsTheHabitOfTheFolder(t *testing.T) {
 		{"nor does JSON, because the new file is YAML", map[string]string{"apps/db.json": `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"db","namespace":"team-a"}}`}, usual},
 		{"a file that exists stays", map[string]string{"apps/db.yaml": db, "apps/web.yaml": "a: 1\n"}, usual},
 	} {
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, &folder{files: row.files}, nil, []Intent{create("web")})
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, &folder{files: row.files}, nil, []Intent{create("web")})
 		if err != nil || len(got.Files) != 1 || got.Files[row.want] == nil {
 			t.Errorf("%s: %v, %v", row.says, slices.Collect(maps.Keys(got.Files)), err)
 		}
@@ -280,7 +278,7 @@ func TestANewFileCanHaveItsOwnPath(t *testing.T) {
 		"{namespace}/{kind}-{name}.yml":  "apps/team-a/deployment-web.yml",
 		"{group}/{resource}/{name}.yaml": "apps/apps/deployments/web.yaml",
 	} {
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{NewFile: template}, &folder{files: map[string]string{"apps/db.yaml": strings.ReplaceAll(web, "web", "db")}}, nil, []Intent{in})
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{NewFile: template}, &folder{files: map[string]string{"apps/db.yaml": strings.ReplaceAll(web, "web", "db")}}, nil, []Intent{in})
 		if err != nil || got.Files[want] == nil || !slices.Equal(got.Created, []object.Identity{in.Object}) {
 			t.Errorf("%s: %v, %v, %v", template, slices.Collect(maps.Keys(got.Files)), got.Refused, err)
 		}
@@ -303,8 +301,8 @@ func TestAnApplierWithoutSubfoldersGetsNoFilesThere(t *testing.T) {
 	} {
 		in := create("web")
 		in.Changes = scaleTo(t, 3).Changes
-		r := Reading{Flat: true, Applier: "Application argocd/shop", NewFile: row.newFile}
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", r, &folder{files: row.files}, nil, []Intent{in})
+		r := Reading{Settings: render.Settings{Tool: render.ArgoCD, Applier: "Application argocd/shop"}, NewFile: row.newFile}
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", r, &folder{files: row.files}, nil, []Intent{in})
 		if err != nil || row.want != "" && got.Files[row.want] == nil || row.want == "" && (len(got.Refused) != 1 || !strings.Contains(got.Refused[0].Reason, "directory.recurse")) {
 			t.Errorf("%s: %v, %v, %v", row.says, slices.Collect(maps.Keys(got.Files)), got.Refused, err)
 		}
@@ -315,7 +313,7 @@ func TestAnObjectThatTheApplierCannotApplyIsRefused(t *testing.T) {
 	in := create("web")
 	in.Whole["data"] = strings.Repeat("x", maxAnnotations)
 	for _, clientSide := range []bool{true, false} {
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{ClientSide: clientSide, Applier: "Application argocd/shop"}, &folder{}, nil, []Intent{in})
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{ClientSide: clientSide}, &folder{}, nil, []Intent{in})
 		if err != nil || len(got.Refused) > 0 != clientSide {
 			t.Errorf("client-side %t: refused %d, %v", clientSide, len(got.Refused), err)
 		}
@@ -326,7 +324,7 @@ func TestAnObjectOfAnotherApplierIsNotMissedInTheFolder(t *testing.T) {
 	for _, foreign := range []bool{true, false} {
 		in := scaleTo(t, 3)
 		in.Foreign = foreign
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, &folder{files: map[string]string{"apps/db.yaml": strings.ReplaceAll(web, "web", "db")}}, nil, []Intent{in})
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, &folder{files: map[string]string{"apps/db.yaml": strings.ReplaceAll(web, "web", "db")}}, nil, []Intent{in})
 		if err != nil || len(got.Refused) == 0 != foreign {
 			t.Errorf("foreign %t: refused %v, %v", foreign, got.Refused, err)
 		}
@@ -336,7 +334,7 @@ func TestAnObjectOfAnotherApplierIsNotMissedInTheFolder(t *testing.T) {
 func TestAFolderGetsNewObjectsOnlyOfItsNamespaces(t *testing.T) {
 	settings := "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: team-a}\n"
 	for text, want := range map[string]int{settings: 1, strings.Replace(settings, "team-a", "bank", 1): 0} {
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{Namespace: "shop"}, &folder{files: map[string]string{"apps/a.yaml": text}}, nil, []Intent{create("web")})
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{Settings: render.Settings{Namespace: "shop"}}, &folder{files: map[string]string{"apps/a.yaml": text}}, nil, []Intent{create("web")})
 		if err != nil || len(got.Files) != want || len(got.Refused) > 0 {
 			t.Errorf("%+v, %v, want %d files beside\n%s", got, err, want, text)
 		}
@@ -346,8 +344,8 @@ func TestAFolderGetsNewObjectsOnlyOfItsNamespaces(t *testing.T) {
 func TestAFolderSaysWhatItsDocumentsMean(t *testing.T) {
 	list := "apiVersion: v1\nkind: List\nitems:\n- " + strings.ReplaceAll(strings.TrimSpace(web), "\n", "\n  ")
 	paused := Intent{Object: webID, Changes: []object.Change{{Path: objecttest.Path(t, "spec.paused"), Remove: true}}}
-	for text, want := range map[string][]bool{web: {true, false, true}, list: {false, false, false}, "": {false, false, false}} {
-		got, err := NewIndex(10, kustomize.Build).Says("apps", Reading{}, &folder{files: map[string]string{"apps/web.yaml": text}}, []Intent{scaleTo(t, 2), scaleTo(t, 3), paused})
+	for text, want := range map[string][]bool{web: {true, false, true}, list: {true, false, true}, "": {false, false, false}} {
+		got, err := Says(rendered(t, &folder{files: map[string]string{"apps/web.yaml": text}}), []Intent{scaleTo(t, 2), scaleTo(t, 3), paused})
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%v, %v; want %v of\n%s", got, err, want, text)
 		}
@@ -356,18 +354,18 @@ func TestAFolderSaysWhatItsDocumentsMean(t *testing.T) {
 
 func TestPlanFailsWhenItsFolderCannotBeRead(t *testing.T) {
 	lost := errors.New("lost")
-	if _, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{}, &folder{err: lost}, nil, nil); !errors.Is(err, lost) {
+	if _, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{}, &folder{err: lost}, nil, nil); !errors.Is(err, lost) {
 		t.Errorf("%v", err)
 	}
 	for _, name := range []string{"../x", "/x", "a/../.."} {
-		if _, err := NewIndex(10, kustomize.Build).Plan(name, Reading{}, &folder{}, nil, nil); err == nil {
+		if _, err := NewPlanner(10, kustomize.Build).Plan(name, Reading{}, &folder{}, nil, nil); err == nil {
 			t.Errorf("%s is no folder of the repository", name)
 		}
 	}
 }
 
 func TestIndexReadsABlobOnceAndStaysBounded(t *testing.T) {
-	ix, f := NewIndex(2, kustomize.Build), &folder{files: map[string]string{"a.yaml": web, "b.yaml": web + "---\nkind: A\n"}}
+	ix, f := NewPlanner(2, kustomize.Build), &folder{files: map[string]string{"a.yaml": web, "b.yaml": web + "---\nkind: A\n"}}
 	for range 3 {
 		if _, err := ix.Plan(".", Reading{}, f, nil, nil); err != nil {
 			t.Fatal(err)
@@ -382,8 +380,9 @@ func TestIndexReadsABlobOnceAndStaysBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if ix.seen.Len() != 2 || ix.documents != 2 {
-		t.Errorf("%d blobs, %d documents remembered", ix.seen.Len(), ix.documents)
+	f = &folder{files: map[string]string{"a.yaml": web}}
+	if _, err := ix.Plan(".", Reading{}, f, nil, nil); err != nil || f.reads != 1 {
+		t.Errorf("%d reads of a blob that is forgotten, %v", f.reads, err)
 	}
 }
 
@@ -394,21 +393,30 @@ func BenchmarkPlanInAFolderOf1000Files(b *testing.B) {
 		f.files[fmt.Sprintf("apps/team-%d/web-%d.yaml", i%20, i)] = string(text)
 	}
 	intent := Intent{Object: object.Identity{Group: "apps", Kind: "Deployment", Namespace: "team-a", Name: "web-500"}, Changes: scaleTo(b, 3).Changes}
-	plan := func(b *testing.B, ix *Index) {
+	plan := func(b *testing.B, ix Planner) {
 		if got, err := ix.Plan("apps", Reading{}, f, nil, []Intent{intent}); err != nil || len(got.Files) != 1 {
 			b.Fatalf("%v, %v", got, err)
 		}
 	}
 	b.Run("cold", func(b *testing.B) {
 		for b.Loop() {
-			plan(b, NewIndex(2000, kustomize.Build))
+			plan(b, NewPlanner(2000, kustomize.Build))
 		}
 	})
 	b.Run("warm", func(b *testing.B) {
-		ix := NewIndex(2000, kustomize.Build)
+		ix := NewPlanner(2000, kustomize.Build)
 		plan(b, ix)
 		for b.Loop() {
 			plan(b, ix)
 		}
 	})
+}
+
+func rendered(t *testing.T, f *folder) *render.Snapshot {
+	t.Helper()
+	s, err := render.New(10, kustomize.Build).Render("apps", render.Settings{}, f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/objecttest"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 
@@ -50,7 +51,7 @@ func TestPlanMindsTheVariablesThatFluxReplaces(t *testing.T) {
 					f.files["apps/app.yaml"] = config(row.document, mark)
 					intent.Changes = []object.Change{{Path: objecttest.Path(t, "data.text"), Value: row.typed}}
 				}
-				got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{Substitution: row.substitution}, f, nil, []Intent{intent})
+				got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{Settings: render.Settings{Substitution: row.substitution}}, f, nil, []Intent{intent})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -80,7 +81,7 @@ func TestARefusedChangeTellsWhenGitSaysSomethingNewInItsPlace(t *testing.T) {
 	said := func(document string) string {
 		f := &folder{files: map[string]string{"apps/app.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: app}\ndata: " + document}}
 		intent := Intent{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Name: "app"}, Changes: []object.Change{{Path: objecttest.Path(t, "data.a"), Value: "x"}}}
-		got, err := NewIndex(10, kustomize.Build).Plan("apps", Reading{Substitution: v1alpha1.SubstitutionAlways}, f, nil, []Intent{intent})
+		got, err := NewPlanner(10, kustomize.Build).Plan("apps", Reading{Settings: render.Settings{Substitution: v1alpha1.SubstitutionAlways}}, f, nil, []Intent{intent})
 		if err != nil || len(got.Refused) != 1 {
 			t.Fatalf("%+v, %v", got, err)
 		}

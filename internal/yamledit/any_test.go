@@ -173,7 +173,7 @@ func isNamed(v any) bool { list, ok := v.([]any); return ok && len(list) > 0 && 
 // checkOutside says that the lines outside the member that changed are the same, and that a comment or blank line
 // outside the value itself is not lost.
 func checkOutside(t *rapid.T, before, after string, c object.Change, was any) {
-	root, err := ParseNode([]byte(before))
+	root, err := parseNode([]byte(before))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package yamledit
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,8 +26,8 @@ func DecodeAt(file []byte, index int) (map[string]any, error) {
 
 // Decode returns the mapping a document means to a Kubernetes client.
 func Decode(doc []byte) (map[string]any, error) {
-	if root, err := ParseNode(doc); err != nil || root != nil && expanded(root, map[*yamlv3.Node]int{}) > maxExpanded {
-		return nil, cmp.Or(err, errors.New("its aliases stand for too much"))
+	if _, err := parseNode(doc); err != nil {
+		return nil, err
 	}
 	asJSON, err := yaml.YAMLToJSON(doc)
 	if err != nil {
@@ -47,21 +46,36 @@ func Decode(doc []byte) (map[string]any, error) {
 	return m, nil
 }
 
-const maxExpanded = 16 << 20
+// maxExpanded bounds the bytes of a document with each alias replaced by what it stands for.
+const maxExpanded = 4 << 20
 
-// expanded returns how many bytes n has with each alias replaced by what it stands for.
-func expanded(n *yamlv3.Node, known map[*yamlv3.Node]int) int {
-	if size, ok := known[n]; ok {
-		return size
+// extent is the size and the depth of a node, with its aliases expanded.
+type extent struct{ bytes, depth int }
+
+func checkBounds(root *yamlv3.Node) error {
+	switch e := expanded(root, map[*yamlv3.Node]extent{}); {
+	case e.bytes > maxExpanded:
+		return fmt.Errorf("its aliases stand for more than %d bytes", maxExpanded)
+	case e.depth > maxDepth:
+		return fmt.Errorf("it has more than %d levels", maxDepth)
 	}
-	known[n] = maxExpanded // an alias of itself
-	size := len(n.Value) + 1
+	return nil
+}
+
+func expanded(n *yamlv3.Node, anchors map[*yamlv3.Node]extent) extent {
 	if n.Alias != nil {
-		size = expanded(n.Alias, known)
+		return anchors[n.Alias]
 	}
+	if n.Anchor != "" {
+		anchors[n] = extent{bytes: maxExpanded} // for an alias in itself
+	}
+	e := extent{bytes: len(n.Value) + 1}
 	for _, c := range n.Content {
-		size = min(size+expanded(c, known), 2*maxExpanded)
+		below := expanded(c, anchors)
+		e = extent{min(e.bytes+below.bytes, 2*maxExpanded), max(e.depth, below.depth+1)}
 	}
-	known[n] = size
-	return size
+	if n.Anchor != "" {
+		anchors[n] = e
+	}
+	return e
 }

@@ -1,7 +1,6 @@
 package yamledit
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -11,73 +10,35 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// MaxWork bounds the bytes that one Edit parses: the document's size for each change that is left to make.
-const MaxWork = 32 << 20
+// maxWork bounds the bytes that one Rewrite parses: the document's size for each change.
+const maxWork = 32 << 20
 
-// Edit returns file with changes made in its document number index, counted from 0. Every byte that no change names
-// stays. Changes the document already means are skipped; where that leaves none, file itself is returned. The result has
-// been read back: the document means what it meant plus the changes, and the other documents are the same bytes. It
-// fails with ErrNoExactHome, naming the field, where a change cannot be written in one place.
-func Edit(file []byte, index int, changes []object.Change) ([]byte, error) {
-	chunks, err := Split(file)
-	if err != nil {
-		return nil, err
-	}
-	if index < 0 || index >= len(chunks) {
-		return nil, fmt.Errorf("the file has no document %d", index+1)
-	}
-	chunk, mark := bytes.CutPrefix(chunks[index], bom)
-	text, err := editDocument(chunk, changes)
-	if err != nil {
-		return nil, err
-	}
-	if mark {
-		text = append(bytes.Clone(bom), text...)
-	}
-	if bytes.Equal(text, chunks[index]) {
-		return file, nil
-	}
-	edited := bytes.Join([][]byte{bytes.Join(chunks[:index], nil), text, bytes.Join(chunks[index+1:], nil)}, nil)
-	after, err := Split(edited)
-	if err != nil {
-		return nil, err
-	}
-	if len(after) != len(chunks) {
-		return nil, errors.New("the edit would change the number of documents")
-	}
-	for i := range after {
-		if i != index && !bytes.Equal(after[i], chunks[i]) {
-			return nil, fmt.Errorf("the edit would change document %d", i+1)
-		}
-	}
-	return edited, nil
+var errTooMuch = errors.New("the edit has too many changes for a document of this size")
+
+// Rewrite returns file with its document number index, counted from 0, changed to mean want. All bytes stay that need no
+// change. The result has been read back. It fails with ErrNoExactHome, naming the field, if a value has no place.
+func Rewrite(file []byte, index int, want map[string]any) ([]byte, error) {
+	return inDocument(file, index, func(text []byte) ([]byte, error) { return rewrite(text, want) })
 }
 
-// editDocument returns the text of one document with changes made, verified.
-func editDocument(text []byte, changes []object.Change) ([]byte, error) {
-	want, err := Decode(text)
+// rewrite is Rewrite for the text of one document.
+func rewrite(text []byte, want map[string]any) ([]byte, error) {
+	changes, _, err := lacking(text, want)
+	if err != nil || len(changes) == 0 {
+		return text, err
+	}
+	if len(changes)*len(text) > maxWork {
+		return nil, errTooMuch
+	}
+	if hasAnchors(text) {
+		text, err = rewriteAnchored(text, want)
+	} else {
+		for i := 0; i < len(changes) && err == nil; i++ {
+			text, err = spliceElements(text, changes[i])
+		}
+	}
 	if err != nil {
 		return nil, err
-	}
-	work := 0
-	for i, c := range changes {
-		if err := object.CheckPath(c.Path); err != nil {
-			return nil, err
-		}
-		for _, c := range object.Expand(want, object.RenameInPlace(want, c, changes[i+1:])) {
-			if work += len(text); work > MaxWork {
-				return nil, fmt.Errorf("%d changes are too many for a document of %d bytes", len(changes), len(text))
-			}
-			if _, err := object.Apply(want, c); err != nil {
-				return nil, err
-			}
-			if text, err = spliceElements(text, c); err != nil {
-				return nil, err
-			}
-		}
-	}
-	if work == 0 {
-		return text, nil
 	}
 	got, err := Decode(text)
 	if err != nil {
@@ -91,6 +52,12 @@ func editDocument(text []byte, changes []object.Change) ([]byte, error) {
 		return nil, object.NoHome(changes[0].Path, "or a field changed with it would not mean what it should")
 	}
 	return text, nil
+}
+
+// lacking returns the changes that make a document mean want, and what it means now.
+func lacking(text []byte, want map[string]any) ([]object.Change, map[string]any, error) {
+	got, err := Decode(text)
+	return object.RenamedInPlace(got, object.Diff(got, want)), got, err
 }
 
 // splice returns text with the one change c made.
@@ -132,15 +99,11 @@ type spot struct {
 	flow   bool  // parent is inside brackets or braces, or has them
 }
 
-// locate follows p. It fails where p leads through an alias, an anchor, a merge key or a tagged collection: what is
-// written there may count in several places.
+// locate follows p, up to an alias. It fails where p leads through a tagged collection.
 func (s *source) locate(p object.Path) (*spot, error) {
 	sp := &spot{node: s.root, flow: false}
 	for i, step := range p {
 		n := sp.node
-		if n.Kind == yaml.AliasNode || n.Anchor != "" {
-			return nil, object.NoHome(p[:i+1], "is below an alias or an anchor")
-		}
 		if n.Kind != yaml.ScalarNode && n.Style&yaml.TaggedStyle != 0 {
 			return nil, object.NoHome(p[:i+1], "is below a tag")
 		}
@@ -181,7 +144,6 @@ func find(n *yaml.Node, step object.Step) (int, error) {
 		for i := 0; n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {
 			switch key := n.Content[i]; {
 			case key.ShortTag() == "!!merge":
-				return 0, errors.New("is below a merge key")
 			case key.Kind != yaml.ScalarNode, key.ShortTag() != "!!str", key.Style == 0 && words[strings.ToLower(key.Value)]:
 				return 0, errors.New("is beside a key that is no text")
 			}
@@ -192,20 +154,4 @@ func find(n *yaml.Node, step object.Step) (int, error) {
 		at++
 	}
 	return at, nil
-}
-
-// anchored says whether n or anything in it has an anchor, which an alias elsewhere may need.
-func anchored(n *yaml.Node) bool {
-	if n.Anchor != "" {
-		return true
-	}
-	if n.Kind == yaml.AliasNode {
-		return false
-	}
-	for _, c := range n.Content {
-		if anchored(c) {
-			return true
-		}
-	}
-	return false
 }

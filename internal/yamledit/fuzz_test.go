@@ -74,6 +74,7 @@ func FuzzEdit(f *testing.F) {
 		f.Add(file(f, g), byte(0), byte(i), byte(i), "text")
 	}
 	f.Add([]byte("kind: X\nspec:\n  a: |\n    x\n  b: 1\n"), byte(0), byte(3), byte(1), "two\nlines\n")
+	f.Add([]byte("kind: X\na: &a {b: &b [1, 2]}\nc: [*a, *b]\nd:\n  <<: *a\n  e: *b\n"), byte(0), byte(1), byte(2), "text")
 	f.Fuzz(func(t *testing.T, before []byte, index, pick, verb byte, text string) {
 		if len(before) > 4096 || len(text) > 512 {
 			return
@@ -123,7 +124,9 @@ func FuzzEdit(f *testing.F) {
 		if err := checkByJSONPatch(chunk, edited, c); err != nil {
 			t.Fatalf("%v\n%s", err, after)
 		}
-		checkLines(t, string(chunk), string(edited), c, was)
+		if !hasAnchors(chunk) { // else aliases in other lines may have to change
+			checkLines(t, string(chunk), string(edited), c, was)
+		}
 	})
 }
 
@@ -132,7 +135,7 @@ func checkLines(t *testing.T, before, after string, c object.Change, was any) {
 	if strings.ContainsAny(strings.ReplaceAll(before, "\r\n", ""), "\r\u0085\u2028\u2029") {
 		return // lines that strings.Split does not know
 	}
-	root, err := ParseNode([]byte(before))
+	root, err := parseNode([]byte(before))
 	if err != nil {
 		t.Fatal(err)
 	}

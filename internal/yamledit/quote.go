@@ -16,6 +16,7 @@ type style struct {
 	flow  bool       // inside brackets or braces
 	json  bool       // the document is JSON: every string in double quotes
 	quote yaml.Style // the quotes the old value had
+	bare  bool       // the old value was a text without quotes
 	octal bool       // the old value was an integer in octal, as file modes are written
 }
 
@@ -54,7 +55,7 @@ func (st style) stringText(s string) string {
 		return doubleQuoted(s)
 	case st.quote == yaml.SingleQuotedStyle:
 		return "'" + strings.ReplaceAll(s, "'", "''") + "'"
-	case plain(s, st.flow):
+	case plain(s, st.flow), st.bare && version(s):
 		return s
 	}
 	return doubleQuoted(s)
@@ -79,10 +80,18 @@ var words = map[string]bool{
 // amount is a number with a unit, which no reader takes for a number: quantities, durations, percentages.
 var amount = regexp.MustCompile(`^[0-9]+(m|s|h|ms|k|M|G|T|Ki|Mi|Gi|Ti|%)$`)
 
+var (
+	digitFirst = regexp.MustCompile(`^[0-9][0-9A-Za-z._+/-]*$`)
+	numeric    = regexp.MustCompile(`^([0-9_]+(\.[0-9_]*)?([eE][-+_0-9]+)?$|0_*[xXoObB]|[0-9]{4}-[0-9]+-)`)
+)
+
+// version reports whether s begins with a digit, and is still no number or date: 1.2.4, 1.27-alpine, 3f2a1bc.
+func version(s string) bool { return digitFirst.MatchString(s) && !numeric.MatchString(s) }
+
 // plain says whether s needs no quotes for any reader. But for amounts and flags such as --log=info, whatever does not begin with a
 // letter, a slash or an underscore gets quotes: numbers in all their spellings, dates, times and indicators begin otherwise.
 func plain(s string, flow bool) bool {
-	if amount.MatchString(s) {
+	if amount.MatchString(s) || s == "$patch" {
 		return true
 	}
 	name := strings.TrimPrefix(strings.TrimPrefix(s, "-"), "-")

@@ -18,11 +18,6 @@ func (s *source) remove(sp *spot) (hole, error) {
 		width = 2
 	}
 	first := sp.at - width + 1 // the member is Content[first:sp.at+1]
-	for _, c := range n.Content[first : sp.at+1] {
-		if anchored(c) {
-			return hole{}, object.NoHome(sp.path, "has an anchor")
-		}
-	}
 	if len(n.Content) == width {
 		if width == 1 {
 			return s.replace(sp.above, []any{})

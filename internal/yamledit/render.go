@@ -30,8 +30,8 @@ func Marshal(obj map[string]any) ([]byte, error) {
 		b.WriteString(l.pair(k, obj[k], 0) + "\n")
 	}
 	text := []byte(b.String())
-	if len(text) > MaxFileBytes {
-		return nil, fmt.Errorf("render: the document would be bigger than %d bytes", MaxFileBytes)
+	if len(text) > MaxDocumentBytes {
+		return nil, fmt.Errorf("render: the document would be bigger than %d bytes", MaxDocumentBytes)
 	}
 	back, err := Decode(text)
 	if err != nil {
@@ -97,7 +97,7 @@ func (l layout) after(value any, column int, st style, comment string) string {
 // mapping returns the pairs of m at column; the first line is not indented.
 func (l layout) mapping(m map[string]any, column int) string {
 	var lines []string
-	for _, k := range keyOrder(m) {
+	for _, k := range keyOrder(m, "name") {
 		lines = append(lines, l.pair(k, m[k], column))
 	}
 	return strings.Join(lines, "\n"+spaces(column))
@@ -152,7 +152,7 @@ func (l layout) block(s string, column int, comment string) string {
 func endsInBlock(v any) bool {
 	switch v := v.(type) {
 	case map[string]any:
-		keys := keyOrder(v)
+		keys := keyOrder(v, "name")
 		return len(keys) > 0 && endsInBlock(v[keys[len(keys)-1]])
 	case []any:
 		return len(v) > 0 && endsInBlock(v[len(v)-1])
@@ -169,7 +169,7 @@ func (l layout) flow(v any, st style) string {
 	switch v := v.(type) {
 	case map[string]any:
 		var pairs []string
-		for _, k := range keyOrder(v) {
+		for _, k := range keyOrder(v, "name") {
 			pairs = append(pairs, inner.stringText(k)+": "+l.flow(v[k], inner))
 		}
 		return "{" + strings.Join(pairs, ", ") + "}"
@@ -184,3 +184,6 @@ func (l layout) flow(v any, st style) string {
 }
 
 func spaces(n int) string { return strings.Repeat(" ", n) }
+
+// MarshalList returns a list as a new YAML document.
+func MarshalList(list []any) []byte { return []byte(layout{indent: 2}.list(list, 0) + "\n") }

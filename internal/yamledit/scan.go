@@ -16,21 +16,24 @@ import (
 
 // Bounds of what is read from Git, where anybody may have put anything.
 const (
-	MaxFileBytes = 1 << 20
-	maxDocuments = 1000 // in one file
+	MaxFileBytes     = 8 << 20
+	MaxDocumentBytes = 3 << 20 // as in a request to the API server
+	maxDepth         = 200
+	maxDocuments     = 1000 // in one file
 )
 
 // Document is one Kubernetes object written in a file.
 type Document struct {
 	object.Identity
-	Index  int  // its place among all documents of the file, for Edit
+	Index  int  // its place among all documents of the file, for Rewrite
 	Sealed bool // encrypted by SOPS: a plain edit would break its seal
-	Listed bool // an item of a List, which has no document of its own
+	Item   int  // its place in a List, counted from 1; 0: it is the whole document
+	Local  bool // kustomize reads it and leaves it out
 	Hook   bool // a hook of Argo CD
 }
 
 // Scan returns the Kubernetes objects of a YAML or JSON file. Documents that are none, and those without a name, are
-// left out. It fails on a file that is too big, is no UTF-8 or does not parse, such as a Helm template.
+// left out. It fails on a file that is too big, is no text or does not parse, such as a Helm template.
 func Scan(file []byte) ([]Document, error) {
 	chunks, err := Split(file)
 	if err != nil {
@@ -38,7 +41,7 @@ func Scan(file []byte) ([]Document, error) {
 	}
 	var docs []Document
 	for i, c := range chunks {
-		root, err := ParseNode(c)
+		root, err := parseNode(c)
 		if err != nil {
 			return nil, fmt.Errorf("document %d: %w", i+1, err)
 		}
@@ -60,14 +63,15 @@ func Scan(file []byte) ([]Document, error) {
 	return docs, nil
 }
 
-// Split cuts a file before each line that begins a document. Joined, the chunks are the file. YAML allows a line that
+// Split cuts a file before each line that begins a document. Joined, the chunks are the file in UTF-8. YAML allows a line that
 // begins with "---" nowhere else, not even in a string, so lines suffice.
 func Split(file []byte) ([][]byte, error) {
+	file = toUTF8(file)
 	switch {
 	case len(file) > MaxFileBytes:
 		return nil, fmt.Errorf("the file is bigger than %d bytes", MaxFileBytes)
 	case !utf8.Valid(file):
-		return nil, errors.New("the file is not UTF-8")
+		return nil, errors.New("the file is neither UTF-8 nor UTF-16")
 	}
 	var chunks [][]byte
 	// Directives stand before the line that begins their document, and before any content.
@@ -112,9 +116,12 @@ func blank(line []byte) bool {
 	return len(line) == 0 || line[0] == '#'
 }
 
-// ParseNode returns the root of one document, nil for an empty one; text behind the document is an error. Aliases are
+// parseNode returns the root of one document, nil for an empty one; text behind the document is an error. Aliases are
 // not expanded, so the cost is bounded by the text.
-func ParseNode(chunk []byte) (*yaml.Node, error) {
+func parseNode(chunk []byte) (*yaml.Node, error) {
+	if len(chunk) > MaxDocumentBytes {
+		return nil, fmt.Errorf("it is bigger than %d bytes", MaxDocumentBytes)
+	}
 	var doc, more yaml.Node
 	d := yaml.NewDecoder(bytes.NewReader(bytes.TrimPrefix(chunk, bom)))
 	switch err := d.Decode(&doc); {
@@ -126,10 +133,10 @@ func ParseNode(chunk []byte) (*yaml.Node, error) {
 	if err := d.Decode(&more); !errors.Is(err, io.EOF) {
 		return nil, errors.New("there is more behind the end of the document")
 	}
-	if len(doc.Content) == 0 {
+	if len(doc.Content) == 0 || doc.Content[0].ShortTag() == "!!null" {
 		return nil, nil
 	}
-	return doc.Content[0], nil
+	return doc.Content[0], checkBounds(doc.Content[0])
 }
 
 // identify returns the object root is, or the items of a List; nothing when it is no Kubernetes object.
@@ -145,17 +152,18 @@ func identify(root *yaml.Node) ([]Document, error) {
 		if id.Name == "" {
 			return nil, nil
 		}
-		hook := child(child(child(root, "metadata"), "annotations"), "argocd.argoproj.io/hook") != nil
-		return []Document{{Identity: id, Sealed: sealed, Hook: hook}}, nil
+		annotations := child(child(root, "metadata"), "annotations")
+		hook, local := child(annotations, "argocd.argoproj.io/hook") != nil, scalar(child(annotations, "config.kubernetes.io/local-config")) == "true"
+		return []Document{{Identity: id, Sealed: sealed, Hook: hook, Local: local}}, nil
 	}
 	var docs []Document
-	for _, item := range items.Content {
+	for i, item := range items.Content {
 		id, ok, err := identityOf(item)
 		if err != nil {
 			return nil, err
 		}
 		if ok && id.Name != "" {
-			docs = append(docs, Document{Identity: id, Sealed: sealed, Listed: true})
+			docs = append(docs, Document{Identity: id, Sealed: sealed, Item: i + 1})
 		}
 		if len(docs) > maxDocuments {
 			return nil, fmt.Errorf("more than %d items in one List", maxDocuments)

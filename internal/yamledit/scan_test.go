@@ -16,6 +16,8 @@ func TestScanIsBounded(t *testing.T) {
 	}
 	for says, text := range map[string]string{
 		"too big":                       strings.Repeat("#", MaxFileBytes+1),
+		"too many aliases":              bomb,
+		"too deep":                      "a: " + strings.Repeat("[", 9000) + strings.Repeat("]", 9000),
 		"too many documents":            strings.Repeat("---\na: 1\n", maxDocuments+1),
 		"too many items":                "apiVersion: v1\nkind: List\nitems:\n" + strings.Repeat("- {apiVersion: v1, kind: X, metadata: {name: a}}\n", maxDocuments+1),
 		"no UTF-8":                      "a: \xff\n",
@@ -25,9 +27,6 @@ func TestScanIsBounded(t *testing.T) {
 		if docs, err := Scan([]byte(text)); err == nil {
 			t.Errorf("%s: %d documents", says, len(docs))
 		}
-	}
-	if _, err := Scan([]byte(bomb)); err != nil {
-		t.Errorf("aliases are not expanded while scanning: %v", err)
 	}
 	if _, err := Edit([]byte(bomb), 0, []object.Change{{Path: objecttest.Path(t, "z"), Value: 1}}); err == nil {
 		t.Error("aliases are expanded without bound")

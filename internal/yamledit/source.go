@@ -24,7 +24,7 @@ type source struct {
 
 // read parses one document without byte order mark.
 func read(text []byte) (*source, error) {
-	root, err := ParseNode(text)
+	root, err := parseNode(text)
 	if err != nil {
 		return nil, err
 	}
@@ -45,6 +45,7 @@ func read(text []byte) (*source, error) {
 	if i := bytes.IndexByte(text, '\n'); i > 0 && text[i-1] == '\r' {
 		s.newline = "\r\n"
 	}
+	s.skipAnchors(root)
 	s.layout = layout{json: flows(root)}
 	s.learn(root)
 	if s.indent == 0 {

@@ -30,10 +30,8 @@ var octal = regexp.MustCompile(`^0[0-7]+$`)
 // replace puts value where sp's node is. Only values of mappings are replaced; elements are added and removed.
 func (s *source) replace(sp *spot, value any) (hole, error) {
 	n := sp.node
-	switch {
-	case n.Kind == yaml.AliasNode || anchored(n):
-		return hole{}, object.NoHome(sp.path, "has an alias or an anchor")
-	case sp.parent == nil || sp.parent.Kind != yaml.MappingNode && (n.Kind != yaml.ScalarNode || isCollection(value)):
+	aliasElement := n.Kind == yaml.AliasNode && sp.parent.Kind == yaml.SequenceNode
+	if sp.parent == nil || sp.parent.Kind != yaml.MappingNode && !aliasElement && (n.Kind != yaml.ScalarNode || isCollection(value)) {
 		return hole{}, object.NoHome(sp.path, "is a list element")
 	}
 	from, err := s.start(n)
@@ -45,8 +43,8 @@ func (s *source) replace(sp *spot, value any) (hole, error) {
 		return hole{}, err
 	}
 	st := style{flow: sp.flow, json: s.json, octal: n.Kind == yaml.ScalarNode && n.Style == 0 && octal.MatchString(n.Value),
-		quote: n.Style & (yaml.SingleQuotedStyle | yaml.DoubleQuotedStyle)}
-	if sp.flow || flows(n) && len(n.Content) > 0 && isCollection(value) {
+		quote: n.Style & (yaml.SingleQuotedStyle | yaml.DoubleQuotedStyle), bare: n.Style == 0 && n.ShortTag() == "!!str"}
+	if sp.flow || aliasElement || flows(n) && len(n.Content) > 0 && isCollection(value) {
 		text := s.layout.flow(value, st)
 		if from == to && (from == 0 || s.text[from-1] != ':') {
 			return hole{}, errPlace

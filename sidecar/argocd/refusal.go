@@ -23,7 +23,7 @@ func (s State) unfit() *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
 			"spec.applicationRef names %s, which does not exist or is being deleted; create it, or create a new ArgoCDTrigger that names another one", s.Applier.Name)
 	}
-	if why := unsupported(a); why != "" {
+	if why := Unsupported(a); why != "" {
 		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, "%s %s", s.Applier.Name, why)
 	}
 	if why := s.automates(a); why != "" {
@@ -35,8 +35,8 @@ func (s State) unfit() *hold.Refusal {
 // thisCluster is how an Application names the cluster in which Argo CD runs.
 const thisCluster = "https://kubernetes.default.svc"
 
-// unsupported returns what is wrong with the source of a, or "".
-func unsupported(a *argocd.Application) string {
+// Unsupported returns what is wrong with the source of a, or "".
+func Unsupported(a *argocd.Application) string {
 	switch from := a.Spec.Source; {
 	case len(a.Spec.Sources) > 0:
 		return "has several sources (spec.sources), which Holdfast does not support yet; use spec.source"

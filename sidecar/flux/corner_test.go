@@ -308,11 +308,11 @@ func TestManagedPartComparesTheWholeID(t *testing.T) { // B9
 		"_holdfast-injector_admissionregistration.k8s.io_MutatingWebhookConfiguration":         "MutatingWebhookConfiguration holdfast-injector",
 		"flux-system_source-controller_admissionregistration.k8s.io_ValidatingAdmissionPolicy": "",
 	} {
-		if got := managedPart(seen(inventory(id)).Kustomization, "flux-system"); got != want {
+		if got := ManagedPart(seen(inventory(id)).Kustomization, "flux-system"); got != want {
 			t.Errorf("%s: managed part %q, want %q", id, got, want)
 		}
 	}
-	if got := managedPart(seen(inventory("not an id", "_flux-system__Namespace")).Kustomization, "flux-system"); got == "" {
+	if got := ManagedPart(seen(inventory("not an id", "_flux-system__Namespace")).Kustomization, "flux-system"); got == "" {
 		t.Error("an invalid entry hides the entries after it")
 	}
 }

@@ -19,13 +19,33 @@ func (s State) unfit() *hold.Refusal {
 	if refusal := s.RefuseProvider(spec.KubeProviderRef.Name, s.Seen.KubeProvider, s.Seen.Admitted, "spec.kustomizationRef", ref.Namespace); refusal != nil {
 		return refusal
 	}
+	if k == nil || s.Deleting {
+		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
+			"spec.kustomizationRef names %s, which does not exist or is being deleted; create it, or create a new FluxTrigger that names another one", s.Applier.Name)
+	}
+	if refusal := RefuseSource(s.Applier.Name, k, g); refusal != nil {
+		return refusal
+	}
+	if part := ManagedPart(k, s.Seen.Controller.Namespace); part != "" && spec.SelfManaged != v1alpha1.SelfManagedAllow {
+		advice := "move it to a Kustomization that is not held, or set spec.selfManaged to Allow"
+		if s.suspended() { // it does not apply the commit that moves it
+			advice = "set spec.selfManaged to Allow, at least until a commit that moves it is applied"
+		}
+		return hold.Refuse(v1alpha1.ReasonSelfManaged,
+			"%s manages %s, which Flux or Holdfast needs to apply anything. If a commit broke it, no other commit could repair it; %s", s.Applier.Name, part, advice)
+	}
+	if s.Contested {
+		return s.ownedElsewhere()
+	}
+	return hold.RefuseBinding(s.Binding)
+}
+
+// RefuseSource returns why a Kustomization cannot be held, by its spec and that of its GitRepository; or nil. g may be nil.
+func RefuseSource(name string, k *kustomizev1.Kustomization, g *sourcev1.GitRepository) *hold.Refusal {
 	unsupported := func(format string, args ...any) *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, format, args...)
 	}
-	switch name := s.Applier.Name; {
-	case k == nil || s.Deleting:
-		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
-			"spec.kustomizationRef names %s, which does not exist or is being deleted; create it, or create a new FluxTrigger that names another one", name)
+	switch {
 	case k.Spec.KubeConfig != nil:
 		return unsupported("%s applies to another cluster (spec.kubeConfig), which would get the edits of this cluster; delete this trigger and its GitTargets", name)
 	case k.Spec.SourceRef.Kind == "":
@@ -40,18 +60,7 @@ func (s State) unfit() *hold.Refusal {
 	case len(publicURL(g)) > maxURL:
 		return unsupported("spec.url of GitRepository %s/%s is longer than %d bytes; shorten it", g.Namespace, g.Name, maxURL)
 	}
-	if part := managedPart(k, s.Seen.Controller.Namespace); part != "" && spec.SelfManaged != v1alpha1.SelfManagedAllow {
-		advice := "move it to a Kustomization that is not held, or set spec.selfManaged to Allow"
-		if s.suspended() { // it does not apply the commit that moves it
-			advice = "set spec.selfManaged to Allow, at least until a commit that moves it is applied"
-		}
-		return hold.Refuse(v1alpha1.ReasonSelfManaged,
-			"%s manages %s, which Flux or Holdfast needs to apply anything. If a commit broke it, no other commit could repair it; %s", s.Applier.Name, part, advice)
-	}
-	if s.Contested {
-		return s.ownedElsewhere()
-	}
-	return hold.RefuseBinding(s.Binding)
+	return nil
 }
 
 // ownedElsewhere returns the refusal of a Kustomization whose spec.suspend another manager applies.
@@ -63,12 +72,12 @@ func (s State) ownedElsewhere() *hold.Refusal {
 	return hold.Refuse(v1alpha1.ReasonSuspendOwnedElsewhere, "%s", message)
 }
 
-// managedPart returns the first part of Flux or Holdfast that k manages, as `Kind namespace/name`, or "": the controllers of
+// ManagedPart returns the first part of Flux or Holdfast that k manages, as `Kind namespace/name`, or "": the controllers of
 // Flux in namespace and that namespace itself, the kinds of Flux and Holdfast, and the programs of Holdfast. If k were held,
 // Git could not repair them.
 //
 // It reads the inventory, whose ids are `namespace_name_group_kind`.
-func managedPart(k *kustomizev1.Kustomization, namespace string) string {
+func ManagedPart(k *kustomizev1.Kustomization, namespace string) string {
 	if k.Status.Inventory == nil {
 		return ""
 	}

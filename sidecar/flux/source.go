@@ -87,13 +87,13 @@ func publishedSource(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) *v
 		Branch:        branch,
 		Path:          PathOf(k),
 		Namespace:     k.Spec.TargetNamespace,
-		Substitution:  substitution(k.Spec.PostBuild),
+		Substitution:  Substitution(k.Spec.PostBuild),
 		Verified:      g.Spec.Verification != nil && g.Spec.Verification.VerifyHEAD(),
 	}
 }
 
-// substitution returns whether kustomize-controller replaces variables. It does as soon as there is one.
-func substitution(p *kustomizev1.PostBuild) v1alpha1.Substitution {
+// Substitution returns whether kustomize-controller replaces variables. It does as soon as there is one.
+func Substitution(p *kustomizev1.PostBuild) v1alpha1.Substitution {
 	switch {
 	case p == nil:
 		return ""

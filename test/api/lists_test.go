@@ -18,17 +18,13 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// oneFile is a folder that has one file with this text.
-type oneFile []byte
-
 const fileName = "object.yaml"
 
-func (oneFile) Files() ([]render.File, error)         { return []render.File{{Path: fileName}}, nil }
-func (f oneFile) Below(string) ([]render.File, error) { return f.Files() }
-func (f oneFile) Read(string) ([]byte, error)         { return f, nil }
+func oneFile(text []byte) render.Tree { return rendertest.Files{fileName: string(text)}.In(".") }
 
 // listEdits returns JSON patches that remove, move, repeat and change each element of the lists in value.
 func listEdits(pointer string, value any) (patches []string) {
@@ -119,7 +115,7 @@ func TestAnEditOfAListComesBackFromItsFile(t *testing.T) {
 // checkCommit plans an intent, and compares what the API server makes of the new file with want.
 func checkCommit(t *testing.T, edit string, file []byte, in writeback.Intent, want *unstructured.Unstructured) {
 	t.Helper()
-	index, intents := writeback.NewIndex(1, kustomize.Build), []writeback.Intent{in}
+	index, intents := writeback.NewPlanner(1, kustomize.Build), []writeback.Intent{in}
 	plan, err := index.Plan(".", writeback.Reading{}, oneFile(file), nil, intents)
 	if err != nil || len(plan.Refused) > 0 || plan.Files[fileName] == nil {
 		t.Errorf("%s: not committed: %+v, %v", edit, plan.Refused, err)
@@ -133,8 +129,12 @@ func checkCommit(t *testing.T, edit string, file []byte, in writeback.Intent, wa
 		t.Errorf("%s (-edited +from Git):\n%s", edit, diff)
 	}
 	// Whether a commit has an edit decides if an apply has overtaken it.
-	for has, text := range map[bool]oneFile{false: file, true: plan.Files[fileName]} {
-		if says, err := index.Says(".", writeback.Reading{}, text, intents); err != nil || says[0] != has {
+	for has, text := range map[bool][]byte{false: file, true: plan.Files[fileName]} {
+		s, err := index.Render(".", render.Settings{}, oneFile(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if says, err := writeback.Says(s, intents); err != nil || says[0] != has {
 			t.Errorf("%s: Says is not %t, %v", edit, has, err)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // folders compares the plan of an edit in a large folder with a kustomization.yaml with that in a small one.
 func (b *bench) folders(context.Context) error {
 	took := map[int]stats.Sample{}
-	index := writeback.NewIndex(10_000, kustomize.Build)
+	index := writeback.NewPlanner(10_000, kustomize.Build)
 	rounds := b.roundsOr(50)
 	for round := range rounds + 1 {
 		for _, n := range []int{100, 1000} {
@@ -63,7 +63,7 @@ func manyApps(n int) texts {
 }
 
 // scaleIn plans an edit of one Deployment.
-func scaleIn(index *writeback.Index, files texts, replicas int) error {
+func scaleIn(index *writeback.Planner, files texts, replicas int) error {
 	edit := writeback.Intent{
 		Object:  object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: "app-7"},
 		Changes: []object.Change{{Path: object.Path{{Key: "spec"}, {Key: "replicas"}}, Value: replicas}},

@@ -37,7 +37,7 @@ spec:
         - name: log
           image: shop/log:1.0
           ports:
-            - containerPort: 80
-              name: http
+            - name: http
+              containerPort: 80
 
 # the end

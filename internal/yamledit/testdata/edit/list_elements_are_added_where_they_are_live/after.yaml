@@ -17,8 +17,8 @@ spec:
       labels: *labels
     spec:
       containers:
-        - image: x:1
-          name: init
+        - name: init
+          image: x:1
         - name: web
           image: "shop/web:1.0"  # pinned
           args: ["--verbose", '--a-rather-long-argument=that goes on and on, and on, past any line width a formatter would keep']
@@ -34,11 +34,11 @@ spec:
           resources:
             limits:
               cpu: 1000m
-        - args:
+        - name: mid
+          args:
             - a
             - b
           image: y:1
-          name: mid
         - name: log
           image: shop/log:1.0
 

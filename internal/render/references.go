@@ -1,13 +1,13 @@
-package writeback
+package render
 
 import (
+	"bytes"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 
@@ -16,19 +16,24 @@ var opaque = []string{"generators", "transformers", "validators", "helmCharts", 
 
 // References returns the paths outside its own folder that a file makes kustomize read, from the root of the repository.
 // It may return too many. known is false if the file may lead to something else: a link, a remote base or a plugin.
-func References(f render.File, t render.Tree) (paths []string, known bool) {
-	if f.Other || !isKustomization(f.Path) {
+func References(f File, t Tree) (paths []string, known bool) {
+	if strings.HasPrefix(path.Base(f.Path), ".argocd-source") && !f.Other {
+		text, err := t.Read(f.Path)
+		return nil, err == nil && !bytes.Contains(text, []byte(".."))
+	}
+	if f.Other || !IsKustomization(f.Path) {
 		return nil, !f.Other
 	}
 	text, err := t.Read(f.Path)
 	if err != nil {
 		return nil, false
 	}
-	k, err := parseKustomization(text)
-	if err != nil || slices.ContainsFunc(k.resources, func(r string) bool { return strings.Contains(r, ":") || path.IsAbs(r) }) {
+	found := parse(text, asKustomization)
+	k := found.kustomization
+	if found.err != nil || slices.ContainsFunc(slices.Concat(k.Resources, k.Components), func(r string) bool { return remote.MatchString(r) || path.IsAbs(r) }) {
 		return nil, false
 	}
-	fields, _ := yamledit.Decode(text) // it was parsed above
+	fields, _ := yamledit.DecodeAt(text, found.index) // it was parsed above
 	if slices.ContainsFunc(opaque, func(field string) bool { return fields[field] != nil }) {
 		return nil, false
 	}
@@ -65,10 +70,13 @@ func upwardPaths(value any) (paths []string) {
 }
 
 // Components returns the components that the applier adds, from the root of the repository.
-func (r Reading) Components() []string {
-	var ks kustomizations
-	if ks.override(r) != nil || ks.overrides == nil {
-		return nil
+func (s Settings) Components() (folders []string) {
+	entries := s.Overrides.Components
+	if k := s.Application.Kustomize; k != nil {
+		entries = k.Components
 	}
-	return ks.overrides.resources
+	for _, entry := range entries {
+		folders = append(folders, path.Join(s.From, entry))
+	}
+	return folders
 }

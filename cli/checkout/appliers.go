@@ -1,0 +1,216 @@
+package checkout
+
+import (
+	"cmp"
+	"encoding/json"
+	"path"
+	"regexp"
+	"slices"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
+	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
+	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
+)
+
+// place is a document of the checkout.
+type place struct {
+	file  string
+	index int
+}
+
+// declaration is a document that declares appliers, or their source.
+type declaration struct {
+	place
+	object.Identity
+	content map[string]any
+}
+
+// applier is a Kustomization or an Application.
+type applier struct {
+	place
+	settings render.Settings
+	url      string // "": not known
+	obstacle string // why it cannot be held
+	skipped  string // why its objects are not judged
+}
+
+func declares(id object.Identity) bool {
+	return slices.Contains([]string{"kustomize.toolkit.fluxcd.io/Kustomization", "source.toolkit.fluxcd.io/GitRepository",
+		"fluxcd.controlplane.io/FluxInstance", "argoproj.io/Application", "argoproj.io/ApplicationSet"}, id.Group+"/"+id.Kind)
+}
+
+// declarations returns those of all files. One that is in a base counts as each overlay gives it, because its path is
+// often only in a patch.
+func (d Disk) declarations(r *render.Renderer) ([]declaration, error) {
+	written, err := d.written()
+	if err != nil || len(written) == 0 {
+		return nil, err
+	}
+	root, err := r.Render(".", render.Settings{Loose: true}, d)
+	if err != nil {
+		return nil, err
+	}
+	var patched []declaration
+	for _, folder := range root.Overlays {
+		s, err := r.Render(folder, render.Settings{}, d.in(folder))
+		if err != nil {
+			return nil, err
+		}
+		if patched = append(patched, declarationsIn(s)...); s.Err() != nil {
+			return nil, s.Err()
+		}
+		if !slices.ContainsFunc(s.Objects, func(o *render.Object) bool { return o.Problem != nil }) {
+			written = slices.DeleteFunc(written, func(one declaration) bool { return s.Reads(one.file) })
+		}
+	}
+	return slices.Concat(patched, written), nil
+}
+
+// written returns the declarations as the files have them.
+func (d Disk) written() (all []declaration, err error) {
+	files, err := d.Files()
+	for _, f := range files {
+		if f.Other || !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(f.Path)) {
+			continue
+		}
+		text, _ := d.Read(f.Path) // a file that an applier cannot read is named there
+		documents, _ := yamledit.Scan(text)
+		for _, doc := range documents {
+			if declares(doc.Identity) {
+				content, _ := yamledit.DecodeAt(text, doc.Index)
+				all = append(all, declaration{place{f.Path, doc.Index}, doc.Identity, content})
+			}
+		}
+	}
+	return all, cmp.Or(err, d.ctx.Err())
+}
+
+// declarationsIn returns those that an applier applies, with its patches and variables.
+func declarationsIn(s *render.Snapshot) (all []declaration) {
+	objects := slices.DeleteFunc(slices.Clone(s.Objects), func(o *render.Object) bool { return !declares(o.Identity) })
+	_ = s.Prepare(objects...) // the snapshot keeps the error
+	for _, o := range objects {
+		if content, err := s.Content(o); err == nil {
+			content = mapTexts(content, func(text string) string { return postbuild.FillName(text, s.Settings.Variables) })
+			all = append(all, declaration{place{o.File, o.Source.Index}, o.Identity, content})
+		}
+	}
+	return all
+}
+
+func mapTexts(content map[string]any, replace func(string) string) map[string]any {
+	return object.MapOf(object.MapLeaves(nil, content, func(_ object.Leaf, value any) any {
+		if text, is := value.(string); is {
+			return replace(text)
+		}
+		return value
+	}))
+}
+
+// as returns content as a typed value. It skips a field of another type, which may be a variable.
+func as[T any](content any) *T {
+	typed := new(T)
+	text, _ := json.Marshal(content)
+	_ = json.Unmarshal(text, typed)
+	return typed
+}
+
+// appliersOf returns the appliers that declarations make. Their sources are among them, or among others.
+func (d Disk) appliersOf(declared, others []declaration) (all []applier) {
+	for _, one := range declared {
+		switch one.Kind {
+		case "FluxInstance":
+			all = append(all, ofInstance(one)...)
+		case "Kustomization":
+			k := as[kustomizev1.Kustomization](one.content)
+			if k.Name, k.Namespace = one.Name, one.Namespace; k.Spec.SourceRef.Name != "" { // else it is a patch
+				all = append(all, ofKustomization(one.place, k, sourceOf(k, slices.Concat(declared, others))))
+			}
+		case "Application":
+			a := as[argocd.Application](one.content)
+			if a.Name, a.Namespace = one.Name, one.Namespace; a.Spec.Destination != (argocd.Destination{}) {
+				all = append(all, ofApplication(one.place, a))
+			}
+		case "ApplicationSet":
+			all = append(all, d.ofSet(one)...)
+		}
+	}
+	return all
+}
+
+// sourceOf returns the GitRepository of k. If none is declared, a bootstrap has made one for this repository.
+func sourceOf(k *kustomizev1.Kustomization, declared []declaration) *sourcev1.GitRepository {
+	ref := holdflux.SourceOf(k)
+	for _, one := range declared {
+		if one.Kind == sourcev1.GitRepositoryKind && one.Name == ref.Name && (one.Namespace == ref.Namespace || one.Namespace == "" || ref.Namespace == "") {
+			return as[sourcev1.GitRepository](one.content)
+		}
+	}
+	return &sourcev1.GitRepository{}
+}
+
+func ofKustomization(at place, k *kustomizev1.Kustomization, g *sourcev1.GitRepository) applier {
+	a := applier{place: at, url: g.Spec.URL, settings: render.Settings{Applier: "Kustomization " + path.Join(k.Namespace, k.Name),
+		From: holdflux.PathOf(k), Substitution: holdflux.Substitution(k.Spec.PostBuild)}}
+	a.settings.SetFlux(k.Spec, g.Spec)
+	if refusal := holdflux.RefuseSource(a.settings.Applier, k, g); refusal != nil {
+		a.obstacle = refusal.Message
+	}
+	if k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind {
+		a.skipped = "its source is no Git repository"
+	}
+	return a
+}
+
+// ofInstance returns the Kustomization that Flux Operator makes.
+func ofInstance(instance declaration) []applier {
+	sync := as[struct{ Kind, URL, Ref, Path string }](object.MapOf(instance.content["spec"])["sync"])
+	if sync.URL == "" {
+		return nil
+	}
+	k, g := &kustomizev1.Kustomization{}, &sourcev1.GitRepository{}
+	k.Namespace, k.Name, g.Namespace, g.Name = instance.Namespace, instance.Namespace, instance.Namespace, instance.Namespace
+	k.Spec.Path, k.Spec.SourceRef.Kind = sync.Path, sync.Kind
+	g.Spec.URL, g.Spec.Reference = sync.URL, &sourcev1.GitRepositoryRef{Name: sync.Ref}
+	return []applier{ofKustomization(instance.place, k, g)}
+}
+
+// pinned matches the revisions that are most likely a tag or a commit.
+var pinned = regexp.MustCompile(`^(refs/tags/.*|v?\d+\.\d+\.\d+.*|[0-9a-f]{40})$`)
+
+func ofApplication(at place, app *argocd.Application) applier {
+	a := applier{place: at, settings: render.Settings{Applier: "Application " + path.Join(app.Namespace, app.Name), Namespace: app.Spec.Destination.Namespace}}
+	if why := holdargocd.Unsupported(app); why != "" {
+		a.obstacle = "it " + why
+	}
+	source := app.Spec.Source
+	if source == nil || source.Chart != "" {
+		a.skipped = "it applies no single folder"
+		return a
+	}
+	if pinned.MatchString(source.TargetRevision) {
+		a.obstacle = cmp.Or(a.obstacle, "its targetRevision looks like a tag or a commit; let it follow a branch")
+	}
+	if a.url, a.settings.From = source.RepoURL, path.Join(".", source.Path); a.settings.SetArgoCD(app) != nil {
+		a.skipped = "its spec.source is not valid"
+	}
+	return a
+}
+
+// isHere reports whether an applier applies this checkout. A fork has another URL, so its folder decides. Each repository
+// has a root, so that counts only with the URL of an applier of another folder, or if no other URL is known.
+func (d Disk) isHere(a applier, all []applier) bool {
+	if a.settings.From != "." || a.url == "" {
+		return d.has(a.settings.From)
+	}
+	here := slices.DeleteFunc(slices.Clone(all), func(other applier) bool { return other.settings.From == "." || !d.has(other.settings.From) })
+	return len(here) == 0 || slices.ContainsFunc(here, func(other applier) bool { return repourl.Same(a.url, other.url) })
+}

@@ -1,0 +1,76 @@
+package checkout
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// setGenerator has those generators of an ApplicationSet that need no cluster.
+type setGenerator struct {
+	List struct{ Elements []parameters }
+	Git  struct {
+		Directories []struct {
+			Path    string
+			Exclude bool
+		}
+	}
+}
+
+type parameters map[string]string
+
+var parameter = regexp.MustCompile(`\{\{-?\s*\.?(.*?)\s*-?\}\}`)
+
+// ofSet returns the Applications of an ApplicationSet. It replaces plain parameters, and runs no template.
+func (d Disk) ofSet(set declaration) (all []applier) {
+	spec := object.MapOf(set.content["spec"])
+	complete := true
+	for _, g := range *as[[]setGenerator](spec["generators"]) {
+		each := slices.Concat(g.List.Elements, d.directories(g))
+		complete = complete && len(each) > 0
+		for _, values := range each {
+			app := as[argocd.Application](mapTexts(object.MapOf(spec["template"]), func(text string) string {
+				return parameter.ReplaceAllStringFunc(text, func(found string) string {
+					return cmp.Or(values[parameter.FindStringSubmatch(found)[1]], found)
+				})
+			}))
+			app.Namespace = set.Namespace
+			all = append(all, ofApplication(set.place, app))
+		}
+	}
+	if !complete {
+		all = append(all, applier{place: set.place, settings: render.Settings{Applier: "ApplicationSet " + path.Join(set.Namespace, set.Name)},
+			skipped: "only lists and directories of this checkout are expanded; run holdfast check FOLDER for its folders"})
+	}
+	return all
+}
+
+func (d Disk) directories(g setGenerator) (each []parameters) {
+	excluded := map[string]bool{}
+	for _, rule := range g.Git.Directories {
+		found, _ := fs.Glob(os.DirFS(d.root), path.Clean(rule.Path)) // a bad pattern matches nothing
+		for _, folder := range found {
+			excluded[folder] = excluded[folder] || rule.Exclude || !d.has(folder) || strings.HasPrefix(path.Base(folder), ".")
+		}
+	}
+	for _, folder := range slices.Sorted(maps.Keys(excluded)) {
+		values := parameters{"path": folder, "path.path": folder, "path.basename": path.Base(folder), "path.basenameNormalized": path.Base(folder)}
+		for i, segment := range strings.Split(folder, "/") {
+			values[fmt.Sprintf("path[%d]", i)], values[fmt.Sprint("index .path.segments ", i)] = segment, segment
+		}
+		if !excluded[folder] {
+			each = append(each, values)
+		}
+	}
+	return each
+}

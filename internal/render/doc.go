@@ -1,0 +1,9 @@
+// Package render says what an applier makes of a commit: a Snapshot has the objects by their live identity, and the origin
+// of each.
+//
+// It follows the references of kustomizations itself, and leaves all else to kustomize. A folder without transformations
+// needs no build. If objects keep their names and copy nothing from each other, only the objects that a caller asks for are
+// built. Otherwise the whole folder is. Builds are cached by their inputs.
+//
+// It reads no cluster, disk or URL, and runs no chart or plugin. What it leaves out is a Problem of the snapshot.
+package render

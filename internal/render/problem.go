@@ -1,0 +1,36 @@
+package render
+
+import (
+	"fmt"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// Code is the cause of a Problem, for programs.
+type Code string
+
+// Why an object is not rendered, or not from a document that can be edited.
+const (
+	Unreadable  Code = "Unreadable"  // a file is missing, malformed or past a bound
+	BuildFailed Code = "BuildFailed" // kustomize fails, or needs too much
+	NotApplied  Code = "NotApplied"  // the applier does not read the document
+	Duplicate   Code = "Duplicate"   // two documents give the same object
+	Chart       Code = "Chart"       // Helm makes it
+	Remote      Code = "Remote"      // it comes from a URL, or from another source
+	Plugin      Code = "Plugin"      // a program makes or changes it
+)
+
+// Problem is an error that concerns some objects only, and that stays until Git changes.
+type Problem struct {
+	Code    Code
+	File    string      // where to look; may be empty
+	Path    object.Path // the field, if it concerns one
+	Message string
+}
+
+func (p *Problem) Error() string { return p.Message }
+
+// In returns a problem with this code in a file.
+func (c Code) In(file, format string, args ...any) *Problem {
+	return &Problem{Code: c, File: file, Message: fmt.Sprintf(format, args...)}
+}

@@ -1,0 +1,58 @@
+package writeback
+
+import (
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// Intent is what should become true of one object in Git.
+type Intent struct {
+	Object   object.Identity
+	Resource string // plural name, for the path of a new file
+	Changes  []object.Change
+	Whole    map[string]any // the sanitized object, for a new file
+	Create   bool           // make a new file where the object has no document
+	Made     bool           // the object was just made in the cluster, so a document it has already should say Whole
+	Gone     bool           // the object was deleted in the cluster; Whole is what it was
+	Kept     string         // why its document stays although it was deleted; "": the document goes too
+	Foreign  bool           // another applier has placed the object, so its document may be in another folder
+	Others   []string       // folders whose documents others write
+	Withheld bool           // the object had a secret that may be forgotten now, so it gets no new file
+}
+
+// Touches reports whether i and another intent about the same object change the same fields. One without changes is about all of it.
+func (i Intent) Touches(other Intent) bool {
+	return len(i.Changes) == 0 || len(other.Changes) == 0 || slices.ContainsFunc(i.Changes, func(c object.Change) bool {
+		return slices.ContainsFunc(other.Changes, c.Touches)
+	})
+}
+
+// Result is what to commit.
+type Result struct {
+	Files   map[string][]byte // new content by path from the repository's root; nil: the file is removed
+	Written []object.Identity // objects whose document changed, in the order of the intents
+	Created []object.Identity // those of Written that had no document
+	Removed []object.Identity // those of Written whose document is removed
+	Refused []Refusal
+}
+
+// rejoin returns intents in which an object that was deleted and then made again is one that was changed. Of one that was made and then
+// deleted, only the deletion is left.
+func rejoin(intents []Intent) []Intent {
+	var out []Intent
+	for _, in := range intents {
+		gone := slices.IndexFunc(out, func(earlier Intent) bool { return earlier.Gone && earlier.Object == in.Object })
+		made := slices.IndexFunc(out, func(earlier Intent) bool { return earlier.Made && earlier.Object == in.Object })
+		switch {
+		case gone >= 0 && in.Made:
+			in.Made, in.Create, in.Changes = false, false, object.Diff(out[gone].Whole, in.Whole)
+			out = slices.Delete(out, gone, gone+1)
+		case made >= 0 && in.Gone:
+			since := slices.DeleteFunc(slices.Clone(out[made:]), func(earlier Intent) bool { return earlier.Object == in.Object })
+			out = append(out[:made], since...)
+		}
+		out = append(out, in)
+	}
+	return out
+}

@@ -1,0 +1,173 @@
+package writeback
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// job is an intent that Git lacks.
+type job struct {
+	*Intent
+	object     *render.Object // nil: it is new
+	have, want map[string]any // as rendered before and after
+	failed     bool
+}
+
+// blame marks j as failed if there is an error, and returns that.
+func (j *job) blame(err error) error {
+	j.failed = j.failed || err != nil
+	return err
+}
+
+// prepare returns the jobs for intents. It refuses those that no writer needs to try.
+func (p *plan) prepare(intents []*Intent) (jobs []*job, err error) {
+	if p.unrendered != nil {
+		now, err := p.now.With(p.unrendered)
+		if err != nil {
+			return nil, err
+		}
+		p.view, p.unrendered = view{now: now}, nil
+	}
+	for _, s := range []*render.Snapshot{p.now, p.since} {
+		if s == nil {
+			continue
+		}
+		var objects []*render.Object
+		for _, in := range intents {
+			if !in.adopts() {
+				objects = append(objects, locate(s, in))
+			}
+		}
+		if err := s.Prepare(objects...); err != nil {
+			return nil, err
+		}
+	}
+	for _, in := range intents {
+		j, err := p.jobFor(in)
+		if err == nil && j != nil {
+			jobs = append(jobs, j)
+		} else if err = p.refuse(in, err); err != nil {
+			return nil, err
+		}
+	}
+	return jobs, nil
+}
+
+// adopts reports whether any document of the object satisfies the intent.
+func (i Intent) adopts() bool { return len(i.Changes) == 0 && !i.Made && !i.Gone }
+
+// locate returns the object of an intent, or nil. If the applier has placed it, its name may come from a variable.
+func locate(s *render.Snapshot, in *Intent) *render.Object {
+	if o := s.Find(in.Object); o != nil {
+		if o.Name != in.Object.Name && in.Gone {
+			return nil // an older object of a generator
+		}
+		return o
+	}
+	if guessed := s.Guess(in.Object); len(guessed) == 1 && !in.Create && !in.Gone && !in.Foreign && !byHelm(in.Whole) {
+		return guessed[0]
+	}
+	return nil
+}
+
+// jobFor returns nil if there is nothing to write.
+func (p *plan) jobFor(in *Intent) (j *job, err error) {
+	o := locate(p.now, in)
+	switch {
+	case in.Object.Group == "" && in.Object.Kind == "Secret":
+		return nil, errSecret
+	case o == nil:
+		return p.jobForMissing(in)
+	case in.adopts(), !o.PassesThrough(p.now.Folder) && slices.ContainsFunc(in.Others, o.PassesThrough):
+		return nil, nil
+	case !p.owns(o.File) && len(p.twins(o)) == 0 && slices.ContainsFunc(in.Others, func(folder string) bool { return render.Within(folder, o.File) }):
+		return nil, nil
+	case in.Gone && in.Kept != "":
+		return nil, Unsafe.In(o.File, "it was deleted in the cluster and its document stays in %s, because %s. The next apply makes it again; "+
+			"delete the document to keep it away", o.File, in.Kept)
+	case o.Source.Sealed:
+		return nil, Secret.In(o.File, "%s is encrypted by SOPS; edit it with sops", o.File)
+	}
+	j = &job{Intent: in, object: o}
+	if j.have, err = p.now.Content(o); err != nil {
+		return nil, err
+	}
+	switch {
+	case in.Gone && p.since != nil && !object.SameValue(p.then(o), j.have) && !object.Contains(nil, in.Whole, j.have):
+		return nil, Overtaken.In(o.File, "%s was changed in Git at the same time as this deletion or later, and Git counts", o.File)
+	case in.Gone:
+		return j, nil
+	case in.Made && !p.agrees(j):
+		return nil, Overtaken.In(o.File, "it was made in the cluster while %s has a document of it that says something else; "+
+			"make the two agree by editing either", o.File)
+	}
+	if j.want, err = p.edited(j); err != nil || object.SameValue(j.have, j.want) {
+		return nil, err
+	}
+	return j, nil
+}
+
+// then returns the content of an object when the edits were made, if a push has come since.
+func (p *plan) then(o *render.Object) map[string]any {
+	_, content := contentOf(p.since, o.Identity)
+	return object.MapOf(p.mapNames(nil, content, currentName))
+}
+
+// agrees reports whether Git gives exactly the live object, by meaning.
+func (p *plan) agrees(j *job) bool {
+	live, err := postbuild.Escape(postbuild.SubstitutionOf(p.Substitution, j.Whole), j.Whole)
+	return err == nil && len(differences(object.WithoutDefaults(object.Sanitize(j.have)), object.WithoutDefaults(object.MapOf(live)))) == 0
+}
+
+// edited returns the content of an object with its changes. If one change is
+// refused, all are, because a part of a request may be worse than none.
+func (p *plan) edited(j *job) (map[string]any, error) {
+	file, changes := j.object.File, slices.Clone(j.Changes)
+	for i, c := range changes {
+		changes[i] = p.respell(j.object, c)
+	}
+	changes, err := p.variables.Spell(j.have, j.Whole, changes)
+	if err != nil {
+		return nil, Variable.In(file, "%s: %v", file, err)
+	}
+	if j.Object.Group == "" && j.Object.Kind == "Service" {
+		changes = object.WithTargetPorts(changes, j.Whole)
+	}
+	object.RenameContainers(j.have, changes)
+	want, then := object.MapOf(object.Copy(j.have)), p.then(j.object)
+	for _, c := range changes {
+		code, err := NoPlace, fitsVersion(j.have, j.object.Version, j.Object.Version, c)
+		if err == nil && p.since != nil {
+			code, err = Overtaken, overtaken(then, j.have, c)
+		}
+		if err == nil {
+			code, err = NoPlace, object.Make(want, c)
+		}
+		if err != nil {
+			return nil, inField(c.Path, code.In(file, "%s: %v", file, err))
+		}
+	}
+	return want, nil
+}
+
+// overtaken returns an error that names the field if a push after the edit c has set it: the document says something else there
+// now than it said then, and it is neither what c made nor what was live before.
+func overtaken(then, now map[string]any, c object.Change) error {
+	at, _ := object.Lookup(now, c.Path)
+	if _, ok := object.Merge(c, at); ok {
+		return nil
+	}
+	for _, left := range object.Expand(now, c) {
+		said, _ := object.Lookup(then, left.Path)
+		says, _ := object.Lookup(now, left.Path)
+		live, _ := object.Lookup(c.Old, left.Path[len(c.Path):])
+		if !object.SameMeaning(left.Path, said, says) && !object.Covers(left.Path, live, says) {
+			return fmt.Errorf("%s was changed in Git at the same time as this edit or later, and Git counts; to have the edited value, set it in Git", left.Path)
+		}
+	}
+	return nil
+}

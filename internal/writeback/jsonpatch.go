@@ -1,0 +1,167 @@
+package writeback
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// jsonPatch writes to a JSON patch. Its indexes are those of the rendered object, which is right if no later patch moves
+// the elements.
+type jsonPatch struct {
+	*editor
+	*page
+}
+
+var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
+
+// pointer returns a path in content as a JSON pointer. An element that its list lacks is "-".
+func pointer(content any, p object.Path) string {
+	var b strings.Builder
+	for i, step := range p {
+		switch index := step.Index(listOf(content)); {
+		case !step.InList():
+			b.WriteString("/" + pointerEscapes.Replace(step.Key))
+		case index < 0:
+			b.WriteString("/-")
+		default:
+			fmt.Fprint(&b, "/", index)
+		}
+		content, _ = object.Lookup(content, p[i:i+1])
+	}
+	return b.String()
+}
+
+func pathOf(operation any) string { return fmt.Sprint(object.MapOf(operation)["path"]) }
+func isTest(operation any) bool   { return object.MapOf(operation)["op"] == "test" }
+
+// setter returns the last operation that sets p or a value around it, and the steps of p up to that value.
+func (w jsonPatch) setter(p object.Path) (index, steps int) {
+	for i, operation := range slices.Backward(w.operations) {
+		op, at := object.MapOf(operation), pathOf(operation)
+		n := strings.Count(at, "/")
+		if n == 0 || n > len(p) || op["op"] != "add" && op["op"] != "replace" && (op["op"] != "remove" || p[n-1].InList()) {
+			continue
+		}
+		fits := at == pointer(w.have, p[:n])
+		if element, has := object.Lookup(w.have, p[:n]); p[n-1].InList() && op["op"] == "add" {
+			fits = has && strings.HasPrefix(at, pointer(w.have, p[:n-1])+"/") &&
+				(object.SameValue(element, op["value"]) || p[n-1].Name != "" && p[n-1].Name == object.NameOf(op["value"]))
+		}
+		if fits {
+			return i, n
+		}
+	}
+	return -1, 0
+}
+
+// below returns a function that reports whether an operation is about a part of the value at p.
+func (w jsonPatch) below(p object.Path) func(operation any) bool {
+	prefix := pointer(w.have, p) + "/"
+	return func(operation any) bool { return strings.HasPrefix(pathOf(operation), prefix) }
+}
+
+func (w jsonPatch) says(p object.Path) (int, any) {
+	if i, n := w.setter(p); i >= 0 {
+		depth, value := depthIn(object.MapOf(w.operations[i])["value"], p[n:])
+		return n + depth, value
+	}
+	if value, has := object.Lookup(w.have, p); has && slices.ContainsFunc(w.operations, w.below(p)) {
+		return len(p), value
+	}
+	return -1, nil
+}
+
+func (w jsonPatch) set(c object.Change) bool {
+	i, n := w.setter(c.Path)
+	if steps := object.ElementChanges(c); i < 0 && len(steps) == 1 && !steps[0].Insert {
+		c = steps[0].Change
+		i, n = w.setter(c.Path)
+	}
+	if i < 0 {
+		return false
+	}
+	op := object.MapOf(w.operations[i])
+	if c.Remove && n == len(c.Path) {
+		return op["op"] == "add" && w.unset(c.Path)
+	}
+	if op["op"] == "remove" {
+		op["op"] = "replace"
+	}
+	c.Path = slices.Concat(object.Path{{Key: "value"}}, c.Path[n:])
+	_, err := object.Apply(op, c)
+	return err == nil
+}
+
+func (w jsonPatch) unset(p object.Path) bool {
+	i, n := w.setter(p)
+	if i >= 0 && n < len(p) {
+		return false
+	}
+	guards := func(test any) bool {
+		element := strings.TrimSuffix(pathOf(test), "/name") + "/"
+		return slices.ContainsFunc(w.operations, func(op any) bool { return !isTest(op) && strings.HasPrefix(pathOf(op)+"/", element) })
+	}
+	guarding := map[string]bool{}
+	for _, op := range w.operations {
+		guarding[pathOf(op)] = guards(op)
+	}
+	if i >= 0 {
+		w.operations = slices.Delete(w.operations, i, i+1)
+	}
+	w.operations = slices.DeleteFunc(w.operations, w.below(p))
+	w.operations = slices.DeleteFunc(slices.Clone(w.operations), func(op any) bool { return isTest(op) && guarding[pathOf(op)] && !guards(op) })
+	w.finish = append(w.finish, func() { w.gone = !slices.ContainsFunc(w.operations, func(op any) bool { return !isTest(op) }) })
+	return true
+}
+
+// append adds the operations for a change. A test guards each index, so that the build fails if the base moves an element.
+func (w jsonPatch) append(c object.Change) {
+	content := object.MapOf(object.Copy(w.have))
+	for _, step := range object.ElementChanges(c) {
+		last := len(step.Path) - 1
+		parent, hasParent := object.Lookup(content, step.Path[:last])
+		exists := object.Has(content, step.Path) && !step.Insert
+		at, op := step.Path, map[string]any{"op": "add", "value": step.Value}
+		switch list := listOf(parent); {
+		case step.Remove:
+			op = map[string]any{"op": "remove"}
+		case exists:
+			op["op"] = "replace"
+		case !at[last].InList():
+		case !hasParent || list == nil:
+			at, op["value"] = at[:last], []any{step.Value}
+		default:
+			if !step.Insert {
+				at = at[:last].With(object.Step{Position: object.Step{Name: step.After}.Index(list) + 2})
+			}
+			step.Path, step.Value = at[:last], slices.Insert(slices.Clone(list), at[last].Position-1, step.Value)
+		}
+		w.guard(content, at)
+		op["path"] = pointer(content, at)
+		w.operations = append(w.operations, object.Copy(op))
+		_, _ = object.Apply(content, step.Change) // the check finds a step that does not fit
+	}
+}
+
+// guard adds a test for each element on a path: of its name, or else of the deepest value that the path has.
+func (w jsonPatch) guard(content map[string]any, p object.Path) {
+	for i, step := range p {
+		element, has := object.Lookup(content, p[:i+1])
+		if !step.InList() || !has {
+			continue
+		}
+		depth, _ := depthIn(content, p)
+		at := p[:depth]
+		if object.NameOf(element) != "" {
+			at = p[:i+1].With(object.Step{Key: "name"})
+		}
+		value, _ := object.Lookup(content, at)
+		test := map[string]any{"op": "test", "path": pointer(content, at), "value": object.Copy(value)}
+		if !slices.ContainsFunc(w.operations, func(op any) bool { return object.SameValue(op, test) }) {
+			w.operations = append(w.operations, test)
+		}
+	}
+}

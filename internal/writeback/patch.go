@@ -1,0 +1,190 @@
+package writeback
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+func (e *editor) addPatches(l *render.Layer, writable bool) {
+	for i := range l.Patches {
+		if p := &l.Patches[i]; p.MayMatch(e.object) {
+			s := source{file: cmp.Or(p.File, l.File), shared: e.now.Shared(p), needs: p.Target == nil}
+			if s.writable = writable && e.owns(s.file) && !p.OfApplier; s.writable {
+				e.addPatch(s, e.patchSheet(l, p).page(p.Index))
+			} else {
+				e.addPatch(s, parsePage(p.Text))
+			}
+		}
+	}
+}
+
+func (e *editor) addPatch(s source, p *page) {
+	if s.writer = (strategic{e, p}); p.operations != nil {
+		s.writer = jsonPatch{e, p}
+	}
+	if !s.shared {
+		s.drop = func() { p.gone = true }
+	}
+	e.add(s)
+}
+
+// patchSheet returns the text of a patch: its file, or its entry in the kustomization.
+func (d *draft) patchSheet(l *render.Layer, p *render.Patch) *sheet {
+	field := string(p.Field)
+	if p.File != "" {
+		return d.fileSheet(p.File, func() error {
+			d.setEntry(l, field, p.Entry, nil)
+			return nil
+		})
+	}
+	key := sheetKey{l.File, p.Field, p.Entry}
+	if d.sheets[key] != nil {
+		return d.sheets[key]
+	}
+	at := object.Path{{Key: field}, {Position: p.Entry + 1}}
+	if p.Field != render.PatchesStrategicMerge {
+		at = at.With(object.Step{Key: "patch"})
+	}
+	s := &sheet{}
+	if old, has := object.Lookup(d.kustomization(l), at); has {
+		s.text = fmt.Append(nil, old)
+	}
+	s.store = func(text []byte) error {
+		if text == nil {
+			d.setEntry(l, field, p.Entry, nil)
+		} else if _, err := object.Apply(d.kustomization(l), object.Change{Path: at, Value: string(text)}); err != nil {
+			return NoPlace.In(l.File, "%s: %v", l.File, err)
+		}
+		return nil
+	}
+	d.sheets[key] = s
+	return s
+}
+
+// writePatch makes a change in the last patch that is for this object alone, or in a new one.
+func (e *editor) writePatch(c object.Change) error {
+	if e.host == nil {
+		return e.noHost()
+	}
+	if e.mergeGenerated(c) {
+		return nil
+	}
+	for _, s := range e.sources {
+		asJSON, isJSON := s.writer.(jsonPatch)
+		_, isStrategic := s.writer.(strategic)
+		own := s.writable && !s.shared
+		switch {
+		case !isJSON && !isStrategic, !own && e.method < lastPatch:
+			continue
+		case own && isJSON && e.method != lastPatch:
+			asJSON.append(c)
+			return nil
+		case own && isStrategic && e.method != lastJSON && s.set(c):
+			return nil
+		}
+		break
+	}
+	p := &page{fields: e.header()}
+	if e.method == lastJSON || !(strategic{e, p}).set(c) {
+		if e.method == lastPatch {
+			return inField(c.Path, NoPlace.In("", "a strategic patch cannot set %s", c.Path))
+		}
+		p = &page{}
+		jsonPatch{e, p}.append(c)
+	}
+	return e.newPatch(p)
+}
+
+func (e *editor) noHost() error {
+	if file := e.object.File; !e.owns(file) {
+		return Outside.In(file, "it comes from %s, which is outside the folder of the GitTarget, and no kustomization.yaml in the folder applies it; change it there", file)
+	}
+	return NoPlace.In(e.object.File, "the edit needs a patch, and no kustomization.yaml in the folder can have one for this object alone; edit it in Git")
+}
+
+// nameInHost returns how a patch of the host names the object: as its source does, unless that fits another object too.
+func (e *editor) nameInHost() object.Identity {
+	o := e.object
+	id := o.Source.Identity
+	for _, other := range e.namesakes(o) {
+		if other.Kind != o.Kind || !slices.Contains(other.Layer.Chain(), e.host) {
+			continue
+		}
+		if other.Name != o.Name {
+			id.Name, _ = render.Stem(o.Name)
+		}
+		for _, l := range o.Layer.Chain()[:slices.Index(o.Layer.Chain(), e.host)] {
+			id.Namespace = cmp.Or(l.Spec.Namespace, id.Namespace)
+		}
+	}
+	return id
+}
+
+// header returns a strategic patch that says nothing yet.
+func (e *editor) header() map[string]any {
+	id := e.nameInHost()
+	meta := map[string]any{"name": id.Name}
+	if id.Namespace != "" {
+		meta["namespace"] = id.Namespace
+	}
+	return map[string]any{"apiVersion": path.Join(id.Group, id.Version), "kind": id.Kind, "metadata": meta}
+}
+
+// newPatch enters a patch into the host, in the style of its last one: inline, or in a file beside that.
+func (e *editor) newPatch(p *page) (err error) {
+	last := render.Patch{Field: render.Patches, File: e.host.File}
+	for _, other := range e.host.Patches {
+		if !other.OfApplier && (other.File == "" || render.Within(e.host.Folder, other.File)) {
+			last = other
+		}
+	}
+	made, fields := render.Patch{Field: render.Patches}, map[string]any{}
+	var entry any = fields
+	if p.operations != nil {
+		target := object.MapOf(e.header()["metadata"])
+		if name := fmt.Sprint(target["name"]); strings.Contains(name, "${") {
+			target["name"] = regexp.QuoteMeta(name)
+		}
+		if target["kind"], fields["target"] = e.object.Kind, target; last.Field == render.PatchesJSON6902 {
+			made.Field, target["version"] = last.Field, e.object.Version
+		}
+	}
+	if last.File != "" {
+		if made.File, err = e.patchFile(path.Dir(last.File), p); err != nil {
+			return err
+		}
+		fields["path"] = strings.TrimPrefix(made.File, e.host.Folder+"/")
+		if last.Field == render.PatchesStrategicMerge && p.operations == nil {
+			made.Field, entry = last.Field, fields["path"]
+		}
+	}
+	made.Entry = e.addEntry(e.host, string(made.Field), entry)
+	e.patchSheet(e.host, &made).pages = map[int]*page{0: p}
+	e.addPatch(source{file: cmp.Or(made.File, e.host.File), writable: true}, p)
+	return nil
+}
+
+// patchFile returns a free path for a new patch in a folder.
+func (e *editor) patchFile(folder string, p *page) (string, error) {
+	name := e.nameInHost().Name
+	if strings.Contains(name, "${") {
+		name = strings.NewReplacer("${", "", "}", "").Replace(strings.ToLower(name))
+	}
+	if name += "-" + strings.ToLower(e.object.Kind); deletes(p.fields) {
+		name += "-delete"
+	} else if !strings.Contains(path.Base(folder), "patch") {
+		name += "-patch"
+	}
+	file := path.Join(folder, fileName(name))
+	for n := 2; e.existing(file) != ""; n++ {
+		file = path.Join(folder, fileName(fmt.Sprint(name, "-", n)))
+	}
+	return e.claim(file)
+}

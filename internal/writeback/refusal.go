@@ -1,0 +1,64 @@
+package writeback
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// Why an edit is refused, beside the codes of package render.
+const (
+	Secret     render.Code = "Secret"     // it is a Secret, or its file is encrypted
+	Withheld   render.Code = "Withheld"   // a new object has a value that may come from a Secret
+	Variable   render.Code = "Variable"   // a variable of Flux decides
+	Overridden render.Code = "Overridden" // a line that no writer changes decides
+	SideEffect render.Code = "SideEffect" // another object would change too
+	Overtaken  render.Code = "Overtaken"  // Git says something newer
+	Outside    render.Code = "Outside"    // a file outside the GitTarget's folder would have to change
+	NoDocument render.Code = "NoDocument" // the folder does not give the object
+	NoPlace    render.Code = "NoPlace"    // the value has no exact place in its file, or the file none in the folder
+	Unsafe     render.Code = "Unsafe"     // the applier would fail, or delete too much
+)
+
+// Refusal is an intent that was not written. Another try gives the same, until Git changes.
+type Refusal struct {
+	Intent
+	Code   render.Code
+	Path   object.Path // the field, if one is at fault
+	File   string      // where to look; may be empty
+	Reason string      // for a person
+}
+
+var errSecret = Secret.In("", "a Secret is never written unencrypted")
+
+// inField returns a problem that concerns one field.
+func inField(at object.Path, p *render.Problem) *render.Problem {
+	p.Path = at
+	return p
+}
+
+// refuse settles an intent with err, if that is a Problem. It returns any other error.
+func (p *plan) refuse(in *Intent, err error) error {
+	problem, refused := errors.AsType[*render.Problem](err)
+	if !refused {
+		return err
+	}
+	r := Refusal{Intent: *in, Code: problem.Code, Path: problem.Path, File: problem.File, Reason: postbuild.Redact(problem.Message, p.variables.Secrets)}
+	if r.Path != nil && len(in.Changes) > 1 {
+		r.Reason += "; so the other fields of this edit are not written either"
+	}
+	r.Withheld, r.Changes = r.Code == Withheld, slices.Clone(in.Changes)
+	if _, content := contentOf(p.now, in.Object); content != nil {
+		for i, c := range r.Changes {
+			said, _ := object.Lookup(content, c.Path)
+			r.Changes[i].Said = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, said)))
+		}
+	}
+	p.refused[in] = r
+	return nil
+}

@@ -1,0 +1,138 @@
+package writeback
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
+)
+
+var update = flag.Bool("update", false, "rewrite the results in testdata")
+
+// A transcript has files ("-- PATH"), which add to those of base.files, and then live requests with the files that each
+// changes in the folder prod:
+//
+//	$ KIND/NAME OP POINTER [VALUE] [&& OP POINTER [VALUE]]
+//	$ KIND/NAME delete
+//	$ KIND/NAME create FIELDS
+//
+// kustomize itself gives the live objects, and must give the edited ones after each commit.
+func TestWriters(t *testing.T) {
+	transcripts, _ := filepath.Glob("testdata/*.txt")
+	base, err := os.ReadFile("testdata/base.files")
+	if err != nil || len(transcripts) == 0 {
+		t.Fatal("no transcripts:", err)
+	}
+	for _, name := range transcripts {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			text, _ := os.ReadFile(name)
+			steps, files := strings.Split(string(text), "\n$ "), rendertest.Files{}
+			for _, part := range regexp.MustCompile(`(?m)^-- `).Split(string(base)+steps[0], -1)[1:] {
+				file, content, _ := strings.Cut(part, "\n")
+				files[file] = content
+			}
+			got := steps[0]
+			for _, step := range steps[1:] {
+				line, _, _ := strings.Cut(step, "\n")
+				result := play(t, files, line)
+				files, got = files.Commit(result.Files), got+"\n$ "+line+"\n"
+				for _, file := range slices.Sorted(maps.Keys(result.Files)) {
+					got += "-- " + file + "\n" + strings.TrimSuffix(textsOf(result.Files)[file], "\n") + "\n"
+				}
+				for _, r := range result.Refused {
+					got += fmt.Sprintf("%s: %s\n", r.Code, r.Reason)
+				}
+			}
+			if *update {
+				_ = os.WriteFile(name, []byte(got), 0o644)
+			} else if diff := cmp.Diff(string(text), got); diff != "" {
+				t.Errorf("-want +got:\n%s", diff)
+			}
+		})
+	}
+}
+
+var anyHash = regexp.MustCompile(`-[2456789bcdfghkmt]{10}\b`)
+
+// liveObjects returns what kustomize gives, by KIND/NAME without a hash.
+func liveObjects(t *testing.T, files rendertest.Files) map[string]*unstructured.Unstructured {
+	t.Helper()
+	built, err := files.Kustomize("prod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	live := map[string]*unstructured.Unstructured{}
+	for _, o := range built {
+		live[o.GetKind()+"/"+anyHash.ReplaceAllString(o.GetName(), "")] = o
+	}
+	return live
+}
+
+func play(t *testing.T, files rendertest.Files, line string) Result {
+	t.Helper()
+	live := liveObjects(t, files)
+	for key, o := range live {
+		line = strings.ReplaceAll(line, "<"+key+">", o.GetName())
+	}
+	key, request, _ := strings.Cut(line, " ")
+	var in Intent
+	switch fields, creates := strings.CutPrefix(request, "create "); {
+	case creates:
+		kind, name, _ := strings.Cut(key, "/")
+		in = Intent{Create: true, Made: true, Resource: strings.ToLower(kind) + "s"}
+		in.Whole, _ = yamledit.Decode(fmt.Appendf(nil, "{apiVersion: v1, kind: %s, metadata: {name: %s, namespace: shop}, %s}", kind, name, fields))
+		live[key] = &unstructured.Unstructured{Object: in.Whole}
+	case request == "delete":
+		in = Intent{Gone: true, Whole: live[key].Object}
+		delete(live, key)
+	default:
+		old := live[key].Object
+		live[key] = patched(t, live[key], request)
+		in = Intent{Whole: live[key].Object, Changes: object.Diff(old, live[key].Object)}
+	}
+	in.Object = object.IdentityOf(in.Whole)
+	result, err := NewPlanner(100, kustomize.Build).Plan("prod", Reading{}, files.In("prod"), nil, []Intent{in})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, _ := yaml.Marshal(live)
+	got, _ := yaml.Marshal(liveObjects(t, files.Commit(result.Files)))
+	if diff := cmp.Diff(anyHash.ReplaceAllString(string(want), "-HASH"), anyHash.ReplaceAllString(string(got), "-HASH")); diff != "" && len(result.Refused) == 0 {
+		t.Errorf("%s (-live +kustomize):\n%s", line, diff)
+	}
+	return result
+}
+
+func patched(t *testing.T, o *unstructured.Unstructured, request string) (edited *unstructured.Unstructured) {
+	t.Helper()
+	operations := ""
+	for operation := range strings.SplitSeq(request, " && ") {
+		words := strings.SplitN(operation+" ", " ", 3)
+		operations += fmt.Sprintf("- {op: %s, path: %s, value: %s}\n", words[0], strings.Replace(words[1], "POD", "/spec/template/spec", 1), words[2])
+	}
+	var patch jsonpatch.Patch
+	errPatch := yaml.Unmarshal([]byte(operations), &patch)
+	text, _ := o.MarshalJSON()
+	text, err := patch.Apply(text)
+	if err := errors.Join(errPatch, err, json.Unmarshal(text, &edited)); err != nil {
+		t.Fatal(request, err)
+	}
+	return edited
+}

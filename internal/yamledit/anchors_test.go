@@ -1,0 +1,54 @@
+package yamledit
+
+import (
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding/unicode"
+)
+
+// Each row is a text before and after a careful edit by hand. Rewrite gets only the meaning of the second.
+func TestRewriteEditsAsAPersonWould(t *testing.T) {
+	const probes = "live: &probe\n  period: 10\n  path: /\nstart:\n  <<: *probe\n  tries: 3\n"
+	for _, row := range []struct{ rule, before, after string }{
+		{"an alias follows its anchor", "z: &port 80\na: {port: *port}\n", "z: &port 81\na: {port: *port}\n"},
+		{"an alias alone is replaced", "z: &port 80\na:\n  port: *port # ours\n", "z: &port 80\na:\n  port: 81 # ours\n"},
+		{"an anchor alone leaves its aliases behind", "z: &port 80\na: [*port]\n", "z: &port 81\na: [80]\n"},
+		{"a merged key is added", probes, probes + "  period: 5\n"},
+		{"a merged key follows its anchor", probes, strings.Replace(probes, "10", "5", 1)},
+		{"a merged key is removed", probes, strings.Replace(probes, "  <<: *probe\n", "", 1) + "  path: /\n"},
+		{"an edit below an alias", "a: &a {b: 1, c: 2}\nz: *a\n", "a: &a {b: 1, c: 2}\nz:\n  b: 1\n  c: 3\n"},
+		{"a removed anchor", "a: {b: &b 1}\nz: *b\n", "z: 1\n"},
+		{"an anchored list", "a: &a\n  - b\n  - c\nz: *a\n", "a: &a\n  - c\n  - d\nz: *a\n"},
+		{"a version gets no new quotes", "tag: 1.2.3\n", "tag: 1.2.4\n"},
+		{"unless it would be a number", "tag: 1.2.3\n", "tag: \"1.3\"\n"},
+	} {
+		want, _ := Decode([]byte(row.after))
+		if got, err := Rewrite([]byte(row.before), 0, want); err != nil || string(got) != row.after {
+			t.Errorf("%s: %v\n%s", row.rule, err, got)
+		}
+	}
+}
+
+func TestAFileKeepsItsEncoding(t *testing.T) {
+	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+		encoder := unicode.UTF16(order, unicode.UseBOM).NewEncoder()
+		before, _ := encoder.String("a: b # größer 🙂\r\n")
+		after, _ := encoder.String("a: c # größer 🙂\r\n")
+		if got, err := Rewrite([]byte(before), 0, map[string]any{"a": "c"}); err != nil || string(got) != after {
+			t.Errorf("%q, %v", got, err)
+		}
+	}
+}
+
+func TestADocumentCanBeAList(t *testing.T) {
+	for before, after := range map[string]string{
+		"---\n# ours\n- op: add # first\n  value: 1\n": "---\n# ours\n- op: add # first\n  value: 2\n- op: remove\n",
+		`[{"op": "add"}]`: `[{"op": "add"}, {"op": "remove"}]`,
+	} {
+		want, _ := DecodeList([]byte(after))
+		if got, err := RewriteList([]byte(before), 0, want); err != nil || string(got) != after {
+			t.Errorf("%v\n%s", err, got)
+		}
+	}
+}
