@@ -2,6 +2,7 @@ package program
 
 import (
 	"flag"
+	"log/slog"
 	"strings"
 
 	"github.com/go-logr/logr"
@@ -11,7 +12,7 @@ import (
 func WarnDeprecated(fs *flag.FlagSet, log logr.Logger) {
 	fs.Visit(func(f *flag.Flag) {
 		if advice, deprecated := strings.CutPrefix(f.Usage, "deprecated: "); deprecated {
-			log.Info("warning: a flag is deprecated", "flag", f.Name, "advice", advice)
+			slog.New(logr.ToSlogHandler(log)).Warn("a flag is deprecated", "flag", f.Name, "advice", advice)
 		}
 	})
 }
