@@ -3,7 +3,6 @@ package object
 import (
 	"maps"
 	"slices"
-	"strings"
 )
 
 // WithoutDefaults returns a deep copy of a new object without the values that the API server gives to fields that the user left out. It
@@ -116,12 +115,7 @@ func dropPod(spec map[string]any) {
 }
 
 func dropContainer(c map[string]any) {
-	image, _ := c["image"].(string)
-	pull := "IfNotPresent"
-	if name := image[strings.LastIndex(image, "/")+1:]; !strings.Contains(name, ":") && !strings.Contains(name, "@") || strings.HasSuffix(name, ":latest") {
-		pull = "Always"
-	}
-	drop(c, fields{"imagePullPolicy": pull, "terminationMessagePath": "/dev/termination-log", "terminationMessagePolicy": "File", "resources": fields{}})
+	drop(c, fields{"imagePullPolicy": defaultPullPolicy(c), "terminationMessagePath": "/dev/termination-log", "terminationMessagePolicy": "File", "resources": fields{}})
 	for _, port := range MapsOf(c["ports"]) {
 		drop(port, fields{"protocol": "TCP"})
 	}

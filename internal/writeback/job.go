@@ -151,6 +151,7 @@ func (p *plan) edited(j *job) (map[string]any, error) {
 			return nil, inField(c.Path, code.In(file, "%s: %v", file, err))
 		}
 	}
+	object.KeepDefaults(j.have, want, j.Whole)
 	return want, nil
 }
 

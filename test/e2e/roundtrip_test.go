@@ -1,0 +1,191 @@
+package e2e
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+var (
+	roundTrips    = flag.Int("roundtrip.edits", 560, "how many valid edits the round trip makes")
+	roundTripSeed = flag.Uint64("roundtrip.seed", 1, "the seed of those edits")
+)
+
+// editsInARow build on each other, so that later ones meet the patches of earlier ones.
+const editsInARow = 5
+
+// randomEdit sets, adds, removes, renames or reorders one value. The API server decides whether that is valid.
+func randomEdit(random *rand.Rand, content map[string]any) {
+	var edits []func()
+	var vary func(value any) any
+	vary = func(value any) any {
+		switch v := runtime.DeepCopyJSONValue(value).(type) {
+		case string:
+			texts := []string{v + "x", v + "2", "1" + v, v + ":2", v + "\nmore\n", "yes", "1.10", "0755", "a: b # c", "", "Never", "UDP", "Recreate"}
+			return texts[random.IntN(1+random.IntN(len(texts)))]
+		case int64:
+			return []int64{v + 1, v + 1000, 0}[random.IntN(3)]
+		case bool:
+			return !v
+		case map[string]any:
+			if keys := slices.Sorted(maps.Keys(v)); v["name"] != nil {
+				v["name"] = vary(v["name"])
+			} else if len(keys) > 0 {
+				key := keys[random.IntN(len(keys))]
+				v[key] = vary(v[key])
+			}
+			return v
+		default:
+			return v
+		}
+	}
+	var walk func(value any, set func(any))
+	walk = func(value any, set func(any)) {
+		switch v := value.(type) {
+		case map[string]any:
+			for _, key := range slices.Sorted(maps.Keys(v)) {
+				walk(v[key], func(to any) { v[key] = to })
+				edits = append(edits, func() { delete(v, key) }, func() {
+					if v[key+"x"] = v[key]; random.IntN(2) == 0 {
+						delete(v, key)
+					}
+				})
+			}
+		case []any:
+			for i, element := range v {
+				walk(element, func(to any) { v[i] = to })
+				edits = append(edits, func() { set(slices.Delete(v, i, i+1)) }, func() { v[0], v[i] = v[i], v[0] },
+					func() { set(slices.Insert(v, random.IntN(len(v)+1), vary(element))) })
+			}
+		default:
+			edits = append(edits, slices.Repeat([]func(){func() { set(vary(v)) }}, 3)...)
+		}
+	}
+	meta := object.MapOf(content["metadata"])
+	walk(meta["labels"], func(any) {})
+	edits = append(edits, func() { meta["annotations"] = map[string]any{"example.org/note": vary("a")} }, func() { delete(meta, "annotations") })
+	for _, key := range slices.Sorted(maps.Keys(content)) {
+		if !slices.Contains([]string{"apiVersion", "kind", "metadata", "status"}, key) {
+			walk(content[key], func(to any) { content[key] = to })
+		}
+	}
+	edits[random.IntN(len(edits))]()
+}
+
+// writable returns what a user can write of an object.
+func writable(o *unstructured.Unstructured) map[string]any {
+	fields := maps.Clone(o.Object)
+	fields["metadata"], fields["status"] = []any{o.GetLabels(), o.GetAnnotations()["example.org/note"]}, nil
+	return fields
+}
+
+// roundTrip is a run of the test.
+type roundTrip struct {
+	client.Client
+	random  *rand.Rand
+	planner writeback.Planner
+	edits   int
+	refused []string
+	wrong   []string
+}
+
+// create applies the one object of a repository, as kustomize gives it.
+func (r *roundTrip) create(ctx context.Context, files rendertest.Files, suffix string, opts ...client.ApplyOption) (*unstructured.Unstructured, error) {
+	built, err := files.Kustomize("apps")
+	if err != nil {
+		return nil, err
+	}
+	built[0].SetName(built[0].GetName() + suffix)
+	return built[0], r.Apply(ctx, client.ApplyConfigurationFromUnstructured(built[0]), append(opts, client.FieldOwner("kustomize-controller"))...)
+}
+
+// play edits an object again and again. The edits are dry runs of its whole state, so no controller interferes.
+func (r *roundTrip) play(ctx context.Context, files rendertest.Files, live *unstructured.Unstructured) {
+	for valid, tries := 0, 0; valid < editsInARow && tries < 200; tries++ {
+		edited := live.DeepCopy()
+		randomEdit(r.random, edited.Object)
+		err := r.Update(ctx, edited, client.DryRunAll, client.FieldValidation("Strict"))
+		if apierrors.IsConflict(err) { // a controller has written its status
+			stored := live.DeepCopy()
+			Expect(r.Get(ctx, client.ObjectKeyFromObject(live), stored)).To(Succeed())
+			live.SetResourceVersion(stored.GetResourceVersion())
+			edited.SetResourceVersion(stored.GetResourceVersion())
+			err = r.Update(ctx, edited, client.DryRunAll, client.FieldValidation("Strict"))
+		}
+		if apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsConflict(err) || cmp.Equal(writable(live), writable(edited)) {
+			continue
+		}
+		Expect(err).NotTo(HaveOccurred())
+		valid, r.edits = valid+1, r.edits+1
+		candidate, _ := capture.Consider(capture.Seen{Old: live, New: edited})
+		edit, _ := capture.Decide(candidate, nil)
+		plan, err := r.planner.Plan("apps", writeback.Reading{}, files.In("apps"), nil, []writeback.Intent{edit.Intent})
+		Expect(err).NotTo(HaveOccurred())
+		if len(plan.Refused) > 0 {
+			r.refused = append(r.refused, fmt.Sprintf("%s %s: %s", live.GetKind(), live.GetName(), plan.Refused[0].Reason))
+			continue
+		}
+		next := files.Commit(plan.Files)
+		fresh, err := r.create(ctx, next, "-fresh", client.DryRunAll)
+		if err == nil && !cmp.Equal(writable(edited), writable(fresh)) {
+			err = errors.New(cmp.Diff(writable(edited), writable(fresh)))
+		}
+		if err != nil {
+			r.wrong = append(r.wrong, fmt.Sprintf("%s %s, edit %v:\n%v", live.GetKind(), live.GetName(), edit.Intent.Changes, err))
+			continue
+		}
+		files, live = next, edited
+	}
+}
+
+var _ = It("A random edit comes back from Git as the API server had it, or is refused", Label("roundtrip"), func(ctx SpecContext) {
+	all, err := os.ReadFile("testdata/roundtrip.yaml")
+	Expect(err).NotTo(HaveOccurred())
+	Expect(world.CreateNamespace(ctx, "roundtrip")).To(Succeed())
+	r := roundTrip{Client: admin(), random: rand.New(rand.NewPCG(*roundTripSeed, 0)), planner: writeback.NewPlanner(100, kustomize.Build)}
+	var plays []func()
+	for text := range strings.SplitSeq(string(all), "---\n") {
+		text += "metadata:\n  name: app\n  namespace: roundtrip\n  labels: {team: a}\n"
+		for _, files := range []rendertest.Files{
+			{"apps/app.yaml": text, "apps/kustomization.yaml": "resources: [app.yaml]\n"},
+			{"base/app.yaml": text, "base/kustomization.yaml": "resources: [app.yaml]\n",
+				"apps/kustomization.yaml": "namePrefix: overlay-\nresources: [../base]\nimages: [{name: shop/web, newTag: 1.2.3}]\n"},
+		} {
+			live, err := r.create(ctx, files, "")
+			Expect(err).NotTo(HaveOccurred())
+			DeferCleanup(func(ctx SpecContext) error { return r.Delete(ctx, live) })
+			plays = append(plays, func() { r.play(ctx, files, live) })
+		}
+	}
+	for r.edits < *roundTrips {
+		for _, play := range plays {
+			play()
+		}
+		GinkgoWriter.Printf("%d of %d edits\n", r.edits, *roundTrips)
+	}
+	GinkgoWriter.Println(strings.Join(slices.Concat(r.refused, r.wrong), "\n"))
+	AddReportEntry("round trip", fmt.Sprintf("%d edits, %d refused, %d wrong", r.edits, len(r.refused), len(r.wrong)))
+	Expect(len(r.wrong)).To(BeZero())
+	Expect(len(r.refused)).To(BeNumerically("<", r.edits/50))
+}, NodeTimeout(30*time.Minute))
