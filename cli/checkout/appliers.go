@@ -206,11 +206,18 @@ func ofApplication(at place, app *argocd.Application) applier {
 }
 
 // isHere reports whether an applier applies this checkout. A fork has another URL, so its folder decides. Each repository
-// has a root, so that counts only with the URL of an applier of another folder, or if no other URL is known.
+// has a root, so that counts only with the URL that most appliers of other folders have.
 func (d Disk) isHere(a applier, all []applier) bool {
 	if a.settings.From != "." || a.url == "" {
 		return d.has(a.settings.From)
 	}
-	here := slices.DeleteFunc(slices.Clone(all), func(other applier) bool { return other.settings.From == "." || !d.has(other.settings.From) })
-	return len(here) == 0 || slices.ContainsFunc(here, func(other applier) bool { return repourl.Same(a.url, other.url) })
+	uses, most := map[string]int{}, 0
+	for _, other := range all {
+		if key, _ := repourl.Key(other.url); other.settings.From != "." && d.has(other.settings.From) {
+			uses[key]++
+			most = max(most, uses[key])
+		}
+	}
+	key, _ := repourl.Key(a.url)
+	return uses[key] == most
 }

@@ -34,7 +34,7 @@ func write(t *testing.T, files map[string]string) string {
 
 func TestCheckSaysOfEachObjectWhetherItsEditsCanBeWritten(t *testing.T) {
 	dir := write(t, map[string]string{
-		"kustomization.yaml": "resources: [web.yaml, app/]\nimages: [{name: web, newTag: '2'}]\n",
+		"kustomization.yaml": "resources: [web.yaml, app/, template.yaml]\nimages: [{name: web, newTag: '2'}]\n",
 		"web.yaml":           "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: 'web:1'}]}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: key}\n",
 		"old.yaml":           "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: old}\n",
 		"template.yaml":      "{{ if .x }}\nkind: X\n",
@@ -46,14 +46,13 @@ func TestCheckSaysOfEachObjectWhetherItsEditsCanBeWritten(t *testing.T) {
 	if code := Run(t.Context(), []string{"check", dir}, nil, &out, &errs); code != exitDone {
 		t.Fatalf("exit code %d: %s", code, errs.String())
 	}
-	want := `app/settings.yaml: ConfigMap settings: yes
-old.yaml: ConfigMap old: no: old.yaml is not applied, because kustomization.yaml does not list it; add it to resources there
-template.yaml: no: it cannot be read: `
+	want := `template.yaml: no: template.yaml cannot be read: `
 	got := strings.ReplaceAll(out.String(), dir+"/", "")
 	if !strings.HasPrefix(got, want) || !strings.HasSuffix(got, `
-web.yaml: Pod web: yes, except spec.containers[web].image (images in kustomization.yaml sets it)
+app/settings.yaml: ConfigMap settings: yes
+web.yaml: Pod web: yes
 web.yaml: Secret key: no: a Secret is never written unencrypted
-live edits of 2 of 5 objects can be written
+live edits of 2 of 3 objects can be written
 `) {
 		t.Errorf("%s", got)
 	}
@@ -69,15 +68,17 @@ func TestTheExampleInTheDocumentationIsTrue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(page), "$ bin/holdfast check clusters/production/team-a\n")
+	_, rest, _ := strings.Cut(string(page), "$ bin/holdfast check\n")
 	want, _, _ := strings.Cut(rest, "```")
 	t.Chdir(write(t, map[string]string{
-		"clusters/production/team-a/kustomization.yaml": "namespace: team-a\nresources: [settings.yaml, web.yaml]\nimages: [{name: web, newTag: '2'}]\n",
-		"clusters/production/team-a/settings.yaml":      "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n",
-		"clusters/production/team-a/web.yaml":           "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {template: {spec: {containers: [{name: web, image: 'web:1'}]}}}\n",
+		"clusters/shop.yaml":      fluxKustomization("shop", "path: ./prod, images: [{name: web, newTag: v2}]"),
+		"prod/kustomization.yaml": "namespace: shop\nresources: [../base, login.yaml]\n",
+		"prod/login.yaml":         "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\n",
+		"base/kustomization.yaml": "resources: [web.yaml]\n",
+		"base/web.yaml":           "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n---\napiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: web}]}\n",
 	}))
 	var out, errs bytes.Buffer
-	code := Run(t.Context(), []string{"check", "clusters/production/team-a"}, nil, &out, &errs)
+	code := Run(t.Context(), []string{"check"}, nil, &out, &errs)
 	if diff := cmp.Diff(want, out.String()); code != exitDone || diff != "" {
 		t.Errorf("exit code %d: %s\n-want +got:\n%s", code, errs.String(), diff)
 	}
@@ -104,7 +105,7 @@ func TestCheckKnowsTheFoldersThatPeopleHave(t *testing.T) {
 		{"an overlay", map[string]string{
 			"here/kustomization.yaml": "resources: [../base/shop, extra.yaml]\npatches: [{path: values.yaml, target: {kind: HelmRelease}}]", "here/values.yaml": object("HelmRelease", "shop"), "here/extra.yaml": object("Alert", "shop"),
 			"base/shop/kustomization.yaml": "resources: [release.yaml]", "base/shop/release.yaml": object("HelmRelease", "shop"), "base/unused.yaml": object("Alert", "unused"),
-		}, []string{"release.yaml: HelmRelease shop: no: its document is in base/shop/release.yaml, which is outside the folder of the GitTarget", "extra.yaml: Alert shop: yes", "values.yaml: HelmRelease shop: no: here/values.yaml is not applied alone: it is a patch in here/kustomization.yaml, and edits are not written to patches"}},
+		}, []string{"release.yaml: HelmRelease shop: yes", "extra.yaml: Alert shop: yes"}},
 		{"tenants", map[string]string{
 			"kustomization.yaml": "resources: [dev, ops]", "dev/kustomization.yaml": "namespace: dev\nresources: [rbac.yaml]", "dev/rbac.yaml": object("RoleBinding", "dev"),
 			"ops/kustomization.yaml": "namespace: ops\nresources: [rbac.yaml]", "ops/rbac.yaml": object("RoleBinding", "ops"),
@@ -115,15 +116,17 @@ func TestCheckKnowsTheFoldersThatPeopleHave(t *testing.T) {
 		{"plain manifests", map[string]string{"web.yaml": web, "README.md": "# Shop", "svc.yml": object("Service", "web")},
 			[]string{"svc.yml: Service web: yes", "web.yaml: apps/Deployment web: yes"}},
 		{"a prefix", map[string]string{"kustomization.yaml": "namePrefix: prod-\nresources: [web.yaml]", "web.yaml": web},
-			[]string{"web.yaml: apps/Deployment web: no: kustomization.yaml has namePrefix, which Holdfast does not support; edit the object in Git"}},
+			[]string{"web.yaml: apps/Deployment prod-web: yes"}},
 		{"images and a generator", map[string]string{"kustomization.yaml": "resources: [web.yaml]\nimages: [{name: web, newTag: v3}]\nconfigMapGenerator: [{name: app, files: [app.conf]}]", "app.conf": "a=b", "web.yaml": web},
-			[]string{"web.yaml: apps/Deployment web: yes, except spec.template.spec.containers[web].image (images in kustomization.yaml sets it)"}},
+			[]string{"kustomization.yaml: ConfigMap app-f86mbbmdhb: yes", "web.yaml: apps/Deployment web: yes"}},
 		{"secrets for SOPS", map[string]string{"db.yaml": object("Database", "db") + "sops:\n  mac: ENC[x]\n", "web.yaml": web},
 			[]string{"db.yaml: Database db: no: db.yaml is encrypted by SOPS; edit it with sops", "web.yaml: apps/Deployment web: yes"}},
 		{"several objects in one file", map[string]string{"all.yaml": web + "---\n" + object("Service", "web") + "---\n" + object("Ingress", "web")},
 			[]string{"all.yaml: apps/Deployment web: yes", "all.yaml: Ingress web: yes", "all.yaml: Service web: yes"}},
 		{"a List", map[string]string{"list.yaml": "apiVersion: v1\nkind: List\nitems:\n- {apiVersion: v1, kind: Service, metadata: {name: web}}\n"},
-			[]string{"list.yaml: Service web: no: it is an item of a List in list.yaml; give it a document of its own"}},
+			[]string{"list.yaml: Service web: yes"}},
+		{"a chart", map[string]string{"here/Chart.yaml": "name: shop", "here/templates/web.yaml": web},
+			[]string{"values.yaml: no: here is a Helm chart; change here/values.yaml, or the chart's templates"}},
 		{"a component", map[string]string{"kustomization.yaml": "resources: [web.yaml]\ncomponents: [debug]", "web.yaml": web,
 			"debug/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [shell.yaml]", "debug/shell.yaml": strings.ReplaceAll(web, "web", "shell")},
 			[]string{"shell.yaml: apps/Deployment shell: yes", "web.yaml: apps/Deployment web: yes"}},

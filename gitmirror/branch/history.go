@@ -37,6 +37,7 @@ type History struct {
 type madeCommit struct {
 	target  types.NamespacedName
 	objects []object.Identity
+	more    bool // it changes other objects too
 }
 
 type digestKey struct{ commit, folder, components string }
@@ -57,8 +58,8 @@ func NewHistory() *History {
 }
 
 // record notes that a commit has the edits of w.
-func (h *History) record(commit string, w Write) {
-	c := madeCommit{target: w.Target}
+func (h *History) record(commit string, w Write, more bool) {
+	c := madeCommit{target: w.Target, more: more}
 	for _, in := range w.Intents {
 		c.objects = append(c.objects, in.Object)
 	}
@@ -91,7 +92,7 @@ func (h *History) Edited(v View, targets []types.NamespacedName, from, to string
 		if err != nil || parent == "" {
 			break
 		}
-		if c, ok := h.made.Get(to); ok && slices.Contains(targets, c.target) {
+		if c, ok := h.made.Get(to); ok && !c.more && slices.Contains(targets, c.target) {
 			objects = append(objects, c.objects...)
 		} else if !h.Same(v, parent, to) {
 			break

@@ -140,7 +140,6 @@ func (p *performer) commit(ctx context.Context, e Commit) Event {
 		}
 		if d.Commit != "" {
 			parent = d.Commit
-			p.history.record(d.Commit, w)
 		}
 		stuck[w.Target.String()] = d.Err != nil
 		deletions[w.Target] = deletions[w.Target].plus(d.Deletions)
@@ -200,6 +199,7 @@ func (p *performer) commitOne(parent, tip string, w Write, signer gitstore.Signe
 	}
 	d.Commit = made.Hash
 	p.made[made.Hash] = made
+	p.history.record(made.Hash, w, plan.Rehashed)
 	return d, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -102,7 +103,7 @@ func (e *Edits) Saw(c Candidate, now time.Time) (turned bool) {
 		case k.gone && (c.intent.Gone || !byApplier):
 			turned = turned || !k.undone.IsZero()
 			return true
-		case !k.gone && !c.intent.Gone && k.change.In(c.intent.Whole):
+		case !k.gone && !c.intent.Gone && isLive(k.change, c.intent.Whole, byApplier):
 			turned = turned || !k.undone.IsZero()
 			k.undone = time.Time{}
 			return false
@@ -131,6 +132,23 @@ func (e *Edits) Saw(c Candidate, now time.Time) (turned bool) {
 	}
 	e.kept = e.kept[max(0, len(e.kept)-maxEdits):]
 	return turned
+}
+
+// isLive reports whether an object has a change. An applier may give a generated name in it another hash.
+func isLive(c object.Change, live map[string]any, byApplier bool) bool {
+	stems := func(value any) any {
+		return object.MapLeaves(nil, value, func(l object.Leaf, value any) any {
+			if stem, hashed := render.Stem(l.Text); hashed {
+				return stem
+			}
+			return value
+		})
+	}
+	if has := c.In(live); has || !byApplier {
+		return has
+	}
+	c.Old, c.Value = stems(c.Old), stems(c.Value)
+	return c.In(object.MapOf(stems(live)))
 }
 
 // Forget drops what Saw has remembered of c at c.Seen, because it is no edit.

@@ -35,6 +35,9 @@ type Result struct {
 	Created []object.Identity // those of Written that had no document
 	Removed []object.Identity // those of Written whose document is removed
 	Refused []Refusal
+
+	// Rehashed reports whether a generated object gets another name. Then the commit says more than is live.
+	Rehashed bool
 }
 
 // rejoin returns intents in which an object that was deleted and then made again is one that was changed. Of one that was made and then

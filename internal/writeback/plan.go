@@ -115,6 +115,9 @@ func (p *plan) run(intents []Intent) (Result, error) {
 			result.Removed = append(result.Removed, in.Object)
 		case j.object == nil:
 			result.Created = append(result.Created, in.Object)
+		case j.object.Generated:
+			_, hashed := render.Stem(j.object.Name)
+			result.Rehashed = result.Rehashed || hashed
 		}
 		if !named[in.Object] {
 			named[in.Object], result.Written = true, append(result.Written, in.Object)

@@ -2,75 +2,93 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"strings"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 	"github.com/holdfast-gitops/holdfast/test/bench/stats"
 )
 
-// folders compares the plan of an edit in a large folder with a kustomization.yaml with that in a small one.
-func (b *bench) folders(context.Context) error {
-	took := map[int]stats.Sample{}
-	index := writeback.NewPlanner(10_000, kustomize.Build)
-	rounds := b.roundsOr(50)
-	for round := range rounds + 1 {
-		for _, n := range []int{100, 1000} {
-			files := manyApps(n)
-			begin := time.Now()
-			if err := scaleIn(index, files, 2+round); err != nil {
-				return err
+// folders compares the plan of a commit in an overlay with a build of that overlay by kubectl.
+func (b *bench) folders(ctx context.Context) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	planner := writeback.NewPlanner(10_000, kustomize.Isolated(ctx, self))
+	for _, n := range []int{100, 1000} {
+		for _, layout := range []struct{ name, field string }{{"images", ""}, {"images and a prefix", "namePrefix: p-\n"}} {
+			files := manyApps(n, layout.field)
+			var plans, builds stats.Sample
+			for round := range b.roundsOr(3) + 1 {
+				begin := time.Now()
+				if files, err = scaleIn(planner, files, layout.field != "", 2+round); err != nil {
+					return err
+				}
+				plan := time.Since(begin)
+				build, err := b.kustomize(ctx, files)
+				if err != nil {
+					return err
+				}
+				if round > 0 { // the first also builds the commit before it
+					plans, builds = append(plans, plan), append(builds, build)
+				}
 			}
-			if round > 0 {
-				took[n] = append(took[n], time.Since(begin))
-			}
+			b.table.add(compare(fmt.Sprintf("10 edits in an overlay of %d objects with %s", n, layout.name), named{"plan", plans}, named{"kubectl kustomize", builds}, 1.3))
 		}
 	}
-	b.table.add(compare("edit in a folder with images in its kustomization.yaml", named{"1,000 documents", took[1000]}, named{"100", took[100]}, 1.5))
 	return nil
 }
 
-// texts are the files of a folder.
-type texts map[string]string
-
-func (t texts) Files() ([]render.File, error) {
-	var files []render.File
-	for path := range t {
-		files = append(files, render.File{Path: path, Hash: path + t["size"]})
-	}
-	return files, nil
-}
-
-func (t texts) Below(string) ([]render.File, error) { return nil, nil }
-
-func (t texts) Read(path string) ([]byte, error) { return []byte(t[path]), nil }
-
-// manyApps returns a folder with n Deployments.
-func manyApps(n int) texts {
-	files := texts{"size": fmt.Sprint(n)}
-	var list strings.Builder
+// manyApps returns a base with n Deployments, and the overlay prod with one more field.
+func manyApps(n int, field string) rendertest.Files {
+	files := rendertest.Files{"base/kustomization.yaml": "resources:\n", "prod/kustomization.yaml": field + "resources: [../base]\nimages: [{name: web, newTag: v2}]\n"}
 	for i := range n {
-		name := fmt.Sprintf("app-%d", i)
-		files[name+".yaml"] = fmt.Sprintf("apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: %s\nspec:\n  replicas: 1\n", name)
-		fmt.Fprintf(&list, "- %s.yaml\n", name)
+		name := fmt.Sprint("app-", i)
+		files["base/"+name+".yaml"] = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: " + name + "}\nspec: {replicas: 1, template: {spec: {containers: [{name: web, image: web}]}}}\n"
+		files["base/kustomization.yaml"] += "- " + name + ".yaml\n"
 	}
-	files["kustomization.yaml"] = "images: [{name: web, newTag: '2'}]\nresources:\n" + list.String()
 	return files
 }
 
-// scaleIn plans an edit of one Deployment.
-func scaleIn(index *writeback.Planner, files texts, replicas int) error {
-	edit := writeback.Intent{
-		Object:  object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: "app-7"},
-		Changes: []object.Change{{Path: object.Path{{Key: "spec"}, {Key: "replicas"}}, Value: replicas}},
+// scaleIn commits an edit of ten Deployments.
+func scaleIn(planner writeback.Planner, files rendertest.Files, prefixed bool, replicas int) (rendertest.Files, error) {
+	var edits []writeback.Intent
+	for i := range 10 {
+		id := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: fmt.Sprint("app-", i+replicas)}
+		if prefixed {
+			id.Name = "p-" + id.Name
+		}
+		edits = append(edits, writeback.Intent{Object: id, Changes: []object.Change{{Path: object.Path{{Key: "spec"}, {Key: "replicas"}}, Value: replicas}}})
 	}
-	plan, err := index.Plan(".", writeback.Reading{}, files, nil, []writeback.Intent{edit})
-	if err == nil && len(plan.Written) != 1 {
-		err = fmt.Errorf("the edit was not written: %+v", plan.Refused)
+	plan, err := planner.Plan("prod", writeback.Reading{}, files.In("prod"), nil, edits)
+	if err == nil && len(plan.Written) != len(edits) {
+		err = fmt.Errorf("an edit was not written: %+v", plan.Refused)
 	}
-	return err
+	return files.Commit(plan.Files), err
+}
+
+// kustomize returns how long kubectl takes to build the overlay.
+func (b *bench) kustomize(ctx context.Context, files rendertest.Files) (time.Duration, error) {
+	dir, err := os.MkdirTemp("", "overlay")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(dir)
+	for name, text := range files {
+		file := filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600)); err != nil {
+			return 0, err
+		}
+	}
+	begin := time.Now()
+	err = exec.CommandContext(ctx, b.world.KubectlPath(), "kustomize", filepath.Join(dir, "prod")).Run()
+	return time.Since(begin), err
 }

@@ -43,7 +43,7 @@ func (s *story) tell() error {
 	if s.argocd {
 		interfere = s.sync
 	}
-	for _, tell := range []func() error{s.furnish, s.begin, s.hold, s.scale, s.applied, s.push, interfere, s.save} {
+	for _, tell := range []func() error{s.furnish, s.begin, s.hold, s.scale, s.applied, s.push, interfere, s.save, s.overlay} {
 		if err := tell(); err != nil {
 			return err
 		}

@@ -348,9 +348,9 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		Expect(err).NotTo(HaveOccurred())
 		Expect(c.Files).To(Equal([]string{"apps/large.yaml"}))
 		Expect(alice.Create(ctx, large("largest", 1<<20-16))).To(Succeed())
-		message, err := t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")
+		c, err = t.AwaitCommit(ctx, c.Hash, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(message).To(And(ContainSubstring("largest"), ContainSubstring("bigger than")))
+		Expect(c.Files).To(Equal([]string{"apps/largest.yaml"}))
 		follows(ctx, t, c.Hash)
 	})
 

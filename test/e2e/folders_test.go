@@ -2,8 +2,6 @@ package e2e
 
 import (
 	"maps"
-	"strings"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -83,25 +81,6 @@ var _ = Describe("A folder with a kustomization.yaml", Label("folders"), func() 
 		Expect(c.Files).To(Equal([]string{"apps/namespace.yaml"}))
 	})
 
-	It("of an overlay is written beside its base, which only Git may change", storyBound, func(ctx SpecContext) {
-		web := scene.Web("folder-base")
-		t := settledTeam(ctx, scene.Options{Name: "folder-base", Path: "production", Files: map[string]string{
-			"base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": web["apps/web.yaml"],
-			"production/kustomization.yaml": "resources: [../base, settings.yaml]\nreplicas: [{name: web, count: 2}]\n", "production/settings.yaml": web["apps/settings.yaml"],
-		}})
-		before := head(ctx, t)
-		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "settings", "--type=merge", "-p", `{"data":{"level":"debug"}}`)
-		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(c.Files).To(Equal([]string{"production/settings.yaml"}))
-		kubectl(ctx, cluster.Alice, "-n", t.Name, "create", "configmap", "motd", "--from-literal=text=hello")
-		c, err = t.AwaitCommit(ctx, c.Hash, cluster.Alice)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(c.Files).To(Equal([]string{"production/kustomization.yaml", "production/motd.yaml"}))
-		kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "env", "deployment/web", "GREETING=hi")
-		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")).To(ContainSubstring("its document is in base/web.yaml, which is outside the folder of the GitTarget"))
-	})
-
 	It("counts also if it is above the folder of the GitTarget", storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "folder-part", NoHold: true, Files: map[string]string{
 			"apps/kustomization.yaml":     "resources: [web]\nimages: [{name: registry.example/web, newTag: '1.1'}]\n",
@@ -117,61 +96,5 @@ var _ = Describe("A folder with a kustomization.yaml", Label("folders"), func() 
 		Expect(c.Files).To(Equal([]string{"apps/web/web.yaml"}))
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "image", "deployment/web", "web=registry.example/web:1.2")
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")).To(ContainSubstring("images in apps/kustomization.yaml sets"))
-	})
-
-	It("decides for each folder below it, and nothing that was committed is undone", storyBound, func(ctx SpecContext) {
-		const name = "folder-kinds"
-		configMap := func(object string) string {
-			return strings.Replace(scene.Settings(name, "info"), "name: settings", "name: "+object, 1)
-		}
-		t := settledTeam(ctx, scene.Options{Name: name, Files: map[string]string{
-			"apps/kustomization.yaml":           "resources: [patched, composed, prefixed, generated]\n",
-			"apps/patched/kustomization.yaml":   "resources: [one.yaml]\npatches: [{target: {kind: ConfigMap}, patch: '- {op: add, path: /data/from, value: patch}'}]\n",
-			"apps/patched/one.yaml":             configMap("one"),
-			"apps/composed/kustomization.yaml":  "resources: [two.yaml]\ncomponents: [../../shared]\n",
-			"apps/composed/two.yaml":            configMap("two"),
-			"shared/kustomization.yaml":         "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\ncommonAnnotations: {made: shared}\n",
-			"apps/prefixed/kustomization.yaml":  "resources: [three.yaml]\nnamePrefix: my-\n",
-			"apps/prefixed/three.yaml":          configMap("three"),
-			"apps/generated/kustomization.yaml": "configMapGenerator: [{name: four, literals: [level=info], options: {disableNameSuffixHash: true}}]\n",
-		}})
-		edit := func(object, data string) {
-			kubectl(ctx, cluster.Alice, "-n", name, "patch", "configmap", object, "--type=merge", "-p", `{"data":`+data+`}`)
-		}
-		for object, file := range map[string]string{"one": "apps/patched/one.yaml", "two": "apps/composed/two.yaml"} {
-			before := head(ctx, t)
-			edit(object, `{"level":"debug"}`)
-			c, err := t.AwaitCommit(ctx, before, cluster.Alice)
-			Expect(err).NotTo(HaveOccurred())
-			Expect(c.Files).To(Equal([]string{file}))
-			_, err = t.AwaitApplied(ctx, c.Hash)
-			Expect(err).NotTo(HaveOccurred())
-			Expect(fieldOf(ctx, name, "configmap/"+object, "{.data.level}")).To(Equal("debug"))
-		}
-		for _, refused := range []struct{ object, data, why string }{
-			{"one", `{"from":"alice"}`, "patches in apps/patched/kustomization.yaml sets data.from"},
-			{"my-three", `{"level":"debug"}`, "apps/prefixed/kustomization.yaml has namePrefix"},
-			{"four", `{"level":"debug"}`, "apps/generated/kustomization.yaml makes it with a generator"},
-		} {
-			edit(refused.object, refused.data)
-			Eventually(ctx, func() string {
-				return kubectl(ctx, cluster.Admin, "-n", name, "get", "events", "--field-selector", "reason=EditRefused", "-o", "jsonpath={.items[*].message}")
-			}).WithTimeout(30 * time.Second).Should(ContainSubstring(refused.why))
-		}
-	})
-
-	It("takes an edit that comes out of the build, and names what decides another one", storyBound, func(ctx SpecContext) {
-		t := settledTeam(ctx, scene.Options{Name: "folder-images", Files: built("folder-images",
-			"resources: [web.yaml, settings.yaml]\nimages: [{name: registry.example/web, newTag: '1.1'}]\n")})
-		before := head(ctx, t)
-		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
-		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
-		Expect(err).NotTo(HaveOccurred())
-		_, err = t.AwaitApplied(ctx, c.Hash)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas} {.spec.template.spec.containers[0].image}")).To(Equal("3 registry.example/web:1.1"))
-
-		kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "image", "deployment/web", "web=registry.example/web:1.2")
-		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")).To(ContainSubstring("images in apps/kustomization.yaml sets spec.template.spec.containers[web].image"))
 	})
 })

@@ -202,6 +202,12 @@ rules:
     - kustomizations
     verbs:
     - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - gitrepositories
+    verbs:
+    - get
 # ==== gitmirror/clusterrolebinding-reads.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
