@@ -24,6 +24,11 @@ func KeepDefaults(before, edited, live map[string]any) {
 			}
 			return []any{"Ingress", "Egress"}
 		})
+	case "apps/StatefulSet": // only a strategy without a type gets a partition
+		at := Path{{Key: "spec"}, {Key: "updateStrategy"}, {Key: "type"}}
+		if kind, set := Lookup(live, at); set && !Has(edited, at) && !Has(live, at[:2].With(Step{Key: "rollingUpdate"})) {
+			_, _ = Apply(edited, Change{Path: at, Value: kind}) // the API server has accepted the document
+		}
 	case "/Service":
 		keep(Path{{Key: "spec"}}, "ipFamilyPolicy", func(spec map[string]any) any {
 			if spec["clusterIP"] == "None" && empty(spec["selector"]) {

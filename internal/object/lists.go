@@ -104,6 +104,13 @@ func pairApplied(p Path, live, doc []any, edited func(i int) bool) pairing {
 			ps[f.i] = f.j
 		}
 	}
+	for i := range ps { // equal elements keep their order
+		for later := i + 1; later < len(ps); later++ {
+			if ps[later] >= 0 && ps[later] < ps[i] && SameMeaning(p, live[i], live[later]) {
+				ps[i], ps[later] = ps[later], ps[i]
+			}
+		}
+	}
 	return ps
 }
 
@@ -208,4 +215,16 @@ func RemovesElements(c Change) (Change, bool) {
 	}
 	c.Value = rest
 	return c, true
+}
+
+// RepeatsKey reports whether c gives two elements of a list the same keys. The API server accepts that in an update, but not
+// in a server-side apply.
+func (c Change) RepeatsKey() bool {
+	elements := MapsOf(c.Value)
+	for i, element := range elements {
+		if slices.ContainsFunc(elements[:i], func(other map[string]any) bool { return sameKeys(c.Path, c.Keys, element, other) }) {
+			return true
+		}
+	}
+	return false
 }

@@ -43,3 +43,11 @@ func TestAMergeLosesNothingThatWasAdded(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEditOfOneOfTwoEqualElementsStaysInItsPlace(t *testing.T) {
+	live, terse, edited := fields{"port": 80, "protocol": "TCP"}, fields{"port": 80}, fields{"port": 81, "protocol": "TCP"}
+	got, _ := Merge(Change{Old: []any{live, live}, Value: []any{edited, live}}, []any{terse, terse})
+	if !SameValue(got, []any{fields{"port": 81}, terse}) {
+		t.Error(got)
+	}
+}

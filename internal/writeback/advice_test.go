@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/objecttest"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
@@ -27,6 +28,7 @@ func TestTheAdviceOfARefusalHelps(t *testing.T) {
 		return state{"apps", Reading{Settings: s}, f, intent}
 	}
 	scale, flux := scaleTo(t, 3), render.Settings{Tool: render.Flux, Applier: "the applier"}
+	twice := []any{map[string]any{"name": "A"}, map[string]any{"name": "A"}}
 	large := create("web")
 	large.Whole["data"] = strings.Repeat("x", maxAnnotations)
 	for _, row := range []struct {
@@ -55,6 +57,8 @@ func TestTheAdviceOfARefusalHelps(t *testing.T) {
 		{"directory.recurse to true", in(files{"apps/x/web.yaml": web}, scale, render.Settings{Tool: render.ArgoCD}),
 			func(s *state) { s.Application.Directory = &render.DirectorySource{Recurse: true} }},
 		{"apps/web.yaml may name it by a variable; change it there", in(files{"apps/web.yaml": strings.Replace(web, "web", "${APP}", 1)}, gone(), flux), put("apps/web.yaml", "")},
+		{"remove one", in(files{"apps/web.yaml": web}, Intent{Object: webID, Changes: []object.Change{{Path: objecttest.Path(t, "spec.env"), Keys: []string{"name"}, Value: twice}}}, flux),
+			func(s *state) { s.Changes[0].Value = twice[:1] }},
 		{"ServerSideApply=true", state{"apps", Reading{ClientSide: true}, files{}, large}, func(s *state) { s.ClientSide = false }},
 	} {
 		refused := func() []Refusal {

@@ -3,6 +3,7 @@ package writeback
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
@@ -141,6 +142,9 @@ func (p *plan) edited(j *job) (map[string]any, error) {
 	want, then := object.MapOf(object.Copy(j.have)), p.then(j.object)
 	for _, c := range changes {
 		code, err := NoPlace, fitsVersion(j.have, j.object.Version, j.Object.Version, c)
+		if c.RepeatsKey() && !p.ClientSide {
+			code, err = Unsafe, fmt.Errorf("%s has two elements with the same %s, and each apply would fail; remove one", c.Path, strings.Join(c.Keys, " and "))
+		}
 		if err == nil && p.since != nil {
 			code, err = Overtaken, overtaken(then, j.have, c)
 		}
