@@ -17,11 +17,12 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 )
 
-// Limits of a Receiver in bytes: what one batch counts as at most, because it is read as a stream, and the sum of all
-// batches that are read at the same time.
 const (
-	maxBatchBytes  = 8 << 20
+	// maxFlightBytes bounds the sum of all batches that are read at the same time.
 	maxFlightBytes = 64 << 20
+
+	// maxBatchWeight is the most that one batch adds to that sum. A larger one is never in memory as a whole.
+	maxBatchWeight = 8 << 20
 )
 
 // Receiver answers the POSTs of an API server's audit webhook.
@@ -73,8 +74,8 @@ func (r *Receiver) receive(req *http.Request) (int, error) {
 		return http.StatusUnauthorized, err
 	}
 	size := req.ContentLength
-	if size < 0 || size > maxBatchBytes {
-		size = maxBatchBytes
+	if size < 0 || size > maxBatchWeight {
+		size = maxBatchWeight
 	}
 	defer r.flight.Add(-size)
 	if r.flight.Add(size) > maxFlightBytes {

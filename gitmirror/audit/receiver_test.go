@@ -97,7 +97,7 @@ func TestReceiverRefusesWithA503WhatDoesNotFit(t *testing.T) { // B31, B32
 	r := newReceiver()
 	var bodies []*io.PipeWriter
 	codes := make(chan int)
-	for range maxFlightBytes / maxBatchBytes {
+	for range maxFlightBytes / maxBatchWeight {
 		body, feed := io.Pipe()
 		bodies = append(bodies, feed)
 		go func() { codes <- post(r, body) }()

@@ -59,8 +59,6 @@ func (w *World) apiServer() component {
 		"--service-account-key-file=" + w.pki.file("sa.pub"), "--service-account-signing-key-file=" + w.pki.file("sa.key"),
 		"--audit-policy-file=" + filepath.Join(w.root, "docs", "audit-policy.yaml"), "--audit-webhook-config-file=" + w.path("audit-webhook.kubeconfig"),
 		"--audit-webhook-mode=batch", "--audit-webhook-batch-max-wait=100ms",
-		// Four retries, each 1.5 times as late as the one before: a receiver may be away for about 16 seconds.
-		"--audit-webhook-initial-backoff=2s",
 	}}
 }
 

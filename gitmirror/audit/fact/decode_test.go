@@ -2,6 +2,7 @@ package fact
 
 import (
 	"bytes"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -196,3 +197,27 @@ func FuzzDecodeProvesNothingWithoutAUserAndAUID(f *testing.F) {
 }
 
 func decode(body []byte) ([]Reading, error) { return Decode(bytes.NewReader(body)) }
+
+func TestADeletedCollectionProvesTheDeletionOfEachObject(t *testing.T) {
+	collection := []string{`"patch"`, `"deletecollection"`, `,"name":"web"}`, `}`,
+		`"metadata":{"name":"web","uid":"u1","resourceVersion":"41"}`, `"items":[{"metadata":{"name":"a","uid":"ua"}},{"metadata":{"name":"b","uid":"ub"}}]`}
+	got, err := decode(list(but(t, collection...)))
+	if err != nil || len(got) != 2 || got[0].Key != DeletionOf("ua") || got[1].Key != DeletionOf("ub") || got[1].Deleted.Name != "b" || got[1].Fact.Username != "alice" {
+		t.Errorf("Decode = %+v, %v", got, err)
+	}
+	got, err = decode(list(but(t, append(collection, `[{"op":"replace","path":"/spec/replicas","value":3}]`, `{"dryRun":["All"]}`)...)))
+	if err != nil || got[0].Outcome == Proves {
+		t.Errorf("a dry run: %+v, %v", got, err)
+	}
+}
+
+func TestTheBoundIsThatOfOneEvent(t *testing.T) {
+	of := func(size int) string { return but(t, `"level"`, strings.Repeat(" ", size)+`"level"`) }
+	half := of(MaxEventBytes / 2)
+	if got, err := decode(list(half, half, patched)); err != nil || len(got) != 3 {
+		t.Errorf("a large batch: %d readings, %v", len(got), err)
+	}
+	if got, err := decode(list(patched, of(MaxEventBytes+1<<20))); !errors.Is(err, ErrTooLarge) || len(got) != 1 {
+		t.Errorf("a large event: %d readings before it, %v", len(got), err)
+	}
+}
