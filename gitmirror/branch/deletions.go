@@ -42,6 +42,19 @@ func (t *target) recentDeletions(now time.Time) (sum Deletions) {
 	return sum
 }
 
+// countDeletions remembers the deletions of a settled write. Those that a user has confirmed do not wait any more.
+func (t *target) countDeletions(now time.Time, w *pending) {
+	if len(w.Confirmed) > 0 {
+		t.refused = slices.DeleteFunc(slices.Clone(t.refused), func(r Refused) bool { return r.Gone && slices.Contains(w.Confirmed, r.Object) })
+		for i := range t.deletions {
+			t.deletions[i].Held = 0
+		}
+	}
+	if w.deletions != (Deletions{}) {
+		t.deletions = append(t.deletions, pastDeletions{w.deletions, now})
+	}
+}
+
 // holdDeletions takes the deletions out of a write if they would exceed the limit. removed are the documents that its
 // plan removes.
 func holdDeletions(w Write, removed []object.Identity) (rest []writeback.Intent, held []writeback.Refusal, counted Deletions) {
@@ -57,9 +70,9 @@ func holdDeletions(w Write, removed []object.Identity) (rest []writeback.Intent,
 	}
 	n := w.Recent.Held + len(held)
 	for i := range held {
-		held[i].Reason = fmt.Sprintf("more than %d objects were deleted within %s, and the documents of %d stay until you confirm it. To remove them too, run: "+
+		held[i].Reason = fmt.Sprintf("more than %d objects were deleted within %.0f minutes, and the documents of %d stay until you confirm it. To remove them too, run: "+
 			"kubectl annotate --overwrite gittarget %s -n %s %s=%d-$(date +%%s)",
-			maxRemoved, removalWindow, n, w.Target.Name, w.Target.Namespace, v1alpha1.ConfirmDeletionsAnnotation, n)
+			maxRemoved, removalWindow.Minutes(), n, w.Target.Name, w.Target.Namespace, v1alpha1.ConfirmDeletionsAnnotation, n)
 	}
 	return rest, held, Deletions{Held: len(held)}
 }

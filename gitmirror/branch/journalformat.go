@@ -38,6 +38,7 @@ type storedEdit struct {
 	At           time.Time    `json:"At"`
 	Seen         time.Time    `json:"Seen"`
 	Impersonator string       `json:"Impersonator,omitempty"`
+	Confirmed    bool         `json:"Confirmed,omitempty"`
 }
 
 type storedName struct {
@@ -108,7 +109,7 @@ func storeLine(l line) storedLine {
 	if e := l.Edit; e != nil {
 		out.Edit = &storedEdit{
 			Target: storedName(e.Target), Author: storedAuthor(e.Author), Intent: storeIntent(e.Intent),
-			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator,
+			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator, Confirmed: e.Confirmed,
 		}
 	}
 	if s := l.Save; s != nil {
@@ -155,7 +156,7 @@ func loadLine(text []byte) (line, error) {
 	if e := l.Edit; e != nil {
 		out.Edit = &Edit{
 			Target: types.NamespacedName(e.Target), Author: Author(e.Author), Intent: loadIntent(e.Intent),
-			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator,
+			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator, Confirmed: e.Confirmed,
 		}
 	}
 	if s := l.Save; s != nil {

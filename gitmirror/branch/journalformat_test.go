@@ -75,3 +75,17 @@ func TestAJournalOfANewerVersionIsLeftUntouched(t *testing.T) {
 		t.Errorf("the file is now %q, %v", after, err)
 	}
 }
+
+func TestAJournalKeepsTheConfirmationOfADeletion(t *testing.T) {
+	path, _ := releasedJournal(t, `{"Number":5,"Edit":{"Intent":{"Gone":true},"Confirmed":true}}`+"\n")
+	for range 2 { // opening writes the file anew
+		j, _, err := openJournal(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		j.close()
+		if e := j.waiting[3].Edit; !e.Confirmed {
+			t.Errorf("the edit is %+v", e)
+		}
+	}
+}

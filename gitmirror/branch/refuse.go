@@ -16,9 +16,7 @@ const maxRefused = 1000
 // refuse adds the refusals of a settled write to those that the target reports, one for each object. If an edit reverts all
 // refused changes of its object, the object has no refusal any more. It also counts the write's deletions.
 func (t *target) refuse(now time.Time, w *pending) {
-	if w.deletions != (Deletions{}) {
-		t.deletions = append(t.deletions, pastDeletions{w.deletions, now})
-	}
+	t.countDeletions(now, w)
 	for _, r := range w.refused {
 		kept := make([]Refused, 0, len(t.refused)+1) // readers of snapshots have the old one
 		whole := len(r.Changes) == 0                 // the edit is about the whole object, such as its deletion
