@@ -2,6 +2,7 @@ package capture
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -75,10 +76,9 @@ func editorOf(live *unstructured.Unstructured, field object.Path) (manager strin
 func (e Editors) Leftovers(before, after map[string]any, live *unstructured.Unstructured) (all []Leftover) {
 	var kept []object.Change
 	for _, c := range object.Diff(object.Sanitize(after), object.Sanitize(before)) {
-		for _, c := range object.Keys(c) {
-			if !c.Remove && !object.Has(after, c.Path) && object.Has(live.Object, c.Path) && c.In(live.Object) {
-				kept = append(kept, c)
-			}
+		if !c.Remove && !object.Has(after, c.Path) {
+			left, _ := stillLive(c, live.Object)
+			kept = append(kept, left...)
 		}
 	}
 	kept, _ = Editors{LeftOut: e.LeftOut}.ByManagers(kept, live) // a user may leave a field to an autoscaler on purpose
@@ -88,6 +88,55 @@ func (e Editors) Leftovers(before, after map[string]any, live *unstructured.Unst
 		}
 	}
 	return all
+}
+
+// openMaps are the maps to which users and programs add keys of their own.
+var openMaps = []string{"labels", "annotations", "data", "binaryData"}
+
+// stillLive returns the parts of the value of c that live has, and whether it has all. The keys of labels and the like
+// are parts of their own, so that their removal takes no other key along. A structure, such as a probe, stays whole:
+// it may be invalid without one of its fields.
+func stillLive(c object.Change, live map[string]any) (left []object.Change, all bool) {
+	parts, last := partsOf(c), c.Path[len(c.Path)-1]
+	value, present := object.Lookup(live, c.Path)
+	if !present || len(parts) == 0 && !c.In(live) {
+		return nil, false
+	}
+	all = !slices.Contains(openMaps, last.Key)
+	if list, isList := value.([]any); isList && len(parts) > 0 {
+		all = len(list) == len(parts)
+	}
+	for _, part := range parts {
+		below, whole := stillLive(part, live)
+		left, all = append(left, below...), all && whole
+	}
+	switch {
+	case all, len(parts) == 0:
+		return []object.Change{c}, true
+	case last.Name != "": // a user has changed the element since
+		return nil, false
+	}
+	return left, false
+}
+
+// partsOf returns the keys of the map that c sets, or the elements of its list if they have names.
+func partsOf(c object.Change) (parts []object.Change) {
+	switch value := c.Value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			parts = append(parts, object.Change{Path: c.Path.With(object.Step{Key: key}), Value: value[key]})
+		}
+	case []any:
+		for _, element := range value {
+			fields, _ := element.(map[string]any)
+			name, _ := fields["name"].(string)
+			if name == "" {
+				return nil
+			}
+			parts = append(parts, object.Change{Path: c.Path.With(object.Step{Name: name}), Value: element})
+		}
+	}
+	return parts
 }
 
 // pointerTo returns the JSON pointer to a field that value has.
