@@ -95,6 +95,7 @@ func TestTargetSaysWhatStopsIt(t *testing.T) {
 			v1alpha1.ReasonPathNotAccepted, stalled, "keeps the edits until it can write them"},
 		{"a stream has not listed yet", working(func(s *TargetSeen) { s.Streams[0].Synced = false }),
 			v1alpha1.ReasonProgressing, passing, "deployments.apps"},
+		{"the branch cannot be fetched", working(func(s *TargetSeen) { s.FetchErr = "status 400" }), v1alpha1.ReasonFetchFailed, stalled, "status 400"},
 		{"the repository accepts no commits", working(func(s *TargetSeen) { s.PushErr = "hook says no" }),
 			v1alpha1.ReasonPushFailed, stalled, "hook says no"},
 		{"edits that wait a moment leave it ready", working(func(s *TargetSeen) { s.Pending = 1 }),

@@ -149,3 +149,26 @@ func TestARequestDoesNotWaitForTheEndOfASyncWindow(t *testing.T) {
 		t.Errorf("Applied is %+v", got)
 	}
 }
+
+func TestACommitRequestNamesARefusedEditOfItsAuthor(t *testing.T) {
+	refused := func(author string, ago time.Duration) RequestSeen {
+		return requested(ended(v1alpha1.ReasonNoWindow, "no edit"), func(s *RequestSeen) {
+			s.Target.Status.Refused = []v1alpha1.RefusedEdit{{Author: author, At: metav1.NewTime(noon.Add(-ago))}}
+		})
+	}
+	for _, row := range []struct {
+		says  string
+		seen  RequestSeen
+		named bool
+	}{
+		{"in its commit window", requested(ended(v1alpha1.ReasonCommitted, "1 of the edits cannot be written")), true},
+		{"shortly before", refused("alice", time.Minute), true},
+		{"but no old one", refused("alice", time.Hour), false},
+		{"and none of another user", refused("bob", time.Minute), false},
+	} {
+		st, _ := Request(row.seen)
+		if c := status.Get(st.Conditions, v1alpha1.ConditionEditsAccepted); (c != nil && c.Status == metav1.ConditionFalse) != row.named {
+			t.Errorf("%s: %+v", row.says, c)
+		}
+	}
+}

@@ -126,7 +126,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		seen.Pending, seen.Pushed = state.Pending, state.Pushed
 		seen.PushErr, seen.PathErr, seen.Refused = state.PushErr, cmp.Or(seen.PathErr, state.PathErr), state.Refused
 		if seen.FetchErr = state.FetchErr; state.Unserved {
-			r.Mapper.forget()
+			r.Mapper.forget(seen.Now)
 			retry.RequeueAfter = rereadAfter
 		}
 		seen.Overridden, seen.LeftOut, seen.Withheld = state.Overridden, state.LeftOut, state.Withheld
@@ -168,7 +168,7 @@ func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget
 	if err := r.List(ctx, &rules, client.InNamespace(t.Namespace)); err != nil {
 		return seen, nil, fmt.Errorf("list WatchRules: %w", err)
 	}
-	mapper, err := r.Mapper.get()
+	mapper, err := r.Mapper.get(seen.Now)
 	if err != nil {
 		return seen, nil, err
 	}

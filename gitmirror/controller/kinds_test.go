@@ -234,7 +234,7 @@ func TestARuleMirrorsOtherNamespacesWithTheGrant(t *testing.T) {
 			t.Errorf("%s: watches %q, want %q", row.says, watched, row.want)
 		}
 
-		rules := WatchRuleReconciler{Client: c, Mapper: served(), Clock: testclock.NewFakePassiveClock(noon)}
+		rules := WatchRuleReconciler{Client: c, Mapper: mapperOf(served()), Clock: testclock.NewFakePassiveClock(noon)}
 		if _, err := rules.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(other)}); err != nil {
 			t.Fatal(err)
 		}
@@ -477,5 +477,55 @@ func TestATargetKeepsItsEditsWhileItsProviderIsMissing(t *testing.T) {
 	}
 	if len(m.paused) != 1 || len(m.set)+len(m.removed) != 0 {
 		t.Errorf("paused %v, set %v, removed %v", m.paused, m.set, m.removed)
+	}
+}
+
+func TestTheVersionsOfAResourceAreReadAgain(t *testing.T) {
+	for _, row := range []struct {
+		says     string
+		after    time.Duration
+		unserved bool
+		reads    int
+	}{
+		{"not for each reconcile", 59 * time.Second, false, 1},
+		{"after a minute, because a CRD may have a new one", time.Minute, false, 2},
+		{"soon if the watched one is gone", 2 * time.Second, true, 2},
+		{"not in a hot loop", time.Second, true, 1},
+	} {
+		_, objs := complete()
+		reads, now := 0, testclock.NewFakePassiveClock(noon)
+		r := GitTargetReconciler{
+			Client: holding(t, objs...), Clock: now, Mirror: &fakeMirror{states: map[string]mirror.State{"web": {Unserved: row.unserved}}},
+			Mapper: &Mapper{New: func() (meta.RESTMapper, error) { reads++; return served(), nil }},
+		}
+		for range 3 {
+			if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
+				t.Fatal(err)
+			}
+			now.SetTime(noon.Add(row.after))
+		}
+		if reads != row.reads {
+			t.Errorf("%s: %d reads", row.says, reads)
+		}
+	}
+}
+
+// unreadable is an API server that does not answer.
+type unreadable struct{ client.Reader }
+
+func (unreadable) Get(context.Context, client.ObjectKey, client.Object, ...client.GetOption) error {
+	return context.DeadlineExceeded
+}
+
+func TestEditsWaitWhileTheApplierCannotBeRead(t *testing.T) {
+	_, objs := complete()
+	objs = append(objs, &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Status: v1alpha1.TriggerStatus{
+		Source: &v1alpha1.TriggerSource{URL: "https://git.example/shop.git", Branch: "main", Path: "apps"},
+	}})
+	m := &fakeMirror{}
+	r := GitTargetReconciler{Client: holding(t, objs...), Live: unreadable{}, Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop})
+	if err != nil || result.RequeueAfter == 0 || len(m.set) != 1 || !m.set[0].Suspended || !m.set[0].Unheld {
+		t.Errorf("set %+v, %+v, %v", m.set, result, err)
 	}
 }

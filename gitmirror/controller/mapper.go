@@ -7,11 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 )
 
-// mapperLasts is the least time between two renewals of a Mapper.
-const mapperLasts = 2 * time.Second
-
-// Mapper knows the resources of the cluster. The mapper of controller-runtime learns new ones, but never forgets a
-// version that the cluster has stopped serving.
+// Mapper knows the resources of the cluster. The mapper of controller-runtime learns new ones, but never notices
+// that a known resource has gained or lost a version. So it is renewed once a minute.
 type Mapper struct {
 	// New returns a mapper that knows nothing yet.
 	New func() (meta.RESTMapper, error)
@@ -21,21 +18,21 @@ type Mapper struct {
 	made    time.Time
 }
 
-func (m *Mapper) get() (_ meta.RESTMapper, err error) {
+func (m *Mapper) get(now time.Time) (_ meta.RESTMapper, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.current == nil {
+	if m.current == nil || now.Sub(m.made) >= recheck {
 		m.current, err = m.New()
-		m.made = time.Now()
+		m.made = now
 	}
 	return m.current, err
 }
 
-// forget has the resources read again.
-func (m *Mapper) forget() {
+// forget has the resources read again, unless that has just happened.
+func (m *Mapper) forget(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if time.Since(m.made) >= mapperLasts {
+	if now.Sub(m.made) >= rereadAfter {
 		m.current = nil
 	}
 }

@@ -524,3 +524,29 @@ func TestARefusedEditIsPutBackWhereItsTargetSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestAPendingRepairSurvivesARestart(t *testing.T) {
+	a := ask(t)
+	applied := func(commit string) {
+		f := a.trigger()
+		f.Status.RepairPending = true
+		f.Status.Operation = &v1alpha1.Operation{Phase: v1alpha1.OperationSucceeded, Commit: commit, AppliedRevision: "main@sha1:" + commit}
+		if err := a.client.Status().Update(t.Context(), f); err != nil {
+			t.Fatal(err)
+		}
+	}
+	applied("c1")
+	a.mirror.states["web"] = mirror.State{Blind: true}
+	if f, _ := a.pass(); f.Status.Request != nil || !f.Status.RepairPending {
+		t.Fatalf("before the first fetch: %+v", f.Status)
+	}
+	a.mirror.states["web"] = mirror.State{Tip: "c2", MovedAt: noon}
+	if f, _ := a.pass(); f.Status.Request == nil || f.Status.Request.Reason != v1alpha1.ApplyRepair {
+		t.Fatalf("within the quiet period: %+v", f.Status)
+	}
+	applied("c2")
+	a.answer(v1alpha1.OutcomeSucceeded)
+	if f, _ := a.pass(); f.Status.RepairPending {
+		t.Errorf("after the apply: %+v", f.Status)
+	}
+}

@@ -23,7 +23,7 @@ import (
 // WatchRuleReconciler writes on each WatchRule whether its resources can be mirrored.
 type WatchRuleReconciler struct {
 	client.Client
-	Mapper meta.RESTMapper
+	Mapper *Mapper
 	Clock  clock.PassiveClock
 }
 
@@ -49,12 +49,16 @@ func (r *WatchRuleReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 }
 
 func (r *WatchRuleReconciler) ask(ctx context.Context, rule *v1alpha1.WatchRule) (conditions.Fault, error) {
-	_, found := Resolve(r.Mapper, rule)
+	mapper, err := r.Mapper.get(r.Clock.Now())
+	if err != nil {
+		return conditions.Fault{}, err
+	}
+	_, found := Resolve(mapper, rule)
 	if !found.None() {
 		return found, nil
 	}
 	var t v1alpha1.GitTarget
-	err := r.Get(ctx, types.NamespacedName{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}, &t)
+	err = r.Get(ctx, types.NamespacedName{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}, &t)
 	if client.IgnoreNotFound(err) != nil {
 		return conditions.Fault{}, fmt.Errorf("read GitTarget %q: %w", rule.Spec.GitTargetRef.Name, err)
 	}

@@ -44,7 +44,8 @@ func (m *Mirror) compare(name types.NamespacedName) {
 	}
 	tip := r.worker.Snapshot()
 	restoring := tip.Restoring && tip.StuckSince.IsZero()
-	if _, set := tip.Targets[name]; t.Compare && (!set || !tip.TipKnown || restoring || t.Applied == "") {
+	choosing := t.versioned() && r.versions == nil && r.unfit == nil // the watches may have the wrong versions
+	if _, set := tip.Targets[name]; t.Compare && (!set || !tip.TipKnown || restoring || choosing || t.Applied == "") {
 		return
 	}
 	r.comparing = true
@@ -85,6 +86,9 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 	}
 	since := t.Applied
 	applied, err := documents(since)
+	if _, gone := repo.Parent(since); err != nil && gone == nil {
+		return nil, fmt.Errorf("read the applied commit, to look for edits from before the start: %w", err)
+	}
 	if err != nil {
 		m.opts.Log.Info("the commit that was applied last cannot be read, for example after a force push; edits made since then are compared with the newest commit",
 			"target", r.name, "commit", since, "cause", err.Error())

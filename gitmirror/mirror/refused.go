@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -46,6 +47,26 @@ func (r *running) standing(refused []branch.Refused, blind bool) (edits []v1alph
 		}
 	}
 	return append(edits, r.refusedBefore...), objects
+}
+
+// afterRestart returns the refusals of the last process. Its deletions cannot be confirmed any more.
+func afterRestart(refused []v1alpha1.RefusedEdit) []v1alpha1.RefusedEdit {
+	refused = slices.Clone(refused)
+	for i, old := range refused {
+		if strings.Contains(old.Reason, v1alpha1.ConfirmDeletionsAnnotation) {
+			refused[i].Reason = "its deletion was not confirmed before gitmirror restarted; to keep it away, delete its document in Git"
+		}
+	}
+	return refused
+}
+
+// endOldRefusals drops the refusals from before the start when an apply has succeeded since, or without a trigger,
+// when another client has pushed. Their fields are not known, so nothing else shows that Git agrees now. The caller
+// must hold the mirror's lock.
+func (r *running) endOldRefusals(pushed bool) {
+	if t := r.target.Load(); !t.AppliedAt.Before(r.started) && t.Tried == "" || t.Applier.Name == "" && pushed {
+		r.refusedBefore = nil
+	}
 }
 
 // wasRefused reports whether live is as a refused edit left it before the start.

@@ -43,6 +43,7 @@ type running struct {
 
 	withheldBefore  []string               // Target.Withheld at the start; under the mirror's lock
 	refusedBefore   []v1alpha1.RefusedEdit // those of Target.Refused at the start that still stand; under the mirror's lock
+	started         time.Time              // in whole seconds, as the times of a status
 	checked         string                 // the applied commit that checkApply has seen; under the mirror's lock
 	journalReported bool                   // under the mirror's lock
 
@@ -77,7 +78,7 @@ func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running 
 		name: t.Name, key: key, mirror: m, worker: w, joiner: audit.NewJoiner[change](m.opts.Facts),
 		ctx: ctx, cancel: cancel, subs: map[Resource]*watch.Subscription{}, substitutes: newSubstitutes(),
 		writers: writers{known: t.Editors}, withheldBefore: slices.Clone(t.Withheld),
-		refusedBefore: slices.Clone(t.Refused), confirmed: t.Confirmed,
+		refusedBefore: afterRestart(t.Refused), started: time.Now().Truncate(time.Second), confirmed: t.Confirmed,
 	}
 	r.target.Store(&t)
 	m.lines.Go(func() {
@@ -102,6 +103,7 @@ func (r *running) set(t Target) {
 	r.writers.setList(t.Editors.Listed)
 	wanted := map[Resource]bool{}
 	for _, res := range t.Resources {
+		res = res.watched()
 		wanted[res] = true
 		if r.subs[res] == nil {
 			sub := r.mirror.streams.Subscribe(watch.Scope{Resource: res.GroupVersionResource, Namespace: res.Namespace})

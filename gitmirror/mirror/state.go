@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -69,7 +68,7 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 	}
 	for _, res := range r.target.Load().Resources {
 		stream := Stream{Resource: res.GroupResource().String()}
-		if sub := r.subs[res]; sub != nil {
+		if sub := r.subs[res.watched()]; sub != nil {
 			st := sub.Status()
 			stream.Synced = st.Running()
 			if st.Err != nil {
@@ -82,6 +81,7 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 	}
 	s.Blind = s.Blind || m.stopping || r.target.Load().Compare && !r.compared.Load()
 	s.Withheld = r.withheldObjects(own.Refused, s.Blind)
+	r.endOldRefusals(snap.ForeignMoves > 0)
 	s.Refused, s.RefusedObjects = r.standing(own.Refused, s.Blind)
 	return s, true
 }
@@ -99,7 +99,7 @@ func (m *Mirror) judgeFolder(name types.NamespacedName) {
 	repo := m.repos[repoKey{t.Provider, t.URL}]
 	m.mu.Unlock()
 	snap := r.worker.Snapshot()
-	versioned := slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Served != "" })
+	versioned := t.versioned()
 	if !snap.TipKnown || snap.Tip == r.judged && (!versioned || r.versions != nil) {
 		return
 	}
@@ -113,7 +113,9 @@ func (m *Mirror) judgeFolder(name types.NamespacedName) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r.unfit = unfit
+	if r.unfit = unfit; !versioned {
+		r.versions = nil // they are counted again if a resource gains a version
+	}
 	if unfit == nil && versioned && m.targets[name] == r && !m.stopping {
 		r.versions = versionsOf(objects)
 		r.set(*r.target.Load())

@@ -41,3 +41,14 @@ func (counts documentVersions) choose(resources []Resource) []Resource {
 func (res Resource) replaces(old Resource) bool {
 	return res.GroupResource() == old.GroupResource() && res.Namespace == old.Namespace
 }
+
+// watched returns the key of the subscription to res. A watch goes on while other versions come and go.
+func (res Resource) watched() Resource {
+	res.Served = ""
+	return res
+}
+
+// versioned reports whether the cluster serves a resource of the target in several versions.
+func (t *Target) versioned() bool {
+	return slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Served != "" })
+}
