@@ -52,7 +52,7 @@ type Commit struct {
 	Hash   string
 	Parent string
 
-	objects []plumbing.Hash // what the commit made: blobs, trees, itself
+	objects []madeObject // what the commit made: blobs, trees, itself
 }
 
 // Commit writes a commit into the store, without touching the remote. ErrNothingToCommit when every file already has its
@@ -76,7 +76,7 @@ func (r *Repository) Commit(change Change) (Commit, error) {
 			return Commit{}, fmt.Errorf("commit on %s: %w", change.Parent, err)
 		}
 	}
-	b := builder{repo: r}
+	b := builder{repo: r, seen: map[plumbing.Hash]bool{}}
 	tree, err := b.rewrite(root, wanted, "")
 	switch {
 	case err != nil:
@@ -102,8 +102,8 @@ func (r *Repository) Commit(change Change) (Commit, error) {
 	if err := c.Encode(&encoded); err != nil {
 		return Commit{}, fmt.Errorf("commit: %w", err)
 	}
-	hash, err := b.store(r.storeEncoded(&encoded))
-	if err != nil {
+	hash := b.add(&encoded, plumbing.ZeroHash)
+	if err := r.writeObjects(b.objects); err != nil {
 		return Commit{}, fmt.Errorf("commit: %w", err)
 	}
 	return Commit{Hash: hash.String(), Parent: change.Parent, objects: b.made}, nil
@@ -158,17 +158,28 @@ func nest(files map[string][]byte) (*node, error) {
 	return root, nil
 }
 
-// builder writes the trees of one commit and notes what it made.
-type builder struct {
-	repo *Repository
-	made []plumbing.Hash
+// madeObject is an object that a commit has added to the store.
+type madeObject struct {
+	kind plumbing.ObjectType
+	hash plumbing.Hash
+	was  plumbing.Hash // of a tree: the same folder in the parent; else zero
 }
 
-func (b *builder) store(hash plumbing.Hash, err error) (plumbing.Hash, error) {
-	if err == nil {
-		b.made = append(b.made, hash)
+// builder collects the new objects of one commit.
+type builder struct {
+	repo    *Repository
+	objects []*plumbing.MemoryObject
+	made    []madeObject
+	seen    map[plumbing.Hash]bool
+}
+
+// add notes a new object, and returns its hash.
+func (b *builder) add(o *plumbing.MemoryObject, was plumbing.Hash) plumbing.Hash {
+	if !b.seen[o.Hash()] {
+		b.seen[o.Hash()] = true
+		b.objects, b.made = append(b.objects, o), append(b.made, madeObject{o.Type(), o.Hash(), was})
 	}
-	return hash, err
+	return o.Hash()
 }
 
 // rewrite returns the tree at hash with the wanted files in it. Only folders on the way to a wanted file are read. If nothing is left in
@@ -227,13 +238,11 @@ func (b *builder) rewrite(hash plumbing.Hash, wanted *node, at string) (plumbing
 			remove(name)
 			continue
 		}
-		blob := plumbing.ComputeHash(plumbing.BlobObject, content)
-		if i, ok := index[name]; !ok || entries[i].hash != blob {
-			if _, err := b.store(b.repo.writeObject(plumbing.BlobObject, content)); err != nil {
-				return hash, err
-			}
+		blob := newObject(plumbing.BlobObject, content)
+		if i, ok := index[name]; !ok || entries[i].hash != blob.Hash() {
+			b.add(blob, plumbing.ZeroHash)
 		}
-		put(name, entry{mode: modeFile, name: name, hash: blob})
+		put(name, entry{mode: modeFile, name: name, hash: blob.Hash()})
 	}
 	if !changed {
 		return hash, nil
@@ -242,11 +251,5 @@ func (b *builder) rewrite(hash plumbing.Hash, wanted *node, at string) (plumbing
 	if len(entries) == 0 && at != "" {
 		return plumbing.ZeroHash, nil
 	}
-	return b.store(b.repo.writeTree(entries))
-}
-
-func (r *Repository) storeEncoded(o plumbing.EncodedObject) (plumbing.Hash, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.store.SetEncodedObject(o)
+	return b.add(newTree(entries), hash), nil
 }

@@ -49,7 +49,7 @@ func (r *Repository) readTree(hash plumbing.Hash) ([]entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	var out []entry
+	out := make([]entry, 0, bytes.Count(raw, []byte(modeFile)))
 	for len(raw) > 0 {
 		space := bytes.IndexByte(raw, ' ')
 		null := bytes.IndexByte(raw, 0)
@@ -64,21 +64,24 @@ func (r *Repository) readTree(hash plumbing.Hash) ([]entry, error) {
 	return out, nil
 }
 
-// writeTree stores the entries in Git's order and returns the tree's hash.
-func (r *Repository) writeTree(entries []entry) (plumbing.Hash, error) {
+// newTree returns a tree with the entries in Git's order.
+func newTree(entries []entry) *plumbing.MemoryObject {
 	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.order(), b.order()) })
 	var raw bytes.Buffer
 	for _, e := range entries {
 		raw.WriteString(e.mode + " " + e.name + "\x00")
 		raw.Write(e.hash[:])
 	}
-	return r.writeObject(plumbing.TreeObject, raw.Bytes())
+	return newObject(plumbing.TreeObject, raw.Bytes())
 }
 
 // readObject returns an object's content, or ErrTooLarge when it has more than maxBytes.
 func (r *Repository) readObject(kind plumbing.ObjectType, hash plumbing.Hash, maxBytes int64) ([]byte, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if object, ok := r.cached.Get(hash); ok && object.Type() == kind && object.Size() <= maxBytes {
+		return contentOf(object) // the store would open the object's file first, twice
+	}
 	size, err := r.store.EncodedObjectSize(hash)
 	if errors.Is(err, plumbing.ErrObjectNotFound) && kind == plumbing.BlobObject { // a fetch leaves out large files
 		return nil, fmt.Errorf("%s %s is not in the store: %w", kind, hash, ErrTooLarge)
@@ -93,28 +96,18 @@ func (r *Repository) readObject(kind plumbing.ObjectType, hash plumbing.Hash, ma
 	if err != nil {
 		return nil, fmt.Errorf("read %s %s: %w", kind, hash, err)
 	}
-	reader, err := object.Reader()
-	if err != nil {
-		return nil, fmt.Errorf("read %s %s: %w", kind, hash, err)
-	}
-	content, err := io.ReadAll(io.LimitReader(reader, maxBytes))
-	if err := errors.Join(err, reader.Close()); err != nil {
-		return nil, fmt.Errorf("read %s %s: %w", kind, hash, err)
-	}
-	return content, nil
+	return contentOf(object)
 }
 
-func (r *Repository) writeObject(kind plumbing.ObjectType, content []byte) (plumbing.Hash, error) {
-	object := &plumbing.MemoryObject{}
-	object.SetType(kind)
-	if _, err := object.Write(content); err != nil {
-		return plumbing.ZeroHash, err
+func contentOf(object plumbing.EncodedObject) ([]byte, error) {
+	content := make([]byte, object.Size())
+	reader, err := object.Reader()
+	if err == nil {
+		_, err = io.ReadFull(reader, content)
+		err = errors.Join(err, reader.Close())
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	hash, err := r.store.SetEncodedObject(object)
 	if err != nil {
-		return plumbing.ZeroHash, fmt.Errorf("write %s: %w", kind, err)
+		return nil, fmt.Errorf("read %s %s: %w", object.Type(), object.Hash(), err)
 	}
-	return hash, nil
+	return content, nil
 }

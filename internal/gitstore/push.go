@@ -113,24 +113,38 @@ func (r *Repository) send(ctx context.Context, branch, old, tip string, commits 
 	return nil
 }
 
-// pack returns a pack of the objects the commits made, and no others.
+// pack returns a pack of the objects the commits made, and no others. If several commits change a folder, only its
+// first tree is sent whole.
 func (r *Repository) pack(commits []Commit) (*bytes.Buffer, error) {
+	var out packWriter
 	seen := map[plumbing.Hash]bool{}
-	var hashes []plumbing.Hash
 	for _, c := range commits {
-		for _, h := range c.objects {
-			if !seen[h] {
-				seen[h] = true
-				hashes = append(hashes, h)
+		for _, o := range c.objects {
+			if seen[o.hash] {
+				continue
+			}
+			content, err := r.readObject(o.kind, o.hash, maxObject)
+			if err != nil {
+				return nil, err
+			}
+			var base []byte
+			if seen[o.was] {
+				if base, err = r.readObject(o.kind, o.was, maxObject); err != nil {
+					return nil, err
+				}
+			}
+			if seen[o.hash] = true; min(len(base), len(content)) < minDeltaBytes {
+				out.add(o.kind, nil, content)
+			} else {
+				out.add(plumbing.REFDeltaObject, o.was[:], packfile.DiffDelta(base, content))
 			}
 		}
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	var out bytes.Buffer
-	_, err := packfile.NewEncoder(&out, r.store, false).Encode(hashes, 0)
-	return &out, err
+	return out.finish(), nil
 }
+
+// minDeltaBytes is the size from which a delta is worth its base's hash.
+const minDeltaBytes = 256
 
 // head keeps the first max bytes written to it.
 type head struct {

@@ -64,8 +64,9 @@ type Repository struct {
 	client      transport.Transport // keeps its connections for the next exchange
 	authorities string              // of client
 
-	mu    sync.Mutex // guards store, which go-git does not
-	store *filesystem.Storage
+	mu     sync.Mutex // guards store, which go-git does not
+	store  *filesystem.Storage
+	cached cache.Object // of store
 }
 
 // maxObjectCache bounds the decoded objects kept in memory.
@@ -92,12 +93,13 @@ func Open(dataDir, rawURL string, opts Options) (*Repository, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the object store: %w", err)
 	}
+	cached := cache.NewObjectLRU(maxObjectCache)
 	// Not with ExclusiveAccess: that lists every object anew after each one written.
-	store := filesystem.NewStorage(osfs.New(dir), cache.NewObjectLRU(maxObjectCache))
+	store := filesystem.NewStorage(osfs.New(dir), cached)
 	if err := store.Init(); err != nil {
 		return nil, fmt.Errorf("make the object store: %w", err)
 	}
-	return &Repository{url: rawURL, dir: dir, opts: opts, store: store}, nil
+	return &Repository{url: rawURL, dir: dir, opts: opts, store: store, cached: cached}, nil
 }
 
 // clientFor returns a client that trusts the authorities of c.
