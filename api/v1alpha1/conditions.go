@@ -37,6 +37,7 @@ const (
 	ConditionApplied ConditionType = "Applied"
 
 	// ConditionEditsAccepted on a GitTarget is False while a live object has an edit that cannot be written to Git.
+	// A CommitRequest has it, as False, only if its author has made such an edit.
 	ConditionEditsAccepted ConditionType = "EditsAccepted"
 
 	// ConditionEditsApplied on a GitTarget is False while the Kustomization overrides the value of an edit that is in
