@@ -225,7 +225,8 @@ func (s State) Bytes() int64 { return s.bytes }
 func (s State) Kept() []Kept {
 	var out []Kept
 	keep := func(edits []windowEdit, write, since string, save *saving) {
-		for _, e := range edits {
+		for i := range edits {
+			e := &edits[i] // a copy would be allocated for each edit, at each step
 			if e.Initial {
 				continue
 			}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
 )
@@ -50,15 +51,15 @@ func (r *Repository) readTree(hash plumbing.Hash) ([]entry, error) {
 		return nil, err
 	}
 	out := make([]entry, 0, bytes.Count(raw, []byte(modeFile)))
-	for len(raw) > 0 {
-		space := bytes.IndexByte(raw, ' ')
-		null := bytes.IndexByte(raw, 0)
-		if space < 0 || null < space || len(raw) < null+1+len(plumbing.ZeroHash) {
+	for rest := string(raw); rest != ""; { // all entries share this string
+		space := strings.IndexByte(rest, ' ')
+		null := strings.IndexByte(rest, 0)
+		if space < 0 || null < space || len(rest) < null+1+len(plumbing.ZeroHash) {
 			return nil, fmt.Errorf("tree %s is malformed", hash)
 		}
-		e := entry{mode: string(raw[:space]), name: string(raw[space+1 : null])}
-		raw = raw[null+1:]
-		raw = raw[copy(e.hash[:], raw):]
+		e := entry{mode: rest[:space], name: rest[space+1 : null]}
+		rest = rest[null+1:]
+		rest = rest[copy(e.hash[:], rest):]
 		out = append(out, e)
 	}
 	return out, nil
