@@ -124,7 +124,7 @@ soak: ## What takes long and guards rare cases, for a night or before a release:
 	@$(GO) -C test test $(race) -count=1 -timeout 20m -v -run '^TestSeeds$$' ./sim -sim.budget=10m
 
 .PHONY: bench
-bench: ## Measure the held cycle, an edit's way to Git, a shared source, operations at once, pods made with the webhook, and a holder of 500: requests, memory, adoption
+bench: ## Measure the held cycle, an edit's way to Git, edits in bulk, a shared source, operations at once, pods made with the webhook, and a holder of 500: requests, memory, adoption
 	@echo '== benchmarks against a real control plane and real Flux'
 	@$(GO) -C test run ./bench
 	@echo '== 1,000 edits and 5,000 new objects, beside the git command'

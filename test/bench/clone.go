@@ -1,12 +1,15 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,11 +28,12 @@ type clone struct {
 // newClone clones repo as bob. The password is sent with the first request, in a header that no file or URL holds.
 func newClone(ctx context.Context, w *cluster.World, repo string) (*clone, error) {
 	basic := base64.StdEncoding.EncodeToString([]byte(cluster.GitBob + ":" + w.Git.Password(cluster.GitBob)))
-	c := &clone{git: w.Git, repo: repo, dir: filepath.Join(w.Dir, "tmp", "clone"), env: []string{
+	c := &clone{git: w.Git, repo: repo, dir: filepath.Join(w.Dir, "tmp", "clone-"+repo), env: []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(w.Dir, "home"), "LC_ALL=C",
 		"GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_TERMINAL_PROMPT=0",
 		"GIT_AUTHOR_NAME=Bob", "GIT_AUTHOR_EMAIL=" + cluster.Bob, "GIT_COMMITTER_NAME=Bob", "GIT_COMMITTER_EMAIL=" + cluster.Bob,
-		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=http.extraHeader", "GIT_CONFIG_VALUE_0=Authorization: Basic " + basic,
+		"GIT_CONFIG_COUNT=2", "GIT_CONFIG_KEY_1=gc.auto", "GIT_CONFIG_VALUE_1=0", // it would run in the background
+		"GIT_CONFIG_KEY_0=http.extraHeader", "GIT_CONFIG_VALUE_0=Authorization: Basic " + basic,
 	}}
 	err := c.run(ctx, "", "clone", "--quiet", w.Git.URL(repo), c.dir)
 	return c, err
@@ -45,29 +49,30 @@ func (c *clone) run(ctx context.Context, dir string, args ...string) error {
 	return nil
 }
 
-// pushEdit commits and pushes the file's new content, and returns how long that took until the branch had moved.
-func (c *clone) pushEdit(ctx context.Context, file, content string) (time.Duration, error) {
+// pushCommits writes files, runs the git commands after each perCommit of them, and pushes once. It returns how long
+// that took until the branch had moved.
+func (c *clone) pushCommits(ctx context.Context, files map[string]string, perCommit int, commands ...[]string) (time.Duration, error) {
 	tip, err := newTip(ctx, c.git, c.repo)
 	if err != nil {
 		return 0, err
 	}
-	if err := os.WriteFile(filepath.Join(c.dir, file), []byte(content), 0o644); err != nil {
-		return 0, err
+	begin := time.Now()
+	for some := range slices.Chunk(slices.Sorted(maps.Keys(files)), perCommit) {
+		for _, file := range some {
+			if err := os.WriteFile(filepath.Join(c.dir, file), []byte(files[file]), 0o644); err != nil {
+				return 0, err
+			}
+		}
+		for _, args := range commands {
+			if err := c.run(ctx, c.dir, args...); err != nil {
+				return 0, err
+			}
+		}
 	}
 	pushed := make(chan error, 1)
-	begin := time.Now()
-	go func() {
-		err := c.run(ctx, c.dir, "commit", "--quiet", "-am", "Change "+file)
-		if err == nil {
-			err = c.run(ctx, c.dir, "push", "--quiet")
-		}
-		pushed <- err
-	}()
+	go func() { pushed <- c.run(ctx, c.dir, "push", "--quiet") }()
 	end, err := tip.moved(ctx)
-	if failed := <-pushed; failed != nil {
-		return 0, failed
-	}
-	return end.Sub(begin), err
+	return end.Sub(begin), cmp.Or(<-pushed, err)
 }
 
 // tip is a branch's file in a bare repository on the server.

@@ -34,6 +34,13 @@
 // beforehand with a receiver that does nothing else, and printed: it is the part of an edit's way that gitmirror cannot
 // shorten, because it puts no name on a change without that proof.
 //
+// # Bulk
+//
+// gitmirror with its default flags and idleTimeout 0, from sending the first request until the branch has the last commit.
+// The git command writes the same files, makes as many commits, and pushes once. There are three comparisons: one edit in a
+// folder of 1,000 objects and in one of 2; 1,000 edits by 20 users at once; and a GitTarget that is created just after two
+// users have made 5,000 objects. Another number of commits, or a commit without its user, is an error.
+//
 // # A shared source
 //
 // 24 and 100 Kustomizations of one GitRepository, each with one ConfigMap, and a push that changes all. Held, the time runs

@@ -112,7 +112,7 @@ func (b *bench) editRounds(ctx context.Context, team *scene.Team, alice client.C
 		order := []func() error{
 			func() (err error) { byMirror, err = b.mirroredEdit(ctx, team, alice, level); return err },
 			func() (err error) {
-				byGit, err = c.pushEdit(ctx, "apps/settings.yaml", scene.Settings(editTeam, level))
+				byGit, err = c.pushCommits(ctx, map[string]string{"apps/settings.yaml": scene.Settings(editTeam, level)}, 1, []string{"commit", "-qam", "Change"})
 				return err
 			},
 		}
