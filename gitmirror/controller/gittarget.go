@@ -178,7 +178,7 @@ func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget
 		if rule.Spec.GitTargetRef.Name != t.Name || !rule.DeletionTimestamp.IsZero() {
 			continue
 		}
-		named, fault := Resolve(mapper, rule)
+		named, fault := r.Mapper.toWatch(mapper, rule)
 		if fault.Passing { // keep mirroring as before
 			return seen, nil, fmt.Errorf("resolve WatchRule %s: %s", rule.Name, fault.Message)
 		}

@@ -529,3 +529,16 @@ func TestEditsWaitWhileTheApplierCannotBeRead(t *testing.T) {
 		t.Errorf("set %+v, %+v, %v", m.set, result, err)
 	}
 }
+
+func TestARuleKeepsItsWatchesIfTheClusterLosesAResource(t *testing.T) {
+	m, r, empty := &Mapper{}, rule("apps", "deployments"), meta.NewDefaultRESTMapper(nil)
+	for _, cluster := range []meta.RESTMapper{served(), empty, down{}} {
+		if got, fault := m.toWatch(cluster, r); len(got) != 1 || !fault.None() {
+			t.Errorf("%T: %v, %+v", cluster, got, fault)
+		}
+	}
+	r.Generation++
+	if _, fault := m.toWatch(empty, r); fault.Reason != v1alpha1.ReasonResourceNotFound {
+		t.Errorf("a changed rule: %+v", fault)
+	}
+}

@@ -42,8 +42,8 @@ func (r *WatchRuleReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	}
 	next := conditions.Rule(&rule, found, r.Clock.Now().UTC())
 	res, err := again(writeStatus(ctx, r.Client, "WatchRule", &rule, rule.Status, next))
-	if err == nil && res.IsZero() && !found.None() {
-		res.RequeueAfter = recheck
+	if err == nil && res.IsZero() {
+		res.RequeueAfter = recheck // a resource may come or go
 	}
 	return res, err
 }

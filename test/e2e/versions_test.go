@@ -81,6 +81,6 @@ spec:
 		edit("weight")
 
 		serveDials(ctx, false, false)
-		Expect(t.AwaitReason(ctx, part[*v1alpha1.WatchRule](t.Holdfast()), v1alpha1.ConditionReady, v1alpha1.ReasonResourceNotFound)).NotTo(BeEmpty())
+		Expect(t.Within(healBound).AwaitReason(ctx, part[*v1alpha1.WatchRule](t.Holdfast()), v1alpha1.ConditionReady, v1alpha1.ReasonResourceNotFound)).NotTo(BeEmpty())
 	})
 })
