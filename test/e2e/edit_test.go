@@ -103,7 +103,9 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		t := settledTeam(ctx, scene.Options{Name: "team-later", Files: files, Quiet: time.Hour, Idle: 5 * time.Second})
 		Expect(world.Git.SetHook(t.Name, gitserver.RefusePushes("maintenance until noon"))).To(Succeed())
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "deployment", "web", "--type=json", "-p",
-			`[{"op":"replace","path":"/spec/replicas","value":3},{"op":"replace","path":"/spec/template/spec/containers/0/args/0","value":"--level=debug"}]`)
+			`[{"op":"replace","path":"/spec/replicas","value":3},{"op":"add","path":"/spec/minReadySeconds","value":7}]`)
+		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "deployment", "web", "--type=json", "-p",
+			`[{"op":"replace","path":"/spec/template/spec/containers/0/args/0","value":"--level=debug"}]`)
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"env":"level=debug\nport=80\n"}}`)
 		_, err := t.AwaitTargetPushFailed(ctx)
 		Expect(err).NotTo(HaveOccurred())
@@ -118,6 +120,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		c, err := t.AwaitCommit(ctx, pushed, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/web.yaml")).To(And(ContainSubstring("replicas: 5 #"), ContainSubstring(`[--level=debug, --port=81]`)))
+		Expect(history(ctx, t, "main")).NotTo(ContainSubstring("minReadySeconds"), "a request is written whole or not at all")
 		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/login.yaml")).To(ContainSubstring("    level=debug\n    port=81\n"))
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")).To(ContainSubstring("spec.replicas was changed in Git at the same time as this edit or later"))
 	})
@@ -189,8 +192,9 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 
 	It("that Git cannot hold is named by the GitTarget, and put back at once if that says Reapply", storyBound, func(ctx SpecContext) {
 		files := scene.Web("team-refused")
-		files["apps/list.yaml"] = "apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: login, namespace: team-refused}\n  data: {level: info}\n"
-		t := settledTeam(ctx, scene.Options{Name: "team-refused", Files: files, Quiet: time.Hour})
+		files["apps/login.yaml"] = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: login, namespace: team-refused}\ndata:\n  level: ${LEVEL}\n"
+		t := teamWithSpec(ctx, scene.Options{Name: "team-refused", Files: files}, `{"spec":{"postBuild":{"substitute":{"LEVEL":"info"}}}}`)
+		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`)
 		target, err := t.Target(ctx)
 		Expect(err).NotTo(HaveOccurred())
 		level := func() string {
@@ -200,7 +204,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"level":"debug"}}`)
 		message, err := t.AwaitReason(ctx, target, v1alpha1.ConditionEditsAccepted, v1alpha1.ReasonEditRefused)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(message).To(And(ContainSubstring("ConfigMap team-refused/login"), ContainSubstring("apps/list.yaml")))
+		Expect(message).To(And(ContainSubstring("ConfigMap team-refused/login"), ContainSubstring("apps/login.yaml")))
 		Expect(target.Status.Refused).To(HaveLen(1))
 		Expect(level()).To(Equal("debug"))
 
