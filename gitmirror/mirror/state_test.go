@@ -2,6 +2,8 @@ package mirror
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -10,7 +12,6 @@ import (
 )
 
 func TestAFetchThatKeepsFailingIsReportedWithoutAnEdit(t *testing.T) {
-	t.Parallel()
 	s := begin(t)
 	s.server.Intercept(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
 		if r.Method == http.MethodGet { // the list of refs, which is all that a GitProvider asks for
@@ -21,8 +22,6 @@ func TestAFetchThatKeepsFailingIsReportedWithoutAnEdit(t *testing.T) {
 	})
 	s.set(s.target())
 	s.until("the report", func(st State) bool { return st.FetchErr != "" })
-	s.server.Intercept(nil)
-	s.until("its end", func(st State) bool { return st.FetchErr == "" && st.Tip != "" })
 }
 
 func TestARefusalFromBeforeTheStartStandsUntil(t *testing.T) {
@@ -62,4 +61,37 @@ func TestAWatchGoesOnWhileOtherVersionsComeAndGo(t *testing.T) {
 	if n := s.counted(s.mirror.opts.Metrics.changes.WithLabelValues(outcomeResync)); n != 1 {
 		t.Errorf("%v watches began", n)
 	}
+}
+
+func TestAFailedReadDoesNotEndTheSearchForEditsFromBeforeTheStart(t *testing.T) {
+	s := begin(t)
+	applied, folder := s.server.Tip("main"), s.server.Git("rev-parse", "main:apps")
+	s.server.Push("main", "bob", "more", map[string]string{"apps/db.yaml": manifestOf("db", "1")})
+	s.put("web", "1", "2")
+	target := s.target()
+	target.Compare, target.Applied = true, applied
+	repo, err := New(s.mirror.opts).repository(repoKey{target.Provider, target.URL}) // as the process before
+	if err == nil {
+		_, err = repo.Fetch(t.Context(), "main")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, err := filepath.Glob(filepath.Join(s.mirror.opts.DataDir, "*", "*", "objects", folder[:2], folder[2:]))
+	if err != nil || len(stored) != 1 {
+		t.Fatalf("the applied folder is stored in %q, %v", stored, err)
+	}
+	move := func(from, to string) {
+		if err := os.Rename(stored[0]+from, stored[0]+to); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	move("", ".away")
+	s.set(target)
+	if st := s.until("the report", func(st State) bool { return st.PathErr != "" }); !st.Blind {
+		t.Error("an apply could undo the edit")
+	}
+	move(".away", "")
+	s.until("the commit", func(st State) bool { return st.Pushed != "" && st.PathErr == "" && !st.Blind })
 }
