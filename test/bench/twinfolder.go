@@ -40,6 +40,11 @@ func (b *bench) newFolder(ctx context.Context, name string, us users, size int) 
 	if f.twin, err = newClone(ctx, b.world, name+"-git"); err != nil {
 		return nil, err
 	}
+	for _, repo := range []string{name, name + "-git"} { // a gc would take time, and pack the file of the branch away
+		if err := f.twin.run(ctx, filepath.Join(b.world.Git.Dir(), repo+".git"), "config", "receive.autogc", "false"); err != nil {
+			return nil, err
+		}
+	}
 	return f, us.each(size, func(user client.Client, i int) error { return user.Create(ctx, f.configMap(i)) })
 }
 
