@@ -45,6 +45,10 @@ linters:
     presets:
       - std-error-handling # what Close, Flush, RemoveAll and the print functions return
     rules:
+      # Users' kustomizations still have the fields that kustomize calls deprecated.
+      - path: ^internal/render/
+        text: "SA1019: .*(PatchesStrategicMerge|PatchesJson6902|CommonLabels|Vars)"
+        linters: [staticcheck]
       # A constant among others is explained as `Name: what it means`.
       - text: comment on exported (const|var) .* should be of the form
         linters: [revive]

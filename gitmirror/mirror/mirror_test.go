@@ -277,23 +277,22 @@ func TestAnAuthorWhoseCommitsTheServerRejectsIsToldOnce(t *testing.T) {
 
 func TestARefusedEditStandsUntilGitAndTheLiveObjectAgree(t *testing.T) {
 	s := begin(t)
-	inList := func(value string) map[string]string {
-		item := strings.ReplaceAll(strings.TrimSpace(manifestOf("listed", value)), "\n", "\n  ")
-		return map[string]string{"apps/list.yaml": "apiVersion: v1\nkind: List\nitems:\n- " + item + "\n"}
+	encrypted := func(value string) map[string]string {
+		return map[string]string{"apps/list.yaml": manifestOf("listed", value) + "sops: {mac: x}\n"}
 	}
 	standing := func(want int) func(State) bool {
 		return func(st State) bool { return !st.Busy && len(st.Refused) == want }
 	}
-	s.server.Push("main", "bob", "list", inList("1"))
+	s.server.Push("main", "bob", "list", encrypted("1"))
 	s.put("listed", "1", "1")
 	s.set(s.target())
 	s.watched()
 
 	s.put("listed", "2", "2")
-	if st := s.until("the refusal", standing(1)); st.Refused[0].Object != "ConfigMap shop/listed" || !strings.Contains(st.Refused[0].Reason, "List") {
+	if st := s.until("the refusal", standing(1)); st.Refused[0].Object != "ConfigMap shop/listed" || !strings.Contains(st.Refused[0].Reason, "SOPS") {
 		t.Errorf("refused: %+v", st.Refused)
 	}
-	s.server.Push("main", "bob", "the same", inList("2"))
+	s.server.Push("main", "bob", "the same", encrypted("2"))
 	s.until("Git to agree", standing(0))
 
 	s.put("listed", "3", "3")

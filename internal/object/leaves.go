@@ -14,6 +14,7 @@ type Leaf struct {
 	Text string
 }
 
+// Equal reports whether two leaves have the same path and text.
 func (l Leaf) Equal(other Leaf) bool { return l.Text == other.Text && slices.Equal(l.Path, other.Path) }
 
 // LeavesOf returns the leaves of the value at p, in a fixed order.

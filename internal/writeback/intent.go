@@ -44,7 +44,12 @@ type Result struct {
 // deleted, only the deletion is left.
 func rejoin(intents []Intent) []Intent {
 	var out []Intent
+	seen := map[object.Identity]bool{}
 	for _, in := range intents {
+		if !seen[in.Object] {
+			seen[in.Object], out = true, append(out, in)
+			continue
+		}
 		gone := slices.IndexFunc(out, func(earlier Intent) bool { return earlier.Gone && earlier.Object == in.Object })
 		made := slices.IndexFunc(out, func(earlier Intent) bool { return earlier.Made && earlier.Object == in.Object })
 		switch {

@@ -153,8 +153,8 @@ func identify(root *yaml.Node) ([]Document, error) {
 			return nil, nil
 		}
 		annotations := child(child(root, "metadata"), "annotations")
-		hook, local := child(annotations, "argocd.argoproj.io/hook") != nil, scalar(child(annotations, "config.kubernetes.io/local-config")) == "true"
-		return []Document{{Identity: id, Sealed: sealed, Hook: hook, Local: local}}, nil
+		hook, local := child(annotations, "argocd.argoproj.io/hook") != nil, child(annotations, "config.kubernetes.io/local-config")
+		return []Document{{Identity: id, Sealed: sealed, Hook: hook, Local: local != nil && scalar(local) != "false"}}, nil
 	}
 	var docs []Document
 	for i, item := range items.Content {

@@ -184,6 +184,13 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		By("an edit of another line of a text with a password")
 		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "login", "-o", "jsonpath={.data.env}")).To(ContainSubstring("hunter2"))
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"env":"level=debug\npassword=hunter2\n"}}`)
+		c, err = t.AwaitCommit(ctx, c.Hash, cluster.Alice)
+		Expect(err).NotTo(HaveOccurred())
+		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/login.yaml")).To(Equal(strings.Replace(files["apps/login.yaml"], "info", "debug", 1)))
+		Expect(t.AwaitApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
+
+		By("an edit of the password")
+		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"env":"level=debug\npassword=hunter3\n"}}`)
 		message, err := t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")
 		Expect(err).NotTo(HaveOccurred())
 		Expect(message).To(And(ContainSubstring("ConfigMap team-variables/login"), ContainSubstring("data.env")))
