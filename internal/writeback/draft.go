@@ -127,10 +127,10 @@ func (d *draft) entry(l *render.Layer, field string, i int) map[string]any {
 	return object.MapOf(value)
 }
 
-// setEntry replaces such an element. nil removes it.
-func (d *draft) setEntry(l *render.Layer, field string, i int, value any) {
+// removeEntry removes such an element.
+func (d *draft) removeEntry(l *render.Layer, field string, i int) {
 	if list := listOf(d.kustomization(l)[field]); i < len(list) {
-		list[i] = value
+		list[i] = nil
 	}
 }
 

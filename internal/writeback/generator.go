@@ -37,7 +37,7 @@ func (e *editor) addGenerators(l *render.Layer, writable bool) {
 func (e *editor) addGenerator(l *render.Layer, i int, writable bool) {
 	if fields := e.entry(l, generatorField, i); fields != nil {
 		e.add(source{writer: generator{e.draft, l, i, fields}, file: l.File, writable: writable, needs: fields["behavior"] != nil,
-			drop: func() { e.setEntry(l, generatorField, i, nil) }})
+			drop: func() { e.removeEntry(l, generatorField, i) }})
 	}
 }
 
@@ -204,7 +204,7 @@ func (g generator) unset(p object.Path) bool {
 	found.remove()
 	g.finish = append(g.finish, func() {
 		if g.fields["behavior"] == "merge" && onlyKeys(g.fields, "name", "namespace", "behavior") {
-			g.setEntry(g.layer, generatorField, g.index, nil)
+			g.removeEntry(g.layer, generatorField, g.index)
 		}
 	})
 	return true

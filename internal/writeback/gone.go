@@ -45,7 +45,7 @@ func (d *draft) unlist(o *render.Object) error {
 	for _, field := range []string{"resources", "bases"} {
 		for i, entry := range listOf(d.kustomization(l)[field]) {
 			if path.Join(l.Folder, fmt.Sprint(entry)) == o.File {
-				d.setEntry(l, field, i, nil)
+				d.removeEntry(l, field, i)
 			} else if entry != nil {
 				left++
 			}

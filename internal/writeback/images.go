@@ -76,7 +76,7 @@ func (e *editor) addReplicas(l *render.Layer, writable bool) {
 	for i, r := range l.Spec.Replicas {
 		if e.object.Scalable() && e.object.WasNamed(r.Name) {
 			e.add(source{writer: replicas{r.Count, func() map[string]any { return e.entry(l, "replicas", i) }},
-				file: l.File, writable: writable, needs: true, drop: func() { e.setEntry(l, "replicas", i, nil) }})
+				file: l.File, writable: writable, needs: true, drop: func() { e.removeEntry(l, "replicas", i) }})
 		}
 	}
 }

@@ -51,7 +51,7 @@ func (p *plan) prepare(intents []*Intent) (jobs []*job, err error) {
 		j, err := p.jobFor(in)
 		if err == nil && j != nil {
 			jobs = append(jobs, j)
-		} else if err = p.refuse(in, err); err != nil {
+		} else if err := p.refuse(in, err); err != nil {
 			return nil, err
 		}
 	}

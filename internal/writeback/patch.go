@@ -40,7 +40,7 @@ func (d *draft) patchSheet(l *render.Layer, p *render.Patch) *sheet {
 	field := string(p.Field)
 	if p.File != "" {
 		return d.fileSheet(p.File, func() error {
-			d.setEntry(l, field, p.Entry, nil)
+			d.removeEntry(l, field, p.Entry)
 			return nil
 		})
 	}
@@ -58,7 +58,7 @@ func (d *draft) patchSheet(l *render.Layer, p *render.Patch) *sheet {
 	}
 	s.store = func(text []byte) error {
 		if text == nil {
-			d.setEntry(l, field, p.Entry, nil)
+			d.removeEntry(l, field, p.Entry)
 		} else if _, err := object.Apply(d.kustomization(l), object.Change{Path: at, Value: string(text)}); err != nil {
 			return NoPlace.In(l.File, "%s: %v", l.File, err)
 		}

@@ -216,7 +216,7 @@ func (p *plan) try(jobs []*job, w way) (err error) {
 		return err
 	}
 	files, err := d.flush()
-	if err = cmp.Or(p.interrupted(), err); err != nil {
+	if err := cmp.Or(p.interrupted(), err); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(jobs, func(j *job) bool { return j.object == nil || !p.now.Plain(j.object) || len(p.twins(j.object)) > 0 }) {
