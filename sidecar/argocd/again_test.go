@@ -75,5 +75,9 @@ func TestSelfHealGoesOnAfterAUsersSyncUnlessThatIsARollback(t *testing.T) {
 		if due := Decide(s).Status.Due; due != row.want {
 			t.Errorf("%s: %q, want %q", name, due, row.want)
 		}
+		st.Request.Reason, st.LastHandledRequest = v1alpha1.ApplyDrift, nil
+		if op := Decide(s).Status.Operation; (op.Origin == v1alpha1.OriginExternal) != (row.want == "") {
+			t.Errorf("%s, with a request from the time of that sync: %+v", name, op)
+		}
 	}
 }

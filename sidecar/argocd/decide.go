@@ -101,6 +101,8 @@ func (s State) serve() hold.Action {
 	case ask == nil:
 		return act
 	case s.Due() == v1alpha1.ApplySpecChanged:
+	case ask.Reason == v1alpha1.ApplyDrift && s.IsRollback(s.Last()): // asked for while the rollback ran
+		return s.Answer(ask, v1alpha1.OutcomeCurrent, "a rollback is no drift, and stays until the next commit")
 	case ask.Reason == v1alpha1.ApplyCatchUp && hold.IsAt(s.Applier.Applied, ask.Commit):
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the commit is synced already")
 	case s.synced(ask):

@@ -25,7 +25,7 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 		return v1alpha1.ApplySpecChanged, 0
 	case a.Needed && a.Tip != a.Applied && (last == nil || !IsAt(a.Tip, last.Commit)):
 		return v1alpha1.ApplyDependency, 0
-	case !s.Trigger.CorrectsDrift, a.DriftAfter == 0, last != nil && last.Phase == v1alpha1.OperationFailed, s.isRollback(last):
+	case !s.Trigger.CorrectsDrift, a.DriftAfter == 0, last != nil && last.Phase == v1alpha1.OperationFailed, s.IsRollback(last):
 		return "", 0
 	case last != nil && last.FinishedAt != nil && s.Since(*last.FinishedAt) < a.DriftAfter:
 		return "", a.DriftAfter - s.Since(*last.FinishedAt)
@@ -33,8 +33,8 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 	return v1alpha1.ApplyDrift, 0
 }
 
-// isRollback reports whether, in op, a user applied other files than gitmirror has asked for last. op may be nil.
-func (s State) isRollback(op *v1alpha1.Operation) bool {
+// IsRollback reports whether, in op, a user applied other files than gitmirror has asked for last. op may be nil.
+func (s State) IsRollback(op *v1alpha1.Operation) bool {
 	ask := s.Trigger.Status.Request
 	return op != nil && op.Origin == v1alpha1.OriginExternal && ask != nil && !IsAt(op.AppliedRevision, ask.Commit) && !IsAt(op.AppliedRevision, ask.SameAs)
 }
