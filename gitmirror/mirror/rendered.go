@@ -1,18 +1,31 @@
 package mirror
 
 import (
+	"slices"
+
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// says reports for each edit whether the applier gives its changes at a commit.
+// says reports for each edit whether a commit has its changes, with or without the values that the applier sets.
 func (m *Mirror) says(repo branch.Repository, commit string, t branch.TargetSettings, edits []writeback.Intent) ([]bool, error) {
-	s, err := branch.Render(repo, m.index.Renderer, commit, t)
-	if err != nil {
-		return make([]bool, len(edits)), err
+	has := make([]bool, len(edits))
+	for _, t.Reading.Settings = range []render.Settings{t.Reading.Settings, t.Reading.Settings.WithoutValues()} {
+		s, err := branch.Render(repo, m.index.Renderer, commit, t)
+		if err != nil {
+			return has, err
+		}
+		says, err := writeback.Says(s, edits)
+		for i := range has {
+			has[i] = has[i] || says[i]
+		}
+		if err != nil || !slices.Contains(has, false) {
+			return has, err
+		}
 	}
-	return writeback.Says(s, edits)
+	return has, nil
 }
 
 // objects returns the objects that the applier gives at a commit.

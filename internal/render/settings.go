@@ -56,6 +56,14 @@ func (s Settings) Key() string {
 	return digest(text)
 }
 
+// WithoutValues returns the settings without those that replace what the files say. The objects keep their names.
+func (s Settings) WithoutValues() Settings {
+	o := s.Overrides
+	s.Overrides = types.Kustomization{Namespace: o.Namespace, NamePrefix: o.NamePrefix, NameSuffix: o.NameSuffix, Components: o.Components}
+	s.Labels, s.Annotations = nil, nil
+	return s
+}
+
 // Inline returns the names of the variables that are no secrets.
 func (s Settings) Inline() []string { return slices.Collect(maps.Keys(s.Variables)) }
 
