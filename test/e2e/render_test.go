@@ -85,6 +85,9 @@ func rendersAsArgoCD(ctx SpecContext) {
 			"apps/.argocd-source-render-kustomize.yaml": "kustomize: {namePrefix: z-, commonLabels: {team: a}}"}, "apps/a.yaml"),
 	} {
 		t := team(ctx, scene.Options{Name: name, ArgoCD: true, NoHold: true, Files: files})
+		if _, builds := files["apps/kustomization.yaml"]; builds { // only for such a field does Argo CD keep two builds from editing that file at once
+			application{name}.patch(ctx, "spec: {source: {kustomize: {nameSuffix: -s}}}")
+		}
 		a, err := t.Application(ctx)
 		var settings render.Settings
 		Expect(errors.Join(err, settings.SetArgoCD(a))).To(Succeed())
