@@ -152,7 +152,10 @@ func (d *draft) flush() (map[string][]byte, error) {
 		}
 	}
 	for file, s := range d.kustomizations {
-		for _, p := range s.pages {
+		for index, p := range s.pages {
+			if text, err := beforeRemoval(s.text, index, p.fields); err == nil { // else only the comments fit less well
+				s.text = text
+			}
 			for field := range p.fields {
 				compact(p.fields, field)
 			}
@@ -167,6 +170,34 @@ func (d *draft) flush() (map[string][]byte, error) {
 		}
 	}
 	return d.texts, nil
+}
+
+// beforeRemoval returns a kustomization whose patches are as in fields, except that removed ones have lost only their
+// comments. In one step, a new entry would take the place and the comment of a removed one.
+func beforeRemoval(text []byte, index int, fields map[string]any) (_ []byte, err error) {
+	for _, field := range []render.PatchField{render.Patches, render.PatchesStrategicMerge, render.PatchesJSON6902} {
+		key := string(field)
+		list := slices.Clone(listOf(fields[key]))
+		if !slices.Contains(list, nil) {
+			continue
+		}
+		k := (&sheet{text: text}).page(index).fields
+		for i, entry := range listOf(k[key]) {
+			if list[i] != nil {
+				continue
+			}
+			list[i] = entry
+			if text, err = yamledit.WithoutComment(text, index, object.Path{{Key: key}, {Position: i + 1}}); err != nil {
+				return nil, err
+			}
+		}
+		for _, k[key] = range []any{list[:len(listOf(k[key]))], list} { // the changed entries, then the new ones
+			if text, err = yamledit.Rewrite(text, index, k); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return text, nil
 }
 
 // compact drops the removed elements of a list, and the list if none is left.

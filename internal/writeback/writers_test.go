@@ -32,6 +32,7 @@ var update = flag.Bool("update", false, "rewrite the results in testdata")
 //	$ KIND/NAME OP POINTER [VALUE] [&& OP POINTER [VALUE]]
 //	$ KIND/NAME delete
 //	$ KIND/NAME create FIELDS
+//	$ REQUEST; REQUEST
 //
 // kustomize itself gives the live objects, and must give the edited ones after each commit.
 func TestWriters(t *testing.T) {
@@ -91,8 +92,26 @@ func play(t *testing.T, files rendertest.Files, line string) Result {
 	for key, o := range live {
 		line = strings.ReplaceAll(line, "<"+key+">", o.GetName())
 	}
+	var intents []Intent
+	for request := range strings.SplitSeq(line, "; ") {
+		intents = append(intents, intentOf(t, live, request))
+	}
+	result, err := NewPlanner(100, kustomize.Build).Plan("prod", Reading{}, files.In("prod"), nil, intents)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, _ := yaml.Marshal(live)
+	got, _ := yaml.Marshal(liveObjects(t, files.Commit(result.Files)))
+	if diff := cmp.Diff(anyHash.ReplaceAllString(string(want), "-HASH"), anyHash.ReplaceAllString(string(got), "-HASH")); diff != "" && len(result.Refused) == 0 {
+		t.Errorf("%s (-live +kustomize):\n%s", line, diff)
+	}
+	return result
+}
+
+// intentOf makes a request to the live objects.
+func intentOf(t *testing.T, live map[string]*unstructured.Unstructured, line string) (in Intent) {
+	t.Helper()
 	key, request, _ := strings.Cut(line, " ")
-	var in Intent
 	switch fields, creates := strings.CutPrefix(request, "create "); {
 	case creates:
 		kind, name, _ := strings.Cut(key, "/")
@@ -108,16 +127,7 @@ func play(t *testing.T, files rendertest.Files, line string) Result {
 		in = Intent{Whole: live[key].Object, Changes: object.Diff(old, live[key].Object)}
 	}
 	in.Object = object.IdentityOf(in.Whole)
-	result, err := NewPlanner(100, kustomize.Build).Plan("prod", Reading{}, files.In("prod"), nil, []Intent{in})
-	if err != nil {
-		t.Fatal(err)
-	}
-	want, _ := yaml.Marshal(live)
-	got, _ := yaml.Marshal(liveObjects(t, files.Commit(result.Files)))
-	if diff := cmp.Diff(anyHash.ReplaceAllString(string(want), "-HASH"), anyHash.ReplaceAllString(string(got), "-HASH")); diff != "" && len(result.Refused) == 0 {
-		t.Errorf("%s (-live +kustomize):\n%s", line, diff)
-	}
-	return result
+	return in
 }
 
 func patched(t *testing.T, o *unstructured.Unstructured, request string) (edited *unstructured.Unstructured) {

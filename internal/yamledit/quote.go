@@ -17,7 +17,13 @@ type style struct {
 	json  bool       // the document is JSON: every string in double quotes
 	quote yaml.Style // the quotes the old value had
 	bare  bool       // the old value was a text without quotes
+	block bool       // the old value was a literal block of one line
 	octal bool       // the old value was an integer in octal, as file modes are written
+}
+
+// isBlock reports whether a text is written as a literal block.
+func (st style) isBlock(text string) bool {
+	return st.quote == 0 && (literal(text) || st.block && literal(text+"\n"))
 }
 
 // scalarText returns v on one line, so that a YAML 1.1 and a YAML 1.2 reader both read v.

@@ -80,3 +80,41 @@ func (s *source) memberStart(n *yaml.Node, i int) (int, error) {
 	}
 	return at, nil
 }
+
+// WithoutComment returns file without the comment above an element of a block list in its document number index. The
+// comment stays if it may be about the next element too, or has an element in it.
+func WithoutComment(file []byte, index int, element object.Path) ([]byte, error) {
+	return inDocument(file, index, func(text []byte) ([]byte, error) {
+		s, err := read(text)
+		if err != nil {
+			return nil, err
+		}
+		sp, err := s.locate(element)
+		if err != nil || len(sp.rest) > 0 || sp.flow {
+			return text, err
+		}
+		h := s.commentAbove(sp.parent, sp.at)
+		if sp.at+1 < len(sp.parent.Content) {
+			if next := s.commentAbove(sp.parent, sp.at+1); next.from == next.to {
+				return text, nil
+			}
+		}
+		if strings.Contains(s.text[h.from:h.to], "- ") {
+			return text, nil
+		}
+		return s.fill(h), nil
+	})
+}
+
+// commentAbove returns the lines of the comment that stands right above the dash of an element. They may be none.
+func (s *source) commentAbove(list *yaml.Node, i int) hole {
+	dash, err := s.memberStart(list, i)
+	if err != nil {
+		return hole{}
+	}
+	h := hole{from: s.bol(dash), to: s.bol(dash)}
+	for h.from > 0 && strings.HasPrefix(s.text[s.bol(h.from-1):], s.text[h.to:dash]+"#") {
+		h.from = s.bol(h.from - 1)
+	}
+	return h
+}

@@ -87,7 +87,7 @@ func (l layout) after(value any, column int, st style, comment string) string {
 		}
 		return " []" + comment
 	case string:
-		if literal(v) && st.quote == 0 {
+		if st.isBlock(v) {
 			return " " + l.block(v, column+l.indent, comment)
 		}
 	}

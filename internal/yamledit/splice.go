@@ -75,7 +75,8 @@ func (s *source) replaceBlock(sp *spot, value any, st style, from, to int) (hole
 		return hole{}, errPlace
 	}
 	text, isText := value.(string)
-	isBlock := isText && literal(text) && st.quote == 0
+	st.block = sp.node.Style&yaml.LiteralStyle != 0 && !strings.Contains(sp.node.Value, "\n")
+	isBlock := isText && st.isBlock(text)
 	oneLine := sp.node.Kind == yaml.ScalarNode && s.eol(from) >= to
 	if oneLine && from > colon+1 && s.bol(from) == s.bol(colon) && !isBlock && !isCollection(value) {
 		// One scalar for another: nothing else on the line moves.
