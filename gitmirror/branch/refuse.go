@@ -17,6 +17,7 @@ const maxRefused = 1000
 // refused changes of its object, the object has no refusal any more. It also counts the write's deletions.
 func (t *target) refuse(now time.Time, w *pending) {
 	t.countDeletions(now, w)
+	t.refused = withoutWritten(t.refused, w)
 	for _, r := range w.refused {
 		kept := make([]Refused, 0, len(t.refused)+1) // readers of snapshots have the old one
 		whole := len(r.Changes) == 0                 // the edit is about the whole object, such as its deletion
@@ -33,6 +34,27 @@ func (t *target) refuse(now time.Time, w *pending) {
 		}
 		t.refused = kept[max(0, len(kept)-maxRefused):]
 	}
+}
+
+// withoutWritten returns refused without the changes that w has made again, this time with success.
+func withoutWritten(refused []Refused, w *pending) (left []Refused) {
+	for _, r := range refused {
+		whole := len(r.Changes) == 0
+		for _, in := range w.Intents {
+			if in.Object != r.Object || slices.ContainsFunc(w.refused, func(again writeback.Refusal) bool { return again.Object == r.Object }) {
+				continue
+			}
+			r.Changes = slices.DeleteFunc(slices.Clone(r.Changes), func(old object.Change) bool {
+				return slices.ContainsFunc(in.Changes, func(c object.Change) bool {
+					return slices.Equal(c.Path, old.Path) && object.SameValue(c.Value, old.Value)
+				})
+			})
+		}
+		if whole || len(r.Changes) > 0 {
+			left = append(left, r)
+		}
+	}
+	return left
 }
 
 // refusedWrites returns the refused edits of each target for Sync.Refused.

@@ -159,6 +159,6 @@ func (m *Mirror) reportRefusals(ctx context.Context, name types.NamespacedName) 
 		m.opts.Metrics.refused.Inc()
 		m.opts.Log.Info("edit refused", "target", name, "object", refused.Object.String(), "author", refused.Author.Name, "reason", refused.Reason)
 		m.opts.Refused(ctx, name, Refusal{Object: refused.Object, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
-			"an edit of %s by %s cannot be written to Git: %s. If Git has this object, the next apply undoes the edit", refused.Object, refused.Author.Name, refused.Reason)})
+			"an edit of %s by %s cannot be written to Git: %s (if Git has this object, the next apply undoes the edit)", refused.Object, refused.Author.Name, refused.Reason)})
 	}
 }

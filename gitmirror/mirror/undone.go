@@ -10,6 +10,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
+// fetchedWithin is how long after its apply a commit may still be missing from the store.
+const fetchedWithin = 30 * time.Second
+
 // Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or empty
 // during an operation. ended is when that was.
 func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Time) []capture.Undone {
@@ -24,6 +27,9 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 	repo := m.repos[repoKey{t.Provider, t.URL}]
 	m.mu.Unlock()
 
+	if applied != "" && applied != state.Tip && time.Since(ended) < fetchedWithin && repo.Walk(applied, "", func(string, string) bool { return false }) != nil {
+		applied = "" // it is newer than the last fetch, so the tip is out of date too
+	}
 	r.editsLock.Lock()
 	undone := r.edits.Judge(capture.Branch{Applied: applied, Ended: ended.Unix(), Tip: state.Tip, InHand: state.Busy}, func(commit string, edits []writeback.Intent) []bool {
 		says, err := m.says(repo, commit, t.settings(), edits)
