@@ -68,7 +68,7 @@ func TestTheExampleInTheDocumentationIsTrue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(page), "$ bin/holdfast check\n")
+	_, rest, _ := strings.Cut(string(page), "$ holdfast check\n")
 	want, _, _ := strings.Cut(rest, "```")
 	t.Chdir(write(t, map[string]string{
 		"clusters/shop.yaml":      fluxKustomization("shop", "path: ./prod, images: [{name: web, newTag: v2}]"),

@@ -98,6 +98,9 @@ func (s *Snapshot) chartAround(folder string) *Problem {
 		}
 		values = path.Join(folder, values)
 		p = Chart.In(values, "%s is a Helm chart; change %s, or the chart's templates", folder, values)
+		if s.Settings.Tool == Flux {
+			p.Message += ". Flux applies a chart only through a HelmRelease"
+		}
 	}
 	s.charts[folder] = p
 	return p

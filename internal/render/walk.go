@@ -128,7 +128,7 @@ func (s *Snapshot) resource(l *Layer, entry string, depth int) *Layer {
 		// The URL may have a password.
 		s.omit(Remote.In(l.File, "%s lists a URL, which Holdfast never fetches; add a patch there", s.nameOf(l)))
 	case file == "":
-		l.problem = Unreadable.In(l.File, "%s lists %s, which does not exist or has no kustomization.yaml; mend it, and make the edit again", s.nameOf(l), at)
+		l.problem = Unreadable.In(l.File, "%s lists %s, which does not exist or has no kustomization.yaml; mend it first", s.nameOf(l), at)
 	case l.inside(file):
 		l.problem = Unreadable.In(file, "%s applies itself, by its resources", file)
 	case len(s.layers) >= maxLayers || depth >= maxNesting:
