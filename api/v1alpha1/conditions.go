@@ -329,6 +329,15 @@ const (
 	// ReasonPartialSync: Argo CD reports success, and has synced only some objects of the Application.
 	ReasonPartialSync Reason = "PartialSync"
 
+	// ReasonApplyBlocked: the gate does not let a commit pass. Nothing was applied.
+	ReasonApplyBlocked Reason = "ApplyBlocked"
+
+	// ReasonApplyWouldBeBlocked: a commit is applied only because safety.mode of the GitOpsSource is Report.
+	ReasonApplyWouldBeBlocked Reason = "ApplyWouldBeBlocked"
+
+	// ReasonNotEnforced: no holder confirms that the operations of the trigger pass this GitOpsSource.
+	ReasonNotEnforced Reason = "NotEnforced"
+
 	// ReasonWouldPruneAll: the commit has no manifests for an Application that prunes and lacks allowEmpty. Nothing was synced.
 	ReasonWouldPruneAll Reason = "WouldPruneAll"
 

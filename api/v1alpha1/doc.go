@@ -26,6 +26,7 @@ func AddToScheme(s *runtime.Scheme) error {
 		&FluxTrigger{}, &FluxTriggerList{},
 		&ArgoCDTrigger{}, &ArgoCDTriggerList{},
 		&CommitRequest{}, &CommitRequestList{},
+		&GitOpsSource{}, &GitOpsSourceList{},
 	)
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil

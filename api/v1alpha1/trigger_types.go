@@ -267,6 +267,10 @@ type Operation struct {
 	// +optional
 	Retry *Retry `json:"retry,omitempty"`
 
+	// Plan is the verdict of the gate. Absent if no GitOpsSource names the trigger.
+	// +optional
+	Plan *PlanRecord `json:"plan,omitempty"`
+
 	// Generation is the Kustomization's metadata.generation when the operation was recorded. While it is the same, the
 	// Kustomization has not been resumed. Absent if the operation was not recorded beforehand.
 	// +optional
@@ -487,6 +491,10 @@ type TriggerStatus struct {
 	// Clearance is gitmirror's answer to it.
 	// +optional
 	Clearance *Clearance `json:"clearance,omitempty"`
+
+	// Gate has the GitOpsSource that the holder enforces, and the newest plan. Absent if no source names the trigger.
+	// +optional
+	Gate *GateStatus `json:"gate,omitempty"`
 
 	// Source is what the Kustomization applies.
 	// +optional

@@ -70,6 +70,18 @@ status:
   conditions:
     - {type: Ready, status: "False", reason: GitTargetNotFound, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
 `,
+	"GitOpsSource": `
+spec:
+  applyTriggerRef: {kind: FluxTrigger, name: web}
+  source: {url: "https://git.example/a", ref: main, path: apps, interval: 1m0s, secretRef: {name: a}, knownHostsRef: {name: b}, signedCommitsRequired: true, trustedKeysRef: {name: c}}
+  safety: {mode: Report, allow: [Delete], prune: true, allowEmpty: true, maximumDeletes: 5, protectedResources: [Secret/*]}
+status:
+  observedGeneration: 1
+  revisions: [{commit: a, tree: b, signer: c, problem: d}]
+  mirrored: [{group: apps, kind: Deployment, namespace: team-a}]
+  conditions:
+    - {type: Ready, status: "False", reason: NotEnforced, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
+`,
 	"CommitRequest": `
 spec:
   gitTargetRef: {namespace: team-a, name: fleet}
@@ -111,6 +123,7 @@ const triggerStatus = `status:
     - {type: Ready, status: "False", reason: ApplyFailed, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
     - {type: Held, status: "True", reason: Suspended, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
   due: Drift
+  gate: {source: web, version: v, plan: {verdict: Blocked, commit: c0ffee, at: "2030-01-02T03:04:05Z", actions: [{action: Delete, object: {kind: Job, name: a}}]}}
   clearanceRequest: {id: hand-back, since: "2030-01-02T03:04:05Z"}
   clearance: {id: hand-back, token: t4}
   request: {objects: &objects [{kind: ConfigMap, name: settings}], id: r1, reason: Publish, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, revision: "main@sha1:c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff", requestedAt: "2030-01-02T03:04:05Z"}

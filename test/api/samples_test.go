@@ -64,6 +64,8 @@ func TestTheSamplesShowEveryField(t *testing.T) {
 		switch kind { // not applied with the others, which are the configuration for Flux
 		case "ArgoCDTrigger":
 			file = "argocd/" + file
+		case "GitOpsSource":
+			file = "gate/" + file
 		case "CommitRequest":
 			file = "save/" + file
 		}

@@ -156,6 +156,7 @@ func statusRules(kind string) []row {
 		{kind, "status.source.branch", "maxLength", letters(255), letters(256), tooLong + "255"},
 		{kind, "status.source.namespace", "maxLength", letters(63), letters(64), tooLong + "63"},
 		{kind, "spec.driftCorrection", "enum", "Enabled", "On", unknown},
+		{kind, "status.gate.plan.actions[].action", "enum", "Adopt", "Delte", unknown},
 		{kind, "status.due", "enum", "SpecChanged", "Because", unknown},
 		{kind, "status.request.objects", "maxItems", same(200, map[string]any{"kind": "Job", "name": "a"}), same(201, map[string]any{"kind": "Job", "name": "a"}), "must have at most 200 items"},
 		{kind, "status.operation.objects", "maxItems", same(200, map[string]any{"kind": "Job", "name": "a"}), same(201, map[string]any{"kind": "Job", "name": "a"}), "must have at most 200 items"},
@@ -195,6 +196,19 @@ func operations(n int) []any {
 }
 
 var requestRules = slices.Concat([]row{
+	{"GitOpsSource", "spec.applyTriggerRef.kind", "enum", "ArgoCDTrigger", "Kustomization", unknown},
+	{"GitOpsSource", "spec.source", "signedCommitsRequired needs trustedKeysRef", map[string]any{}, map[string]any{"signedCommitsRequired": true}, "needs trustedKeysRef"},
+	{"GitOpsSource", "spec.source.url", "pattern", "ssh://git@git.example/a", "https://token@git.example/a", "should match"},
+	{"GitOpsSource", "spec.source.url", "maxLength", "https://" + letters(2040), "https://" + letters(2041), tooLong + "2048"},
+	{"GitOpsSource", "spec.source.ref", "maxLength", letters(255), letters(256), tooLong + "255"},
+	{"GitOpsSource", "spec.source.path", "maxLength", letters(1024), letters(1025), tooLong + "1024"},
+	{"GitOpsSource", "spec.source.interval", "pattern", "1m30s", "1d", "should match"},
+	{"GitOpsSource", "spec.safety.mode", "enum", "Enforce", "Off", unknown},
+	{"GitOpsSource", "spec.safety.allow", "minItems", []any{"NoOp"}, []any{}, "should have at least 1 items"},
+	{"GitOpsSource", "spec.safety.allow[]", "enum", "Adopt", "Delte", unknown},
+	{"GitOpsSource", "spec.safety.maximumDeletes", "minimum", int64(0), int64(-1), "greater than or equal to 0"},
+	{"GitOpsSource", "spec.safety.protectedResources", "maxItems", list(200, "Secret/a%d"), list(201, "Secret/a%d"), "at most 200"},
+	{"GitOpsSource", "spec.safety.protectedResources[]", "pattern", "*/shop/db-*", "pvc/data", "should match"},
 	{"CommitRequest", "spec.message", aMessage, "two\n\nlines, 100 %, {objects}", " \n ", aMessage},
 	{"CommitRequest", "spec.message", aMessage, "é", "a\tb", aMessage},
 	{"CommitRequest", "spec.message", aMessage, "a", "a\x7f", aMessage},
@@ -208,6 +222,10 @@ var requestRules = slices.Concat([]row{
 	{"CommitRequest", "spec.catchUp", "enum", "AfterPush", "Now", unknown},
 	{"CommitRequest", "spec.gitTargetRef.namespace", "maxLength", letters(63), letters(64), tooLong + "63"},
 },
+	named("GitOpsSource", "spec.applyTriggerRef.name", 253),
+	named("GitOpsSource", "spec.source.secretRef.name", 253),
+	named("GitOpsSource", "spec.source.knownHostsRef.name", 253),
+	named("GitOpsSource", "spec.source.trustedKeysRef.name", 253),
 	named("CommitRequest", "spec.gitTargetRef.name", 253),
 )
 

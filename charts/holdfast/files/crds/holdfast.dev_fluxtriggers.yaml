@@ -323,6 +323,121 @@ spec:
                 - Dependency
                 - Drift
                 type: string
+              gate:
+                description: Gate has the GitOpsSource that the holder enforces, and
+                  the newest plan. Absent if no source names the trigger.
+                properties:
+                  plan:
+                    description: Plan is the newest one. Absent before the first request.
+                    properties:
+                      actions:
+                        description: 'Actions are the first 200 that are no NoOp:
+                          the blocked ones, then other deletions, then the rest.'
+                        items:
+                          description: PlannedAction is one line of a plan.
+                          properties:
+                            action:
+                              description: Action is what the apply does.
+                              enum:
+                              - Create
+                              - Adopt
+                              - Update
+                              - Replace
+                              - Delete
+                              - NoOp
+                              - Conflict
+                              type: string
+                            note:
+                              description: Note names the other applier, or the objects
+                                that go with this one.
+                              type: string
+                            object:
+                              description: Object is what it does it to.
+                              properties:
+                                group:
+                                  description: Group of the object. Optional.
+                                  type: string
+                                kind:
+                                  description: Kind of the object.
+                                  type: string
+                                name:
+                                  description: Name of the object.
+                                  type: string
+                                namespace:
+                                  description: Namespace of the object. Absent if
+                                    it has none.
+                                  type: string
+                              required:
+                              - kind
+                              - name
+                              type: object
+                            rule:
+                              description: Rule is the field of spec.safety that blocks
+                                it. Absent if none does.
+                              type: string
+                          required:
+                          - action
+                          - object
+                          type: object
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      approver:
+                        description: Approver is the user who approved it.
+                        type: string
+                      at:
+                        description: At is when it was planned, UTC.
+                        format: date-time
+                        type: string
+                      basis:
+                        description: Basis identifies the policy, the approval and
+                          the applier's spec that the verdict is for.
+                        type: string
+                      commit:
+                        description: Commit that was planned.
+                        type: string
+                      digest:
+                        description: Digest identifies the blocked actions and all
+                          deletions, for an approval. Absent if there is nothing to
+                          approve.
+                        type: string
+                      message:
+                        description: Message says why it is blocked, or would be.
+                        type: string
+                      prunes:
+                        description: Prunes is true if the apply deletes an object
+                          that has left Git.
+                        type: boolean
+                      signer:
+                        description: Signer is the trusted key that vouches for the
+                          commit.
+                        type: string
+                      summary:
+                        description: Summary counts the actions, such as "1 Update,
+                          9 NoOp".
+                        type: string
+                      tree:
+                        description: Tree is the hash of the applier's folder in the
+                          commit.
+                        type: string
+                      verdict:
+                        description: Verdict is Pending, Allowed, Approved, Reported
+                          or Blocked.
+                        type: string
+                    required:
+                    - at
+                    - commit
+                    - verdict
+                    type: object
+                  source:
+                    description: Source is the name of the GitOpsSource.
+                    type: string
+                  version:
+                    description: Version is its uid and generation.
+                    type: string
+                required:
+                - source
+                - version
+                type: object
               history:
                 description: History is the last 20 operations that changed something
                   or failed, newest first.
@@ -458,6 +573,45 @@ spec:
                       - Succeeded
                       - Failed
                       type: string
+                    plan:
+                      description: Plan is the verdict of the gate. Absent if no GitOpsSource
+                        names the trigger.
+                      properties:
+                        approver:
+                          description: Approver is the user who approved it.
+                          type: string
+                        basis:
+                          description: Basis identifies the policy, the approval and
+                            the applier's spec that the verdict is for.
+                          type: string
+                        digest:
+                          description: Digest identifies the blocked actions and all
+                            deletions, for an approval. Absent if there is nothing
+                            to approve.
+                          type: string
+                        prunes:
+                          description: Prunes is true if the apply deletes an object
+                            that has left Git.
+                          type: boolean
+                        signer:
+                          description: Signer is the trusted key that vouches for
+                            the commit.
+                          type: string
+                        summary:
+                          description: Summary counts the actions, such as "1 Update,
+                            9 NoOp".
+                          type: string
+                        tree:
+                          description: Tree is the hash of the applier's folder in
+                            the commit.
+                          type: string
+                        verdict:
+                          description: Verdict is Pending, Allowed, Approved, Reported
+                            or Blocked.
+                          type: string
+                      required:
+                      - verdict
+                      type: object
                     reason:
                       description: Reason for the apply. Absent if there was no request.
                       enum:
@@ -734,6 +888,45 @@ spec:
                     - Succeeded
                     - Failed
                     type: string
+                  plan:
+                    description: Plan is the verdict of the gate. Absent if no GitOpsSource
+                      names the trigger.
+                    properties:
+                      approver:
+                        description: Approver is the user who approved it.
+                        type: string
+                      basis:
+                        description: Basis identifies the policy, the approval and
+                          the applier's spec that the verdict is for.
+                        type: string
+                      digest:
+                        description: Digest identifies the blocked actions and all
+                          deletions, for an approval. Absent if there is nothing to
+                          approve.
+                        type: string
+                      prunes:
+                        description: Prunes is true if the apply deletes an object
+                          that has left Git.
+                        type: boolean
+                      signer:
+                        description: Signer is the trusted key that vouches for the
+                          commit.
+                        type: string
+                      summary:
+                        description: Summary counts the actions, such as "1 Update,
+                          9 NoOp".
+                        type: string
+                      tree:
+                        description: Tree is the hash of the applier's folder in the
+                          commit.
+                        type: string
+                      verdict:
+                        description: Verdict is Pending, Allowed, Approved, Reported
+                          or Blocked.
+                        type: string
+                    required:
+                    - verdict
+                    type: object
                   reason:
                     description: Reason for the apply. Absent if there was no request.
                     enum:

@@ -1,0 +1,145 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+const (
+	// ApprovalAnnotation on a trigger is "DIGEST USERNAME": that user approves the plan with that digest.
+	ApprovalAnnotation = "holdfast.dev/approval"
+
+	// ApprovalPolicy is the ValidatingAdmissionPolicy, and its binding, without which no approval counts.
+	ApprovalPolicy = "holdfast-approvals"
+
+	// DefaultAccountVariable tells a holder the --default-service-account of its kustomize-controller. It may be empty.
+	DefaultAccountVariable = "HOLDFAST_DEFAULT_SERVICE_ACCOUNT"
+)
+
+// PlanAction is what an apply does to one object.
+// +kubebuilder:validation:Enum=Create;Adopt;Update;Replace;Delete;NoOp;Conflict
+type PlanAction string
+
+// Values of PlanAction.
+const (
+	ActionCreate   PlanAction = "Create"
+	ActionAdopt    PlanAction = "Adopt" // it exists, and no applier has it
+	ActionUpdate   PlanAction = "Update"
+	ActionReplace  PlanAction = "Replace" // it is deleted and created again
+	ActionDelete   PlanAction = "Delete"
+	ActionNoOp     PlanAction = "NoOp"
+	ActionConflict PlanAction = "Conflict" // another applier has it
+)
+
+// SafetyRule is the field of spec.safety that blocks an action.
+type SafetyRule string
+
+// Values of SafetyRule.
+const (
+	RuleAllow          SafetyRule = "allow"
+	RulePrune          SafetyRule = "prune"
+	RuleAllowEmpty     SafetyRule = "allowEmpty"
+	RuleMaximumDeletes SafetyRule = "maximumDeletes"
+	RuleProtected      SafetyRule = "protectedResources"
+)
+
+// PlanVerdict is what the gate says of a plan.
+type PlanVerdict string
+
+// Values of PlanVerdict.
+const (
+	PlanPending  PlanVerdict = "Pending" // gitmirror has not checked the commit yet
+	PlanAllowed  PlanVerdict = "Allowed"
+	PlanApproved PlanVerdict = "Approved"
+	PlanReported PlanVerdict = "Reported" // the mode Enforce would block it
+	PlanBlocked  PlanVerdict = "Blocked"
+)
+
+// PlannedAction is one line of a plan.
+type PlannedAction struct {
+	// Action is what the apply does.
+	Action PlanAction `json:"action"`
+
+	// Object is what it does it to.
+	Object ObjectReference `json:"object"`
+
+	// Rule is the field of spec.safety that blocks it. Absent if none does.
+	// +optional
+	Rule SafetyRule `json:"rule,omitempty"`
+
+	// Note names the other applier, or the objects that go with this one.
+	// +optional
+	Note string `json:"note,omitempty"`
+}
+
+// PlanRecord is what the history keeps of a plan.
+type PlanRecord struct {
+	// Verdict is Pending, Allowed, Approved, Reported or Blocked.
+	Verdict PlanVerdict `json:"verdict"`
+
+	// Summary counts the actions, such as "1 Update, 9 NoOp".
+	// +optional
+	Summary string `json:"summary,omitempty"`
+
+	// Digest identifies the blocked actions and all deletions, for an approval. Absent if there is nothing to approve.
+	// +optional
+	Digest string `json:"digest,omitempty"`
+
+	// Approver is the user who approved it.
+	// +optional
+	Approver string `json:"approver,omitempty"`
+
+	// Signer is the trusted key that vouches for the commit.
+	// +optional
+	Signer string `json:"signer,omitempty"`
+
+	// Tree is the hash of the applier's folder in the commit.
+	// +optional
+	Tree string `json:"tree,omitempty"`
+
+	// Prunes is true if the apply deletes an object that has left Git.
+	// +optional
+	Prunes bool `json:"prunes,omitempty"`
+
+	// Basis identifies the policy, the approval and the applier's spec that the verdict is for.
+	// +optional
+	Basis string `json:"basis,omitempty"`
+}
+
+// Plan is what an apply of one commit would do.
+type Plan struct {
+	PlanRecord `json:",inline"`
+
+	// Commit that was planned.
+	Commit string `json:"commit"`
+
+	// At is when it was planned, UTC.
+	At metav1.Time `json:"at"`
+
+	// Message says why it is blocked, or would be.
+	// +optional
+	Message string `json:"message,omitempty"`
+
+	// Actions are the first 200 that are no NoOp: the blocked ones, then other deletions, then the rest.
+	// +listType=atomic
+	// +optional
+	Actions []PlannedAction `json:"actions,omitempty"`
+}
+
+// GateStatus confirms that the holder enforces a GitOpsSource.
+type GateStatus struct {
+	// Source is the name of the GitOpsSource.
+	Source string `json:"source"`
+
+	// Version is its uid and generation.
+	Version string `json:"version"`
+
+	// Plan is the newest one. Absent before the first request.
+	// +optional
+	Plan *Plan `json:"plan,omitempty"`
+}
+
+// Blocked returns the plan if the gate blocks it, else nil. g may be nil.
+func (g *GateStatus) Blocked() *Plan {
+	if g == nil || g.Plan == nil || g.Plan.Verdict != PlanBlocked {
+		return nil
+	}
+	return g.Plan
+}

@@ -1,0 +1,24 @@
+# What a commit may do to the cluster. Only applyTriggerRef is required. docs/gate.md explains the fields.
+apiVersion: holdfast.dev/v1alpha1
+kind: GitOpsSource
+metadata:
+  name: fleet
+  namespace: team-a
+spec:
+  applyTriggerRef: {kind: FluxTrigger, name: team-a}
+  source:
+    url: ssh://git@git.example.org/team-a/fleet.git
+    ref: refs/heads/main
+    path: clusters/production/team-a
+    interval: 1m
+    secretRef: {name: fleet-read}
+    knownHostsRef: {name: git-hosts}
+    signedCommitsRequired: true
+    trustedKeysRef: {name: signers}
+  safety:
+    mode: Enforce
+    allow: [Create, Update, Delete]
+    prune: true
+    allowEmpty: false
+    maximumDeletes: 5
+    protectedResources: [PersistentVolumeClaim/*, StatefulSet/team-a/db]
