@@ -58,6 +58,7 @@ var Holdfast = Rules{
 		"injector/inject",
 		"internal/argocd",
 		"internal/binding",
+		"internal/gate",
 		"internal/object",
 		"internal/postbuild",
 		"internal/render",

@@ -1,0 +1,102 @@
+// Package gate decides what an apply would do, and whether a GitOpsSource allows it.
+//
+// Classify turns what was observed of each object into one action. Judge holds the actions against the policy. The package
+// reads no cluster and knows no applier; package survey makes the observations.
+package gate
+
+import (
+	"path"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// Owner says who has a live object.
+type Owner int
+
+// An object that a user has created, and gitmirror has committed, is Ours.
+const (
+	Absent Owner = iota // there is no live object
+	Nobody
+	Ours
+	Another
+)
+
+// Effect is what the applier would do to a live object.
+type Effect int
+
+// Skips is for an object that the applier is told to leave alone, whoever has it.
+const (
+	Keeps Effect = iota
+	Skips
+	Changes
+	Recreates
+	Prunes
+)
+
+// Observed is an object of the commit, or one that the applier would prune.
+type Observed struct {
+	Object v1alpha1.ObjectReference
+	UID    string
+	Owner  Owner
+	Other  string // the applier that has it, if that is Another
+	Effect Effect
+	Along  []Dependent // what is deleted with it
+}
+
+// Dependent is an object that goes with another one.
+type Dependent struct {
+	Object  v1alpha1.ObjectReference
+	Derived bool // a controller made it, so it does not count as a deletion
+}
+
+// Step is an object with its action.
+type Step struct {
+	Observed
+	Action v1alpha1.PlanAction
+}
+
+func (o Observed) destroys() bool { return o.Effect == Prunes || o.Effect == Recreates }
+
+// Classify returns the action for each object. One that is gone already has none. A generated object and its successor with
+// a new hash are one Update.
+func Classify(all []Observed) (steps []Step) {
+	pruned, kept := map[v1alpha1.ObjectReference]bool{}, map[v1alpha1.ObjectReference]bool{}
+	for _, o := range all {
+		if stem, generated := stemOf(o.Object); generated {
+			pruned[stem], kept[stem] = pruned[stem] || o.Effect == Prunes && o.Owner != Absent, kept[stem] || o.Effect != Prunes
+		}
+	}
+	for _, o := range all {
+		stem, generated := stemOf(o.Object)
+		succeeded := generated && pruned[stem] && kept[stem]
+		action := v1alpha1.ActionNoOp
+		switch {
+		case o.Effect == Prunes && (o.Owner == Absent || succeeded):
+			continue
+		case o.Effect == Prunes:
+			action = v1alpha1.ActionDelete
+		case o.Effect == Skips:
+		case o.Owner == Absent && !succeeded:
+			action = v1alpha1.ActionCreate
+		case o.Owner == Another:
+			action = v1alpha1.ActionConflict
+		case o.Owner == Nobody:
+			action = v1alpha1.ActionAdopt
+		case o.Effect == Recreates:
+			action = v1alpha1.ActionReplace
+		case o.Effect == Changes, o.Owner == Absent:
+			action = v1alpha1.ActionUpdate
+		}
+		steps = append(steps, Step{o, action})
+	}
+	return steps
+}
+
+func stemOf(o v1alpha1.ObjectReference) (_ v1alpha1.ObjectReference, generated bool) {
+	o.Name, generated = render.Stem(o.Name)
+	return o, generated && o.Group == "" && (o.Kind == "ConfigMap" || o.Kind == "Secret")
+}
+
+// Name returns an object for messages.
+func Name(o v1alpha1.ObjectReference) string { return o.Kind + " " + path.Join(o.Namespace, o.Name) }

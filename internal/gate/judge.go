@@ -1,0 +1,163 @@
+package gate
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// Judge returns the plan of what was observed. Its verdict is Allowed or Blocked, whatever the mode.
+func Judge(safety v1alpha1.Safety, observed []Observed) v1alpha1.Plan {
+	steps := Classify(observed)
+	j := judge{Safety: safety, deleted: deletions(steps), empties: !slices.ContainsFunc(observed, func(o Observed) bool { return o.Effect != Prunes })}
+	plan := v1alpha1.Plan{PlanRecord: v1alpha1.PlanRecord{Verdict: v1alpha1.PlanAllowed, Summary: summary(steps),
+		Prunes: slices.ContainsFunc(observed, func(o Observed) bool { return o.Effect == Prunes && o.Owner != Absent })}}
+	var approved []string // what an approval is for
+	blocked := 0
+	for _, s := range steps {
+		if s.Action == v1alpha1.ActionNoOp {
+			continue
+		}
+		a := v1alpha1.PlannedAction{Action: s.Action, Object: s.Object, Rule: j.rule(s), Note: j.note(s)}
+		if plan.Actions = append(plan.Actions, a); a.Rule != "" {
+			blocked++
+		}
+		if a.Rule != "" || s.destroys() {
+			approved = append(approved, fmt.Sprint(s.Action, s.Object, s.UID, s.destroys()))
+		}
+		for _, d := range s.Along {
+			if !d.Derived || j.protects(d.Object) {
+				approved = append(approved, fmt.Sprint(d.Object))
+			}
+		}
+	}
+	slices.SortFunc(plan.Actions, func(a, b v1alpha1.PlannedAction) int {
+		return cmp.Or(rank(a)-rank(b), cmp.Compare(Name(a.Object), Name(b.Object)))
+	})
+	plan.Actions = plan.Actions[:min(len(plan.Actions), v1alpha1.MaxObjects)]
+	if blocked == 0 {
+		return plan
+	}
+	slices.Sort(approved)
+	first := plan.Actions[0]
+	plan.Verdict, plan.Digest = v1alpha1.PlanBlocked, Digest(approved...)
+	if plan.Message = fmt.Sprintf("safety.%s blocks the %s of %s", first.Rule, first.Action, Name(first.Object)); first.Note != "" {
+		plan.Message += " (" + first.Note + ")"
+	}
+	if blocked > 1 {
+		plan.Message += fmt.Sprintf(", and %d more", blocked-1)
+	}
+	return plan
+}
+
+// Digest identifies a list of texts.
+func Digest(texts ...string) string {
+	return fmt.Sprintf("%.16x", sha256.Sum256(fmt.Appendf(nil, "%q", texts)))
+}
+
+// VersionOf identifies a GitOpsSource with its spec.
+func VersionOf(s *v1alpha1.GitOpsSource) string { return fmt.Sprint(s.UID, "/", s.Generation) }
+
+func rank(a v1alpha1.PlannedAction) int {
+	return slices.Index([]bool{a.Rule == v1alpha1.RuleProtected, a.Rule != "", a.Action == v1alpha1.ActionDelete || a.Action == v1alpha1.ActionReplace, true}, true)
+}
+
+func summary(steps []Step) string {
+	counts := map[v1alpha1.PlanAction]int{}
+	for _, s := range steps {
+		counts[s.Action]++
+	}
+	var parts []string
+	for _, action := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprint(counts[action], " ", action))
+	}
+	return cmp.Or(strings.Join(parts, ", "), "no objects")
+}
+
+// deletions counts each object that is deleted for good, once.
+func deletions(steps []Step) int {
+	gone := map[v1alpha1.ObjectReference]bool{}
+	for _, s := range steps {
+		if s.Action == v1alpha1.ActionDelete {
+			gone[s.Object] = true
+		}
+		for _, d := range s.Along {
+			if !d.Derived {
+				gone[d.Object] = true
+			}
+		}
+	}
+	return len(gone)
+}
+
+type judge struct {
+	v1alpha1.Safety
+	deleted int
+	empties bool
+}
+
+// rule returns the rule that blocks a step, or "".
+func (j judge) rule(s Step) v1alpha1.SafetyRule {
+	deletes := s.Action == v1alpha1.ActionDelete
+	switch {
+	case s.destroys() && (j.protects(s.Object) || j.protectedAlong(s) != ""):
+		return v1alpha1.RuleProtected
+	case deletes && !j.Prune:
+		return v1alpha1.RulePrune
+	case !j.allows(s.Action), s.Effect == Recreates && !j.allows(v1alpha1.ActionReplace):
+		return v1alpha1.RuleAllow
+	case deletes && j.empties && !j.AllowEmpty:
+		return v1alpha1.RuleAllowEmpty
+	case (deletes || len(s.Along) > 0) && j.MaximumDeletes != nil && j.deleted > int(*j.MaximumDeletes):
+		return v1alpha1.RuleMaximumDeletes
+	}
+	return ""
+}
+
+func (j judge) allows(action v1alpha1.PlanAction) bool {
+	return slices.Contains(j.Allow, action) || len(j.Allow) == 0 && (action == v1alpha1.ActionCreate || action == v1alpha1.ActionUpdate)
+}
+
+func (j judge) protects(o v1alpha1.ObjectReference) bool {
+	return slices.ContainsFunc(j.ProtectedResources, func(pattern string) bool {
+		name := o.Kind + "/" + o.Name
+		if strings.Count(pattern, "/") > 1 {
+			name = o.Kind + "/" + o.Namespace + "/" + o.Name
+		}
+		matches, _ := path.Match(strings.ToLower(pattern), strings.ToLower(name)) // the schema admits no bad pattern
+		return matches
+	})
+}
+
+// protectedAlong returns a protected object that goes with a step, or "".
+func (j judge) protectedAlong(s Step) (name string) {
+	for _, d := range s.Along {
+		if j.protects(d.Object) {
+			name = max(name, Name(d.Object))
+		}
+	}
+	return name
+}
+
+func (j judge) note(s Step) string {
+	var parts []string
+	if s.Owner == Another {
+		parts = append(parts, s.Other+" has it")
+	}
+	if s.Effect == Recreates && s.Action != v1alpha1.ActionReplace {
+		parts = append(parts, "it is replaced too")
+	}
+	if n := deletions([]Step{{Observed: s.Observed}}); n > 0 {
+		parts = append(parts, fmt.Sprintf("objects that go with it: %d", n))
+	}
+	if name := j.protectedAlong(s); name != "" {
+		parts = append(parts, "it takes "+name+" along")
+	}
+	return strings.Join(parts, "; ")
+}
