@@ -228,3 +228,17 @@ func (a *Application) Automation() Automated {
 	}
 	return Automated{}
 }
+
+// InstanceName returns the name by which Argo CD marks the objects of the Application.
+func (a *Application) InstanceName() string {
+	if home := a.Status.ControllerNamespace; home != "" && home != a.Namespace {
+		return a.Namespace + "_" + a.Name
+	}
+	return a.Name
+}
+
+// ThisCluster is the server of a destination in the cluster where Argo CD runs.
+const ThisCluster = "https://kubernetes.default.svc"
+
+// InCluster reports whether d is in the cluster where Argo CD runs.
+func (d Destination) InCluster() bool { return d.Server == ThisCluster || d.Name == "in-cluster" }

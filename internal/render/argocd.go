@@ -61,10 +61,7 @@ const skipMark = "+argocd:skip-file-rendering"
 
 // SetArgoCD adds the fields of an Application.
 func (s *Settings) SetArgoCD(a *argocd.Application) error {
-	s.Tool, s.Application = ArgoCD, Application{Name: a.Name}
-	if home := a.Status.ControllerNamespace; home != "" && home != a.Namespace {
-		s.Application.Name = a.Namespace + "_" + a.Name
-	}
+	s.Tool, s.Application = ArgoCD, Application{Name: a.InstanceName()}
 	text, err := json.Marshal(a.Spec.Source)
 	if err != nil {
 		return err

@@ -115,18 +115,23 @@ func (b *sandbox) run() *outcome {
 	texts, err := b.renderer.build("input-0", files)
 	result := &outcome{err: err}
 	for _, text := range texts {
-		content := decodeJSON(text)
-		meta := object.MapOf(content["metadata"])
-		annotations := object.MapOf(meta["annotations"])
-		r := built{id: object.IdentityOf(content)}
-		r.origin, _ = annotations[originAnnotation].(string)
-		if delete(annotations, originAnnotation); len(annotations) == 0 {
-			delete(meta, "annotations")
-		}
+		content, origin := withoutOrigin(text)
+		r := built{id: object.IdentityOf(content), origin: origin}
 		r.text, _ = json.Marshal(content) // it came from JSON
 		result.objects = append(result.objects, r)
 	}
 	return result
+}
+
+func withoutOrigin(text []byte) (content map[string]any, origin string) {
+	content = decodeJSON(text)
+	meta := object.MapOf(content["metadata"])
+	annotations := object.MapOf(meta["annotations"])
+	origin, _ = annotations[originAnnotation].(string)
+	if delete(annotations, originAnnotation); len(annotations) == 0 {
+		delete(meta, "annotations")
+	}
+	return content, origin
 }
 
 // decodeJSON returns an object that a build has written.

@@ -123,6 +123,7 @@ type scanned struct {
 
 	documents []yamledit.Document
 	templates postbuild.Templates
+	stray     bool // a document, or an item of a List, is no object
 	skipped   bool // it has skipMark
 
 	kustomization types.Kustomization
@@ -167,6 +168,7 @@ func parse(text []byte, as role) *scanned {
 	case asManifest:
 		s.skipped = bytes.Contains(text, []byte(skipMark))
 		s.documents, s.err = yamledit.Scan(text)
+		s.stray = hasStray(text, s.documents)
 	case asPatch:
 		s.kept = len(text)
 		s.patches, s.err = parsePatches(text)

@@ -16,6 +16,7 @@ import (
 
 // Artifact says in what source-controller's artifact differs from the commit.
 type Artifact struct {
+	Packed   bool     // the tree is the artifact, so nothing more is left out
 	Ignore   string   // as in a .sourceignore
 	Sparse   []string // the only folders; empty: all
 	Included []string // folders that come from other GitRepositories
@@ -55,7 +56,7 @@ var ignoredByDefault = sourceignore.NewDefaultMatcher(nil, nil)
 
 // notInArtifact returns why Flux does not get a file as the commit has it, or nil.
 func (s *Snapshot) notInArtifact(file string) *Problem {
-	if s.Settings.Tool != Flux {
+	if s.Settings.Tool != Flux || s.Settings.Artifact.Packed {
 		return nil
 	}
 	a := s.Settings.Artifact

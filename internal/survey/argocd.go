@@ -1,0 +1,75 @@
+package survey
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+)
+
+// Sync is a sync of the commit that an Application was last compared with.
+type Sync struct {
+	Application *argocd.Application
+	Only        []v1alpha1.ObjectReference // empty: all objects
+	Options     []string
+	Mirrored    []v1alpha1.MirroredKind
+}
+
+// Observe takes Argo CD's comparison, and reads each object. It asks for no dry run, because that can delete objects.
+func (s Sync) Observe(ctx context.Context, config *rest.Config) ([]gate.Observed, error) {
+	c, err := connect(config, "")
+	if err != nil {
+		return nil, err
+	}
+	a := s.Application
+	return each(a.Status.Resources, func(r argocd.ResourceStatus) (*gate.Observed, error) {
+		o := gate.Observed{Object: v1alpha1.ObjectReference(r.Resource)}
+		left := len(s.Only) > 0 && !slices.Contains(s.Only, o.Object)
+		switch {
+		case r.Status == "", r.RequiresPruning && (left || !a.Automation().Prune): // a hook has no status
+			return nil, nil
+		case left:
+			o.Effect = gate.Skips
+			return &o, nil
+		case r.Status != argocd.Synced && r.Status != argocd.OutOfSync:
+			return nil, fmt.Errorf("the comparison of %s has no result; see the conditions of the Application", gate.Name(o.Object))
+		}
+		live, err := c.live(ctx, o.Object)
+		if err != nil || r.RequiresPruning && (live == nil || hasOption(live, "Prune=false")) {
+			return nil, err
+		}
+		if live == nil {
+			return &o, nil
+		}
+		o.Effect = s.effect(r, live)
+		// Argo CD can track by a label instead, and marks no CRD.
+		tracked := r.Status == argocd.Synced || r.Kind == crdKind.Kind ||
+			live.GetLabels()["app.kubernetes.io/instance"] == a.InstanceName() || live.GetLabels()["argocd.argoproj.io/instance"] == a.InstanceName()
+		return c.observed(ctx, o, live, "Application "+a.InstanceName(), tracked || isMirrored(s.Mirrored, live))
+	})
+}
+
+func (s Sync) effect(r argocd.ResourceStatus, live *unstructured.Unstructured) gate.Effect {
+	set := func(option string) bool { return hasOption(live, option) || slices.Contains(s.Options, option) }
+	differs := r.Status == argocd.OutOfSync
+	switch {
+	case r.RequiresPruning:
+		return gate.Prunes
+	case set("Force=true") && (differs || set("Replace=true") && !slices.Contains(s.Options, "ApplyOutOfSyncOnly=true")):
+		return gate.Recreates // with Force alone only if an immutable field differs, which cannot be seen
+	case differs:
+		return gate.Changes
+	}
+	return gate.Keeps
+}
+
+func hasOption(o *unstructured.Unstructured, option string) bool {
+	return slices.ContainsFunc(strings.Split(o.GetAnnotations()["argocd.argoproj.io/sync-options"], ","), func(set string) bool { return strings.TrimSpace(set) == option })
+}

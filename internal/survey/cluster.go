@@ -1,0 +1,140 @@
+// Package survey observes what an apply would do to each object, for package gate to judge.
+//
+// It only reads, and sends dry runs. An error means that the apply cannot be planned, and has no secret value.
+package survey
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+)
+
+// atOnce is how many requests one survey has under way.
+const atOnce = 8
+
+// cluster is the API server, as the identity that would apply sees it.
+type cluster struct {
+	client.Client
+	discovery discovery.DiscoveryInterface
+}
+
+// connect returns a cluster that knows no kind yet, because kinds come and go. user is impersonated, unless it is empty.
+func connect(config *rest.Config, user string) (c cluster, err error) {
+	config = rest.CopyConfig(config)
+	config.QPS, config.WarningHandler, config.WarningHandlerWithContext = -1, rest.NoWarnings{}, rest.NoWarnings{} // a warning can quote a value
+	if user != "" {
+		config.Impersonate = rest.ImpersonationConfig{UserName: user}
+	}
+	if c.discovery, err = discovery.NewDiscoveryClientForConfig(config); err == nil {
+		c.Client, err = client.New(config, client.Options{})
+	}
+	return c, err
+}
+
+func referenceTo(o *unstructured.Unstructured) v1alpha1.ObjectReference {
+	return v1alpha1.ObjectReference{Group: o.GroupVersionKind().Group, Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName()}
+}
+
+// live returns an object, or nil if it or its kind does not exist.
+func (c cluster) live(ctx context.Context, ref v1alpha1.ObjectReference, version ...string) (*unstructured.Unstructured, error) {
+	mapping, err := c.RESTMapper().RESTMapping(schema.GroupKind{Group: ref.Group, Kind: ref.Kind}, version...)
+	o := &unstructured.Unstructured{}
+	switch {
+	case meta.IsNoMatchError(err) && len(version) > 0:
+		return c.live(ctx, ref)
+	case meta.IsNoMatchError(err):
+		return nil, nil
+	case err == nil:
+		o.SetGroupVersionKind(mapping.GroupVersionKind)
+		if err = c.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, o); err == nil {
+			return o, nil
+		}
+	}
+	if client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read %s: %w", gate.Name(ref), err)
+	}
+	return nil, nil
+}
+
+// each observes items side by side, and leaves out those for which observe returns nil. Its error is that of the first item.
+func each[T any](items []T, observe func(T) (*gate.Observed, error)) (all []gate.Observed, _ error) {
+	results, errs := make([]*gate.Observed, len(items)), make([]error, len(items))
+	var g errgroup.Group
+	g.SetLimit(atOnce)
+	for i, item := range items {
+		g.Go(func() error {
+			results[i], errs[i] = observe(item)
+			return nil
+		})
+	}
+	_ = g.Wait() // errs has the errors
+	for i, o := range results {
+		if errs[i] != nil {
+			return nil, errs[i]
+		}
+		if o != nil {
+			all = append(all, *o)
+		}
+	}
+	return all, nil
+}
+
+const (
+	fluxGroup  = "kustomize.toolkit.fluxcd.io"
+	trackingID = "argocd.argoproj.io/tracking-id"
+)
+
+// appliersOf returns the appliers whose marks a live object has.
+func appliersOf(live *unstructured.Unstructured) (names []string) {
+	labels, annotations := live.GetLabels(), live.GetAnnotations()
+	if name := labels[fluxGroup+"/name"]; name != "" {
+		names = append(names, "Kustomization "+labels[fluxGroup+"/namespace"]+"/"+name)
+	}
+	if name, rest, _ := strings.Cut(annotations[trackingID], ":"); strings.HasSuffix(rest, "/"+live.GetName()) { // else it is a copy
+		names = append(names, "Application "+name)
+	}
+	if name := annotations["meta.helm.sh/release-name"]; name != "" {
+		names = append(names, "Helm release "+name)
+	}
+	return names
+}
+
+// observed returns who has a live object, and what goes with it. live may be nil. captured reports whether it counts as a
+// user's edit if no applier has it.
+func (c cluster) observed(ctx context.Context, o gate.Observed, live *unstructured.Unstructured, applier string, captured bool) (_ *gate.Observed, err error) {
+	if live == nil {
+		return &o, nil
+	}
+	o.UID, o.Owner = string(live.GetUID()), gate.Nobody
+	switch others := appliersOf(live); {
+	case slices.Contains(others, applier), len(others) == 0 && captured:
+		o.Owner = gate.Ours
+	case len(others) > 0:
+		o.Owner, o.Other = gate.Another, others[0]
+	}
+	if o.Effect == gate.Prunes || o.Effect == gate.Recreates {
+		if o.Along, err = c.along(ctx, live, map[v1alpha1.ObjectReference]bool{o.Object: true}); err != nil {
+			return nil, fmt.Errorf("find what goes with %s: %w", gate.Name(o.Object), err)
+		}
+	}
+	return &o, nil
+}
+
+// isMirrored reports whether gitmirror commits such an object when a user creates it.
+func isMirrored(kinds []v1alpha1.MirroredKind, live *unstructured.Unstructured) bool {
+	return live != nil && len(live.GetOwnerReferences()) == 0 && slices.ContainsFunc(kinds, func(k v1alpha1.MirroredKind) bool {
+		return k.Group == live.GroupVersionKind().Group && k.Kind == live.GetKind() && (k.Namespace == "" || k.Namespace == live.GetNamespace())
+	})
+}

@@ -1,0 +1,229 @@
+package survey
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	"github.com/fluxcd/pkg/apis/meta"
+	"github.com/fluxcd/pkg/envsubst"
+	"github.com/fluxcd/pkg/ssa/normalize"
+	"github.com/fluxcd/pkg/ssa/utils"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
+)
+
+// Flux observes Kustomizations. It is safe for use by several goroutines.
+type Flux struct {
+	Config   *rest.Config // has the identity of kustomize-controller
+	Renderer *render.Renderer
+
+	// DefaultAccount is the controller's --default-service-account. Nil: it is not known.
+	DefaultAccount *string
+
+	mu   sync.Mutex
+	last *archive // the Kustomizations of a round need the same
+}
+
+// Observe returns what a run of k with an artifact would do. If k is being deleted, it returns what that would prune.
+func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifact *meta.Artifact, mirrored []v1alpha1.MirroredKind) ([]gate.Observed, error) {
+	c, err := f.connectAs(k)
+	if err != nil {
+		return nil, err
+	}
+	var all []gate.Observed
+	prunes := prunesOnDelete(k)
+	if k.DeletionTimestamp.IsZero() {
+		documents, err := f.documents(ctx, k, artifact)
+		if err != nil {
+			return nil, err
+		}
+		if all, err = (&dryRun{cluster: c, applier: nameOf(k), force: k.Spec.Force, labels: ownerLabels(k), mirrored: mirrored}).observe(ctx, documents); err != nil {
+			return nil, err
+		}
+		prunes = k.Spec.Prune
+	}
+	kept := map[v1alpha1.ObjectReference]bool{}
+	for _, o := range all {
+		kept[o.Object] = true
+	}
+	stale := slices.DeleteFunc(inventory(k), func(ref v1alpha1.ObjectReference) bool { return kept[ref] || !prunes })
+	pruned, err := each(stale, func(ref v1alpha1.ObjectReference) (*gate.Observed, error) {
+		live, err := c.live(ctx, ref)
+		if live == nil || !fluxPrunes(k, live) {
+			return nil, err
+		}
+		return c.observed(ctx, gate.Observed{Object: ref, Effect: gate.Prunes}, live, nameOf(k), false)
+	})
+	return append(all, pruned...), err
+}
+
+func (f *Flux) connectAs(k *kustomizev1.Kustomization) (cluster, error) {
+	account := k.Spec.ServiceAccountName
+	switch {
+	case account == "" && f.DefaultAccount == nil:
+		return cluster{}, fmt.Errorf("the holder does not know as whom Flux applies; restart kustomize-controller, or set spec.serviceAccountName of %s", nameOf(k))
+	case account == "" && *f.DefaultAccount == "":
+		return connect(f.Config, "")
+	case account == "":
+		account = *f.DefaultAccount
+	}
+	return connect(f.Config, "system:serviceaccount:"+k.Namespace+":"+account)
+}
+
+func nameOf(k *kustomizev1.Kustomization) string {
+	return "Kustomization " + k.Namespace + "/" + k.Name
+}
+
+func ownerLabels(k *kustomizev1.Kustomization) map[string]string {
+	return map[string]string{fluxGroup + "/name": k.Name, fluxGroup + "/namespace": k.Namespace}
+}
+
+func prunesOnDelete(k *kustomizev1.Kustomization) bool {
+	policy := k.GetDeletionPolicy()
+	return policy != kustomizev1.DeletionPolicyOrphan && (policy != kustomizev1.DeletionPolicyMirrorPrune || k.Spec.Prune)
+}
+
+// marked reports whether one of the objects has a label or annotation of Flux. An object may be nil.
+func marked(key, value string, objects ...*unstructured.Unstructured) bool {
+	return slices.ContainsFunc(objects, func(o *unstructured.Unstructured) bool {
+		return o != nil && utils.AnyInMetadata(o, map[string]string{fluxGroup + "/" + key: value})
+	})
+}
+
+func leftAlone(objects ...*unstructured.Unstructured) bool {
+	return marked("reconcile", kustomizev1.DisabledValue, objects...) || marked("ssa", kustomizev1.IgnoreValue, objects...)
+}
+
+func fluxPrunes(k *kustomizev1.Kustomization, live *unstructured.Unstructured) bool {
+	return slices.Contains(appliersOf(live), nameOf(k)) && !leftAlone(live) && !marked("prune", kustomizev1.DisabledValue, live) && live.GetDeletionTimestamp() == nil
+}
+
+// inventory returns what k has applied. An entry is NAMESPACE_NAME_GROUP_KIND, and has __ for a colon in the name.
+func inventory(k *kustomizev1.Kustomization) (refs []v1alpha1.ObjectReference) {
+	for _, e := range cmp.Or(k.Status.Inventory, &kustomizev1.ResourceInventory{}).Entries {
+		if parts := strings.Split(e.ID, "_"); len(parts) >= 4 {
+			n := len(parts)
+			refs = append(refs, v1alpha1.ObjectReference{Namespace: parts[0], Name: strings.ReplaceAll(strings.Join(parts[1:n-2], "_"), "__", ":"), Group: parts[n-2], Kind: parts[n-1]})
+		}
+	}
+	return refs
+}
+
+func (f *Flux) archive(ctx context.Context, artifact *meta.Artifact) (_ *archive, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.last == nil || f.last.digest != artifact.Digest {
+		f.last = nil // so that there is only one in memory
+		if f.last, err = download(ctx, artifact); err != nil {
+			return nil, fmt.Errorf("get the artifact: %w", err)
+		}
+	}
+	return f.last, nil
+}
+
+// documents returns what kustomize-controller would send to the API server.
+func (f *Flux) documents(ctx context.Context, k *kustomizev1.Kustomization, artifact *meta.Artifact) (all []document, _ error) {
+	files, err := f.archive(ctx, artifact)
+	if err != nil {
+		return nil, err
+	}
+	settings, at := render.Settings{Applier: nameOf(k)}, path.Join(".", path.Clean("/"+k.Spec.Path))
+	settings.SetFlux(k.Spec, sourcev1.GitRepositorySpec{})
+	settings.Artifact.Packed = true
+	snapshot, err := f.Renderer.Render(at, settings, folder{files, at})
+	if err != nil {
+		return nil, err
+	}
+	rendered, err := snapshot.Whole()
+	if err != nil {
+		return nil, err
+	}
+	variables, err := f.variables(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range rendered {
+		d := document{Unstructured: &unstructured.Unstructured{Object: r.Content}, file: r.File, sealed: r.Content["sops"] != nil}
+		if d.secret = d.GetKind() == "Secret"; !d.substitute(variables) {
+			return nil, fmt.Errorf("%s: %s is no valid object once its variables are replaced", r.File, object.IdentityOf(r.Content))
+		}
+		if !d.sealed {
+			if err := normalize.Unstructured(d.Unstructured); err != nil {
+				return nil, d.rejected(err)
+			}
+		}
+		utils.RemoveCABundleFromCRD(d.Unstructured)
+		utils.SetCommonMetadata([]*unstructured.Unstructured{d.Unstructured}, ownerLabels(k), nil)
+		utils.SetCommonMetadata([]*unstructured.Unstructured{d.Unstructured}, settings.Labels, settings.Annotations)
+		all = append(all, d)
+	}
+	return all, nil
+}
+
+// variables returns those of spec.postBuild, or nil if Flux replaces none. The controller reads them as itself.
+func (f *Flux) variables(ctx context.Context, k *kustomizev1.Kustomization) (map[string]string, error) {
+	p, all := k.Spec.PostBuild, map[string]string{}
+	if p == nil {
+		return nil, nil
+	}
+	c, err := connect(f.Config, "")
+	if err != nil {
+		return nil, err
+	}
+	for _, from := range p.SubstituteFrom {
+		configMap, secret := &corev1.ConfigMap{}, &corev1.Secret{}
+		into := client.Object(configMap)
+		if from.Kind == "Secret" {
+			into = secret
+		}
+		if err := c.Get(ctx, client.ObjectKey{Namespace: k.Namespace, Name: from.Name}, into); err != nil && (!from.Optional || !apierrors.IsNotFound(err)) {
+			return nil, fmt.Errorf("read the variables: %w", err)
+		}
+		maps.Copy(all, configMap.Data)
+		for name, value := range secret.Data {
+			all[name] = string(value)
+		}
+	}
+	if maps.Copy(all, p.Substitute); len(all) == 0 && p.SubstituteStrategy != kustomizev1.SubstituteStrategyAlways {
+		return nil, nil
+	}
+	return all, nil
+}
+
+// substitute replaces variables in the text of a document, as Flux does. It gives no reason for a failure, which could
+// quote a value.
+func (d *document) substitute(variables map[string]string) (ok bool) {
+	if variables == nil || postbuild.SubstitutionOf(v1alpha1.SubstitutionAlways, d.Object) == "" {
+		return true
+	}
+	text, err := yaml.Marshal(d.Object)
+	if err != nil || !bytes.Contains(text, []byte("$")) {
+		return err == nil
+	}
+	defer func() { ok = recover() == nil && ok }() // envsubst panics on some offsets
+	filled, err := envsubst.Eval(string(text), func(name string) (string, bool) { return strings.ReplaceAll(variables[name], "\n", ""), true })
+	if d.secret = true; err == nil {
+		d.Object, err = yamledit.Decode([]byte(filled))
+	}
+	return err == nil
+}
