@@ -1,0 +1,36 @@
+package conditions
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// SourceReady returns the reason and the message of a GitOpsSource's condition Ready, which is True only with
+// ReasonSucceeded. trigger may be nil. unresolved is why the branch is not known, or nil.
+func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unresolved error) (v1alpha1.Reason, string) {
+	ref := source.Spec.ApplyTriggerRef
+	name := ref.Kind + " " + ref.Name
+	if trigger == nil {
+		return v1alpha1.ReasonNotEnforced, "spec.applyTriggerRef names " + name + ", which does not exist in this namespace"
+	}
+	st := trigger.Reported()
+	held, available := status.Get(st.Conditions, v1alpha1.ConditionHeld), status.Get(st.Conditions, v1alpha1.ConditionHolderAvailable)
+	switch {
+	case st.Gate != nil && st.Gate.Source != source.Name:
+		return v1alpha1.ReasonNotEnforced, "GitOpsSource " + st.Gate.Source + " names " + name + " too; delete one"
+	case st.Gate == nil || st.Gate.Version != gate.VersionOf(source) || available != nil && available.Status == metav1.ConditionFalse:
+		return v1alpha1.ReasonNotEnforced, "no holder has confirmed this spec yet; if that stays, restart the controller to get a holder that knows the gate"
+	case held == nil || held.Status != metav1.ConditionTrue:
+		return v1alpha1.ReasonNotEnforced, name + " does not hold its applier; see its conditions"
+	case unresolved != nil:
+		return v1alpha1.ReasonFetchFailed, unresolved.Error()
+	case st.Gate.Blocked() != nil:
+		return v1alpha1.ReasonApplyBlocked, "commit " + st.Gate.Plan.Commit + " is not applied: " + st.Gate.Plan.Message
+	case source.Spec.Safety.Mode == v1alpha1.SafetyReport:
+		return v1alpha1.ReasonSucceeded, "each operation of " + name + " is planned, and none is blocked, because safety.mode is Report"
+	}
+	return v1alpha1.ReasonSucceeded, "each operation of " + name + " passes the gate"
+}

@@ -1,0 +1,203 @@
+package controller
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/verify"
+)
+
+// +kubebuilder:rbac:groups=holdfast.dev,resources=gitopssources,verbs=get;list;watch
+// +kubebuilder:rbac:groups=holdfast.dev,resources=gitopssources/status,verbs=patch
+
+// GitOpsSourceReconciler resolves and verifies the commits that a holder plans.
+type GitOpsSourceReconciler struct {
+	client.Client
+	Secrets client.Reader
+	Mirror  *mirror.Mirror
+	Clock   clock.PassiveClock
+	DataDir string // for the stores of sources with credentials of their own
+
+	verifier verify.Verifier
+	resolved sync.Map // by name: resolution
+}
+
+// resolution is the result for one state of a source and its branch.
+type resolution struct {
+	key       string
+	until     time.Time
+	revisions []v1alpha1.Revision
+	err       error
+}
+
+// Reconcile writes the status of one source.
+func (r *GitOpsSourceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	s, err := get(ctx, r, req.Namespace, req.Name, &v1alpha1.GitOpsSource{})
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if s == nil || s.Spec.ApplyTriggerRef == nil {
+		r.resolved.Delete(req.NamespacedName)
+		return ctrl.Result{}, os.RemoveAll(filepath.Join(r.DataDir, req.String()))
+	}
+	trigger, err := triggerOf(ctx, r, s.Namespace, *s.Spec.ApplyTriggerRef)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	next := v1alpha1.GitOpsSourceStatus{ObservedGeneration: s.Generation, Conditions: slices.Clone(s.Status.Conditions)}
+	if trigger != nil && trigger.Reported().Source != nil {
+		err = r.resolve(ctx, s, trigger, &next)
+	}
+	reason, message := conditions.SourceReady(s, trigger, err)
+	ready := metav1.ConditionFalse
+	if reason == v1alpha1.ReasonSucceeded {
+		ready = metav1.ConditionTrue
+	}
+	status.Set(&next.Conditions, v1alpha1.ConditionReady, ready, reason, s.Generation, r.Clock.Now(), "%s", message)
+	if err := writeStatus(ctx, r.Client, "GitOpsSource", s, s.Status, next); err != nil {
+		return again(err)
+	}
+	return ctrl.Result{RequeueAfter: intervalOf(s)}, nil
+}
+
+func intervalOf(s *v1alpha1.GitOpsSource) time.Duration {
+	return max(cmp.Or(s.Spec.Source.Interval, &metav1.Duration{Duration: time.Minute}).Duration, time.Second)
+}
+
+// resolve adds the mirrored kinds and the revisions to next. Its error is for the status.
+func (r *GitOpsSourceReconciler) resolve(ctx context.Context, s *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, next *v1alpha1.GitOpsSourceStatus) error {
+	targets := targetsWhere(func(t *v1alpha1.GitTarget, _ client.Object) bool { return names(t, trigger) })(ctx, r.Client, s)
+	slices.SortFunc(targets, func(a, b types.NamespacedName) int { return cmp.Compare(b.Name, a.Name) })
+	var target types.NamespacedName
+	var repo *gitstore.Repository
+	for _, name := range targets {
+		if store, kinds := r.Mirror.Store(name); store != nil {
+			target, repo, next.Mirrored = name, store, append(next.Mirrored, kinds...)
+		}
+	}
+	state, _ := r.Mirror.State(target)
+	var unfetched error
+	if state.FetchErr != "" {
+		unfetched = errors.New(state.FetchErr)
+	}
+	if state.Tip == "" {
+		return cmp.Or(unfetched, errors.New("no GitTarget of the trigger has fetched its branch yet"))
+	}
+	commits, st := []string{state.Tip}, trigger.Reported()
+	if st.Gate != nil && st.Gate.Plan != nil && st.Gate.Plan.Commit != state.Tip {
+		commits = append(commits, st.Gate.Plan.Commit)
+	}
+	kept, _ := r.resolved.Load(client.ObjectKeyFromObject(s))
+	found, _ := kept.(resolution)
+	if key := fmt.Sprint(gate.VersionOf(s), commits, st.Source.Path); found.key != key || !r.Clock.Now().Before(found.until) {
+		found = resolution{key: key, until: r.Clock.Now().Add(intervalOf(s))}
+		if found.revisions, found.err = r.check(ctx, s, target, repo, commits, path.Join(".", st.Source.Path)); found.err != nil {
+			for _, commit := range commits {
+				found.revisions = append(found.revisions, v1alpha1.Revision{Commit: commit, Problem: status.Message("%v", found.err)})
+			}
+		}
+		r.resolved.Store(client.ObjectKeyFromObject(s), found)
+	}
+	next.Revisions = found.revisions
+	return cmp.Or(found.err, unfetched)
+}
+
+// check verifies those of commits that are fetched.
+func (r *GitOpsSourceReconciler) check(ctx context.Context, s *v1alpha1.GitOpsSource, name types.NamespacedName, repo *gitstore.Repository, commits []string, folder string) (all []v1alpha1.Revision, err error) {
+	var target v1alpha1.GitTarget
+	if err := r.Get(ctx, name, &target); err != nil {
+		return nil, err
+	}
+	spec := s.Spec.Source
+	if spec.Ref != "" && strings.TrimPrefix(spec.Ref, "refs/heads/") != target.Spec.Branch {
+		return nil, fmt.Errorf("the applier follows the branch %s, and source.ref is %s", target.Spec.Branch, spec.Ref)
+	}
+	if spec.SecretRef != nil || spec.KnownHostsRef != nil {
+		if repo, err = r.fetch(ctx, s, &target); err != nil {
+			return nil, err
+		}
+	}
+	trusted, err := r.secret(ctx, s, "trustedKeysRef", spec.TrustedKeysRef)
+	if err != nil {
+		return nil, err
+	}
+	var keys verify.Keys
+	for _, text := range trusted {
+		keys = append(keys, string(text))
+	}
+	for _, commit := range commits {
+		if revision, err := r.verifier.Check(repo, commit, folder, keys, spec.SignedCommitsRequired); err == nil {
+			all = append(all, revision)
+		}
+	}
+	return all, nil
+}
+
+// secret returns the data of the Secret that a field of spec.source names. ref may be nil.
+func (r *GitOpsSourceReconciler) secret(ctx context.Context, s *v1alpha1.GitOpsSource, field string, ref *v1alpha1.LocalReference) (map[string][]byte, error) {
+	var secret corev1.Secret
+	if ref != nil {
+		if err := r.Secrets.Get(ctx, types.NamespacedName{Namespace: s.Namespace, Name: ref.Name}, &secret); err != nil {
+			return nil, fmt.Errorf("read the Secret of source.%s: %w", field, err)
+		}
+	}
+	return secret.Data, nil
+}
+
+// fetch fetches the target's branch with the source's own credentials. They go only to the host of the GitProvider.
+func (r *GitOpsSourceReconciler) fetch(ctx context.Context, s *v1alpha1.GitOpsSource, target *v1alpha1.GitTarget) (*gitstore.Repository, error) {
+	var p v1alpha1.GitProvider
+	if err := r.Get(ctx, types.NamespacedName{Namespace: s.Namespace, Name: target.Spec.GitProviderRef.Name}, &p); err != nil {
+		return nil, err
+	}
+	data, errSecret := r.secret(ctx, s, "secretRef", cmp.Or(s.Spec.Source.SecretRef, p.Spec.SecretRef))
+	hosts, errHosts := r.secret(ctx, s, "knownHostsRef", s.Spec.Source.KnownHostsRef)
+	credentials := credentialsIn(data)
+	if s.Spec.Source.KnownHostsRef != nil {
+		credentials.KnownHosts = string(hosts["known_hosts"])
+	}
+	repo, err := gitstore.Open(filepath.Join(r.DataDir, s.Namespace, s.Name), p.Spec.URL, gitstore.Options{FetchTimeout: time.Minute,
+		Credentials: func(context.Context) (gitstore.Credentials, error) { return credentials, nil }})
+	if err = cmp.Or(errSecret, errHosts, err); err == nil {
+		_, err = repo.Fetch(ctx, target.Spec.Branch)
+	}
+	return repo, err
+}
+
+// SetupWithManager registers the reconciler. moved has each GitTarget whose branch has changed.
+func (r *GitOpsSourceReconciler) SetupWithManager(mgr ctrl.Manager, moved Wakes) error {
+	r.verifier = verify.New()
+	concerned := mapTo(r.Client, func(ctx context.Context, c client.Client, obj client.Object) []types.NamespacedName {
+		var all v1alpha1.GitOpsSourceList
+		_ = c.List(ctx, &all, client.InNamespace(obj.GetNamespace()), client.UnsafeDisableDeepCopy) // it fails only while the cache stops
+		trigger, isTrigger := obj.(v1alpha1.Trigger)
+		return namesOf(all.Items, func(s *v1alpha1.GitOpsSource) bool { return !isTrigger || s.Gates(trigger) })
+	})
+	return ctrl.NewControllerManagedBy(mgr).Named("gitopssource").For(&v1alpha1.GitOpsSource{}).
+		Watches(&v1alpha1.FluxTrigger{}, concerned).Watches(&v1alpha1.ArgoCDTrigger{}, concerned).WatchesRawSource(source.Channel(moved, concerned)).
+		WithOptions(controller.Options{MaxConcurrentReconciles: 4}).Complete(r)
+}

@@ -1,0 +1,124 @@
+// Package verify checks a commit before it is planned: who vouches for it, and that it has no private key.
+package verify
+
+import (
+	"bytes"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fluxcd/pkg/git/signature"
+	lru "github.com/hashicorp/golang-lru/v2"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+)
+
+// Keys are trusted public keys: lines of SSH keys, and armored OpenPGP key rings.
+type Keys []string
+
+// Verifier remembers the files that have no private key. It is safe for use by several goroutines.
+type Verifier struct{ clean *lru.Cache[string, struct{}] }
+
+// New returns a Verifier.
+func New() Verifier {
+	clean, _ := lru.New[string, struct{}](100_000) // only a size below 1 fails
+	return Verifier{clean}
+}
+
+// Check returns what is known of a folder at a commit. It fails if the commit is not fetched yet.
+func (v Verifier) Check(repo *gitstore.Repository, commit, folder string, keys Keys, required bool) (v1alpha1.Revision, error) {
+	r := v1alpha1.Revision{Commit: commit}
+	if _, err := repo.Signed(commit); err != nil {
+		return r, err
+	}
+	tree, err := repo.Tree(commit, folder)
+	if err == nil {
+		r.Tree, err = tree.Hash(), v.findPrivateKey(tree)
+	}
+	signer, unsigned := keys.signer(repo, commit)
+	if r.Signer = signer; required && unsigned != nil {
+		err = unsigned
+	}
+	if err != nil {
+		r.Problem = err.Error()
+	}
+	return r, nil
+}
+
+// signer returns the key that vouches for a commit. A person's signature vouches for the whole tree. The signature of a
+// live edit vouches only for that edit, so its parent must be trusted too.
+func (keys Keys) signer(repo *gitstore.Repository, commit string) (string, error) {
+	for range gitstore.MaxHistory {
+		c, err := repo.Signed(commit)
+		if err != nil {
+			return "", err
+		}
+		edit, signer := strings.Contains(c.Message, "\nHoldfast-Write: "), keys.find(c)
+		switch {
+		case signer == "" && edit:
+			return "", fmt.Errorf("no trusted key has signed the live edit %s; set spec.signingKey of the GitProvider, trust its key, and push a signed commit", commit)
+		case c.Signature == "":
+			return "", fmt.Errorf("commit %s is not signed; review it, and push a signed commit on top", commit)
+		case signer == "":
+			return "", fmt.Errorf("the signature of commit %s is not valid, or by no key of source.trustedKeysRef", commit)
+		case !edit || len(c.Parents) != 1:
+			return signer, nil
+		}
+		commit = c.Parents[0]
+	}
+	return "", fmt.Errorf("the last %d commits are live edits; push a signed commit", gitstore.MaxHistory)
+}
+
+// find returns the key that has signed c, or "". One key that cannot be read does not hide the others.
+func (keys Keys) find(c gitstore.Signed) string {
+	for _, text := range keys {
+		check, parts := signature.VerifySSHSignature, strings.Split(text, "\n")
+		if strings.Contains(text, "BEGIN PGP") {
+			check, parts = signature.VerifyPGPSignature, strings.SplitAfter(text, "-----END PGP PUBLIC KEY BLOCK-----")
+		}
+		for _, key := range parts {
+			if signer, err := check(c.Signature, c.Payload, strings.Trim(key, "\uFEFF \t\r\n")); err == nil {
+				return signer
+			}
+		}
+	}
+	return ""
+}
+
+// privateKey matches the beginning of a key in PEM, also in a quoted text. A description in a CRD has no key after it.
+var privateKey = regexp.MustCompile(`-----BEGIN ((RSA|EC|DSA|OPENSSH|PGP) )?PRIVATE KEY( BLOCK)?-----(\s|\\[rn])+[A-Za-z0-9+/]{40}|AGE-SECRET-KEY-1[0-9A-Z]{50}`)
+
+// encodedPEM matches PEM in base64, as in the data of a Secret.
+var encodedPEM = regexp.MustCompile(`LS0tLS1CRUdJTi[A-Za-z0-9+/]{102}`)
+
+func hasPrivateKey(text []byte) bool {
+	if (bytes.Contains(text, []byte("PRIVATE KEY")) || bytes.Contains(text, []byte("AGE-SECRET"))) && privateKey.Match(text) {
+		return true
+	}
+	return slices.ContainsFunc(encodedPEM.FindAll(text, -1), func(encoded []byte) bool {
+		decoded, _ := base64.StdEncoding.AppendDecode(nil, encoded)
+		return privateKey.Match(decoded)
+	})
+}
+
+func (v Verifier) findPrivateKey(tree *gitstore.Tree) error {
+	files, err := tree.Files()
+	for _, f := range files {
+		if f.Other || v.clean.Contains(f.Hash) {
+			continue
+		}
+		text, err := tree.Read(f.Path)
+		if err != nil && !errors.Is(err, gitstore.ErrTooLarge) {
+			return err
+		}
+		if hasPrivateKey(text) {
+			return fmt.Errorf("%s has a private key in the clear; remove it or encrypt the file, and replace the key", f.Path)
+		}
+		v.clean.Add(f.Hash, struct{}{})
+	}
+	return err
+}
