@@ -17,7 +17,7 @@ type apiserver struct {
 }
 
 var groups = map[string][]string{ // by group and version: kind and resource
-	"holdfast.dev/v1alpha1":          {"FluxTrigger fluxtriggers", "GitTarget gittargets", "GitProvider gitproviders", "KubeProvider kubeproviders"},
+	"holdfast.dev/v1alpha1":          {"FluxTrigger fluxtriggers", "GitOpsSource gitopssources", "GitTarget gittargets", "GitProvider gitproviders", "KubeProvider kubeproviders"},
 	"kustomize.toolkit.fluxcd.io/v1": {"Kustomization kustomizations"},
 	"source.toolkit.fluxcd.io/v1":    {"GitRepository gitrepositories"},
 	"coordination.k8s.io/v1":         {"Lease leases"},

@@ -69,7 +69,7 @@ holder:
   # -- Resources of the holder: cpu and memory only. Both need a limit, because quotas may require them.
   resources:
     requests: {cpu: 10m, memory: 64Mi}
-    limits: {cpu: "1", memory: 512Mi}
+    limits: {cpu: "1", memory: 768Mi}
 
 injector:
   # -- Number of replicas. With two, new pods also get their holder while one replica restarts.
@@ -204,6 +204,11 @@ kubeProvider:
     # -- Create it with a Helm hook after the install, when its kind exists. Turn this off if another tool orders
     # the objects, such as Argo CD.
     hook: true
+
+gate:
+  # -- Install the ValidatingAdmissionPolicy that checks who approves a blocked plan, and the ClusterRole holdfast-approve.
+  # Without the policy, no approval counts.
+  approvals: true
 
 fence:
   # -- Protect held Kustomizations and Applications by a policy in the API server: `Off`, `Warn` or `Deny`. With

@@ -39,9 +39,15 @@ func holderOf(c *corev1.Container, f Flavour, p Policy) corev1.Container {
 	if f == ArgoCD {
 		args = append([]string{"--applier=argocd"}, args...)
 	}
-	env := append(variablesOf(c, args), corev1.EnvVar{Name: "GOMEMLIMIT", ValueFrom: &corev1.EnvVarSource{
+	account := argumentsOf(c, []string{"default-service-account"})
+	env := append(variablesOf(c, slices.Concat(args, account)), corev1.EnvVar{Name: "GOMEMLIMIT", ValueFrom: &corev1.EnvVarSource{
 		ResourceFieldRef: &corev1.ResourceFieldSelector{ContainerName: v1alpha1.HolderContainer, Resource: "limits.memory"},
 	}})
+	// A variable, because a holder of an earlier release would refuse a flag. A shell's script hides the arguments.
+	if hidden := len(account) == 0 && strings.Contains(strings.Join(slices.Concat(c.Command, c.Args), " "), "--default-service-account"); f == Flux && !hidden {
+		last := append([]string{""}, account...)[len(account)]
+		env = append(env, corev1.EnvVar{Name: v1alpha1.DefaultAccountVariable, Value: strings.TrimPrefix(last, "--default-service-account=")})
+	}
 	const port = "http-holdfast"
 	return corev1.Container{
 		Name:            v1alpha1.HolderContainer,

@@ -91,7 +91,7 @@ func TestAHolderGetsTheArgumentsItNeeds(t *testing.T) {
 			_, holder := patched(t, pod, DefaultPolicy())
 			var env []string
 			for _, e := range holder.Env {
-				if e.Name != "GOMEMLIMIT" {
+				if e.Name != "GOMEMLIMIT" && e.Name != v1alpha1.DefaultAccountVariable {
 					env = append(env, e.Name)
 				}
 			}
@@ -99,6 +99,25 @@ func TestAHolderGetsTheArgumentsItNeeds(t *testing.T) {
 				t.Errorf("got %q with %q", args, env)
 			}
 		})
+	}
+}
+
+func TestAHolderLearnsTheDefaultServiceAccount(t *testing.T) {
+	for args, want := range map[string]string{
+		"--log-level=info": "", "--default-service-account=tenant": "tenant", "--default-service-account|tenant": "tenant",
+		"-c|exec kustomize-controller --default-service-account=tenant": "unknown",
+	} {
+		pod, got := standard(), "unknown"
+		pod.Spec.Containers[1].Args = strings.Split(args, "|")
+		_, holder := patched(t, pod, DefaultPolicy())
+		for _, e := range holder.Env {
+			if e.Name == v1alpha1.DefaultAccountVariable {
+				got = e.Value
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %q", args, got)
+		}
 	}
 }
 
@@ -133,7 +152,7 @@ func TestWhatIsWrongInAPolicyIsNamed(t *testing.T) {
 	for _, row := range []struct{ text, want string }{
 		{"", "image is missing"},
 		{"image: i\nflux: {enabeld: true}", `unknown field "enabeld"`},
-		{"image: i\nresources: {requests: {memory: 1Gi}}", "resources.limits.memory: 512Mi is less than the request of 1Gi"},
+		{"image: i\nresources: {requests: {memory: 1Gi}}", "resources.limits.memory: 768Mi is less than the request of 1Gi"},
 	} {
 		if _, err := ParsePolicy([]byte(row.text)); err == nil || !strings.Contains(err.Error(), row.want) {
 			t.Errorf("%q: got %v, want %s", row.text, err, row.want)

@@ -36,7 +36,7 @@ func DefaultPolicy() Policy {
 		Image: "ghcr.io/holdfast-gitops/holdfast:latest",
 		Resources: corev1.ResourceRequirements{
 			Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("64Mi")},
-			Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("512Mi")},
+			Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("768Mi")},
 		},
 		RunAsUser: ptr.To(int64(65532)),
 		Flux:      Controller{Enabled: true, ServiceAccounts: []string{"kustomize-controller", "default"}},

@@ -49,8 +49,8 @@ type Applier interface {
 	// Freeze suspends the source, so that what was fetched stays; its controller records token once it has seen that.
 	Freeze(ctx context.Context, source Target, token string) error
 
-	// FreezeRound suspends the source for a round, and leaves its token as it is.
-	FreezeRound(ctx context.Context, source Target, mark string) error
+	// FreezeRound suspends the source for a round. If token is empty, it leaves that of the source.
+	FreezeRound(ctx context.Context, source Target, mark, token string) error
 
 	// Thaw gives up what Freeze or FreezeRound applied.
 	Thaw(ctx context.Context, source Target) error

@@ -36,7 +36,7 @@ func seen(changes ...change) Seen {
 		},
 		Application: &argocd.Application{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "web", UID: "app-uid", ResourceVersion: "7"},
-			Spec:       argocd.Spec{Source: &argocd.Source{RepoURL: "https://git.example/web", Path: "apps", TargetRevision: "main"}, Destination: argocd.Destination{Server: thisCluster}},
+			Spec:       argocd.Spec{Source: &argocd.Source{RepoURL: "https://git.example/web", Path: "apps", TargetRevision: "main"}, Destination: argocd.Destination{Server: argocd.ThisCluster}},
 		},
 		Binding: binding.Verdict{Bound: true, Reason: v1alpha1.ReasonSucceeded},
 	}

@@ -104,6 +104,9 @@ func (s State) start(op v1alpha1.Operation) hold.Action {
 	if act, ready := s.scope(op); !ready {
 		return act
 	}
+	if !s.Passed(op) {
+		return s.gate(op)
+	}
 	at := hold.Moment(s.Now)
 	op.Phase, op.StartedAt, op.Message = v1alpha1.OperationRunning, &at, "waiting for the application-controller to begin the sync"
 	return hold.Action{Verb: hold.Resume, Token: op.Token, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op)}

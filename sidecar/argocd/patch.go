@@ -72,16 +72,16 @@ func automated(enabled any) object {
 func operation(seen Seen) object {
 	op, a := seen.Trigger.Status.Operation, seen.Application
 	sync := object{"revision": cmp.Or(op.Commit, a.Spec.Source.TargetRevision)}
-	if options := syncOptions(a, op); len(options) > 0 {
+	if options := SyncOptions(a, op); len(options) > 0 {
 		sync["syncOptions"] = options
 	}
 	if len(op.Objects) > 0 {
 		sync["resources"] = op.Objects
 	}
-	if a.Automation().Prune {
+	if prunes(seen, op) {
 		sync["prune"] = true
 	}
-	if compared := a.Status.Sync.ComparedTo.Source; a.RefusesEmpty() && compared != nil && len(op.Objects) == 0 {
+	if compared := a.Status.Sync.ComparedTo.Source; compared != nil && (op.Plan != nil || a.RefusesEmpty() && len(op.Objects) == 0) {
 		sync["source"] = compared // a later change of spec.source was not checked
 	}
 	return object{

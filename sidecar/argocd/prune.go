@@ -25,7 +25,7 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 	switch {
 	case refreshing:
 		return s.ReportProgress(op), false
-	case compared.Revision != op.Commit && !a.RefusesEmpty() && op.Reason != v1alpha1.ApplyDrift && op.Reason != v1alpha1.ApplySpecChanged:
+	case compared.Revision != op.Commit && !s.Gated() && !a.RefusesEmpty() && op.Reason != v1alpha1.ApplyDrift && op.Reason != v1alpha1.ApplySpecChanged:
 		// The sync needs no check, so it keeps its commit.
 	case compared.Status != argocd.Synced && compared.Status != argocd.OutOfSync:
 		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonSyncFailed, "Argo CD cannot compare the commit: %s", errorsOf(a))), false
@@ -33,7 +33,7 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 		if op.Reason == v1alpha1.ApplyDrift { // what differs may be a push
 			return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeStale, Message: "the branch is at " + compared.Revision}), false
 		}
-		op.Commit = compared.Revision
+		op.Commit, op.Objects = compared.Revision, nil
 		act = s.ReportProgress(op)
 		act.Again = true
 		return act, false

@@ -32,9 +32,6 @@ func (s State) unfit() *hold.Refusal {
 	return hold.RefuseBinding(s.Binding)
 }
 
-// thisCluster is how an Application names the cluster in which Argo CD runs.
-const thisCluster = "https://kubernetes.default.svc"
-
 // Unsupported returns what is wrong with the source of a, or "".
 func Unsupported(a *argocd.Application) string {
 	switch from := a.Spec.Source; {
@@ -42,8 +39,8 @@ func Unsupported(a *argocd.Application) string {
 		return "has several sources (spec.sources), which Holdfast does not support yet; use spec.source"
 	case a.Spec.SourceHydrator != nil:
 		return "has a source hydrator (spec.sourceHydrator), which Holdfast does not support yet; use spec.source"
-	case a.Spec.Destination.Server != thisCluster && a.Spec.Destination.Name != "in-cluster":
-		return "deploys to another cluster, which Holdfast does not support yet; for this cluster, set spec.destination.server to " + thisCluster
+	case !a.Spec.Destination.InCluster():
+		return "deploys to another cluster, which Holdfast does not support yet; for this cluster, set spec.destination.server to " + argocd.ThisCluster
 	case a.Spec.RevisionHistoryLimit != nil && *a.Spec.RevisionHistoryLimit == 0:
 		return "keeps no history, which shows whether a sync was complete; set spec.revisionHistoryLimit to 1 or more"
 	case from == nil, from.Chart != "":

@@ -27,7 +27,7 @@ func (s State) editedObjects(ask *hold.Ask) []v1alpha1.ObjectReference {
 func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 	a := s.Seen.Application
 	forced := op.Origin == v1alpha1.OriginManual || op.Reason.ChangesLive() || s.isRetry(op)
-	if len(op.Objects) > 0 || forced && !a.RefusesEmpty() {
+	if s.Passed(op) && (s.Gated() || len(op.Objects) > 0 || forced && !a.RefusesEmpty()) {
 		return act, true
 	}
 	if act, passed := s.checkComparison(op); !passed {
@@ -35,7 +35,7 @@ func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 	}
 	differing, last := outOfSync(a), s.Last()
 	switch {
-	case forced, a.Status.Sync.Revision != op.Commit:
+	case forced, len(op.Objects) > 0, a.Status.Sync.Revision != op.Commit:
 	case op.Reason == v1alpha1.ApplyDrift && len(differing) == 0 && (last == nil || last.Phase == v1alpha1.OperationSucceeded):
 		return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeCurrent, Message: "the drift has ended"}), false
 	case op.Reason == v1alpha1.ApplyDrift && len(differing) > 0:
@@ -71,9 +71,9 @@ func outOfSync(a *argocd.Application) []v1alpha1.ObjectReference {
 	return all
 }
 
-// syncOptions returns the options for the sync of op. With ApplyOutOfSyncOnly, Argo CD trusts its cache, and may skip an
+// SyncOptions returns the options for the sync of op. With ApplyOutOfSyncOnly, Argo CD trusts its cache, and may skip an
 // object that was edited just before. An edit must not reset the ignored fields of its object.
-func syncOptions(a *argocd.Application, op *v1alpha1.Operation) []string {
+func SyncOptions(a *argocd.Application, op *v1alpha1.Operation) []string {
 	var options []string
 	if p := a.Spec.SyncPolicy; p != nil {
 		options = slices.Clone(p.SyncOptions)

@@ -26,6 +26,7 @@ type Seen struct {
 	Application  *argocd.Application     // nil: there is none
 	Project      *argocd.AppProject      // nil: it is not needed (see NeedsProject), or cannot be read
 	Binding      binding.Verdict
+	Gate         hold.Gate
 	Others       []Seen // the other triggers that name the same Application
 	Lease        string // namespace and name of this holder's Lease
 
@@ -107,7 +108,7 @@ func Observe(seen Seen) State {
 	s := State{Seen: seen, State: hold.State{
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin), Lease: seen.Lease,
 		Trigger: hold.TriggerOf(t, t.ObjectMeta),
-		Binding: seen.Binding,
+		Binding: seen.Binding, Gate: seen.Gate,
 		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
 		Applier: hold.Applier{Name: "Application " + ref.Namespace + "/" + ref.Name, Rest: v1alpha1.ReasonAutomatedSyncOff, Halted: "without automated sync"},
 	}}

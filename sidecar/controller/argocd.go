@@ -50,6 +50,9 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 		return s, err
 	}
 	s.Trigger = trigger
+	if s.Gate, err = r.gate(ctx, trigger); err != nil {
+		return s, err
+	}
 	var named *application.Application
 	if ref := types.NamespacedName(trigger.Spec.ApplicationRef); k.Watched == "" || k.Watched == ref.Namespace {
 		if named, err = get(ctx, read, ref, &application.Application{}); err != nil {

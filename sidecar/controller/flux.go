@@ -122,6 +122,9 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 		return s, err
 	}
 	s.Trigger, s.Followed, s.Controller = trigger, r.memory.follows(trigger), f.controller(r, nil)
+	if s.Gate, err = r.gate(ctx, trigger); err != nil {
+		return s, err
+	}
 	candidates, err := r.candidates(ctx, trigger)
 	if err != nil {
 		return s, err

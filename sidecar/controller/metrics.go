@@ -79,7 +79,7 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 		Name: "holdfast_holder_unresolved",
 		Help: "Triggers whose operation is Unresolved.",
 	}, func() float64 { return count(cached, kind, isUnresolved) })
-	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, held, unresolved, m.Ready, m.Posts} {
+	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, held, unresolved, m.Ready, m.Posts, blockedPlans{cached, kind}} {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}
@@ -93,16 +93,20 @@ var answers = []v1alpha1.RequestOutcome{
 	v1alpha1.OutcomeStale, v1alpha1.OutcomeRejected, v1alpha1.OutcomeRequestFailed, v1alpha1.OutcomeDeferred,
 }
 
-// count returns the number of triggers in the cache whose status matches.
-func count(cached client.Reader, kind Kind, matches func(*v1alpha1.TriggerStatus) bool) float64 {
+func cachedTriggers(cached client.Reader, kind Kind) []v1alpha1.Trigger {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	triggers := kind.List()
 	if err := cached.List(ctx, triggers, client.UnsafeDisableDeepCopy); err != nil {
-		return 0 // the cache is not filled yet
+		return nil // the cache is not filled yet
 	}
+	return triggers.Triggers()
+}
+
+// count returns the number of triggers in the cache whose status matches.
+func count(cached client.Reader, kind Kind, matches func(*v1alpha1.TriggerStatus) bool) float64 {
 	n := 0
-	for _, t := range triggers.Triggers() {
+	for _, t := range cachedTriggers(cached, kind) {
 		if matches(t.Reported()) {
 			n++
 		}

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -205,7 +206,13 @@ func TestGaugesAreCountedAtEachScrape(t *testing.T) {
 }
 
 func TestMetricsFollowTheNamingRulesOfPrometheus(t *testing.T) {
-	m := newMeter(t, newStage(t))
+	s, blocked := newStage(t), &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blocked"}}
+	err := s.store.Create(t.Context(), blocked)
+	blocked.Status.Gate = &v1alpha1.GateStatus{Plan: &v1alpha1.Plan{PlanRecord: v1alpha1.PlanRecord{Verdict: v1alpha1.PlanBlocked}}}
+	if err := errors.Join(err, s.store.Status().Update(t.Context(), blocked)); err != nil {
+		t.Fatal(err)
+	}
+	m := newMeter(t, s)
 	m.operations.WithLabelValues("Succeeded", "Applied", "Request").Inc() // a vector without samples is not gathered
 	m.phases.WithLabelValues("Running").Observe(1)
 	m.Posts.WithLabelValues("Delivered").Inc()

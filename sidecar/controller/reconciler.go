@@ -14,6 +14,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/survey"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -54,6 +56,9 @@ type Reconciler struct {
 	// Heartbeat is the namespace and name of this holder's own Lease.
 	Heartbeat string
 
+	// Surveys plan the operations of triggers that a GitOpsSource names.
+	Surveys *Surveys
+
 	memory memory
 }
 
@@ -83,6 +88,9 @@ type seen interface {
 	// reports whether a permission is missing.
 	denied(a hold.Action, why string, forbidden bool) hold.Action
 
+	// survey returns what the next apply would do.
+	survey(ctx context.Context, by *survey.Flux) ([]gate.Observed, error)
+
 	// perform carries out the effect of an action.
 	perform(ctx context.Context, a hold.Action) error
 }
@@ -107,7 +115,10 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			return ctrl.Result{}, err
 		}
 		act = s.decide()
-		if !writes(s, act) {
+		if act.Survey != "" && live {
+			r.beginSurvey(ctx, s, act.Survey)
+		}
+		if !writes(s, act) && (live || act.Survey == "") {
 			r.follow(s, act)
 			return ctrl.Result{RequeueAfter: act.Recheck}, nil
 		}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -53,7 +55,7 @@ const workers = 8
 
 // AddToScheme registers every kind that the holder reads or writes.
 func AddToScheme(s *runtime.Scheme) error {
-	for _, add := range []func(*runtime.Scheme) error{v1alpha1.AddToScheme, argocd.AddToScheme, kustomizev1.AddToScheme, sourcev1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme} {
+	for _, add := range []func(*runtime.Scheme) error{v1alpha1.AddToScheme, argocd.AddToScheme, kustomizev1.AddToScheme, sourcev1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme, admissionv1.AddToScheme} {
 		if err := add(s); err != nil {
 			return err
 		}
@@ -89,6 +91,8 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 		For(trigger).
 		Watches(r.Kind.empty(), r.siblings()).
 		Watches(&v1alpha1.GitTarget{}, each(r.ofTarget), spec).
+		Watches(&v1alpha1.GitOpsSource{}, each(ofGitOpsSource)).
+		WatchesRawSource(source.Channel(r.Surveys.ended, &handler.EnqueueRequestForObject{})).
 		Watches(&v1alpha1.GitProvider{}, each(r.ofGitProvider)).
 		Watches(&v1alpha1.KubeProvider{}, each(r.ofKubeProvider), spec).
 		Watches(&corev1.Namespace{}, each(r.ofNamespace), builder.OnlyMetadata, builder.WithPredicates(predicate.LabelChangedPredicate{})).

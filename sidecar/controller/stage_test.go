@@ -223,7 +223,7 @@ func (a *stageApplier) Freeze(context.Context, applier.Target, string) error {
 	return (*stage)(a).note("freeze")
 }
 
-func (a *stageApplier) FreezeRound(ctx context.Context, t applier.Target, mark string) error {
+func (a *stageApplier) FreezeRound(ctx context.Context, t applier.Target, mark, _ string) error {
 	return a.Freeze(ctx, t, mark)
 }
 

@@ -24,7 +24,7 @@ func (s State) delete() hold.Action {
 	op := s.NewOperation(v1alpha1.OriginDeletion)
 	op.Commit, op.Controller = hold.CommitOf(s.Applier.Applied), s.Seen.Controller.Leader
 	op.Message = s.deleted(fmt.Sprintf("Flux deletes them or leaves them, as its deletionPolicy says (%s)", s.Seen.Kustomization.GetDeletionPolicy()))
-	return hold.Action{Reason: v1alpha1.ReasonApplierDeleted, Report: s.ReportOn(&op), Again: true}
+	return s.gateDeletion(op)
 }
 
 // orphan keeps the Kustomization suspended until Flux has removed its finalizer, and then lets it go. why explains to users

@@ -132,6 +132,10 @@ func (s State) follow() hold.Action {
 			op.Abandoned = v1alpha1.ReasonTakenBack
 			break
 		}
+		if s.Run == Resumed && s.lostVerdict(op) {
+			op.Abandoned = v1alpha1.ReasonTakenBack
+			break
+		}
 		// Flux prunes a resumed Kustomization that is being deleted, so that one is suspended at once.
 		if !s.enough(op) && !s.Leaving() && !s.Deleting {
 			return s.awaitStart(op)
@@ -195,6 +199,9 @@ func (s State) awaitStart(op v1alpha1.Operation) hold.Action {
 	}
 	act := s.ReportProgress(op)
 	act.Recheck = max(left, time.Second)
+	if s.Enforces() {
+		act.RecheckWithin(recheckLine) // for lostVerdict
+	}
 	return act
 }
 

@@ -99,6 +99,8 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 		return answer(v1alpha1.OutcomeStale, "the source went on to "+s.Applier.Tip)
 	case op.SpecDigest != "" && op.SpecDigest != s.Applier.SpecDigest:
 		return answer(v1alpha1.OutcomeRequestFailed, "the spec of the Kustomization changed after the operation was recorded")
+	case s.lostVerdict(op):
+		return answer(v1alpha1.OutcomeStale, "it must be planned again")
 	case s.Since(op.RequestedAt) >= hold.ResolveDeadline:
 		return answer(v1alpha1.OutcomeRequestFailed, fmt.Sprintf("it could not be resumed within %s of its record; see the logs of kustomize-controller and source-controller", hold.ResolveDeadline))
 	}

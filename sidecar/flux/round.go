@@ -32,7 +32,7 @@ func MemberOf(seen Seen) (round.Member, bool) {
 	if seen.GitRepository == nil || !s.HeldByThis() {
 		return round.Member{}, false
 	}
-	m := round.Member{Elsewhere: !s.acts(), Prefetch: s.Trigger.Status.Prefetch}
+	m := round.Member{Elsewhere: !s.acts(), Gated: s.Enforces(), Prefetch: s.Trigger.Status.Prefetch}
 	switch op := s.Trigger.Status.Operation; {
 	case s.InFlight():
 		m.Phase, m.Commit = round.Running, op.Commit

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
@@ -26,6 +27,7 @@ type Seen struct {
 	Kustomization *kustomizev1.Kustomization // nil: there is none
 	GitRepository *sourcev1.GitRepository    // nil: there is none, or the Kustomization names another kind of source
 	Binding       binding.Verdict
+	Gate          hold.Gate
 
 	// Others are the other triggers that name the same Kustomization. Each has what decides whether it may hold it.
 	Others []Seen

@@ -45,7 +45,7 @@ func (s State) serve() hold.Action {
 	if s.Seen.Controller.CancelsHealthChecks {
 		op.FreezeToken = s.FreshToken + "-freeze"
 	}
-	return hold.Action{Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
+	return s.record(ask, op)
 }
 
 // nextAsk returns what needs a run. Flux alone runs for each push, and a commit of others' live edits is no push.

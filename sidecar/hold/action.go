@@ -78,6 +78,9 @@ type Action struct {
 	// Event tells users about a change. Nil: there is nothing to tell.
 	Event *Event
 
+	// Survey asks to find out what the apply would do, and is the key of the result. Empty: none is needed.
+	Survey string
+
 	// Recheck is after how long to decide again. 0: when an object changes.
 	Recheck time.Duration
 

@@ -101,6 +101,8 @@ func (s State) ready(r Report, configured, held claim) claim {
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonOperationUnresolved, sentence(*op)}
 	case held.status != metav1.ConditionTrue:
 		return held
+	case s.Gated() && r.Plan != nil && r.Plan.Verdict == v1alpha1.PlanBlocked:
+		return claim{metav1.ConditionFalse, v1alpha1.ReasonApplyBlocked, s.Explain(r.Plan)}
 	case last != nil && last.Phase == v1alpha1.OperationFailed:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, sentence(*last)}
 	case due == v1alpha1.ApplySpecChanged:

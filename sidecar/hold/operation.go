@@ -130,7 +130,7 @@ func changesNothing(op v1alpha1.Operation, history []v1alpha1.Operation) bool {
 	last := history[0]
 	return op.Phase == v1alpha1.OperationSucceeded && last.Phase == v1alpha1.OperationSucceeded &&
 		op.Origin == last.Origin && op.Origin == v1alpha1.OriginRequest && !op.Reason.ChangesLive() &&
-		len(op.Objects) == 0 && op.InputsDigest == last.InputsDigest &&
+		(op.Plan == nil || op.Plan.Verdict == v1alpha1.PlanAllowed) && len(op.Objects) == 0 && op.InputsDigest == last.InputsDigest &&
 		op.ApplierUID == last.ApplierUID && op.SpecDigest == last.SpecDigest && op.AppliedRevision == last.AppliedRevision
 }
 

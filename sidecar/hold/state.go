@@ -24,6 +24,7 @@ type State struct {
 	Granted bool            // the trigger may name an applier in that namespace
 	Unfit   *Refusal        // why the trigger may not hold the applier, even if it is the only trigger; nil if it may
 
+	Gate    Gate
 	Applier Applier
 	Others  []State // the other triggers that name the same applier
 

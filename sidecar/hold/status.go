@@ -17,6 +17,7 @@ type Report struct {
 	History      []v1alpha1.Operation
 	Answer       *v1alpha1.HandledRequest // to gitmirror's newest request that has one
 	ManualAnswer *v1alpha1.HandledRequest // to a user's
+	Plan         *v1alpha1.Plan           // the newest one of the gate
 	Progress     string                   // what the holder waits for, if the State does not say it
 	Forbidden    string                   // which permission the holder lacks
 }
@@ -27,11 +28,19 @@ func (s State) Report() *Report { return s.ReportOn(s.Trigger.Status.Operation) 
 // ReportOn returns the report with op as the newest operation. Nil: there is none.
 func (s State) ReportOn(op *v1alpha1.Operation) *Report {
 	st := s.Trigger.Status
-	return &Report{Operation: op, History: slices.Clone(st.History), Answer: st.LastHandledRequest, ManualAnswer: st.LastHandledManual}
+	r := &Report{Operation: op, History: slices.Clone(st.History), Answer: st.LastHandledRequest, ManualAnswer: st.LastHandledManual}
+	if st.Gate != nil {
+		r.Plan = st.Gate.Plan.DeepCopy()
+	}
+	return r
 }
 
 // handle answers the request that an operation of that origin carries out. Others have no request.
 func (r *Report) handle(origin v1alpha1.OperationOrigin, answer v1alpha1.HandledRequest) {
+	open := r.Plan != nil && (r.Plan.Verdict == v1alpha1.PlanBlocked || r.Plan.Verdict == v1alpha1.PlanPending)
+	if open && origin != v1alpha1.OriginExternal && (answer.Outcome == v1alpha1.OutcomeCurrent || answer.Outcome == v1alpha1.OutcomeSucceeded) {
+		r.Plan = nil // a revert has left nothing to apply
+	}
 	switch origin {
 	case v1alpha1.OriginRequest:
 		r.Answer = &answer
@@ -111,6 +120,7 @@ func (s State) Write(a Action) Action {
 		st.Operation = &bounded
 	}
 	st.LastHandledRequest, st.LastHandledManual = bounded(r.Answer), bounded(r.ManualAnswer)
+	s.writeGate(&st, r)
 	st.Source = nil
 	if configured.status == metav1.ConditionTrue {
 		st.Source = s.Applier.Source

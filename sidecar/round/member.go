@@ -43,6 +43,7 @@ type Member struct {
 	Commit    string // of the request or the operation; empty if only a fetch can tell
 	AnyCommit bool   // each commit of the source has the member's edits
 	Priority  Priority
+	Gated     bool   // it starts only while the source is frozen
 	Elsewhere bool   // the holder in another pod acts for it
 	Prefetch  string // a commit that gitmirror will ask for; empty if there is none
 }

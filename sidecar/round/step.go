@@ -21,6 +21,7 @@ const (
 // Plan is what to do with the source. At most one of Freeze, Thaw and Prefetch is set.
 type Plan struct {
 	Freeze   string // suspend the source, with this mark
+	Confirm  bool   // source-controller must confirm that Freeze
 	Thaw     bool
 	Prefetch bool // fetch ahead of the requests
 
@@ -46,6 +47,7 @@ func (l *Line) Step(s Seen) Plan {
 	q := l.sort(g)
 	if l.isOpen() && l.isOver(s, q) {
 		l.end(s, q)
+		q = l.sort(g)
 	}
 	if !l.isOpen() && l.mayBegin(s, q) {
 		l.began, l.started, l.paused, l.hasFetched = s.Now, 0, time.Time{}, false
@@ -97,6 +99,9 @@ func (l *Line) end(s Seen, q queue) {
 	for _, e := range q.hopeful {
 		e.passedOver = true
 	}
+	for _, e := range l.where(func(e *entry) bool { return e.Gated && e.Phase == Waiting && e.isStarting() }) {
+		e.admitted, e.passedOver = time.Time{}, true // it needs the freeze of the next round
+	}
 }
 
 // mayBegin reports whether a round begins. The source fetches first, unless all that need a fetch came during the last
@@ -126,7 +131,7 @@ func (l *Line) admit(g graph, q *queue) {
 	}
 }
 
-// plan returns what to do with the source. A round of one member does not freeze it.
+// plan returns what to do with the source. A round of one member does not freeze it, unless that is gated.
 func (l *Line) plan(s Seen, q queue) Plan {
 	var p Plan
 	source, mark := s.Source, l.began.UTC().Format(time.RFC3339Nano)
@@ -136,7 +141,9 @@ func (l *Line) plan(s Seen, q queue) Plan {
 	case !l.paused.IsZero():
 		p.Recheck = l.paused.Add(fetchWithin).Sub(s.Now)
 	}
+	gated := l.where(func(e *entry) bool { return e.Gated })
 	switch {
+	case source.Frozen != "" && slices.ContainsFunc(gated, func(e *entry) bool { return e.Phase == Starting && !e.Elsewhere }): // it gives up after the Bound
 	case l.Froze(source.Frozen):
 		p.Thaw = source.Frozen != mark
 	case source.Frozen != "":
@@ -146,8 +153,8 @@ func (l *Line) plan(s Seen, q queue) Plan {
 		}
 	case source.Fetching: // a suspended source would report the fetch as handled
 	case l.isOpen():
-		if source.Freezable && !s.Serial && (len(q.hopeful) > 0 || len(q.starting) > 1) {
-			l.mark, p.Freeze = mark, mark
+		if source.Freezable && !s.Serial && (len(q.hopeful) > 0 || len(q.starting) > 1 || slices.ContainsFunc(gated, (*entry).isStarting)) {
+			l.mark, p.Freeze, p.Confirm = mark, mark, len(gated) > 0
 		}
 	case source.Prefetches && len(q.starting)+len(q.hopeful)+len(q.unfetched) == 0:
 		p.Prefetch = len(l.where(func(e *entry) bool {

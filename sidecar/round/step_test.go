@@ -200,3 +200,17 @@ func TestAPushIsPrefetchedOnceIfAllConsumersAreHeld(t *testing.T) {
 	s.step("prefetch")
 	s.step("")
 }
+
+func TestTheSourceStaysFrozenUntilAGatedMemberRuns(t *testing.T) {
+	s := newStage(t)
+	s.held("a")
+	s.Join("a", Member{Phase: Waiting, Ask: "r1", Commit: "c1", Gated: true}, s.Now)
+	s.step("freeze, start a")
+	s.Join("a", Member{Phase: Starting, Commit: "c1", Gated: true}, s.Now)
+	s.Now = s.Now.Add(2 * Bound)
+	if s.Step(s.Seen).Thaw {
+		t.Fatal("thawed before the run began")
+	}
+	s.runs("a")
+	s.step("thaw")
+}

@@ -56,6 +56,7 @@ func applier(t v1alpha1.Trigger, now time.Time) Applier {
 		LastHandledManual:  st.LastHandledManual,
 		HistoryOmitted:     max(0, len(st.History)-maxHistory),
 	}
+	a.Blocked = st.Gate.Blocked()
 	if st.Operation != nil {
 		a.Operation = new(withTimeline(*st.Operation, now))
 	}

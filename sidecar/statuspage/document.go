@@ -80,6 +80,9 @@ type Claim struct {
 
 // Applier is one trigger, with the applier that it names.
 type Applier struct {
+	// Blocked is the plan that the gate blocks.
+	Blocked *v1alpha1.Plan `json:"blocked,omitempty"`
+
 	Trigger Name  `json:"trigger"`
 	Applier Name  `json:"applier"`
 	State   State `json:"state"`

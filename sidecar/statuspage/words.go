@@ -26,7 +26,7 @@ func sentence(a Applier) string {
 			parts = append(parts, "The source has a newer commit, and gitmirror has not asked to apply it yet")
 		}
 	}
-	if couldNotStart(a.LastHandledRequest) {
+	if couldNotStart(a.LastHandledRequest) && a.Blocked == nil {
 		parts = append(parts, "The last request could not be started: "+a.LastHandledRequest.Message)
 	}
 	for i, part := range parts {

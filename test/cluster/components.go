@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
 // The components of a world: names of processes, of their log files, and arguments of Restart, Kill and LogTail.
@@ -106,11 +108,12 @@ func (w *World) kustomizeController() component {
 }
 
 func (w *World) holder(name string, status int, extra []string) component {
-	return component{name: name, grace: 10 * time.Second, ready: w.answers("http://" + loopback(status) + "/readyz"), args: append([]string{
-		"--kubeconfig=" + w.Kubeconfig(HolderUser),
-		"--metrics-bind-address=" + loopback(status),
-		"--feature-gates=" + sourceGate,
-	}, extra...)}
+	return component{name: name, grace: 10 * time.Second, ready: w.answers("http://" + loopback(status) + "/readyz"),
+		env: []string{v1alpha1.DefaultAccountVariable + "="}, args: append([]string{
+			"--kubeconfig=" + w.Kubeconfig(HolderUser),
+			"--metrics-bind-address=" + loopback(status),
+			"--feature-gates=" + sourceGate,
+		}, extra...)}
 }
 
 func (w *World) gitmirror(extra []string) component {

@@ -75,8 +75,8 @@ func (a Applier) Freeze(ctx context.Context, source applier.Target, token string
 }
 
 // FreezeRound applies spec.suspend true and the mark to a GitRepository.
-func (a Applier) FreezeRound(ctx context.Context, source applier.Target, mark string) error {
-	_, err := a.apply(ctx, "freeze", gitRepositoryKind, source, fields{suspend: new(true), round: mark})
+func (a Applier) FreezeRound(ctx context.Context, source applier.Target, mark, token string) error {
+	_, err := a.apply(ctx, "freeze", gitRepositoryKind, source, fields{suspend: new(true), round: mark, token: token})
 	return err
 }
 

@@ -45,6 +45,7 @@ rules:
   resources:
   - argocdtriggers
   - fluxtriggers
+  - gitopssources
   - gitproviders
   - gittargets
   - kubeproviders
@@ -75,6 +76,12 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - holdfast.dev
+  resources:
+  - gitopssources/status
+  verbs:
+  - patch
 - apiGroups:
   - kustomize.toolkit.fluxcd.io
   resources:

@@ -19,6 +19,15 @@ rules:
   - list
   - watch
 - apiGroups:
+  - admissionregistration.k8s.io
+  resourceNames:
+  - holdfast-approvals
+  resources:
+  - validatingadmissionpolicies
+  - validatingadmissionpolicybindings
+  verbs:
+  - get
+- apiGroups:
   - argoproj.io
   resources:
   - applications
@@ -59,6 +68,7 @@ rules:
 - apiGroups:
   - holdfast.dev
   resources:
+  - gitopssources
   - gitproviders
   - gittargets
   - kubeproviders

@@ -24,6 +24,7 @@ patch:
           containerName: holdfast-holder
           divisor: "0"
           resource: limits.memory
+    - name: HOLDFAST_DEFAULT_SERVICE_ACCOUNT
     image: registry.example/holdfast:v1
     livenessProbe:
       failureThreshold: 6
@@ -41,7 +42,7 @@ patch:
     resources:
       limits:
         cpu: "1"
-        memory: 512Mi
+        memory: 768Mi
       requests:
         cpu: 10m
         memory: 64Mi

@@ -36,7 +36,7 @@ patch:
     resources:
       limits:
         cpu: "1"
-        memory: 512Mi
+        memory: 768Mi
       requests:
         cpu: 10m
         memory: 64Mi

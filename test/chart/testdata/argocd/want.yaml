@@ -22,6 +22,78 @@ The API fence is on (Warn), and refuses nothing: a user who resumes what is held
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+# ==== approvals.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [holdfast.dev]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [fluxtriggers, argocdtriggers]
+  matchConditions:
+    - name: approves
+      expression: >-
+        object.metadata.?annotations['holdfast.dev/approval'].hasValue() && (oldObject == null ||
+        oldObject.metadata.?annotations['holdfast.dev/approval'] != object.metadata.?annotations['holdfast.dev/approval'])
+  validations:
+    - expression: >-
+        authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
+      reason: Forbidden
+      message: an approval needs the verb approve on the trigger, as in the ClusterRole holdfast-approve
+    - expression: "!request.userInfo.username.startsWith('system:serviceaccount:')"
+      reason: Forbidden
+      message: a service account cannot set the annotation holdfast.dev/approval
+    - expression: >-
+        object.metadata.annotations['holdfast.dev/approval'] ==
+        object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
+      reason: Forbidden
+      message: an approval must have the name of its own user; use holdfast approve
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  policyName: holdfast-approvals
+  validationActions: [Deny]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-approve"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [fluxtriggers, argocdtriggers]
+    verbs: [get, patch, approve]
 # ==== fence/binding-applications.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -156,6 +228,7 @@ rules:
     resources:
     - argocdtriggers
     - fluxtriggers
+    - gitopssources
     - gitproviders
     - gittargets
     - kubeproviders
@@ -186,6 +259,12 @@ rules:
     - get
     - list
     - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - gitopssources/status
+    verbs:
+    - patch
   - apiGroups:
     - kustomize.toolkit.fluxcd.io
     resources:
@@ -432,6 +511,15 @@ rules:
     - list
     - watch
   - apiGroups:
+    - admissionregistration.k8s.io
+    resourceNames:
+    - holdfast-approvals
+    resources:
+    - validatingadmissionpolicies
+    - validatingadmissionpolicybindings
+    verbs:
+    - get
+  - apiGroups:
     - argoproj.io
     resources:
     - applications
@@ -472,6 +560,7 @@ rules:
   - apiGroups:
     - holdfast.dev
     resources:
+    - gitopssources
     - gitproviders
     - gittargets
     - kubeproviders
@@ -660,7 +749,7 @@ data:
     resources:
       limits:
         cpu: "1"
-        memory: 512Mi
+        memory: 768Mi
       requests:
         cpu: 10m
         memory: 64Mi
@@ -701,7 +790,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 8dbb02099c99a29eee706418c84d14c279537c690151aa1c96f62cc0832883b4
+        checksum/policy: 6671f92d241223ba3a3807fbbd0a3a241e2bea4d4ecdea5399c9c2f175c266a8
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true

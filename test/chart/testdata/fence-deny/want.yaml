@@ -29,6 +29,78 @@ holdfast.dev/break-glass on the held object to a reason.
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+# ==== approvals.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [holdfast.dev]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [fluxtriggers, argocdtriggers]
+  matchConditions:
+    - name: approves
+      expression: >-
+        object.metadata.?annotations['holdfast.dev/approval'].hasValue() && (oldObject == null ||
+        oldObject.metadata.?annotations['holdfast.dev/approval'] != object.metadata.?annotations['holdfast.dev/approval'])
+  validations:
+    - expression: >-
+        authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
+      reason: Forbidden
+      message: an approval needs the verb approve on the trigger, as in the ClusterRole holdfast-approve
+    - expression: "!request.userInfo.username.startsWith('system:serviceaccount:')"
+      reason: Forbidden
+      message: a service account cannot set the annotation holdfast.dev/approval
+    - expression: >-
+        object.metadata.annotations['holdfast.dev/approval'] ==
+        object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
+      reason: Forbidden
+      message: an approval must have the name of its own user; use holdfast approve
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  policyName: holdfast-approvals
+  validationActions: [Deny]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-approve"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [fluxtriggers, argocdtriggers]
+    verbs: [get, patch, approve]
 # ==== fence/binding-kustomizations.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -166,6 +238,7 @@ rules:
     resources:
     - argocdtriggers
     - fluxtriggers
+    - gitopssources
     - gitproviders
     - gittargets
     - kubeproviders
@@ -196,6 +269,12 @@ rules:
     - get
     - list
     - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - gitopssources/status
+    verbs:
+    - patch
   - apiGroups:
     - kustomize.toolkit.fluxcd.io
     resources:
@@ -444,6 +523,15 @@ rules:
     - list
     - watch
   - apiGroups:
+    - admissionregistration.k8s.io
+    resourceNames:
+    - holdfast-approvals
+    resources:
+    - validatingadmissionpolicies
+    - validatingadmissionpolicybindings
+    verbs:
+    - get
+  - apiGroups:
     - argoproj.io
     resources:
     - applications
@@ -484,6 +572,7 @@ rules:
   - apiGroups:
     - holdfast.dev
     resources:
+    - gitopssources
     - gitproviders
     - gittargets
     - kubeproviders
@@ -672,7 +761,7 @@ data:
     resources:
       limits:
         cpu: "1"
-        memory: 512Mi
+        memory: 768Mi
       requests:
         cpu: 10m
         memory: 64Mi
@@ -713,7 +802,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: dc83317bab7d22472251a9ad663652038e33e51d07476d4a3021ac72cb95a33c
+        checksum/policy: 18a25f44e8d440ce41052fbfb16e9ae19a71a483bd04944da481dd4b02333f72
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true

@@ -15,6 +15,78 @@ What to do next:
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+# ==== approvals.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [holdfast.dev]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [fluxtriggers, argocdtriggers]
+  matchConditions:
+    - name: approves
+      expression: >-
+        object.metadata.?annotations['holdfast.dev/approval'].hasValue() && (oldObject == null ||
+        oldObject.metadata.?annotations['holdfast.dev/approval'] != object.metadata.?annotations['holdfast.dev/approval'])
+  validations:
+    - expression: >-
+        authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
+      reason: Forbidden
+      message: an approval needs the verb approve on the trigger, as in the ClusterRole holdfast-approve
+    - expression: "!request.userInfo.username.startsWith('system:serviceaccount:')"
+      reason: Forbidden
+      message: a service account cannot set the annotation holdfast.dev/approval
+    - expression: >-
+        object.metadata.annotations['holdfast.dev/approval'] ==
+        object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
+      reason: Forbidden
+      message: an approval must have the name of its own user; use holdfast approve
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  policyName: holdfast-approvals
+  validationActions: [Deny]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-approve"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [fluxtriggers, argocdtriggers]
+    verbs: [get, patch, approve]
 # ==== gitmirror/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -70,6 +142,7 @@ rules:
     resources:
     - argocdtriggers
     - fluxtriggers
+    - gitopssources
     - gitproviders
     - gittargets
     - kubeproviders
@@ -100,6 +173,12 @@ rules:
     - get
     - list
     - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - gitopssources/status
+    verbs:
+    - patch
   - apiGroups:
     - kustomize.toolkit.fluxcd.io
     resources:
@@ -316,6 +395,15 @@ rules:
     - list
     - watch
   - apiGroups:
+    - admissionregistration.k8s.io
+    resourceNames:
+    - holdfast-approvals
+    resources:
+    - validatingadmissionpolicies
+    - validatingadmissionpolicybindings
+    verbs:
+    - get
+  - apiGroups:
     - argoproj.io
     resources:
     - applications
@@ -356,6 +444,7 @@ rules:
   - apiGroups:
     - holdfast.dev
     resources:
+    - gitopssources
     - gitproviders
     - gittargets
     - kubeproviders
@@ -544,7 +633,7 @@ data:
     resources:
       limits:
         cpu: "1"
-        memory: 512Mi
+        memory: 768Mi
       requests:
         cpu: 10m
         memory: 64Mi
@@ -585,7 +674,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: c7bc637dd9ad7c8bf38c80a869386f1b0ba8a28dafc3bb9acf18fe217a48a671
+        checksum/policy: 405a70260343b22e0fcdcfe6e2182563a7c2e0779c17d1d0197ae260e0232fc7
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true

@@ -1,0 +1,26 @@
+package argocd
+
+import (
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+)
+
+// gate adds the verdict to op, whose commit Argo CD has compared, or withdraws op.
+func (s State) gate(op v1alpha1.Operation) hold.Action {
+	plan, wait := s.Plan(op.Token, op.Commit, s.ReportOn(&op))
+	switch {
+	case plan == nil:
+		return wait
+	case plan.Verdict == v1alpha1.PlanBlocked:
+		return s.WithPlan(s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, Message: s.Explain(plan)}), plan)
+	}
+	op.Plan = &plan.PlanRecord
+	act := s.ReportProgress(op)
+	act.Again = true
+	return s.WithPlan(act, plan)
+}
+
+// prunes reports whether the sync of op may delete objects.
+func prunes(seen Seen, op *v1alpha1.Operation) bool {
+	return seen.Application.Automation().Prune && (op.Plan == nil || op.Plan.Prunes || op.Plan.Verdict == v1alpha1.PlanReported)
+}

@@ -1,0 +1,169 @@
+package controller
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/fluxcd/pkg/apis/meta"
+	"github.com/prometheus/client_golang/prometheus"
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/sidecar/argocd"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+)
+
+// +kubebuilder:rbac:groups=holdfast.dev,resources=gitopssources,verbs=get;list;watch
+// +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicies;validatingadmissionpolicybindings,resourceNames=holdfast-approvals,verbs=get
+
+const (
+	surveyWithin  = 2 * time.Minute
+	surveyLasts   = 45 * time.Second // longer than a round, which it may have to wait for
+	surveysAtOnce = 2
+)
+
+// Surveys finds out what applies would do. They take seconds, so they run beside the workers, which must be free to suspend.
+type Surveys struct {
+	flux  *survey.Flux
+	slots chan struct{}
+	ended chan event.GenericEvent
+
+	mu     sync.Mutex
+	newest map[types.UID]*surveying // by trigger
+}
+
+type surveying struct {
+	key    string
+	cancel context.CancelFunc
+	result hold.Survey
+}
+
+// NewSurveys returns Surveys that read the cluster as flux says, also for Applications.
+func NewSurveys(flux *survey.Flux) *Surveys {
+	return &Surveys{flux: flux, slots: make(chan struct{}, surveysAtOnce), ended: make(chan event.GenericEvent), newest: map[types.UID]*surveying{}}
+}
+
+// gate returns the sources that name a trigger, and its newest survey.
+func (r *Reconciler) gate(ctx context.Context, t v1alpha1.Trigger) (g hold.Gate, _ error) {
+	var all v1alpha1.GitOpsSourceList
+	if err := r.Client.List(ctx, &all, client.InNamespace(t.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
+		return g, fmt.Errorf("list GitOpsSources: %w", err)
+	}
+	if g.Sources = slices.DeleteFunc(all.Items, func(s v1alpha1.GitOpsSource) bool { return !s.Gates(t) }); len(g.Sources) == 0 {
+		return g, nil
+	}
+	slices.SortFunc(g.Sources, func(a, b v1alpha1.GitOpsSource) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	r.Surveys.mu.Lock()
+	defer r.Surveys.mu.Unlock()
+	if one := r.Surveys.newest[t.GetUID()]; one != nil {
+		g.Survey = one.result
+	}
+	return g, nil
+}
+
+// beginSurvey begins a survey, unless that runs already. Its end wakes the trigger.
+func (r *Reconciler) beginSurvey(ctx context.Context, s seen, key string) {
+	ss, uid := r.Surveys, s.trigger().GetUID()
+	ss.mu.Lock()
+	defer ss.mu.Unlock()
+	if old := ss.newest[uid]; old != nil && old.key == key {
+		return
+	} else if old != nil {
+		old.cancel()
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	one := &surveying{key: key, cancel: cancel}
+	ss.newest[uid] = one
+	go func() {
+		defer cancel()
+		result := r.survey(ctx, s, key)
+		ss.mu.Lock()
+		one.result = result
+		ss.mu.Unlock()
+		ss.ended <- event.GenericEvent{Object: s.trigger()}
+		select {
+		case <-ctx.Done():
+		case <-time.After(surveyLasts):
+		}
+		ss.mu.Lock()
+		defer ss.mu.Unlock()
+		if ss.newest[uid] == one {
+			delete(ss.newest, uid)
+		}
+	}()
+}
+
+func (r *Reconciler) survey(ctx context.Context, s seen, key string) hold.Survey {
+	r.Surveys.slots <- struct{}{}
+	defer func() { <-r.Surveys.slots }()
+	ctx, cancel := context.WithTimeout(ctx, surveyWithin)
+	defer cancel()
+	objects, err := s.survey(ctx, r.Surveys.flux)
+	if err != nil {
+		return hold.Survey{Key: key, Failure: err.Error()}
+	}
+	return hold.Survey{Key: key, Objects: objects, ApprovalsCount: s.trigger().GetAnnotations()[v1alpha1.ApprovalAnnotation] != "" && r.approvalsCount(ctx)}
+}
+
+// approvalsCount reports whether the API server checks who approves.
+func (r *Reconciler) approvalsCount(ctx context.Context) bool {
+	var binding admissionv1.ValidatingAdmissionPolicyBinding
+	name := client.ObjectKey{Name: v1alpha1.ApprovalPolicy}
+	return r.Live.Get(ctx, name, &admissionv1.ValidatingAdmissionPolicy{}) == nil && r.Live.Get(ctx, name, &binding) == nil &&
+		binding.Spec.PolicyName == name.Name && slices.Contains(binding.Spec.ValidationActions, admissionv1.Deny)
+}
+
+func (s fluxSeen) survey(ctx context.Context, by *survey.Flux) ([]gate.Observed, error) {
+	var artifact *meta.Artifact // a deletion needs none
+	if s.GitRepository != nil {
+		artifact = s.GitRepository.Status.Artifact
+	}
+	return by.Observe(ctx, s.Kustomization, artifact, s.Gate.Sources[0].Status.Mirrored)
+}
+
+func (s argocdSeen) survey(ctx context.Context, by *survey.Flux) ([]gate.Observed, error) {
+	op := s.Trigger.Status.Operation
+	return survey.Sync{Application: s.Application, Only: op.Objects, Options: argocd.SyncOptions(s.Application, op), Mirrored: s.Gate.Sources[0].Status.Mirrored}.Observe(ctx, by.Config)
+}
+
+func ofGitOpsSource(_ context.Context, o client.Object) []reconcile.Request {
+	ref := o.(*v1alpha1.GitOpsSource).Spec.ApplyTriggerRef
+	if ref == nil {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: ref.Name}}}
+}
+
+// blockedPlans has one series for each trigger whose plan is blocked.
+type blockedPlans struct {
+	cached client.Reader
+	kind   Kind
+}
+
+var blockedDesc = prometheus.NewDesc("holdfast_holder_blocked", "1 for each trigger whose plan is blocked, with its first blocked action.",
+	[]string{"trigger", "commit", "action", "object", "rule"}, nil)
+
+func (blockedPlans) Describe(to chan<- *prometheus.Desc) { to <- blockedDesc }
+
+func (b blockedPlans) Collect(to chan<- prometheus.Metric) {
+	for _, t := range cachedTriggers(b.cached, b.kind) {
+		if plan := t.Reported().Gate.Blocked(); plan != nil {
+			first := cmp.Or(plan.Actions...)
+			to <- prometheus.MustNewConstMetric(blockedDesc, prometheus.GaugeValue, 1,
+				client.ObjectKeyFromObject(t).String(), plan.Commit, string(first.Action), strings.TrimSpace(gate.Name(first.Object)), string(first.Rule))
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package flux
+
+import (
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
+)
+
+// Flux cannot pin a commit. So a gated run starts only while its source is suspended at the planned artifact.
+
+// StillToken returns the token of a round's freeze. Once source-controller has handled it, no fetch is under way.
+func StillToken(mark string) string { return "holdfast-still-" + mark }
+
+// isStill reports whether the artifact stays as it is.
+func (s State) isStill() bool {
+	g := s.Seen.GitRepository
+	return g != nil && g.Spec.Suspend && (ownership.Round(g) == "" || g.Status.LastHandledReconcileAt == StillToken(ownership.Round(g)))
+}
+
+// record records op, if the gate lets it pass.
+func (s State) record(ask *hold.Ask, op v1alpha1.Operation) hold.Action {
+	act := hold.Action{Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
+	if !s.Gated() {
+		return act
+	}
+	plan, wait := s.Plan(ask.ID, op.Commit, s.Report())
+	if plan == nil {
+		return wait
+	}
+	moves := s.Enforces() && !s.isStill()
+	if manager := ownership.Applier(s.Seen.GitRepository); moves && manager != "" {
+		plan = s.Unplannable(op.Commit, "the source cannot be kept at it, because field manager "+manager+" applies spec.suspend of the GitRepository; remove the field there")
+	}
+	switch {
+	case plan.Verdict == v1alpha1.PlanBlocked:
+		return s.WithPlan(s.Answer(ask, v1alpha1.OutcomeRequestFailed, s.Explain(plan)), plan)
+	case moves && op.FreezeToken == "":
+		return s.awaitTurn()
+	}
+	op.Plan = &plan.PlanRecord
+	return s.WithPlan(act, plan)
+}
+
+// lostVerdict reports whether op, which has not started, may no longer apply what was planned.
+func (s State) lostVerdict(op v1alpha1.Operation) bool {
+	if !s.Enforces() || op.SourceRef == "" {
+		return false
+	}
+	return !s.Passed(op) || op.FreezeToken == "" && (!s.isStill() || s.Since(op.RequestedAt) >= round.Bound)
+}
+
+// gateDeletion records op, which lets Flux prune a deleted Kustomization, or keeps its objects.
+func (s State) gateDeletion(op v1alpha1.Operation) hold.Action {
+	act := hold.Action{Reason: v1alpha1.ReasonApplierDeleted, Report: s.ReportOn(&op), Again: true}
+	if !s.Gated() {
+		return act
+	}
+	plan, wait := s.Judge("deletion", op.Commit, s.Report())
+	switch {
+	case !s.suspended():
+		return s.suspend()
+	case plan == nil:
+		return wait
+	case plan.Verdict == v1alpha1.PlanBlocked:
+		return s.orphan(plan.Message)
+	}
+	op.Plan = &plan.PlanRecord
+	return s.WithPlan(act, plan)
+}

@@ -1,0 +1,35 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"sync"
+
+	"k8s.io/client-go/rest"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/sidecar/controller"
+)
+
+// renderedFiles is how many parsed files the holder remembers.
+const renderedFiles = 10_000
+
+// newSurveys returns the surveys of the gate. One build runs at a time, because all count against the container's memory.
+func newSurveys(ctx context.Context, config *rest.Config) (*controller.Surveys, error) {
+	self, err := os.Executable()
+	var building sync.Mutex
+	build := kustomize.Isolated(ctx, self)
+	by := &survey.Flux{Config: config, Renderer: render.New(renderedFiles, func(folder string, files map[string][]byte) ([]json.RawMessage, error) {
+		building.Lock()
+		defer building.Unlock()
+		return build(folder, files)
+	})}
+	if account, known := os.LookupEnv(v1alpha1.DefaultAccountVariable); known {
+		by.DefaultAccount = &account
+	}
+	return controller.NewSurveys(by), err
+}
