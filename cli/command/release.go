@@ -107,6 +107,7 @@ func (f releaseFlags) run(cmd *cobra.Command, c cluster, args []string) error {
 	if err != nil {
 		return err
 	}
+	warnBlocked(cmd.ErrOrStderr(), work)
 	if f.dryRun {
 		return r.preview(out, work)
 	}

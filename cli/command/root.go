@@ -9,6 +9,8 @@ import (
 	"os/signal"
 	"syscall"
 
+	authenticationv1 "k8s.io/api/authentication/v1"
+
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -61,7 +63,7 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 	root.SetVersionTemplate(program.VersionLine("holdfast") + "\n")
 	root.PersistentFlags().StringVar(&c.kubeconfig, "kubeconfig", "", "kubeconfig file (default: that of kubectl)")
 	root.PersistentFlags().StringVar(&c.context, "context", "", "context in the kubeconfig file (default: the current one)")
-	root.AddCommand(saveCommand(&c), releaseCommand(&c), checkCommand(), injectCommand())
+	root.AddCommand(saveCommand(&c), planCommand(&c), approveCommand(&c), releaseCommand(&c), checkCommand(), injectCommand())
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
@@ -96,7 +98,7 @@ func (c cluster) client() (client.Client, error) {
 	config.QPS = -1 // the API server limits the rate itself
 	ctrllog.SetLogger(logr.Discard())
 	scheme := runtime.NewScheme()
-	if err := errors.Join(v1alpha1.AddToScheme(scheme), argocd.AddToScheme(scheme), corev1.AddToScheme(scheme), kustomizev1.AddToScheme(scheme), sourcev1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(v1alpha1.AddToScheme(scheme), argocd.AddToScheme(scheme), corev1.AddToScheme(scheme), authenticationv1.AddToScheme(scheme), kustomizev1.AddToScheme(scheme), sourcev1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("register kinds: %w", err)
 	}
 	found, err := client.New(config, client.Options{Scheme: scheme})

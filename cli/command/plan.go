@@ -1,0 +1,148 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"strings"
+
+	"github.com/spf13/cobra"
+	authenticationv1 "k8s.io/api/authentication/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+)
+
+func planCommand(c *cluster) *cobra.Command {
+	return &cobra.Command{
+		Use:     "plan NAMESPACE/TRIGGER",
+		Short:   "Print what the gate of a trigger has planned last, and what it blocks",
+		Example: "  holdfast plan team-a/web",
+		Args:    cobra.ExactArgs(1),
+		RunE: withPlan(c, func(cmd *cobra.Command, _ client.Client, t v1alpha1.Trigger) error {
+			if plan := t.Reported().Gate.Blocked(); plan != nil && plan.Digest != "" {
+				fmt.Fprintf(cmd.OutOrStdout(), "To apply it all the same: holdfast approve %s --digest %s\n", client.ObjectKeyFromObject(t), plan.Digest)
+			}
+			return nil
+		}),
+	}
+}
+
+func approveCommand(c *cluster) *cobra.Command {
+	var digest string
+	cmd := &cobra.Command{
+		Use:   "approve NAMESPACE/TRIGGER",
+		Short: "Approve the blocked actions of a trigger's plan",
+		Long: `Prints the plan, and approves its blocked actions in your name. A later commit keeps the approval if it blocks and deletes the same.
+You need the verbs approve and patch on the trigger.`,
+		Example: "  holdfast approve team-a/web",
+		Args:    cobra.ExactArgs(1),
+		RunE: withPlan(c, func(cmd *cobra.Command, reach client.Client, t v1alpha1.Trigger) error {
+			plan := t.Reported().Gate.Blocked()
+			switch {
+			case plan == nil:
+				return errors.New("nothing is blocked")
+			case plan.Digest == "":
+				return errors.New("no approval opens this; correct the cause")
+			case digest != "" && digest != plan.Digest:
+				return fmt.Errorf("the plan has changed, and has the digest %s now; read it again", plan.Digest)
+			}
+			var self authenticationv1.SelfSubjectReview
+			if err := reach.Create(cmd.Context(), &self); err != nil {
+				return fmt.Errorf("ask for your name: %w", err)
+			}
+			patch := client.MergeFrom(t.DeepCopyObject().(client.Object))
+			annotations := map[string]string{}
+			maps.Copy(annotations, t.GetAnnotations())
+			annotations[v1alpha1.ApprovalAnnotation] = plan.Digest + " " + self.Status.UserInfo.Username
+			t.SetAnnotations(annotations)
+			if err := reach.Patch(cmd.Context(), t, patch); err != nil {
+				return err
+			}
+			fmt.Fprintf(cmd.OutOrStdout(), "approved by %s; the holder plans it again\n", self.Status.UserInfo.Username)
+			return nil
+		}),
+	}
+	cmd.Flags().StringVar(&digest, "digest", "", "approve only if the plan still has this digest, which holdfast plan prints")
+	return cmd
+}
+
+// withPlan returns a command that prints the plan of the trigger in its argument, and then calls next.
+func withPlan(c *cluster, next func(*cobra.Command, client.Client, v1alpha1.Trigger) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		name, err := parse(args[0])
+		if err != nil {
+			return err
+		}
+		reach, err := c.client()
+		if err != nil {
+			return failure{err}
+		}
+		t, err := gated(cmd.Context(), reach, name)
+		if err == nil {
+			printPlan(cmd.OutOrStdout(), t.Reported().Gate.Plan)
+			err = next(cmd, reach, t)
+		}
+		if err != nil {
+			return failure{err}
+		}
+		return nil
+	}
+}
+
+// gated returns the trigger of either kind that has this name and a gate.
+func gated(ctx context.Context, c client.Client, name client.ObjectKey) (v1alpha1.Trigger, error) {
+	var failed error
+	for _, t := range []v1alpha1.Trigger{&v1alpha1.FluxTrigger{}, &v1alpha1.ArgoCDTrigger{}} {
+		switch err := c.Get(ctx, name, t); {
+		case err != nil:
+			failed = cmp.Or(failed, client.IgnoreNotFound(err))
+		case t.Reported().Gate != nil:
+			return t, nil
+		default:
+			failed = fmt.Errorf("%s %s has no gate; create a GitOpsSource that names it", v1alpha1.KindOf(t), name)
+		}
+	}
+	return nil, cmp.Or(failed, fmt.Errorf("there is no trigger %s", name))
+}
+
+func printPlan(out io.Writer, plan *v1alpha1.Plan) {
+	if plan == nil {
+		fmt.Fprintln(out, "there is no plan; the next apply gets one")
+		return
+	}
+	printLine(out, strings.TrimSuffix(fmt.Sprintf("commit %.10s: %s: %s", plan.Commit, plan.Verdict, cmp.Or(plan.Summary, plan.Message)), ": "))
+	for _, a := range plan.Actions {
+		line := fmt.Sprintf("  %-8s %s", a.Action, gate.Name(a.Object))
+		if a.Note != "" {
+			line += " (" + a.Note + ")"
+		}
+		if a.Rule != "" {
+			line += ": against safety." + string(a.Rule)
+		}
+		printLine(out, line)
+	}
+	if len(plan.Actions) == v1alpha1.MaxObjects {
+		fmt.Fprintf(out, "  Only the first %d are shown.\n", v1alpha1.MaxObjects)
+	}
+	if plan.Approver != "" {
+		printLine(out, "approved by "+plan.Approver)
+	}
+}
+
+// warnBlocked names the blocked plans that a hand-back lets pass.
+func warnBlocked(out io.Writer, work []held) {
+	for _, h := range work {
+		var t v1alpha1.Trigger = cmp.Or(h.trigger, &v1alpha1.FluxTrigger{})
+		if h.application != nil {
+			t = h.application
+		}
+		if plan := t.Reported().Gate.Blocked(); plan != nil {
+			printLine(out, fmt.Sprintf("warning: once it is handed back, %s applies commit %.10s, which the gate has blocked: %s", t.Applier(), plan.Commit, plan.Message))
+		}
+	}
+}
