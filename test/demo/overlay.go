@@ -12,6 +12,7 @@ import (
 
 const overlayFile = `resources:
   - ../base
+  - data.yaml
   - settings.yaml
   - web.yaml
 images:

@@ -43,7 +43,7 @@ func (s *story) tell() error {
 	if s.argocd {
 		interfere = s.sync
 	}
-	for _, tell := range []func() error{s.furnish, s.begin, s.hold, s.scale, s.applied, s.push, interfere, s.save, s.overlay} {
+	for _, tell := range []func() error{s.furnish, s.begin, s.hold, s.scale, s.applied, s.push, interfere, s.save, s.gate, s.overlay} {
 		if err := tell(); err != nil {
 			return err
 		}
@@ -76,8 +76,11 @@ func see(format string, args ...any) { fmt.Printf("   $ "+format+"\n", args...) 
 
 func (s *story) furnish() error {
 	return s.timed("A team has a repository, which "+s.applier+" applies", func() (err error) {
+		files := scene.Web("team-a")
+		files["apps/data.yaml"] = scene.Claim
 		s.team, err = scene.New(s.ctx, s.world, scene.Options{
-			Name: "team-a", Quiet: quiet, Drift: v1alpha1.DriftCorrectionEnabled, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
+			Files: files,
+			Name:  "team-a", Quiet: quiet, Drift: v1alpha1.DriftCorrectionEnabled, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
 			Editors: &v1alpha1.Editors{ServiceAccounts: []string{"argocd/argocd-server", "team-a/deployer"}},
 		})
 		if err != nil {

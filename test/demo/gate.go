@@ -1,0 +1,47 @@
+package main
+
+import (
+	"errors"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
+	"github.com/holdfast-gitops/holdfast/test/scene"
+)
+
+func (s *story) gate() error {
+	return s.timed("Bob pushes a commit that deletes a volume claim. The gate blocks it, and his revert goes through", func() error {
+		push := func(message, claim string) (string, error) {
+			return s.world.Git.Commit(s.ctx, s.team.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, message, map[string]string{"apps/data.yaml": claim})
+		}
+		claim := func() (string, error) {
+			return s.world.Kubectl(s.ctx, cluster.Bob, "-n", s.team.Name, "get", "pvc", "data", "-o", "jsonpath={.metadata.uid}{.metadata.deletionTimestamp}")
+		}
+		before, err := claim()
+		if err := errors.Join(err, s.world.Apply(s.ctx, scene.HolderAsController), s.world.InstallApprovals(s.ctx),
+			s.team.Gate(s.ctx, "safety: {allow: [Create, Update, Delete], prune: true, protectedResources: [PersistentVolumeClaim/*]}")); err != nil {
+			return err
+		}
+		bad, err := push("Tidy up", "")
+		if err != nil {
+			return err
+		}
+		plan, err := s.team.AwaitBlocked(s.ctx, bad, "PersistentVolumeClaim")
+		if err != nil {
+			return err
+		}
+		say("commit %.10s: %s", bad, plan.Message)
+		see("%s plan team-a/web", s.command)
+		revert, err := push(`Revert "Tidy up"`, scene.Claim)
+		if err != nil {
+			return err
+		}
+		if err := s.team.AwaitPassed(s.ctx, revert); err != nil {
+			return err
+		}
+		if after, err := claim(); err != nil || after != before {
+			return errors.Join(err, errors.New("the claim is not the same"))
+		}
+		say("The revert went through, and the claim was never touched.")
+		return nil
+	})
+}
