@@ -132,6 +132,7 @@ const triggerStatus = `status:
     requestID: r1
     objects: *objects
     retry: {after: 5s}
+    plan: {verdict: Allowed}
     origin: Request
     by: field manager flux (Update)
     sourceRef: flux-system/app

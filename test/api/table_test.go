@@ -205,6 +205,8 @@ var requestRules = slices.Concat([]row{
 	{"GitOpsSource", "spec.source.interval", "pattern", "1m30s", "1d", "should match"},
 	{"GitOpsSource", "spec.safety.mode", "enum", "Enforce", "Off", unknown},
 	{"GitOpsSource", "spec.safety.allow", "minItems", []any{"NoOp"}, []any{}, "should have at least 1 items"},
+	{"GitOpsSource", "spec.safety.allow", "set", []any{"Create", "Update"}, []any{"Create", "Create"}, duplicate},
+	{"GitOpsSource", "spec.safety.protectedResources", "set", list(2, "Secret/a%d"), []any{"Secret/a", "Secret/a"}, duplicate},
 	{"GitOpsSource", "spec.safety.allow[]", "enum", "Adopt", "Delte", unknown},
 	{"GitOpsSource", "spec.safety.maximumDeletes", "minimum", int64(0), int64(-1), "greater than or equal to 0"},
 	{"GitOpsSource", "spec.safety.protectedResources", "maxItems", list(200, "Secret/a%d"), list(201, "Secret/a%d"), "at most 200"},
