@@ -47,9 +47,9 @@ You need the verbs approve and patch on the trigger.`,
 			case plan == nil:
 				return errors.New("nothing is blocked")
 			case plan.Digest == "":
-				return errors.New("no approval opens this; correct the cause")
+				return errors.New("this cannot be approved; correct the cause")
 			case digest != "" && digest != plan.Digest:
-				return fmt.Errorf("the plan has changed, and has the digest %s now; read it again", plan.Digest)
+				return fmt.Errorf("the plan has another digest, %s; read it again", plan.Digest)
 			}
 			var self authenticationv1.SelfSubjectReview
 			if err := reach.Create(cmd.Context(), &self); err != nil {
@@ -134,8 +134,8 @@ func printPlan(out io.Writer, plan *v1alpha1.Plan) {
 	}
 }
 
-// warnBlocked names the blocked plans that a hand-back lets pass.
-func warnBlocked(out io.Writer, work []held) {
+// warnBlocked names the blocked plans that a hand-back lets pass, and reports whether there is one.
+func warnBlocked(out io.Writer, work []held) (found bool) {
 	for _, h := range work {
 		var t v1alpha1.Trigger = cmp.Or(h.trigger, &v1alpha1.FluxTrigger{})
 		if h.application != nil {
@@ -143,6 +143,8 @@ func warnBlocked(out io.Writer, work []held) {
 		}
 		if plan := t.Reported().Gate.Blocked(); plan != nil {
 			printLine(out, fmt.Sprintf("warning: once it is handed back, %s applies commit %.10s, which the gate has blocked: %s", t.Applier(), plan.Commit, plan.Message))
+			found = true
 		}
 	}
+	return found
 }

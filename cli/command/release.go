@@ -50,7 +50,7 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 		},
 	}
 	cmd.Flags().BoolVar(&f.all, "all", false, "hand back everything, also Kustomizations whose trigger does not exist any more")
-	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before --all")
+	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before --all, and go on although a commit is blocked")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "how long a running holder may take for one Kustomization, before this command does it")
 	cmd.Flags().DurationVar(&f.within, "within", 0, "how long the whole command may take; it then names what is not handed back (default: no limit)")
@@ -107,9 +107,12 @@ func (f releaseFlags) run(cmd *cobra.Command, c cluster, args []string) error {
 	if err != nil {
 		return err
 	}
-	warnBlocked(cmd.ErrOrStderr(), work)
+	blocked := warnBlocked(cmd.ErrOrStderr(), work)
 	if f.dryRun {
 		return r.preview(out, work)
+	}
+	if blocked && !f.all && !f.yes {
+		return errors.New("nothing is handed back; revert that commit first, or add --yes")
 	}
 	if !f.all {
 		return r.handBackAll(ctx, out, work)
