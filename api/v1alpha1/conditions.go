@@ -335,6 +335,9 @@ const (
 	// ReasonApplyWouldBeBlocked: a commit is applied only because safety.mode of the GitOpsSource is Report.
 	ReasonApplyWouldBeBlocked Reason = "ApplyWouldBeBlocked"
 
+	// ReasonUnknownKind means that a pattern of a GitOpsSource's protectedResources fits no kind of the cluster.
+	ReasonUnknownKind Reason = "UnknownKind"
+
 	// ReasonNotEnforced: no holder confirms that the operations of the trigger pass this GitOpsSource.
 	ReasonNotEnforced Reason = "NotEnforced"
 

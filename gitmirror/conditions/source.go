@@ -9,8 +9,8 @@ import (
 )
 
 // SourceReady returns the reason and the message of a GitOpsSource's condition Ready, which is True only with
-// ReasonSucceeded. trigger may be nil. unresolved is why the branch is not known, or nil.
-func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unresolved error) (v1alpha1.Reason, string) {
+// ReasonSucceeded. trigger may be nil. unresolved is why the branch is not known, or nil. kinds are those of the cluster; nil if they are not known.
+func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unresolved error, kinds []string) (v1alpha1.Reason, string) {
 	ref := source.Spec.ApplyTriggerRef
 	name := ref.Kind + " " + ref.Name
 	if trigger == nil {
@@ -18,7 +18,7 @@ func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unreso
 	}
 	st := trigger.Reported()
 	held, available := status.Get(st.Conditions, v1alpha1.ConditionHeld), status.Get(st.Conditions, v1alpha1.ConditionHolderAvailable)
-	switch {
+	switch idle := gate.ProtectsNothing(source.Spec.Safety, kinds); {
 	case st.Gate != nil && st.Gate.Source != source.Name:
 		return v1alpha1.ReasonNotEnforced, "GitOpsSource " + st.Gate.Source + " names " + name + " too; delete one"
 	case st.Gate == nil || st.Gate.Version != gate.VersionOf(source) || available != nil && available.Status == metav1.ConditionFalse:
@@ -29,8 +29,10 @@ func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unreso
 		return v1alpha1.ReasonFetchFailed, unresolved.Error()
 	case st.Gate.Blocked() != nil:
 		return v1alpha1.ReasonApplyBlocked, "commit " + st.Gate.Plan.Commit + " is not applied: " + st.Gate.Plan.Message
+	case idle != "" && kinds != nil:
+		return v1alpha1.ReasonUnknownKind, idle + " in safety.protectedResources protects nothing, because the cluster has no such kind; write the KIND of kubectl api-resources"
 	case source.Spec.Safety.Mode == v1alpha1.SafetyReport:
 		return v1alpha1.ReasonSucceeded, "each operation of " + name + " is planned, and none is blocked, because safety.mode is Report"
 	}
-	return v1alpha1.ReasonSucceeded, "each operation of " + name + " passes the gate"
+	return v1alpha1.ReasonSucceeded, "the gate checks each operation of " + name
 }

@@ -16,6 +16,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/discovery/cached/memory"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,8 +44,9 @@ type GitOpsSourceReconciler struct {
 	Clock   clock.PassiveClock
 	DataDir string // for the stores of sources with credentials of their own
 
-	verifier verify.Verifier
-	resolved sync.Map // by name: resolution
+	discovery discovery.CachedDiscoveryInterface
+	verifier  verify.Verifier
+	resolved  sync.Map // by name: resolution
 }
 
 // resolution is the result for one state of a source and its branch.
@@ -72,7 +75,7 @@ func (r *GitOpsSourceReconciler) Reconcile(ctx context.Context, req ctrl.Request
 	if trigger != nil && trigger.Reported().Source != nil {
 		err = r.resolve(ctx, s, trigger, &next)
 	}
-	reason, message := conditions.SourceReady(s, trigger, err)
+	reason, message := conditions.SourceReady(s, trigger, err, r.kinds(s))
 	ready := metav1.ConditionFalse
 	if reason == v1alpha1.ReasonSucceeded {
 		ready = metav1.ConditionTrue
@@ -82,6 +85,23 @@ func (r *GitOpsSourceReconciler) Reconcile(ctx context.Context, req ctrl.Request
 		return again(err)
 	}
 	return ctrl.Result{RequeueAfter: intervalOf(s)}, nil
+}
+
+// kinds returns the kinds of the cluster, if the source protects some. They are asked for again while one is missing.
+func (r *GitOpsSourceReconciler) kinds(s *v1alpha1.GitOpsSource) (kinds []string) {
+	if len(s.Spec.Safety.ProtectedResources) == 0 {
+		return nil
+	}
+	lists, _ := r.discovery.ServerPreferredResources() // it has the groups that answer
+	for _, list := range lists {
+		for _, resource := range list.APIResources {
+			kinds = append(kinds, resource.Kind)
+		}
+	}
+	if gate.ProtectsNothing(s.Spec.Safety, kinds) != "" {
+		r.discovery.Invalidate()
+	}
+	return kinds
 }
 
 func intervalOf(s *v1alpha1.GitOpsSource) time.Duration {
@@ -190,7 +210,11 @@ func (r *GitOpsSourceReconciler) fetch(ctx context.Context, s *v1alpha1.GitOpsSo
 
 // SetupWithManager registers the reconciler. moved has each GitTarget whose branch has changed.
 func (r *GitOpsSourceReconciler) SetupWithManager(mgr ctrl.Manager, moved Wakes) error {
-	r.verifier = verify.New()
+	served, err := discovery.NewDiscoveryClientForConfig(mgr.GetConfig())
+	if err != nil {
+		return err
+	}
+	r.discovery, r.verifier = memory.NewMemCacheClient(served), verify.New()
 	concerned := mapTo(r.Client, func(ctx context.Context, c client.Client, obj client.Object) []types.NamespacedName {
 		var all v1alpha1.GitOpsSourceList
 		_ = c.List(ctx, &all, client.InNamespace(obj.GetNamespace()), client.UnsafeDisableDeepCopy) // it fails only while the cache stops

@@ -130,9 +130,24 @@ func (j judge) protects(o v1alpha1.ObjectReference) bool {
 		if strings.Count(pattern, "/") > 1 {
 			name = o.Kind + "/" + o.Namespace + "/" + o.Name
 		}
-		matches, _ := path.Match(strings.ToLower(pattern), strings.ToLower(name)) // the schema admits no bad pattern
-		return matches
+		return fits(pattern, name)
 	})
+}
+
+// ProtectsNothing returns a pattern of protectedResources that fits none of these kinds, or "".
+func ProtectsNothing(safety v1alpha1.Safety, kinds []string) string {
+	for _, pattern := range safety.ProtectedResources {
+		kind, _, _ := strings.Cut(pattern, "/")
+		if !slices.ContainsFunc(kinds, func(served string) bool { return fits(kind, served) }) {
+			return pattern
+		}
+	}
+	return ""
+}
+
+func fits(pattern, name string) bool {
+	matches, _ := path.Match(strings.ToLower(pattern), strings.ToLower(name)) // the schema admits no bad pattern
+	return matches
 }
 
 // protectedAlong returns a protected object that goes with a step, or "".

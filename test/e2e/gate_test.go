@@ -153,7 +153,7 @@ var _ = Describe("The gate", Label("gate"), func() {
 		Expect(guide(1)).To(ContainSubstring("  Delete   PersistentVolumeClaim gate-guide/data: against safety.protectedResources\n"))
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonApplyBlocked, "web")).To(ContainSubstring(plan.Commit + " is not applied: " + plan.Message))
 		Expect(counted(ctx, "blocked", plan.Commit, `action="Delete"`, `rule="protectedResources"`, "gate-guide/data")).To(Equal(1.0))
-		Expect(holdfast(ctx, cluster.Admin, "release", "--all", "--dry-run").errs).To(ContainSubstring("which the gate has blocked"))
+		Expect(holdfast(ctx, cluster.Admin, "release", "gate-guide/web").errs).To(MatchRegexp("(?s)which the gate has blocked.*add --yes"))
 
 		By("only an approver approves, and in no other name")
 		shell(ctx, "kubectl -n gate-guide create role edit --verb=get,patch --resource=fluxtriggers; kubectl -n gate-guide create rolebinding edit --role=edit --user="+cluster.Alice)
@@ -168,7 +168,8 @@ var _ = Describe("The gate", Label("gate"), func() {
 
 	It("blocks what it cannot plan, and shows no secret", storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-bad", false, nil)
-		Expect(t.Gate(ctx, "")).To(Succeed())
+		Expect(t.Gate(ctx, "safety: {protectedResources: [Deployment/*, PVC/*]}")).To(Succeed())
+		Eventually(fieldOf, 30*time.Second, 200*time.Millisecond).WithArguments(ctx, t.Name, "gitopssource/web", "{..message}").Should(HavePrefix("PVC/* in safety.protectedResources protects nothing"))
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "create", "secret", "generic", "gate-bad-vars", "--from-literal=P=hunter 2")
 		t.blocks(ctx, "lists a URL", map[string]string{"apps/kustomization.yaml": "resources: [settings.yaml, 'https://127.0.0.1:1/base']"})
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=merge", "-p", "spec: {postBuild: {substituteFrom: [{kind: Secret, name: gate-bad-vars}]}}")

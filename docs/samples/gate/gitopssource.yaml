@@ -1,4 +1,4 @@
-# What a commit may do to the cluster. Only applyTriggerRef is required. docs/gate.md explains the fields.
+# What a commit may do to the cluster. Only applyTriggerRef is required. See docs/gate.md and kubectl explain gitopssource.spec.
 apiVersion: holdfast.dev/v1alpha1
 kind: GitOpsSource
 metadata:
@@ -11,7 +11,7 @@ spec:
     ref: refs/heads/main
     path: clusters/production/team-a
     interval: 1m
-    secretRef: {name: fleet-read}
+    secretRef: {name: fleet-read} # without these two, gitmirror reads with the Secret of the GitProvider
     knownHostsRef: {name: git-hosts}
     signedCommitsRequired: true
     trustedKeysRef: {name: signers}
