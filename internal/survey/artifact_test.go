@@ -3,6 +3,7 @@ package survey
 import (
 	"archive/tar"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -34,6 +35,18 @@ func TestABadArchiveIsRefused(t *testing.T) {
 			t.Errorf("want %s: %v", want, err)
 		}
 		server.Close()
+	}
+}
+
+func TestASilentServerIsNamed(t *testing.T) {
+	ctx, giveUp := context.WithCancel(t.Context())
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		giveUp()
+		<-r.Context().Done()
+	}))
+	defer server.Close()
+	if _, err := download(ctx, &meta.Artifact{URL: server.URL, Digest: digest.FromString("").String()}); !strings.Contains(fmt.Sprint(err), server.URL) {
+		t.Error(err)
 	}
 }
 
