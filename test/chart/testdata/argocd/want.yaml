@@ -22,78 +22,6 @@ The API fence is on (Warn), and refuses nothing: a user who resumes what is held
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
-# ==== approvals.yaml
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: "holdfast-approvals"
-  labels:
-    app.kubernetes.io/component: gate
-    app.kubernetes.io/instance: holdfast
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: holdfast
-    app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [holdfast.dev]
-        apiVersions: ["*"]
-        operations: [CREATE, UPDATE]
-        resources: [fluxtriggers, argocdtriggers]
-  matchConditions:
-    - name: approves
-      expression: >-
-        object.metadata.?annotations['holdfast.dev/approval'].hasValue() && (oldObject == null ||
-        oldObject.metadata.?annotations['holdfast.dev/approval'] != object.metadata.?annotations['holdfast.dev/approval'])
-  validations:
-    - expression: >-
-        authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
-      reason: Forbidden
-      message: an approval needs the verb approve on the trigger, as in the ClusterRole holdfast-approve
-    - expression: "!request.userInfo.username.startsWith('system:serviceaccount:')"
-      reason: Forbidden
-      message: a service account cannot set the annotation holdfast.dev/approval
-    - expression: >-
-        object.metadata.annotations['holdfast.dev/approval'] ==
-        object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
-      reason: Forbidden
-      message: an approval must have the name of its own user; use holdfast approve
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: "holdfast-approvals"
-  labels:
-    app.kubernetes.io/component: gate
-    app.kubernetes.io/instance: holdfast
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: holdfast
-    app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
-spec:
-  policyName: holdfast-approvals
-  validationActions: [Deny]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: "holdfast-approve"
-  labels:
-    app.kubernetes.io/component: gate
-    app.kubernetes.io/instance: holdfast
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: holdfast
-    app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
-rules:
-  - apiGroups: [holdfast.dev]
-    resources: [fluxtriggers, argocdtriggers]
-    verbs: [get, patch, approve]
 # ==== fence/binding-applications.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -173,6 +101,78 @@ spec:
       valueExpression: >-
         variables.automates && !variables.holder && variables.breakGlass
         ? request.userInfo.username + ': ' + variables.annotations['holdfast.dev/break-glass'] : ''
+# ==== gate/binding.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  policyName: holdfast-approvals
+  validationActions: [Deny]
+# ==== gate/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-approve"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [fluxtriggers, argocdtriggers]
+    verbs: [get, patch, approve]
+# ==== gate/policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [holdfast.dev]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [fluxtriggers, argocdtriggers]
+  matchConditions:
+    - name: approves
+      expression: >-
+        object.metadata.?annotations['holdfast.dev/approval'].hasValue() && (oldObject == null ||
+        oldObject.metadata.?annotations['holdfast.dev/approval'] != object.metadata.?annotations['holdfast.dev/approval'])
+  validations:
+    - expression: >-
+        authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
+      reason: Forbidden
+      message: an approval needs the verb approve on the trigger, as in the ClusterRole holdfast-approve
+    - expression: "!request.userInfo.username.startsWith('system:serviceaccount:')"
+      reason: Forbidden
+      message: a service account cannot set the annotation holdfast.dev/approval
+    - expression: >-
+        object.metadata.annotations['holdfast.dev/approval'] ==
+        object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
+      reason: Forbidden
+      message: an approval must have the name of its own user; use holdfast approve
 # ==== gitmirror/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -24,7 +24,40 @@ What to do next:
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
-# ==== approvals.yaml
+# ==== gate/binding.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  policyName: holdfast-approvals
+  validationActions: [Deny]
+# ==== gate/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-approve"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [fluxtriggers, argocdtriggers]
+    verbs: [get, patch, approve]
+# ==== gate/policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -63,39 +96,6 @@ spec:
         object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
       reason: Forbidden
       message: an approval must have the name of its own user; use holdfast approve
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: "holdfast-approvals"
-  labels:
-    app.kubernetes.io/component: gate
-    app.kubernetes.io/instance: holdfast
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: holdfast
-    app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
-spec:
-  policyName: holdfast-approvals
-  validationActions: [Deny]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: "holdfast-approve"
-  labels:
-    app.kubernetes.io/component: gate
-    app.kubernetes.io/instance: holdfast
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: holdfast
-    app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
-rules:
-  - apiGroups: [holdfast.dev]
-    resources: [fluxtriggers, argocdtriggers]
-    verbs: [get, patch, approve]
 # ==== gitmirror/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -30,21 +30,4 @@ spec:
         object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
       reason: Forbidden
       message: an approval must have the name of its own user; use holdfast approve
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-approvals" "component" "gate") | nindent 2 }}
-spec:
-  policyName: holdfast-approvals
-  validationActions: [Deny]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-approve" "component" "gate") | nindent 2 }}
-rules:
-  - apiGroups: [holdfast.dev]
-    resources: [fluxtriggers, argocdtriggers]
-    verbs: [get, patch, approve]
 {{- end }}

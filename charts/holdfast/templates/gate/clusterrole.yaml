@@ -1,0 +1,10 @@
+{{- if (.Values.gate).approvals }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-approve" "component" "gate") | nindent 2 }}
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [fluxtriggers, argocdtriggers]
+    verbs: [get, patch, approve]
+{{- end }}
