@@ -7,6 +7,7 @@ var _ = Describe("On a real node", Ordered, ContinueOnFailure, Label("node"), fu
 	Describe("the guide for an install", guideStories)
 	Describe("the injected pod", podStories)
 	Describe("the status of the holder", statusStories)
+	Describe("the gate", Label("gate"), gateStories)
 	Describe("the injected pod in trouble", troubleStories)
 	Describe("the injected pod", rolloutStories)
 	Describe("the injected pod", startupStories)
