@@ -1,6 +1,7 @@
 package yamledit
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -27,6 +28,13 @@ func TestRewriteEditsAsAPersonWould(t *testing.T) {
 		if got, err := Rewrite([]byte(row.before), 0, want); err != nil || string(got) != row.after {
 			t.Errorf("%s: %v\n%s", row.rule, err, got)
 		}
+	}
+}
+
+func TestAMergedNumberGetsNoTwinInQuotes(t *testing.T) {
+	want, _ := Decode([]byte("{a: {8: 1}, b: {8: 2}}"))
+	if got, err := Rewrite([]byte("a: &a {8: 1}\nb:\n  <<: *a\n"), 0, want); !strings.Contains(fmt.Sprint(err), "quote it everywhere") {
+		t.Errorf("%v\n%s", err, got)
 	}
 }
 

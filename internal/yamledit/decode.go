@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
+	yamlv2 "go.yaml.in/yaml/v2"
 	yamlv3 "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/yaml"
 
@@ -33,6 +35,10 @@ func Decode(doc []byte) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
+	var merged any
+	if bytes.Contains(doc, []byte("<<")) && yamlv2.Unmarshal(doc, &merged) == nil && hasTwinKeys(merged) {
+		return nil, errors.New("a merged key is there with and without quotes; quote it everywhere")
+	}
 	d := json.NewDecoder(bytes.NewReader(asJSON))
 	d.UseNumber()
 	var v any
@@ -44,6 +50,17 @@ func Decode(doc []byte) (map[string]any, error) {
 		return nil, errors.New("the document is not a mapping")
 	}
 	return m, nil
+}
+
+// hasTwinKeys reports whether a mapping has keys such as 8 and "8". In JSON, one of them wins by chance.
+func hasTwinKeys(value any) bool {
+	list, _ := value.([]any)
+	fields, _ := value.(map[any]any)
+	names := map[string]bool{}
+	for key, below := range fields {
+		names[fmt.Sprint(key)], list = true, append(list, below)
+	}
+	return len(names) < len(fields) || slices.ContainsFunc(list, hasTwinKeys)
 }
 
 // maxExpanded bounds the bytes of a document with each alias replaced by what it stands for.
