@@ -39,6 +39,7 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 	Expect(err).NotTo(HaveOccurred())
 	_, err = command()
 	Expect(err).NotTo(HaveOccurred())
+	Expect(admin().Create(ctx, scene.Provider())).To(Succeed()) // a guide that runs first would create one that grants less
 	runGitmirror(ctx)
 	Expect(world.StartHolder(ctx)).To(Succeed())
 }, NodeTimeout(40*time.Minute)) // a cold build of the control plane is most of it

@@ -93,6 +93,13 @@ func (t *Team) create(ctx context.Context, objs ...client.Object) error {
 	return nil
 }
 
+// Provider returns the KubeProvider that the teams share.
+func Provider() *v1alpha1.KubeProvider {
+	return &v1alpha1.KubeProvider{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultKubeProvider}, Spec: v1alpha1.KubeProviderSpec{
+		InCluster: true, AllowCrossNamespace: v1alpha1.CrossNamespaceGrants{Appliers: true, Sources: true},
+	}}
+}
+
 // secret holds the Git credentials of user, with the keys Flux and Holdfast both read.
 func (t *Team) secret(namespace, name, user string) *corev1.Secret {
 	return &corev1.Secret{
@@ -143,9 +150,7 @@ func (t *Team) Holdfast() []client.Object {
 		target.Spec.ApplyTriggerRef = &v1alpha1.ApplyTriggerReference{Kind: v1alpha1.KindOf(trigger), Name: "web"}
 	}
 	return []client.Object{
-		&v1alpha1.KubeProvider{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultKubeProvider}, Spec: v1alpha1.KubeProviderSpec{
-			InCluster: true, AllowCrossNamespace: v1alpha1.CrossNamespaceGrants{Appliers: true, Sources: true},
-		}},
+		Provider(),
 		t.secret(t.Name, "git", cluster.GitHoldfast),
 		&v1alpha1.GitProvider{ObjectMeta: in("repo"), Spec: v1alpha1.GitProviderSpec{
 			URL: t.World.Git.URL(t.Name), SecretRef: &v1alpha1.LocalReference{Name: "git"},
