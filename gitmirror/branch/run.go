@@ -38,11 +38,8 @@ func (w *Worker) Run(ctx context.Context) error {
 			go func() { answers <- perform(work, effect) }()
 		}
 	}
-
-	ended := ctx.Done()
-	var drained <-chan time.Time
-	step(Ticked{Now: w.now()})
-	for {
+	// An answer or a tick can end a commit window, so the edits that came before it go first.
+	readInbox := func() {
 		for _, e := range w.take() {
 			step(e)
 			if set, ok := e.(TargetSet); ok {
@@ -51,6 +48,13 @@ func (w *Worker) Run(ctx context.Context) error {
 				}
 			}
 		}
+	}
+
+	ended := ctx.Done()
+	var drained <-chan time.Time
+	step(Ticked{Now: w.now()})
+	for {
+		readInbox()
 		w.warn(journal.save(state))
 		w.publish(state)
 		if ended == nil && state.Drained() {
@@ -69,9 +73,11 @@ func (w *Worker) Run(ctx context.Context) error {
 			return w.left(state)
 		case <-w.wake:
 		case e := <-answers:
+			readInbox()
 			running = false
 			step(e)
 		case <-w.alarm(state):
+			readInbox()
 			step(Ticked{Now: w.now()})
 		}
 	}
