@@ -335,6 +335,15 @@ const (
 	// ReasonApplyWouldBeBlocked: a commit is applied only because safety.mode of the GitOpsSource is Report.
 	ReasonApplyWouldBeBlocked Reason = "ApplyWouldBeBlocked"
 
+	// ReasonUnhealthy means that holdfast gitops has applied a commit, and an object has not become healthy.
+	ReasonUnhealthy Reason = "Unhealthy"
+
+	// ReasonNotAutomated means that changes wait for a person, because sync.automated of the GitOpsSource is false.
+	ReasonNotAutomated Reason = "NotAutomated"
+
+	// ReasonInterrupted means that a run of holdfast gitops was ended before it had applied its whole plan.
+	ReasonInterrupted Reason = "Interrupted"
+
 	// ReasonUnknownKind means that a pattern of a GitOpsSource's protectedResources fits no kind of the cluster.
 	ReasonUnknownKind Reason = "UnknownKind"
 

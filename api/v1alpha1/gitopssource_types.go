@@ -1,15 +1,30 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // GitOpsSourceSpec says which commits may be applied, and what they may do.
+// +kubebuilder:validation:XValidation:rule="has(self.applyTriggerRef) || has(self.source) && has(self.source.url)",message="a source without applyTriggerRef needs source.url"
+// +kubebuilder:validation:XValidation:rule="!has(self.applyTriggerRef) || !has(self.sync)",message="sync is only for a source without applyTriggerRef"
+// +kubebuilder:validation:XValidation:rule="has(self.applyTriggerRef) == has(oldSelf.applyTriggerRef)",message="applyTriggerRef cannot be added or removed; create another source"
 type GitOpsSourceSpec struct {
-	// ApplyTriggerRef names the trigger in this namespace whose operations pass the gate.
-	ApplyTriggerRef *ApplyTriggerReference `json:"applyTriggerRef"`
+	// ApplyTriggerRef names the trigger in this namespace whose operations pass the gate. Absent: holdfast gitops applies
+	// this source.
+	// +optional
+	ApplyTriggerRef *ApplyTriggerReference `json:"applyTriggerRef,omitempty"`
 
-	// Source is the folder in Git. What it leaves out comes from the GitTarget of the trigger.
+	// Source is the folder in Git. What it leaves out comes from the GitTarget of the trigger. Without a trigger, the default is
+	// the whole default branch.
 	// +optional
 	Source GitSource `json:"source,omitzero"`
+
+	// Sync says when holdfast gitops applies.
+	// +optional
+	Sync Sync `json:"sync,omitzero"`
 
 	// Safety says what a commit may do without an approval. Default: create and update objects.
 	// +optional
@@ -35,7 +50,8 @@ type GitSource struct {
 	// +optional
 	Path string `json:"path,omitempty"`
 
-	// Interval is how often the branch is verified again although it has not moved, for example with changed keys. Default: 1m.
+	// Interval is how often the branch is verified again although it has not moved, for example with changed keys. Without
+	// a trigger, it is how often the timer starts a run. Default: 1m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:Pattern=`^([0-9]{1,4}[smh]){1,3}$`
 	// +optional
@@ -135,13 +151,15 @@ type MirroredKind struct {
 	Namespace string `json:"namespace,omitempty"`
 }
 
-// GitOpsSourceStatus is written by gitmirror. The plan is in the status of the trigger.
+// GitOpsSourceStatus is written by gitmirror if there is a trigger, and that trigger has the plan. Otherwise holdfast gitops
+// writes it.
 type GitOpsSourceStatus struct {
 	// ObservedGeneration is the generation that this status is about.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Conditions has Ready, which is True while a holder enforces this generation and blocks nothing.
+	// Conditions has Ready, which is True while a holder enforces this generation and blocks nothing. Without a trigger, it
+	// is True while the newest commit is applied.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
@@ -156,6 +174,8 @@ type GitOpsSourceStatus struct {
 	// +listType=atomic
 	// +optional
 	Mirrored []MirroredKind `json:"mirrored,omitempty"`
+
+	SyncStatus `json:",inline"`
 }
 
 // GitOpsSource says what may be applied. A commit that would do more changes nothing.
@@ -179,6 +199,11 @@ type GitOpsSource struct {
 func (s *GitOpsSource) Gates(t Trigger) bool {
 	ref := s.Spec.ApplyTriggerRef
 	return ref != nil && s.Namespace == t.GetNamespace() && ref.Name == t.GetName() && ref.Kind == KindOf(t)
+}
+
+// Interval returns source.interval or its default, and at least one second.
+func (s *GitOpsSource) Interval() time.Duration {
+	return max(cmp.Or(s.Spec.Source.Interval, &metav1.Duration{Duration: time.Minute}).Duration, time.Second)
 }
 
 // GitOpsSourceList is a list of GitOpsSources.

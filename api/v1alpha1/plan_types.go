@@ -3,7 +3,8 @@ package v1alpha1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 const (
-	// ApprovalAnnotation on a trigger is "DIGEST USERNAME": that user approves the plan with that digest.
+	// ApprovalAnnotation is "DIGEST USERNAME": that user approves the plan with that digest. It is on a trigger, or on a
+	// GitOpsSource that has none.
 	ApprovalAnnotation = "holdfast.dev/approval"
 
 	// ApprovalPolicy is the ValidatingAdmissionPolicy, and its binding, without which no approval counts.
@@ -38,6 +39,7 @@ const (
 	RuleAllowEmpty     SafetyRule = "allowEmpty"
 	RuleMaximumDeletes SafetyRule = "maximumDeletes"
 	RuleProtected      SafetyRule = "protectedResources"
+	RuleSelf           SafetyRule = "self" // is no field: a commit must not loosen its own source
 )
 
 // PlanVerdict is what the gate says of a plan.

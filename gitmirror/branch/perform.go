@@ -165,7 +165,7 @@ func (p *performer) commitOne(parent, tip string, w Write, signer gitstore.Signe
 	if w.Base != tip {
 		old, err := read(p.repo, w.Base, w.Folder)
 		if err != nil { // the folder was a file then, or Base is in a repository that SetRepository has replaced
-			old = tree{&gitstore.Tree{}}
+			old = gitstore.Source{Tree: &gitstore.Tree{}}
 		}
 		since = old
 	}
@@ -252,30 +252,7 @@ func Unfit(repo Repository, commit string, t TargetSettings) error {
 }
 
 // read returns a folder at a commit as a planner reads it.
-func read(repo Repository, commit, folder string) (tree, error) {
+func read(repo Repository, commit, folder string) (gitstore.Source, error) {
 	t, err := repo.Tree(commit, folder)
-	return tree{t}, err
-}
-
-// tree shows a folder of the store to a planner.
-type tree struct{ *gitstore.Tree }
-
-func (t tree) Files() ([]render.File, error) { return filesOf(t.Tree.Files()) }
-
-func (t tree) Below(at string) ([]render.File, error) { return filesOf(t.Tree.Below(at)) }
-
-func filesOf(files []gitstore.File, err error) ([]render.File, error) {
-	out := make([]render.File, len(files))
-	for i, f := range files {
-		out[i] = render.File(f)
-	}
-	return out, err
-}
-
-func (t tree) Read(path string) ([]byte, error) {
-	text, err := t.Tree.Read(path)
-	if errors.Is(err, gitstore.ErrTooLarge) {
-		return nil, fmt.Errorf("%w: %w", render.ErrUnreadable, err)
-	}
-	return text, err
+	return gitstore.Source{Tree: t}, err
 }

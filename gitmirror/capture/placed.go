@@ -15,7 +15,7 @@ func placed(obj *unstructured.Unstructured) bool {
 	labels, id := obj.GetLabels(), IdentityOf(obj)
 	_, byArgoCD := labels["argocd.argoproj.io/instance"]
 	tracked := fmt.Sprintf(":%s/%s:%s/%s", id.Group, id.Kind, id.Namespace, id.Name)
-	return PlacedByFlux(obj) || byArgoCD || placedByHelm(obj) || strings.HasSuffix(obj.GetAnnotations()["argocd.argoproj.io/tracking-id"], tracked) || labelled(obj)
+	return PlacedByFlux(obj) || byArgoCD || labels[v1alpha1.SourceNameLabel] != "" || placedByHelm(obj) || strings.HasSuffix(obj.GetAnnotations()["argocd.argoproj.io/tracking-id"], tracked) || labelled(obj)
 }
 
 // PlacedByFlux reports whether obj has the label of an object that kustomize-controller placed.
@@ -37,6 +37,8 @@ func placedByAnother(obj *unstructured.Unstructured, known v1alpha1.ApplierRefer
 	switch {
 	case known.Name == "":
 		return false
+	case labels[v1alpha1.SourceNameLabel] != "":
+		return true
 	case byFlux.Name != "":
 		return known.Kind != "Kustomization" || known.NamespacedReference != byFlux
 	}

@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
 // appliers are the field managers and user agents of kustomize-controller and of Argo CD's application-controller. Argo CD writes as
-// argocd-controller, except with its sync option Replace=true.
-var appliers = map[string]bool{"kustomize-controller": true, "argocd-controller": true, "argocd-application-controller": true}
+// argocd-controller, except with its sync option Replace=true. holdfast gitops is an applier too.
+var appliers = map[string]bool{"kustomize-controller": true, "argocd-controller": true, "argocd-application-controller": true, v1alpha1.GitOpsFieldManager: true}
 
 // lastApplied is the annotation in which a client-side apply keeps the object that it applied.
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"

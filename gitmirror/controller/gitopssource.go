@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
@@ -84,7 +83,7 @@ func (r *GitOpsSourceReconciler) Reconcile(ctx context.Context, req ctrl.Request
 	if err := writeStatus(ctx, r.Client, "GitOpsSource", s, s.Status, next); err != nil {
 		return again(err)
 	}
-	return ctrl.Result{RequeueAfter: intervalOf(s)}, nil
+	return ctrl.Result{RequeueAfter: s.Interval()}, nil
 }
 
 // kinds returns the kinds of the cluster, if the source protects some. They are asked for again while one is missing.
@@ -102,10 +101,6 @@ func (r *GitOpsSourceReconciler) kinds(s *v1alpha1.GitOpsSource) (kinds []string
 		r.discovery.Invalidate()
 	}
 	return kinds
-}
-
-func intervalOf(s *v1alpha1.GitOpsSource) time.Duration {
-	return max(cmp.Or(s.Spec.Source.Interval, &metav1.Duration{Duration: time.Minute}).Duration, time.Second)
 }
 
 // resolve adds the mirrored kinds and the revisions to next. Its error is for the status.
@@ -134,7 +129,7 @@ func (r *GitOpsSourceReconciler) resolve(ctx context.Context, s *v1alpha1.GitOps
 	kept, _ := r.resolved.Load(client.ObjectKeyFromObject(s))
 	found, _ := kept.(resolution)
 	if key := fmt.Sprint(gate.VersionOf(s), commits, st.Source.Path); found.key != key || !r.Clock.Now().Before(found.until) {
-		found = resolution{key: key, until: r.Clock.Now().Add(intervalOf(s))}
+		found = resolution{key: key, until: r.Clock.Now().Add(s.Interval())}
 		if found.revisions, found.err = r.check(ctx, s, target, repo, commits, path.Join(".", st.Source.Path)); found.err != nil {
 			for _, commit := range commits {
 				found.revisions = append(found.revisions, v1alpha1.Revision{Commit: commit, Problem: status.Message("%v", found.err)})
@@ -161,13 +156,9 @@ func (r *GitOpsSourceReconciler) check(ctx context.Context, s *v1alpha1.GitOpsSo
 			return nil, err
 		}
 	}
-	trusted, err := r.secret(ctx, s, "trustedKeysRef", spec.TrustedKeysRef)
+	keys, err := verify.TrustedKeys(ctx, r.Secrets, s)
 	if err != nil {
 		return nil, err
-	}
-	var keys verify.Keys
-	for _, text := range trusted {
-		keys = append(keys, string(text))
 	}
 	for _, commit := range commits {
 		if revision, err := r.verifier.Check(repo, commit, folder, keys, spec.SignedCommitsRequired); err == nil {
@@ -177,32 +168,16 @@ func (r *GitOpsSourceReconciler) check(ctx context.Context, s *v1alpha1.GitOpsSo
 	return all, nil
 }
 
-// secret returns the data of the Secret that a field of spec.source names. ref may be nil.
-func (r *GitOpsSourceReconciler) secret(ctx context.Context, s *v1alpha1.GitOpsSource, field string, ref *v1alpha1.LocalReference) (map[string][]byte, error) {
-	var secret corev1.Secret
-	if ref != nil {
-		if err := r.Secrets.Get(ctx, types.NamespacedName{Namespace: s.Namespace, Name: ref.Name}, &secret); err != nil {
-			return nil, fmt.Errorf("read the Secret of source.%s: %w", field, err)
-		}
-	}
-	return secret.Data, nil
-}
-
 // fetch fetches the target's branch with the source's own credentials. They go only to the host of the GitProvider.
 func (r *GitOpsSourceReconciler) fetch(ctx context.Context, s *v1alpha1.GitOpsSource, target *v1alpha1.GitTarget) (*gitstore.Repository, error) {
 	var p v1alpha1.GitProvider
 	if err := r.Get(ctx, types.NamespacedName{Namespace: s.Namespace, Name: target.Spec.GitProviderRef.Name}, &p); err != nil {
 		return nil, err
 	}
-	data, errSecret := r.secret(ctx, s, "secretRef", cmp.Or(s.Spec.Source.SecretRef, p.Spec.SecretRef))
-	hosts, errHosts := r.secret(ctx, s, "knownHostsRef", s.Spec.Source.KnownHostsRef)
-	credentials := credentialsIn(data)
-	if s.Spec.Source.KnownHostsRef != nil {
-		credentials.KnownHosts = string(hosts["known_hosts"])
-	}
+	credentials, errSecret := verify.Credentials(ctx, r.Secrets, s, p.Spec.SecretRef)
 	repo, err := gitstore.Open(filepath.Join(r.DataDir, s.Namespace, s.Name), p.Spec.URL, gitstore.Options{FetchTimeout: time.Minute,
 		Credentials: func(context.Context) (gitstore.Credentials, error) { return credentials, nil }})
-	if err = cmp.Or(errSecret, errHosts, err); err == nil {
+	if err = cmp.Or(errSecret, err); err == nil {
 		_, err = repo.Fetch(ctx, target.Spec.Branch)
 	}
 	return repo, err

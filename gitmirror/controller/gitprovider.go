@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -92,7 +91,7 @@ func Credentials(ctx context.Context, secrets client.Reader, p *v1alpha1.GitProv
 	case err != nil:
 		return gitstore.Credentials{}, fmt.Errorf("read Secret %q: %w", name, err)
 	}
-	creds := credentialsIn(s.Data)
+	creds := gitstore.CredentialsIn(s.Data)
 	found := creds.Password != "" || creds.BearerToken != "" || creds.Authorities != ""
 	if overSSH(p) {
 		found = creds.Identity != "" && creds.KnownHosts != ""
@@ -134,12 +133,4 @@ func keysOf(p *v1alpha1.GitProvider) string {
 func (r *GitProviderReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).Named("gitprovider").For(&v1alpha1.GitProvider{}).
 		WithOptions(controller.Options{MaxConcurrentReconciles: probes}).Complete(r)
-}
-
-func credentialsIn(data map[string][]byte) gitstore.Credentials {
-	return gitstore.Credentials{
-		Username: string(data["username"]), Password: string(data["password"]), BearerToken: string(data["bearerToken"]),
-		Identity: cmp.Or(string(data["identity"]), string(data["sshPrivateKey"])), KnownHosts: string(data["known_hosts"]),
-		Authorities: string(data["ca.crt"]),
-	}
 }

@@ -42,6 +42,9 @@ type Observed struct {
 	Other  string // the applier that has it, if that is Another
 	Effect Effect
 	Along  []Dependent // what is deleted with it
+
+	Self    bool   // it is the GitOpsSource whose commit is planned
+	Loosens string // what it changes in that source's repository, keys or safety; only an approval opens that
 }
 
 // Dependent is an object that goes with another one.

@@ -15,7 +15,7 @@ import (
 // Judge returns the plan of what was observed. Its verdict is Allowed or Blocked, whatever the mode.
 func Judge(safety v1alpha1.Safety, observed []Observed) v1alpha1.Plan {
 	steps := Classify(observed)
-	j := judge{Safety: safety, deleted: deletions(steps), empties: !slices.ContainsFunc(observed, func(o Observed) bool { return o.Effect != Prunes })}
+	j := judge{Safety: safety, deleted: deletions(steps), empties: !slices.ContainsFunc(observed, func(o Observed) bool { return o.Effect != Prunes && !o.Self })}
 	plan := v1alpha1.Plan{PlanRecord: v1alpha1.PlanRecord{Verdict: v1alpha1.PlanAllowed, Summary: summary(steps),
 		Prunes: slices.ContainsFunc(observed, func(o Observed) bool { return o.Effect == Prunes && o.Owner != Absent })}}
 	var approved []string // what an approval is for
@@ -29,7 +29,7 @@ func Judge(safety v1alpha1.Safety, observed []Observed) v1alpha1.Plan {
 			blocked++
 		}
 		if a.Rule != "" || s.destroys() {
-			approved = append(approved, fmt.Sprint(s.Action, s.Object, s.UID, s.destroys()))
+			approved = append(approved, fmt.Sprint(s.Action, s.Object, s.UID, s.destroys())+s.Loosens)
 		}
 		for _, d := range s.Along {
 			if !d.Derived || j.protects(d.Object) {
@@ -47,13 +47,33 @@ func Judge(safety v1alpha1.Safety, observed []Observed) v1alpha1.Plan {
 	slices.Sort(approved)
 	first := plan.Actions[0]
 	plan.Verdict, plan.Digest = v1alpha1.PlanBlocked, Digest(approved...)
-	if plan.Message = fmt.Sprintf("safety.%s blocks the %s of %s", first.Rule, first.Action, Name(first.Object)); first.Note != "" {
+	if plan.Message = fmt.Sprintf("%s blocks the %s of %s", RuleName(first.Rule), first.Action, Name(first.Object)); first.Note != "" {
 		plan.Message += " (" + first.Note + ")"
 	}
 	if blocked > 1 {
 		plan.Message += fmt.Sprintf(", and %d more", blocked-1)
 	}
 	return plan
+}
+
+// RuleName returns a rule for messages.
+func RuleName(rule v1alpha1.SafetyRule) string {
+	if rule == v1alpha1.RuleSelf {
+		return "the rule for the source's own settings"
+	}
+	return "safety." + string(rule)
+}
+
+// Approve opens a blocked plan if annotation, the value of ApprovalAnnotation, names its digest. counts says whether the API
+// server has checked the approver.
+func Approve(plan *v1alpha1.Plan, annotation string, counts bool) {
+	switch digest, user, _ := strings.Cut(annotation, " "); {
+	case plan.Verdict != v1alpha1.PlanBlocked, digest != plan.Digest:
+	case counts:
+		plan.Verdict, plan.Approver = v1alpha1.PlanApproved, user
+	default:
+		plan.Message += "; its approval does not count without the ValidatingAdmissionPolicy " + v1alpha1.ApprovalPolicy
+	}
 }
 
 // Digest identifies a list of texts.
@@ -65,7 +85,7 @@ func Digest(texts ...string) string {
 func VersionOf(s *v1alpha1.GitOpsSource) string { return fmt.Sprint(s.UID, "/", s.Generation) }
 
 func rank(a v1alpha1.PlannedAction) int {
-	return slices.Index([]bool{a.Rule == v1alpha1.RuleProtected, a.Rule != "", a.Action == v1alpha1.ActionDelete || a.Action == v1alpha1.ActionReplace, true}, true)
+	return slices.Index([]bool{a.Rule == v1alpha1.RuleSelf, a.Rule == v1alpha1.RuleProtected, a.Rule != "", a.Action == v1alpha1.ActionDelete || a.Action == v1alpha1.ActionReplace, true}, true)
 }
 
 func summary(steps []Step) string {
@@ -106,6 +126,8 @@ type judge struct {
 func (j judge) rule(s Step) v1alpha1.SafetyRule {
 	deletes := s.Action == v1alpha1.ActionDelete
 	switch {
+	case s.Loosens != "":
+		return v1alpha1.RuleSelf
 	case s.destroys() && (j.protects(s.Object) || j.protectedAlong(s) != ""):
 		return v1alpha1.RuleProtected
 	case deletes && !j.Prune:
@@ -120,8 +142,13 @@ func (j judge) rule(s Step) v1alpha1.SafetyRule {
 	return ""
 }
 
-func (j judge) allows(action v1alpha1.PlanAction) bool {
-	return slices.Contains(j.Allow, action) || len(j.Allow) == 0 && (action == v1alpha1.ActionCreate || action == v1alpha1.ActionUpdate)
+func (j judge) allows(action v1alpha1.PlanAction) bool { return slices.Contains(j.allowed(), action) }
+
+func (j judge) allowed() []v1alpha1.PlanAction {
+	if len(j.Allow) == 0 {
+		return []v1alpha1.PlanAction{v1alpha1.ActionCreate, v1alpha1.ActionUpdate}
+	}
+	return j.Allow
 }
 
 func (j judge) protects(o v1alpha1.ObjectReference) bool {
@@ -162,6 +189,9 @@ func (j judge) protectedAlong(s Step) (name string) {
 
 func (j judge) note(s Step) string {
 	var parts []string
+	if s.Loosens != "" {
+		parts = append(parts, s.Loosens)
+	}
 	if s.Owner == Another {
 		parts = append(parts, s.Other+" has it")
 	}

@@ -1,6 +1,7 @@
 package gitstore
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -50,6 +51,23 @@ func (r *Repository) Probe(ctx context.Context) (defaultBranch string, err error
 	return headBranch(refs), nil
 }
 
+// Resolve returns the hash of a branch, and fetches nothing. For "" it takes the branch that HEAD names, and returns its name.
+// Errors are those of Tip.
+func (r *Repository) Resolve(ctx context.Context, branch string) (name, tip string, _ error) {
+	session, refs, _, err := begin(ctx, r, transport.Transport.NewUploadPackSession)
+	if err == nil {
+		defer end(session)
+		if branch == "" {
+			branch = headBranch(refs)
+		}
+		if hash, ok := refs.References[refName(branch).String()]; ok {
+			return branch, hash.String(), nil
+		}
+		err = ErrBranchNotFound
+	}
+	return "", "", fmt.Errorf("read the tip of %s: %w", cmp.Or(branch, "HEAD"), err)
+}
+
 // headBranch returns the branch that HEAD names, or "". For a server that does not say it, go-git takes a branch at the same commit.
 func headBranch(refs *packp.AdvRefs) string {
 	if refs == nil {
@@ -65,16 +83,8 @@ func headBranch(refs *packp.AdvRefs) string {
 // Tip returns the full hash of the remote branch and fetches nothing. Errors: ErrEmptyRepository, ErrBranchNotFound, and
 // those of every exchange: ErrAuthentication, ErrRepositoryNotFound, ErrUnreachable.
 func (r *Repository) Tip(ctx context.Context, branch string) (string, error) {
-	session, adv, _, err := begin(ctx, r, transport.Transport.NewUploadPackSession)
-	if err != nil {
-		return "", fmt.Errorf("read the tip of %s: %w", branch, err)
-	}
-	defer end(session)
-	hash, ok := adv.References[refName(branch).String()]
-	if !ok {
-		return "", fmt.Errorf("read the tip of %s: %w", branch, ErrBranchNotFound)
-	}
-	return hash.String(), nil
+	_, tip, err := r.Resolve(ctx, branch)
+	return tip, err
 }
 
 // begin opens a session with the server, and returns it with the refs that the server shows to such a session. The caller ends it.
@@ -148,7 +158,7 @@ func (r *Repository) reach(ctx context.Context) (Credentials, *transport.Endpoin
 	return creds, endpoint, nil
 }
 
-// Fetch brings the newest MaxHistory commits of the branch into the store and returns the tip's hash. Errors are those of Tip.
+// Fetch brings the newest Options.Depth commits of the branch into the store and returns the tip's hash. Errors are those of Tip.
 func (r *Repository) Fetch(ctx context.Context, branch string) (string, error) {
 	session, adv, creds, err := begin(ctx, r, transport.Transport.NewUploadPackSession)
 	if err != nil {
@@ -193,7 +203,7 @@ func (r *Repository) bound(req *packp.UploadPackRequest, known bool) (err error)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !known {
-		req.Depth = packp.DepthCommits(MaxHistory)
+		req.Depth = packp.DepthCommits(cmp.Or(r.opts.Depth, MaxHistory))
 	}
 	if req.Shallows, err = r.store.Shallow(); err != nil || known && len(req.Shallows) == 0 {
 		return err
@@ -307,6 +317,12 @@ func refName(branch string) plumbing.ReferenceName { return plumbing.NewBranchRe
 func localRef(branch string) plumbing.ReferenceName {
 	sum := sha256.Sum256([]byte(branch))
 	return plumbing.ReferenceName("refs/holdfast/" + hex.EncodeToString(sum[:12]))
+}
+
+// HasFetched reports whether the last fetch of a branch has brought this tip.
+func (r *Repository) HasFetched(branch, tip string) bool {
+	have, known := r.fetched(branch)
+	return known && have.String() == tip
 }
 
 // fetched returns the tip up to which the store has all of the branch's history.

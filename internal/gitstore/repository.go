@@ -1,6 +1,7 @@
 package gitstore
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -31,6 +32,15 @@ type Credentials struct {
 	Authorities string // for HTTPS, PEM, besides those of the machine
 }
 
+// CredentialsIn returns the credentials in the data of a Secret, with the keys of Flux or Argo CD.
+func CredentialsIn(data map[string][]byte) Credentials {
+	return Credentials{
+		Username: string(data["username"]), Password: string(data["password"]), BearerToken: string(data["bearerToken"]),
+		Identity: cmp.Or(string(data["identity"]), string(data["sshPrivateKey"])), KnownHosts: string(data["known_hosts"]),
+		Authorities: string(data["ca.crt"]),
+	}
+}
+
 // auth returns c as go-git wants it for an endpoint; nil is anonymous.
 func (r *Repository) auth(c Credentials, at *transport.Endpoint) (transport.AuthMethod, error) {
 	switch {
@@ -52,6 +62,8 @@ type Options struct {
 	Timeout time.Duration
 	// FetchTimeout bounds one fetch. The first one of a branch brings all its files. Default 10m.
 	FetchTimeout time.Duration
+	// Depth is how many commits the first fetch of a branch brings. Default MaxHistory.
+	Depth int
 }
 
 // Repository is one remote repository and its objects on disk. It may be used by several goroutines.

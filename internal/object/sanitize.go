@@ -46,7 +46,7 @@ var volatileMetadata = []string{
 
 // marks are the labels and annotations that controllers and GitOps tools write. A mark that ends in "/" is a prefix.
 var marks = []string{
-	"kustomize.toolkit.fluxcd.io/", "helm.toolkit.fluxcd.io/", "reconcile.fluxcd.io/", "holdfast.dev/",
+	"kustomize.toolkit.fluxcd.io/", "helm.toolkit.fluxcd.io/", "reconcile.fluxcd.io/", "holdfast.dev/", "gitops.holdfast.dev/",
 	"argocd.argoproj.io/tracking-id", "argocd.argoproj.io/installation-id", "argocd.argoproj.io/instance",
 	"argocd.argoproj.io/refresh", "argocd.argoproj.io/refresh-timestamp", "argocd.argoproj.io/application-set-refresh",
 	"argocd.argoproj.io/hydrate", "argocd.argoproj.io/hydrate-timestamp",

@@ -66,7 +66,7 @@ func (c cluster) dependents(ctx context.Context, o *unstructured.Unstructured) (
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &k); err != nil || !prunesOnDelete(&k) {
 			return nil, err
 		}
-		return c.deleted(ctx, inventory(&k), k.Spec.KubeConfig == nil, func(live *unstructured.Unstructured) bool { return fluxPrunes(&k, live) })
+		return c.deleted(ctx, inventory(&k), k.Spec.KubeConfig == nil, func(live *unstructured.Unstructured) bool { return mayPrune(nameOf(&k), live) })
 	case applicationKind:
 		var a argocd.Application
 		cascades := slices.ContainsFunc(o.GetFinalizers(), func(f string) bool { return strings.HasPrefix(f, "resources-finalizer.argocd.argoproj.io") })

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"golang.org/x/sync/errgroup"
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -43,7 +44,8 @@ func connect(config *rest.Config, user string) (c cluster, err error) {
 	return c, err
 }
 
-func referenceTo(o *unstructured.Unstructured) v1alpha1.ObjectReference {
+// Reference returns the name of an object.
+func Reference(o *unstructured.Unstructured) v1alpha1.ObjectReference {
 	return v1alpha1.ObjectReference{Group: o.GroupVersionKind().Group, Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName()}
 }
 
@@ -69,8 +71,8 @@ func (c cluster) live(ctx context.Context, ref v1alpha1.ObjectReference, version
 }
 
 // each observes items side by side, and leaves out those for which observe returns nil. Its error is that of the first item.
-func each[T any](items []T, observe func(T) (*gate.Observed, error)) (all []gate.Observed, _ error) {
-	results, errs := make([]*gate.Observed, len(items)), make([]error, len(items))
+func each[T, R any](items []T, observe func(T) (*R, error)) (all []R, _ error) {
+	results, errs := make([]*R, len(items)), make([]error, len(items))
 	var g errgroup.Group
 	g.SetLimit(atOnce)
 	for i, item := range items {
@@ -105,6 +107,9 @@ func appliersOf(live *unstructured.Unstructured) (names []string) {
 	if name, rest, _ := strings.Cut(annotations[trackingID], ":"); strings.HasSuffix(rest, "/"+live.GetName()) { // else it is a copy
 		names = append(names, "Application "+name)
 	}
+	if name := labels[v1alpha1.SourceNameLabel]; name != "" {
+		names = append(names, "GitOpsSource "+labels[v1alpha1.SourceNamespaceLabel]+"/"+name)
+	}
 	if name := annotations["meta.helm.sh/release-name"]; name != "" {
 		names = append(names, "Helm release "+name)
 	}
@@ -130,6 +135,14 @@ func (c cluster) observed(ctx context.Context, o gate.Observed, live *unstructur
 		}
 	}
 	return &o, nil
+}
+
+// ApprovalsCount reports whether the API server checks who approves.
+func ApprovalsCount(ctx context.Context, live client.Reader) bool {
+	var binding admissionv1.ValidatingAdmissionPolicyBinding
+	name := client.ObjectKey{Name: v1alpha1.ApprovalPolicy}
+	return live.Get(ctx, name, &admissionv1.ValidatingAdmissionPolicy{}) == nil && live.Get(ctx, name, &binding) == nil &&
+		binding.Spec.PolicyName == name.Name && slices.Contains(binding.Spec.ValidationActions, admissionv1.Deny)
 }
 
 // isMirrored reports whether gitmirror commits such an object when a user creates it.

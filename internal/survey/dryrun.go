@@ -21,34 +21,11 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// document is an object of the commit.
-type document struct {
-	*unstructured.Unstructured
-	file   string
-	sealed bool // SOPS has encrypted it
-	secret bool // an error about it may quote a secret value
-}
-
-// rejected returns an error about d. If d may have a secret, it keeps only the reason and the names of the fields.
-func (d document) rejected(err error) error {
-	why := err.Error()
-	if d.secret && !meta.IsNoMatchError(err) {
-		why = cmp.Or(string(apierrors.ReasonForError(err)), "Invalid")
-		if status, ok := errors.AsType[*apierrors.StatusError](err); ok && status.ErrStatus.Details != nil {
-			for _, cause := range status.ErrStatus.Details.Causes {
-				field, _, _ := strings.Cut(cause.Field, "[") // a key can come from a variable
-				why += " " + field
-			}
-		}
-		why += " (the message may have a secret, and is not shown)"
-	}
-	return fmt.Errorf("%s: %s is rejected: %s", d.file, gate.Name(referenceTo(d.Unstructured)), why)
-}
-
 // dryRun asks the API server what a server-side apply would do.
 type dryRun struct {
 	cluster
 	applier  string
+	manager  string // the applier's field manager
 	force    bool
 	labels   map[string]string // of the applier's objects
 	mirrored []v1alpha1.MirroredKind
@@ -56,18 +33,20 @@ type dryRun struct {
 	names  map[string]bool           // of the commit's objects
 	kinds  map[schema.GroupKind]bool // whose CRD the commit creates or changes
 	listed map[v1alpha1.ObjectReference]*unstructured.Unstructured
+	empty  map[scope]bool // the applier has no object there, so each is probably new
+}
+
+type scope struct {
+	kind      schema.GroupVersionKind
+	namespace string
 }
 
 // listFrom is from how many objects of a kind in a namespace one list is cheaper than their reads.
 const listFrom = 5
 
-func (r *dryRun) observe(ctx context.Context, documents []document) (all []gate.Observed, _ error) {
-	type scope struct {
-		kind      schema.GroupVersionKind
-		namespace string
-	}
+func (r *dryRun) observe(ctx context.Context, documents []Document) (all []Change, _ error) {
 	r.names, r.kinds = map[string]bool{}, map[schema.GroupKind]bool{}
-	var crds, rest []document
+	var crds, rest []Document
 	scopes := map[scope]int{}
 	for _, d := range documents {
 		if m, err := r.RESTMapper().RESTMapping(d.GroupVersionKind().GroupKind()); err == nil && m.Scope.Name() == meta.RESTScopeNameRoot {
@@ -80,16 +59,17 @@ func (r *dryRun) observe(ctx context.Context, documents []document) (all []gate.
 			scopes[scope{d.GroupVersionKind(), d.GetNamespace()}]++
 		}
 	}
-	r.listed = map[v1alpha1.ObjectReference]*unstructured.Unstructured{}
+	r.listed, r.empty = map[v1alpha1.ObjectReference]*unstructured.Unstructured{}, map[scope]bool{}
 	for s, n := range scopes {
 		var list unstructured.UnstructuredList
 		if list.SetGroupVersionKind(s.kind); n >= listFrom && r.List(ctx, &list, client.InNamespace(s.namespace), client.MatchingLabels(r.labels)) == nil {
+			r.empty[s] = len(list.Items) == 0
 			for i := range list.Items { // each other one is read
-				r.listed[referenceTo(&list.Items[i])] = &list.Items[i]
+				r.listed[Reference(&list.Items[i])] = &list.Items[i]
 			}
 		}
 	}
-	one := func(d document) (*gate.Observed, error) { return r.one(ctx, d) }
+	one := func(d Document) (*Change, error) { return r.one(ctx, d) }
 	all, err := each(crds, one)
 	if err != nil {
 		return nil, err
@@ -101,47 +81,74 @@ func (r *dryRun) observe(ctx context.Context, documents []document) (all []gate.
 	return append(all, more...), err
 }
 
-func (r *dryRun) one(ctx context.Context, d document) (_ *gate.Observed, err error) {
-	o := gate.Observed{Object: referenceTo(d.Unstructured), Effect: gate.Changes}
-	read := func() (*unstructured.Unstructured, error) { return r.live(ctx, o.Object, d.GroupVersionKind().Version) }
-	live := r.listed[o.Object]
-	if live == nil {
-		if live, err = read(); err != nil {
-			return nil, fmt.Errorf("%s: %w", d.file, err)
+func (r *dryRun) one(ctx context.Context, d Document) (_ *Change, err error) {
+	c := &Change{Observed: gate.Observed{Object: Reference(d.Unstructured), Effect: gate.Changes}, Document: d}
+	read := func() (*unstructured.Unstructured, error) { return r.live(ctx, c.Object, d.GroupVersionKind().Version) }
+	if r.empty[scope{d.GroupVersionKind(), d.GetNamespace()}] && !d.sealed && !leftAlone(d.Unstructured) {
+		after, err := r.send(ctx, d)
+		if err == nil && after.GetResourceVersion() == "" || r.comesAlong(err) && strings.HasPrefix(err.Error(), "namespaces ") {
+			c.Unchecked = err != nil
+			return c, nil
 		}
 	}
-	forced, captured := live != nil && (r.force || marked("force", kustomizev1.EnabledValue, d.Unstructured, live)), false
+	if c.Live = r.listed[c.Object]; c.Live == nil {
+		if c.Live, err = read(); err != nil {
+			return nil, fmt.Errorf("%s: %w", d.File, err)
+		}
+	}
+	forced, captured := c.Live != nil && (r.force || marked("force", kustomizev1.EnabledValue, d.Unstructured, c.Live)), false
 	switch {
-	case leftAlone(d.Unstructured, live), live != nil && marked("ssa", kustomizev1.IfNotPresentValue, d.Unstructured):
-		o.Effect = gate.Skips
-		return &o, nil
+	case leftAlone(d.Unstructured, c.Live), c.Live != nil && marked("ssa", kustomizev1.IfNotPresentValue, d.Unstructured):
+		c.Effect = gate.Skips
+		return c, nil
 	case d.sealed:
-		if forced && (d.GetKind() != "Secret" || live.Object["immutable"] == true || live.Object["type"] != cmp.Or(d.Object["type"], "Opaque")) {
-			o.Effect = gate.Recreates
+		if forced && (d.GetKind() != "Secret" || c.Live.Object["immutable"] == true || c.Live.Object["type"] != cmp.Or(d.Object["type"], "Opaque")) {
+			c.Effect = gate.Recreates
 		}
-		return r.observed(ctx, o, live, r.applier, false)
+		return r.owned(ctx, c, r.applier, false)
 	}
-	after := d.DeepCopy()
-	err = r.Apply(ctx, client.ApplyConfigurationFromUnstructured(after), client.DryRunAll, client.ForceOwnership, client.FieldOwner("kustomize-controller"))
-	switch {
+	switch after, err := r.send(ctx, d); {
 	case err == nil && after.GetResourceVersion() == "":
-		live = nil
+		c.Live = nil
 	case err == nil:
-		if live == nil || live.GetResourceVersion() != after.GetResourceVersion() {
-			if live, err = read(); live == nil {
-				return &o, err
+		if c.Live == nil || c.Live.GetResourceVersion() != after.GetResourceVersion() {
+			if c.Live, err = read(); c.Live == nil {
+				return c, err
 			}
 		}
-		same := object.SameValue(body(live), body(after))
-		if captured = same && isMirrored(r.mirrored, live); same && maps.Equal(live.GetLabels(), after.GetLabels()) && maps.Equal(live.GetAnnotations(), after.GetAnnotations()) {
-			o.Effect = gate.Keeps
+		same := object.SameValue(body(c.Live), body(after))
+		if captured = same && isMirrored(r.mirrored, c.Live); same && maps.Equal(c.Live.GetLabels(), after.GetLabels()) && maps.Equal(c.Live.GetAnnotations(), after.GetAnnotations()) {
+			c.Effect = gate.Keeps
+		} else {
+			c.After = after
 		}
 	case forced && ssaerrors.IsImmutableError(err):
-		o.Effect = gate.Recreates
-	case !r.kinds[d.GroupVersionKind().GroupKind()] && !r.comesAlong(err):
-		return nil, d.rejected(err)
+		if err := r.validAsNew(ctx, d); err != nil {
+			return nil, d.Rejected(err)
+		}
+		c.Effect = gate.Recreates
+	case r.kinds[d.GroupVersionKind().GroupKind()], r.comesAlong(err):
+		c.Unchecked = true
+	default:
+		return nil, d.Rejected(err)
 	}
-	return r.observed(ctx, o, live, r.applier, captured)
+	return r.owned(ctx, c, r.applier, captured)
+}
+
+// send returns the object that an apply of d would give.
+func (r *dryRun) send(ctx context.Context, d Document) (*unstructured.Unstructured, error) {
+	after := d.DeepCopy()
+	return after, r.Apply(ctx, client.ApplyConfigurationFromUnstructured(after), client.DryRunAll, client.ForceOwnership, client.FieldOwner(r.manager))
+}
+
+// validAsNew returns an error if d could not be created once its live object is deleted. An update does not tell a changed
+// immutable field from an invalid value.
+func (r *dryRun) validAsNew(ctx context.Context, d Document) error {
+	err := r.Create(ctx, d.DeepCopy(), client.DryRunAll)
+	if apierrors.IsInvalid(err) && !strings.Contains(err.Error(), "already allocated") { // the live Service has its port or address
+		return err
+	}
+	return nil
 }
 
 // comesAlong reports whether a dry run misses only what the same commit creates, such as a Namespace or a Role.

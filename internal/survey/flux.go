@@ -14,7 +14,6 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/fluxcd/pkg/apis/meta"
 	"github.com/fluxcd/pkg/envsubst"
-	"github.com/fluxcd/pkg/ssa/normalize"
 	"github.com/fluxcd/pkg/ssa/utils"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -57,10 +56,12 @@ func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifa
 		if err != nil {
 			return nil, err
 		}
-		if all, err = (&dryRun{cluster: c, applier: nameOf(k), force: k.Spec.Force, labels: ownerLabels(k), mirrored: mirrored}).observe(ctx, documents); err != nil {
+		run := dryRun{cluster: c, applier: nameOf(k), manager: "kustomize-controller", force: k.Spec.Force, labels: ownerLabels(k), mirrored: mirrored}
+		changes, err := run.observe(ctx, documents)
+		if err != nil {
 			return nil, err
 		}
-		prunes = k.Spec.Prune
+		all, prunes = Observations(changes), k.Spec.Prune
 	}
 	kept := map[v1alpha1.ObjectReference]bool{}
 	for _, o := range all {
@@ -69,7 +70,7 @@ func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifa
 	stale := slices.DeleteFunc(inventory(k), func(ref v1alpha1.ObjectReference) bool { return kept[ref] || !prunes })
 	pruned, err := each(stale, func(ref v1alpha1.ObjectReference) (*gate.Observed, error) {
 		live, err := c.live(ctx, ref)
-		if live == nil || !fluxPrunes(k, live) {
+		if live == nil || !mayPrune(nameOf(k), live) {
 			return nil, err
 		}
 		return c.observed(ctx, gate.Observed{Object: ref, Effect: gate.Prunes}, live, nameOf(k), false)
@@ -114,8 +115,9 @@ func leftAlone(objects ...*unstructured.Unstructured) bool {
 	return marked("reconcile", kustomizev1.DisabledValue, objects...) || marked("ssa", kustomizev1.IgnoreValue, objects...)
 }
 
-func fluxPrunes(k *kustomizev1.Kustomization, live *unstructured.Unstructured) bool {
-	return slices.Contains(appliersOf(live), nameOf(k)) && !leftAlone(live) && !marked("prune", kustomizev1.DisabledValue, live) && live.GetDeletionTimestamp() == nil
+// mayPrune reports whether an applier deletes a live object that has left Git.
+func mayPrune(applier string, live *unstructured.Unstructured) bool {
+	return slices.Contains(appliersOf(live), applier) && !leftAlone(live) && !marked("prune", kustomizev1.DisabledValue, live) && live.GetDeletionTimestamp() == nil
 }
 
 // inventory returns what k has applied. An entry is NAMESPACE_NAME_GROUP_KIND, and has __ for a colon in the name.
@@ -142,7 +144,7 @@ func (f *Flux) archive(ctx context.Context, artifact *meta.Artifact) (_ *archive
 }
 
 // documents returns what kustomize-controller would send to the API server.
-func (f *Flux) documents(ctx context.Context, k *kustomizev1.Kustomization, artifact *meta.Artifact) (all []document, _ error) {
+func (f *Flux) documents(ctx context.Context, k *kustomizev1.Kustomization, artifact *meta.Artifact) (all []Document, _ error) {
 	files, err := f.archive(ctx, artifact)
 	if err != nil {
 		return nil, err
@@ -163,17 +165,13 @@ func (f *Flux) documents(ctx context.Context, k *kustomizev1.Kustomization, arti
 		return nil, err
 	}
 	for _, r := range rendered {
-		d := document{Unstructured: &unstructured.Unstructured{Object: r.Content}, file: r.File, sealed: r.Content["sops"] != nil}
-		if d.secret = d.GetKind() == "Secret"; !d.substitute(variables) {
+		d := documentOf(r)
+		if !d.substitute(variables) {
 			return nil, fmt.Errorf("%s: %s is no valid object once its variables are replaced", r.File, object.IdentityOf(r.Content))
 		}
-		if !d.sealed {
-			if err := normalize.Unstructured(d.Unstructured); err != nil {
-				return nil, d.rejected(err)
-			}
+		if err := d.prepare(ownerLabels(k)); err != nil {
+			return nil, err
 		}
-		utils.RemoveCABundleFromCRD(d.Unstructured)
-		utils.SetCommonMetadata([]*unstructured.Unstructured{d.Unstructured}, ownerLabels(k), nil)
 		utils.SetCommonMetadata([]*unstructured.Unstructured{d.Unstructured}, settings.Labels, settings.Annotations)
 		all = append(all, d)
 	}
@@ -212,7 +210,7 @@ func (f *Flux) variables(ctx context.Context, k *kustomizev1.Kustomization) (map
 
 // substitute replaces variables in the text of a document, as Flux does. It gives no reason for a failure, which could
 // quote a value.
-func (d *document) substitute(variables map[string]string) (ok bool) {
+func (d *Document) substitute(variables map[string]string) (ok bool) {
 	if variables == nil || postbuild.SubstitutionOf(v1alpha1.SubstitutionAlways, d.Object) == "" {
 		return true
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // Keys are trusted public keys: lines of SSH keys, and armored OpenPGP key rings.
@@ -37,7 +38,7 @@ func (v Verifier) Check(repo *gitstore.Repository, commit, folder string, keys K
 	}
 	tree, err := repo.Tree(commit, folder)
 	if err == nil {
-		r.Tree, err = tree.Hash(), v.findPrivateKey(tree)
+		r.Tree, err = tree.Hash(), v.FindPrivateKey(gitstore.Source{Tree: tree})
 	}
 	signer, unsigned := keys.signer(repo, commit)
 	if r.Signer = signer; required && unsigned != nil {
@@ -105,14 +106,15 @@ func hasPrivateKey(text []byte) bool {
 	})
 }
 
-func (v Verifier) findPrivateKey(tree *gitstore.Tree) error {
+// FindPrivateKey returns an error that names a file of the folder with a private key in the clear, if there is one.
+func (v Verifier) FindPrivateKey(tree render.Tree) error {
 	files, err := tree.Files()
 	for _, f := range files {
 		if f.Other || v.clean.Contains(f.Hash) {
 			continue
 		}
 		text, err := tree.Read(f.Path)
-		if err != nil && !errors.Is(err, gitstore.ErrTooLarge) {
+		if err != nil && !errors.Is(err, render.ErrUnreadable) {
 			return err
 		}
 		if hasPrivateKey(text) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/fluxcd/pkg/apis/meta"
 	"github.com/prometheus/client_golang/prometheus"
-	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -115,15 +114,7 @@ func (r *Reconciler) survey(ctx context.Context, s seen, key string) hold.Survey
 	if err != nil {
 		return hold.Survey{Key: key, Failure: err.Error()}
 	}
-	return hold.Survey{Key: key, Objects: objects, ApprovalsCount: s.trigger().GetAnnotations()[v1alpha1.ApprovalAnnotation] != "" && r.approvalsCount(ctx)}
-}
-
-// approvalsCount reports whether the API server checks who approves.
-func (r *Reconciler) approvalsCount(ctx context.Context) bool {
-	var binding admissionv1.ValidatingAdmissionPolicyBinding
-	name := client.ObjectKey{Name: v1alpha1.ApprovalPolicy}
-	return r.Live.Get(ctx, name, &admissionv1.ValidatingAdmissionPolicy{}) == nil && r.Live.Get(ctx, name, &binding) == nil &&
-		binding.Spec.PolicyName == name.Name && slices.Contains(binding.Spec.ValidationActions, admissionv1.Deny)
+	return hold.Survey{Key: key, Objects: objects, ApprovalsCount: s.trigger().GetAnnotations()[v1alpha1.ApprovalAnnotation] != "" && survey.ApprovalsCount(ctx, r.Live)}
 }
 
 func (s fluxSeen) survey(ctx context.Context, by *survey.Flux) ([]gate.Observed, error) {

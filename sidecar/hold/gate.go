@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -107,13 +106,7 @@ func (s State) Judge(id, commit string, r *Report) (*v1alpha1.Plan, Action) {
 		return s.Unplannable(commit, "it cannot be planned: "+found.Failure), Action{}
 	}
 	plan := gate.Judge(s.Gate.Sources[0].Spec.Safety, found.Objects)
-	switch digest, user, _ := strings.Cut(s.Trigger.Annotations[v1alpha1.ApprovalAnnotation], " "); {
-	case plan.Verdict != v1alpha1.PlanBlocked, digest != plan.Digest:
-	case found.ApprovalsCount:
-		plan.Verdict, plan.Approver = v1alpha1.PlanApproved, user
-	default:
-		plan.Message += "; its approval does not count without the ValidatingAdmissionPolicy " + v1alpha1.ApprovalPolicy
-	}
+	gate.Approve(&plan, s.Trigger.Annotations[v1alpha1.ApprovalAnnotation], found.ApprovalsCount)
 	return s.complete(plan, commit), Action{}
 }
 

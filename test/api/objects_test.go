@@ -79,6 +79,9 @@ status:
   observedGeneration: 1
   revisions: [{commit: a, tree: b, signer: c, problem: d}]
   mirrored: [{group: apps, kind: Deployment, namespace: team-a}]
+  plan: {verdict: Blocked, commit: c0ffee, at: "2030-01-02T03:04:05Z", actions: [{action: Delete, object: {kind: Job, name: a}}]}
+  leftOver: [{kind: Job, name: a}]
+  history: [{verdict: Allowed, commit: c0ffee, startedAt: "2030-01-02T03:04:05Z", outcome: Succeeded}]
   conditions:
     - {type: Ready, status: "False", reason: NotEnforced, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
 `,

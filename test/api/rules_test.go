@@ -105,6 +105,15 @@ func located(kind, field string) []row {
 	})
 }
 
+// pulled returns the spec of a GitOpsSource without a trigger, with more fields and their values.
+func pulled(more ...any) map[string]any {
+	spec := map[string]any{"source": map[string]any{"url": "https://git.example/a"}}
+	for pair := range slices.Chunk(more, 2) {
+		spec[pair[0].(string)] = pair[1]
+	}
+	return spec
+}
+
 func rule(apiGroups, resources []any) map[string]any {
 	return map[string]any{"apiGroups": apiGroups, "resources": resources}
 }
@@ -171,6 +180,9 @@ func judgeOf(t *testing.T, kind, field string) func(value any) error {
 		}
 	}
 	o := read(t, kind, "judged", full[kind])
+	if strings.HasPrefix(field, "spec.sync.") { // it excludes the trigger
+		o.Object["spec"] = pulled("sync", map[string]any{})
+	}
 	return func(value any) error {
 		changed := o.DeepCopy()
 		place(changed.Object, field, value)

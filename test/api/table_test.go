@@ -197,6 +197,11 @@ func operations(n int) []any {
 
 var requestRules = slices.Concat([]row{
 	{"GitOpsSource", "spec.applyTriggerRef.kind", "enum", "ArgoCDTrigger", "Kustomization", unknown},
+	{"GitOpsSource", "spec", "a source without applyTriggerRef needs source.url", pulled(), map[string]any{}, "needs source.url"},
+	{"GitOpsSource", "spec", "sync is only for a source without applyTriggerRef", pulled("sync", map[string]any{"wait": true}),
+		pulled("sync", map[string]any{"wait": true}, "applyTriggerRef", map[string]any{"kind": "FluxTrigger", "name": "web"}), "sync is only"},
+	{"GitOpsSource", "spec.sync.healthTimeout", "pattern", "5m", "1d", "should match"},
+	{"GitOpsSource", "status.plan.actions[].action", "enum", "Adopt", "Delte", unknown},
 	{"GitOpsSource", "spec.source", "signedCommitsRequired needs trustedKeysRef", map[string]any{}, map[string]any{"signedCommitsRequired": true}, "needs trustedKeysRef"},
 	{"GitOpsSource", "spec.source.url", "pattern", "ssh://git@git.example/a", "https://token@git.example/a", "should match"},
 	{"GitOpsSource", "spec.source.url", "maxLength", "https://" + letters(2040), "https://" + letters(2041), tooLong + "2048"},
@@ -232,6 +237,7 @@ var requestRules = slices.Concat([]row{
 )
 
 var immutable = []frozen{
+	{"GitOpsSource", "spec.applyTriggerRef", "applyTriggerRef cannot be added or removed; create another source", nil},
 	{"CommitRequest", "spec.message", "a CommitRequest cannot be changed; create another one", "other"},
 	{"GitTarget", "spec.gitProviderRef.name", sameTarget, "other"},
 	{"GitTarget", "spec.branch", sameTarget, "other"},

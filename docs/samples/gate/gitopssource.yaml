@@ -15,6 +15,12 @@ spec:
     knownHostsRef: {name: git-hosts}
     signedCommitsRequired: true
     trustedKeysRef: {name: signers}
+  # Only without applyTriggerRef, for holdfast gitops. See docs/gitops.md.
+  #sync:
+  #  automated: true
+  #  selfHeal: true
+  #  wait: true
+  #  healthTimeout: 5m
   safety:
     mode: Enforce
     allow: [Create, Update, Delete]

@@ -57,8 +57,9 @@ spec:
               they may do.
             properties:
               applyTriggerRef:
-                description: ApplyTriggerRef names the trigger in this namespace whose
-                  operations pass the gate.
+                description: |-
+                  ApplyTriggerRef names the trigger in this namespace whose operations pass the gate. Absent: holdfast gitops applies
+                  this source.
                 properties:
                   kind:
                     description: Kind of the trigger.
@@ -128,13 +129,14 @@ spec:
                     type: boolean
                 type: object
               source:
-                description: Source is the folder in Git. What it leaves out comes
-                  from the GitTarget of the trigger.
+                description: |-
+                  Source is the folder in Git. What it leaves out comes from the GitTarget of the trigger. Without a trigger, the default is
+                  the whole default branch.
                 properties:
                   interval:
-                    description: 'Interval is how often the branch is verified again
-                      although it has not moved, for example with changed keys. Default:
-                      1m.'
+                    description: |-
+                      Interval is how often the branch is verified again although it has not moved, for example with changed keys. Without
+                      a trigger, it is how often the timer starts a run. Default: 1m.
                     pattern: ^([0-9]{1,4}[smh]){1,3}$
                     type: string
                   knownHostsRef:
@@ -199,16 +201,53 @@ spec:
                 - message: signedCommitsRequired needs trustedKeysRef
                   rule: '!has(self.signedCommitsRequired) || !self.signedCommitsRequired
                     || has(self.trustedKeysRef)'
-            required:
-            - applyTriggerRef
+              sync:
+                description: Sync says when holdfast gitops applies.
+                properties:
+                  automated:
+                    description: Automated lets the timer apply. Otherwise the timer
+                      only reports, and a person applies with holdfast gitops reconcile.
+                    type: boolean
+                  healthTimeout:
+                    description: 'HealthTimeout is how long a run waits for objects
+                      to become healthy, or to be deleted. Default: 5m.'
+                    pattern: ^([0-9]{1,4}[smh]){1,3}$
+                    type: string
+                  selfHeal:
+                    description: SelfHeal also applies a commit that is applied already,
+                      if live objects differ from it.
+                    type: boolean
+                  wait:
+                    description: Wait lets a run succeed, and prune, only when all
+                      objects are healthy.
+                    type: boolean
+                type: object
             type: object
+            x-kubernetes-validations:
+            - message: a source without applyTriggerRef needs source.url
+              rule: has(self.applyTriggerRef) || has(self.source) && has(self.source.url)
+            - message: sync is only for a source without applyTriggerRef
+              rule: '!has(self.applyTriggerRef) || !has(self.sync)'
+            - message: applyTriggerRef cannot be added or removed; create another
+                source
+              rule: has(self.applyTriggerRef) == has(oldSelf.applyTriggerRef)
           status:
-            description: GitOpsSourceStatus is written by gitmirror. The plan is in
-              the status of the trigger.
+            description: |-
+              GitOpsSourceStatus is written by gitmirror if there is a trigger, and that trigger has the plan. Otherwise holdfast gitops
+              writes it.
             properties:
+              appliedCommit:
+                description: AppliedCommit is the newest commit that was applied whole.
+                type: string
+              appliedGeneration:
+                description: AppliedGeneration is the generation of the source that
+                  AppliedCommit was applied with.
+                format: int64
+                type: integer
               conditions:
-                description: Conditions has Ready, which is True while a holder enforces
-                  this generation and blocks nothing.
+                description: |-
+                  Conditions has Ready, which is True while a holder enforces this generation and blocks nothing. Without a trigger, it
+                  is True while the newest commit is applied.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -267,6 +306,101 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failures:
+                description: Failures counts the runs in a row that failed or were
+                  blocked.
+                format: int32
+                type: integer
+              history:
+                description: History has the last 20 runs that changed something,
+                  the newest first.
+                items:
+                  description: SyncRun is a run of holdfast gitops that changed something.
+                  properties:
+                    approver:
+                      description: Approver is the user who approved it.
+                      type: string
+                    basis:
+                      description: Basis identifies the policy, the approval and the
+                        applier's spec that the verdict is for.
+                      type: string
+                    commit:
+                      description: Commit that it applied.
+                      type: string
+                    digest:
+                      description: Digest identifies the blocked actions and all deletions,
+                        for an approval. Absent if there is nothing to approve.
+                      type: string
+                    message:
+                      description: Message says why it did not succeed.
+                      type: string
+                    outcome:
+                      description: Outcome is Progressing, Succeeded, ApplyFailed,
+                        Unhealthy or Interrupted.
+                      type: string
+                    prunes:
+                      description: Prunes is true if the apply deletes an object that
+                        has left Git.
+                      type: boolean
+                    signer:
+                      description: Signer is the trusted key that vouches for the
+                        commit.
+                      type: string
+                    startedAt:
+                      description: StartedAt is when it began to apply, UTC.
+                      format: date-time
+                      type: string
+                    summary:
+                      description: Summary counts the actions, such as "1 Update,
+                        9 NoOp".
+                      type: string
+                    tree:
+                      description: Tree is the hash of the applier's folder in the
+                        commit.
+                      type: string
+                    verdict:
+                      description: Verdict is Pending, Allowed, Approved, Reported
+                        or Blocked.
+                      type: string
+                  required:
+                  - commit
+                  - outcome
+                  - startedAt
+                  - verdict
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
+              inventory:
+                description: Inventory has each object that a run may have applied,
+                  as GROUP/KIND/NAMESPACE/NAME.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
+              leftOver:
+                description: LeftOver are the first 200 objects that have left Git,
+                  and were not pruned.
+                items:
+                  description: ObjectReference names an object of any kind.
+                  properties:
+                    group:
+                      description: Group of the object. Optional.
+                      type: string
+                    kind:
+                      description: Kind of the object.
+                      type: string
+                    name:
+                      description: Name of the object.
+                      type: string
+                    namespace:
+                      description: Namespace of the object. Absent if it has none.
+                      type: string
+                  required:
+                  - kind
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               mirrored:
                 description: Mirrored are the kinds that the GitTargets of the trigger
                   mirror.
@@ -292,6 +426,109 @@ spec:
                   is about.
                 format: int64
                 type: integer
+              plan:
+                description: Plan is the newest one.
+                properties:
+                  actions:
+                    description: 'Actions are the first 200 that are no NoOp: the
+                      blocked ones, then other deletions, then the rest.'
+                    items:
+                      description: PlannedAction is one line of a plan.
+                      properties:
+                        action:
+                          description: Action is what the apply does.
+                          enum:
+                          - Create
+                          - Adopt
+                          - Update
+                          - Replace
+                          - Delete
+                          - NoOp
+                          - Conflict
+                          type: string
+                        note:
+                          description: Note names the other applier, or the objects
+                            that go with this one.
+                          type: string
+                        object:
+                          description: Object is what it does it to.
+                          properties:
+                            group:
+                              description: Group of the object. Optional.
+                              type: string
+                            kind:
+                              description: Kind of the object.
+                              type: string
+                            name:
+                              description: Name of the object.
+                              type: string
+                            namespace:
+                              description: Namespace of the object. Absent if it has
+                                none.
+                              type: string
+                          required:
+                          - kind
+                          - name
+                          type: object
+                        rule:
+                          description: Rule is the field of spec.safety that blocks
+                            it. Absent if none does.
+                          type: string
+                      required:
+                      - action
+                      - object
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  approver:
+                    description: Approver is the user who approved it.
+                    type: string
+                  at:
+                    description: At is when it was planned, UTC.
+                    format: date-time
+                    type: string
+                  basis:
+                    description: Basis identifies the policy, the approval and the
+                      applier's spec that the verdict is for.
+                    type: string
+                  commit:
+                    description: Commit that was planned.
+                    type: string
+                  digest:
+                    description: Digest identifies the blocked actions and all deletions,
+                      for an approval. Absent if there is nothing to approve.
+                    type: string
+                  message:
+                    description: Message says why it is blocked, or would be.
+                    type: string
+                  prunes:
+                    description: Prunes is true if the apply deletes an object that
+                      has left Git.
+                    type: boolean
+                  signer:
+                    description: Signer is the trusted key that vouches for the commit.
+                    type: string
+                  summary:
+                    description: Summary counts the actions, such as "1 Update, 9
+                      NoOp".
+                    type: string
+                  tree:
+                    description: Tree is the hash of the applier's folder in the commit.
+                    type: string
+                  verdict:
+                    description: Verdict is Pending, Allowed, Approved, Reported or
+                      Blocked.
+                    type: string
+                required:
+                - at
+                - commit
+                - verdict
+                type: object
+              retryAt:
+                description: RetryAt is when the timer tries again after a failure,
+                  UTC. A new commit, spec or approval does not wait for it.
+                format: date-time
+                type: string
               revisions:
                 description: Revisions are the tip of the branch, and the commit that
                   the holder plans if that is another one.

@@ -4,6 +4,5 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-approvals" "component" "gate") | nindent 2 }}
 spec:
-  policyName: holdfast-approvals
-  validationActions: [Deny]
+  {{- (.Files.Get "files/gate/binding.yaml" | fromYaml).spec | toYaml | nindent 2 }}
 {{- end }}

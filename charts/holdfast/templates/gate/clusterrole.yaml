@@ -4,7 +4,5 @@ kind: ClusterRole
 metadata:
   {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-approve" "component" "gate") | nindent 2 }}
 rules:
-  - apiGroups: [holdfast.dev]
-    resources: [fluxtriggers, argocdtriggers]
-    verbs: [get, patch, approve]
+  {{- (.Files.Get "files/gate/clusterrole.yaml" | fromYaml).rules | toYaml | nindent 2 }}
 {{- end }}

@@ -222,7 +222,8 @@ metadata:
     contact: platform@example.org
 spec:
   policyName: holdfast-approvals
-  validationActions: [Deny]
+  validationActions:
+  - Deny
 # ==== gate/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -240,9 +241,16 @@ metadata:
   annotations:
     contact: platform@example.org
 rules:
-  - apiGroups: [holdfast.dev]
-    resources: [fluxtriggers, argocdtriggers]
-    verbs: [get, patch, approve]
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - fluxtriggers
+    - argocdtriggers
+    - gitopssources
+    verbs:
+    - get
+    - patch
+    - approve
 # ==== gate/policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -261,30 +269,36 @@ metadata:
     contact: platform@example.org
 spec:
   failurePolicy: Fail
+  matchConditions:
+  - expression: object.metadata.?annotations['holdfast.dev/approval'].hasValue() &&
+      (oldObject == null || oldObject.metadata.?annotations['holdfast.dev/approval']
+      != object.metadata.?annotations['holdfast.dev/approval'])
+    name: approves
   matchConstraints:
     resourceRules:
-      - apiGroups: [holdfast.dev]
-        apiVersions: ["*"]
-        operations: [CREATE, UPDATE]
-        resources: [fluxtriggers, argocdtriggers]
-  matchConditions:
-    - name: approves
-      expression: >-
-        object.metadata.?annotations['holdfast.dev/approval'].hasValue() && (oldObject == null ||
-        oldObject.metadata.?annotations['holdfast.dev/approval'] != object.metadata.?annotations['holdfast.dev/approval'])
+    - apiGroups:
+      - holdfast.dev
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - fluxtriggers
+      - argocdtriggers
+      - gitopssources
   validations:
-    - expression: >-
-        authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
-      reason: Forbidden
-      message: an approval needs the verb approve on the trigger, as in the ClusterRole holdfast-approve
-    - expression: "!request.userInfo.username.startsWith('system:serviceaccount:')"
-      reason: Forbidden
-      message: a service account cannot set the annotation holdfast.dev/approval
-    - expression: >-
-        object.metadata.annotations['holdfast.dev/approval'] ==
-        object.metadata.annotations['holdfast.dev/approval'].split(' ')[0] + ' ' + request.userInfo.username
-      reason: Forbidden
-      message: an approval must have the name of its own user; use holdfast approve
+  - expression: authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
+    message: an approval needs the verb approve on this object, as in the ClusterRole
+      holdfast-approve
+    reason: Forbidden
+  - expression: '!request.userInfo.username.startsWith(''system:serviceaccount:'')'
+    message: a service account cannot set the annotation holdfast.dev/approval
+    reason: Forbidden
+  - expression: object.metadata.annotations['holdfast.dev/approval'] == object.metadata.annotations['holdfast.dev/approval'].split('
+      ')[0] + ' ' + request.userInfo.username
+    message: an approval must have the name of its own user; use holdfast approve
+    reason: Forbidden
 # ==== gitmirror/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -1,0 +1,43 @@
+package gate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// Loosens says in what next trusts or allows more than now, or returns "". The text has each new value, because an approval
+// is for this text.
+func Loosens(now, next v1alpha1.GitOpsSourceSpec) string {
+	var found []string
+	note := func(looser bool, field string, value any) {
+		if looser {
+			found = append(found, fmt.Sprintf("%s becomes %v", field, value))
+		}
+	}
+	secret := func(field string, a, b *v1alpha1.LocalReference) {
+		none := &v1alpha1.LocalReference{Name: "(none)"}
+		note(*cmp.Or(a, none) != *cmp.Or(b, none), field, cmp.Or(b, none).Name)
+	}
+	note(now.Source.URL != next.Source.URL, "source.url", next.Source.URL)
+	secret("source.secretRef", now.Source.SecretRef, next.Source.SecretRef)
+	secret("source.knownHostsRef", now.Source.KnownHostsRef, next.Source.KnownHostsRef)
+	secret("source.trustedKeysRef", now.Source.TrustedKeysRef, next.Source.TrustedKeysRef)
+	note(now.Source.SignedCommitsRequired && !next.Source.SignedCommitsRequired, "source.signedCommitsRequired", false)
+
+	was, is := judge{Safety: now.Safety}, judge{Safety: next.Safety}
+	note(was.Mode != v1alpha1.SafetyReport && is.Mode == v1alpha1.SafetyReport, "safety.mode", is.Mode)
+	note(slices.ContainsFunc(is.allowed(), func(a v1alpha1.PlanAction) bool { return a != v1alpha1.ActionNoOp && !was.allows(a) }), "safety.allow", is.allowed())
+	note(!was.Prune && is.Prune, "safety.prune", true)
+	note(!was.AllowEmpty && is.AllowEmpty, "safety.allowEmpty", true)
+	if was.MaximumDeletes != nil && is.MaximumDeletes != nil {
+		note(*is.MaximumDeletes > *was.MaximumDeletes, "safety.maximumDeletes", *is.MaximumDeletes)
+	}
+	note(was.MaximumDeletes != nil && is.MaximumDeletes == nil, "safety.maximumDeletes", "unlimited")
+	note(slices.ContainsFunc(was.ProtectedResources, func(p string) bool { return !slices.Contains(is.ProtectedResources, p) }),
+		"safety.protectedResources", is.ProtectedResources)
+	return strings.Join(found, "; ")
+}
