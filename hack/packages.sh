@@ -16,6 +16,7 @@ need ip iproute2
 need nsenter util-linux
 need curl curl
 need redis-server redis-server
+need systemd-analyze systemd
 need sshd openssh-server
 need ssh-keygen openssh-client
 [ -f /usr/include/stdlib.h ] || missing="$missing libc6-dev"

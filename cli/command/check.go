@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
-	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -51,13 +49,13 @@ func check(cmd *cobra.Command, folder string, asJSON bool) error {
 	if err != nil {
 		return err
 	}
-	self, err := os.Executable()
+	renderer, err := newRenderer(cmd.Context())
 	if err != nil {
 		return err
 	}
 	var report checkout.Report
 	out := cmd.OutOrStdout()
-	err = d.Check(render.New(checkedFiles, kustomize.Isolated(cmd.Context(), self)), func(a checkout.Applier) {
+	err = d.Check(renderer, func(a checkout.Applier) {
 		if report.Add(a); asJSON {
 			printLine(cmd.ErrOrStderr(), "checked "+cmp.Or(a.Name, a.Folder))
 			return
@@ -118,8 +116,10 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 }
 
 // printLine prints text of a repository on one line, and without codes for the terminal.
-func printLine(out io.Writer, text string) {
-	fmt.Fprintln(out, strings.Join(strings.FieldsFunc(text, unicode.IsControl), " "))
+func printLine(out io.Writer, text string) { fmt.Fprintln(out, oneLine(text)) }
+
+func oneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
 }
 
 func printCounts(out io.Writer, title string, counts map[render.Code]int) {

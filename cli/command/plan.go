@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	authenticationv1 "k8s.io/api/authentication/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -23,10 +23,8 @@ func planCommand(c *cluster) *cobra.Command {
 		Short:   "Print what the gate of a trigger has planned last, and what it blocks",
 		Example: "  holdfast plan team-a/web",
 		Args:    cobra.ExactArgs(1),
-		RunE: withPlan(c, func(cmd *cobra.Command, _ client.Client, t v1alpha1.Trigger) error {
-			if plan := t.Reported().Gate.Blocked(); plan != nil && plan.Digest != "" {
-				fmt.Fprintf(cmd.OutOrStdout(), "To apply it all the same: holdfast approve %s --digest %s\n", client.ObjectKeyFromObject(t), plan.Digest)
-			}
+		RunE: withPlan(c, func(cmd *cobra.Command, _ client.Client, t planned) error {
+			printApproval(cmd.OutOrStdout(), t)
 			return nil
 		}),
 	}
@@ -38,32 +36,32 @@ func approveCommand(c *cluster) *cobra.Command {
 		Use:   "approve NAMESPACE/TRIGGER",
 		Short: "Approve the blocked actions of a trigger's plan",
 		Long: `Prints the plan, and approves its blocked actions in your name. A later commit keeps the approval if it blocks and deletes the same.
-You need the verbs approve and patch on the trigger.`,
+You need the verbs approve and patch on the trigger. For a GitOpsSource without a trigger, name the source.`,
 		Example: "  holdfast approve team-a/web",
 		Args:    cobra.ExactArgs(1),
-		RunE: withPlan(c, func(cmd *cobra.Command, reach client.Client, t v1alpha1.Trigger) error {
-			plan := t.Reported().Gate.Blocked()
+		RunE: withPlan(c, func(cmd *cobra.Command, reach client.Client, t planned) error {
+			plan := t.plan
 			switch {
-			case plan == nil:
+			case !t.blocked():
 				return errors.New("nothing is blocked")
 			case plan.Digest == "":
 				return errors.New("this cannot be approved; correct the cause")
 			case digest != "" && digest != plan.Digest:
 				return fmt.Errorf("the plan has another digest, %s; read it again", plan.Digest)
 			}
-			var self authenticationv1.SelfSubjectReview
-			if err := reach.Create(cmd.Context(), &self); err != nil {
-				return fmt.Errorf("ask for your name: %w", err)
+			user, err := username(cmd.Context(), reach)
+			if err != nil {
+				return err
 			}
 			patch := client.MergeFrom(t.DeepCopyObject().(client.Object))
 			annotations := map[string]string{}
 			maps.Copy(annotations, t.GetAnnotations())
-			annotations[v1alpha1.ApprovalAnnotation] = plan.Digest + " " + self.Status.UserInfo.Username
+			annotations[v1alpha1.ApprovalAnnotation] = plan.Digest + " " + user
 			t.SetAnnotations(annotations)
-			if err := reach.Patch(cmd.Context(), t, patch); err != nil {
+			if err := reach.Patch(cmd.Context(), t.Object, patch); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "approved by %s; the holder plans it again\n", self.Status.UserInfo.Username)
+			fmt.Fprintf(cmd.OutOrStdout(), "approved by %s; %s\n", user, t.next)
 			return nil
 		}),
 	}
@@ -72,7 +70,7 @@ You need the verbs approve and patch on the trigger.`,
 }
 
 // withPlan returns a command that prints the plan of the trigger in its argument, and then calls next.
-func withPlan(c *cluster, next func(*cobra.Command, client.Client, v1alpha1.Trigger) error) func(*cobra.Command, []string) error {
+func withPlan(c *cluster, next func(*cobra.Command, client.Client, planned) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		name, err := parse(args[0])
 		if err != nil {
@@ -84,7 +82,7 @@ func withPlan(c *cluster, next func(*cobra.Command, client.Client, v1alpha1.Trig
 		}
 		t, err := gated(cmd.Context(), reach, name)
 		if err == nil {
-			printPlan(cmd.OutOrStdout(), t.Reported().Gate.Plan)
+			printPlan(cmd.OutOrStdout(), t.plan)
 			err = next(cmd, reach, t)
 		}
 		if err != nil {
@@ -94,20 +92,48 @@ func withPlan(c *cluster, next func(*cobra.Command, client.Client, v1alpha1.Trig
 	}
 }
 
-// gated returns the trigger of either kind that has this name and a gate.
-func gated(ctx context.Context, c client.Client, name client.ObjectKey) (v1alpha1.Trigger, error) {
+// planned is a trigger with a gate, or a GitOpsSource without a trigger.
+type planned struct {
+	client.Object
+	plan *v1alpha1.Plan // may be nil
+	next string         // what follows an approval
+}
+
+func (p planned) blocked() bool { return p.plan != nil && p.plan.Verdict == v1alpha1.PlanBlocked }
+
+// gated returns what has this name and gets plans. Of several, it returns one that is blocked.
+func gated(ctx context.Context, c client.Client, name client.ObjectKey) (found planned, _ error) {
 	var failed error
-	for _, t := range []v1alpha1.Trigger{&v1alpha1.FluxTrigger{}, &v1alpha1.ArgoCDTrigger{}} {
-		switch err := c.Get(ctx, name, t); {
-		case err != nil:
-			failed = cmp.Or(failed, client.IgnoreNotFound(err))
-		case t.Reported().Gate != nil:
-			return t, nil
-		default:
-			failed = fmt.Errorf("%s %s has no gate; create a GitOpsSource that names it", v1alpha1.KindOf(t), name)
+	for _, o := range []client.Object{&v1alpha1.FluxTrigger{}, &v1alpha1.ArgoCDTrigger{}, &v1alpha1.GitOpsSource{}} {
+		if err := c.Get(ctx, name, o); err != nil {
+			if !meta.IsNoMatchError(err) {
+				failed = cmp.Or(failed, client.IgnoreNotFound(err))
+			}
+			continue
+		}
+		switch o := o.(type) {
+		case *v1alpha1.GitOpsSource:
+			if o.Spec.ApplyTriggerRef == nil && (found.Object == nil || !found.blocked() && planned{plan: o.Status.Plan}.blocked()) {
+				found = planned{o, o.Status.Plan, "the next run plans it again: holdfast gitops reconcile --once " + name.String()}
+			}
+		case v1alpha1.Trigger:
+			if g := o.Reported().Gate; g == nil {
+				failed = fmt.Errorf("%s %s has no gate; create a GitOpsSource that names it", v1alpha1.KindOf(o), name)
+			} else if !found.blocked() {
+				found = planned{o, g.Plan, "the holder plans it again"}
+			}
 		}
 	}
-	return nil, cmp.Or(failed, fmt.Errorf("there is no trigger %s", name))
+	if found.Object != nil {
+		return found, nil
+	}
+	return found, cmp.Or(failed, fmt.Errorf("there is no trigger %s, and no GitOpsSource without a trigger", name))
+}
+
+func printApproval(out io.Writer, p planned) {
+	if p.blocked() && p.plan.Digest != "" {
+		fmt.Fprintf(out, "To apply it all the same: holdfast approve %s --digest %s\n", client.ObjectKeyFromObject(p), p.plan.Digest)
+	}
 }
 
 func printPlan(out io.Writer, plan *v1alpha1.Plan) {
@@ -122,7 +148,7 @@ func printPlan(out io.Writer, plan *v1alpha1.Plan) {
 			line += " (" + a.Note + ")"
 		}
 		if a.Rule != "" {
-			line += ": against safety." + string(a.Rule)
+			line += ": against " + gate.RuleName(a.Rule)
 		}
 		printLine(out, line)
 	}

@@ -9,16 +9,15 @@ import (
 	"os/signal"
 	"syscall"
 
-	authenticationv1 "k8s.io/api/authentication/v1"
-
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
@@ -33,12 +32,15 @@ const (
 	exitDone  = 0 // everything succeeded
 	exitNot   = 1 // something failed
 	exitUsage = 2 // wrong arguments
+
+	exitChanges = 2 // holdfast gitops plan has found changes
 )
 
 // cluster selects the cluster of a command.
 type cluster struct {
 	kubeconfig string
 	context    string
+	as         string // the user to impersonate
 }
 
 // Main runs the command as a program, and exits.
@@ -63,17 +65,19 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 	root.SetVersionTemplate(program.VersionLine("holdfast") + "\n")
 	root.PersistentFlags().StringVar(&c.kubeconfig, "kubeconfig", "", "kubeconfig file (default: that of kubectl)")
 	root.PersistentFlags().StringVar(&c.context, "context", "", "context in the kubeconfig file (default: the current one)")
-	root.AddCommand(saveCommand(&c), planCommand(&c), approveCommand(&c), releaseCommand(&c), checkCommand(), injectCommand())
+	root.AddCommand(saveCommand(&c), planCommand(&c), approveCommand(&c), releaseCommand(&c), checkCommand(), gitopsCommand(&c), injectCommand())
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
 	root.SetErr(errs)
-	err := root.ExecuteContext(ctx)
+	ran, err := root.ExecuteContextC(ctx)
 	var failed failure
 	switch {
 	case err == nil:
 		return exitDone
-	case errors.As(err, &failed):
+	case errors.Is(err, errChanges):
+		return exitChanges
+	case errors.As(err, &failed), ran.CommandPath() == "holdfast gitops plan": // there, 2 must mean changes
 		fmt.Fprintln(errs, "holdfast:", err)
 		return exitNot
 	}
@@ -87,18 +91,38 @@ type failure struct{ error }
 // Unwrap returns the error itself.
 func (f failure) Unwrap() error { return f.error }
 
-// client returns a client without a cache.
-func (c cluster) client() (client.Client, error) {
+func (c cluster) loader() clientcmd.ClientConfig {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = c.kubeconfig
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: c.context}).ClientConfig()
+	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: c.context})
+}
+
+// config returns how to reach the cluster.
+func (c cluster) config() (*rest.Config, error) {
+	config, err := c.loader().ClientConfig()
 	if err != nil {
 		return nil, fmt.Errorf("find the cluster: %w; name a file with --kubeconfig", err)
 	}
 	config.QPS = -1 // the API server limits the rate itself
+	if c.as != "" {
+		config.Impersonate = rest.ImpersonationConfig{UserName: c.as}
+	}
+	return config, nil
+}
+
+// client returns a client without a cache.
+func (c cluster) client() (client.Client, error) {
+	config, err := c.config()
+	if err != nil {
+		return nil, err
+	}
+	return clientFor(config)
+}
+
+func clientFor(config *rest.Config) (client.Client, error) {
 	ctrllog.SetLogger(logr.Discard())
 	scheme := runtime.NewScheme()
-	if err := errors.Join(v1alpha1.AddToScheme(scheme), argocd.AddToScheme(scheme), corev1.AddToScheme(scheme), authenticationv1.AddToScheme(scheme), kustomizev1.AddToScheme(scheme), sourcev1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(v1alpha1.AddToScheme(scheme), argocd.AddToScheme(scheme), clientgoscheme.AddToScheme(scheme), kustomizev1.AddToScheme(scheme), sourcev1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("register kinds: %w", err)
 	}
 	found, err := client.New(config, client.Options{Scheme: scheme})

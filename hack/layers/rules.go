@@ -36,6 +36,9 @@ type Rules struct {
 var Holdfast = Rules{
 	Module: "github.com/holdfast-gitops/holdfast",
 	Cores: []string{
+		"cli/pull/due.go",
+		"cli/pull/record.go",
+		"cli/pull/self.go",
 		"gitmirror/apply",
 		"gitmirror/audit/fact",
 		"gitmirror/audit/waiting.go",
@@ -113,7 +116,7 @@ var Holdfast = Rules{
 	},
 	Parts: map[string][]string{
 		"api":       {},
-		"cli":       {"api", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/hold", "sidecar/perform"}, // without a holder, it acts as one
+		"cli":       {"api", "charts", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/hold", "sidecar/perform"}, // without a holder, it acts as one
 		"injector":  {"api", "internal"},
 		"internal":  {"api"},
 		"sidecar":   {"api", "internal"},

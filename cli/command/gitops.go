@@ -1,0 +1,166 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	authenticationv1 "k8s.io/api/authentication/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// format is the value of --output.
+type format string
+
+const formatJSON format = "json"
+
+func (f *format) String() string { return string(*f) }
+func (f *format) Type() string   { return "format" }
+
+func (f *format) Set(value string) error {
+	if *f = format(value); *f != formatJSON {
+		return errors.New("the only format is json")
+	}
+	return nil
+}
+
+// gitops is what the verbs of holdfast gitops share.
+type gitops struct {
+	*cluster
+	output format
+}
+
+func gitopsCommand(c *cluster) *cobra.Command {
+	g := &gitops{cluster: c}
+	cmd := &cobra.Command{
+		Use:   "gitops",
+		Short: "Apply a Git repository without Flux or Argo CD, in short runs",
+		Long:  "Applies a GitOpsSource that has no applyTriggerRef. Each run pulls, verifies, plans, judges and applies. Nothing runs in between.",
+		Args:  cobra.NoArgs,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.PersistentFlags().StringVar(&c.as, "as", "", "user to impersonate")
+	reporting := []*cobra.Command{g.bootstrapCommand(), g.validateCommand(), g.planCommand(), g.reconcileCommand(), g.statusCommand(), g.historyCommand()}
+	for _, verb := range reporting {
+		verb.Flags().VarP(&g.output, "output", "o", "json prints the result for programs")
+	}
+	cmd.AddCommand(append(reporting, g.suspendCommand(), g.resumeCommand(), g.timerCommand(), g.removeCommand())...)
+	return cmd
+}
+
+// session is one verb at work in a cluster.
+type session struct {
+	pull.Puller
+	ctx    context.Context
+	out    io.Writer
+	source *v1alpha1.GitOpsSource // nil if the verb names none
+}
+
+func (g *gitops) open(cmd *cobra.Command, c cluster) (*session, error) {
+	config, err := c.config()
+	if err != nil {
+		return nil, err
+	}
+	// A warning can quote a value. By the user agent, gitmirror knows an applier.
+	config.Timeout, config.UserAgent, config.WarningHandlerWithContext = time.Minute, v1alpha1.GitOpsFieldManager, rest.NoWarnings{}
+	s := &session{ctx: cmd.Context(), out: cmd.OutOrStdout(), Puller: pull.Puller{Config: config,
+		Progress: func(text string, args ...any) { printLine(cmd.ErrOrStderr(), fmt.Sprintf(text, args...)) }}}
+	if s.Renderer, err = newRenderer(cmd.Context()); err == nil {
+		s.Client, err = clientFor(config)
+	}
+	return s, err
+}
+
+func newRenderer(ctx context.Context) (*render.Renderer, error) {
+	self, err := os.Executable()
+	return render.New(checkedFiles, kustomize.Isolated(ctx, self)), err
+}
+
+// errNoSource means that the source, or its kind, does not exist.
+var errNoSource = errors.New("it does not exist; holdfast gitops status lists the sources, and holdfast gitops bootstrap creates one")
+
+// load reads a source. If it does not exist, s.source has only its name.
+func (s *session) load(name client.ObjectKey) error {
+	s.source = &v1alpha1.GitOpsSource{}
+	err := s.Client.Get(s.ctx, name, s.source)
+	s.source.Namespace, s.source.Name = name.Namespace, name.Name
+	switch {
+	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
+		err = errNoSource
+	case err == nil && s.source.Spec.ApplyTriggerRef != nil:
+		err = errors.New("it has applyTriggerRef, so Flux or Argo CD applies it; see holdfast plan")
+	}
+	if err != nil {
+		return fmt.Errorf("GitOpsSource %s: %w", name, err)
+	}
+	return nil
+}
+
+// withSource returns a command that loads the source in its argument, if there is one, and then calls do.
+func (g *gitops) withSource(do func(*session) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		var name client.ObjectKey
+		if len(args) > 0 {
+			var err error
+			if name, err = parse(args[0]); err != nil {
+				return err
+			}
+		}
+		s, err := g.open(cmd, *g.cluster)
+		if err == nil && len(args) > 0 {
+			if err = s.load(name); errors.Is(err, errNoSource) && cmd.Name() == "rm" {
+				err = nil // its units may still be there
+			}
+		}
+		if err == nil {
+			err = do(s)
+		}
+		return failed(err)
+	}
+}
+
+// failed returns err as a failure, or nil.
+func failed(err error) error {
+	if err != nil {
+		return failure{err}
+	}
+	return nil
+}
+
+func (s *session) timers() timer.Timers {
+	return timer.Timers{Client: s.Client, Server: s.Config.Host, Source: s.source, Say: s.Progress}
+}
+
+// username returns the name that the API server knows the caller by.
+func username(ctx context.Context, c client.Client) (string, error) {
+	var self authenticationv1.SelfSubjectReview
+	if err := c.Create(ctx, &self); err != nil {
+		return "", fmt.Errorf("ask for your name: %w", err)
+	}
+	return self.Status.UserInfo.Username, nil
+}
+
+// show prints a result as JSON, or calls text.
+func (g *gitops) show(out io.Writer, result any, text func()) error {
+	if g.output != formatJSON {
+		text()
+		return nil
+	}
+	encoder := json.NewEncoder(out)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(result)
+}

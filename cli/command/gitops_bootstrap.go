@@ -1,0 +1,168 @@
+package command
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/timer"
+)
+
+// bootstrapFlags are the flags of holdfast gitops bootstrap.
+type bootstrapFlags struct {
+	name, ref, path, secret, username string
+	interval                          time.Duration
+	allow                             []string
+	prune, selfHeal, wait             bool
+	files                             map[string]*string // by key of the Secret
+	trusted                           []string
+	timer                             timer.Options
+}
+
+func (g *gitops) bootstrapCommand() *cobra.Command {
+	f := bootstrapFlags{files: map[string]*string{}}
+	cmd := &cobra.Command{
+		Use:   "bootstrap URL",
+		Short: "Create a source, with its kind and credential, and apply it",
+		Long: `Installs the kind GitOpsSource if it is missing, stores the credential, creates the source and makes the first run.
+With --timer, later runs start by themselves. If the source exists, it changes only what the flags name.`,
+		Example: `  holdfast gitops bootstrap git@github.com:example/fleet.git --name edge/site --path sites/a \
+    --private-key-file identity --known-hosts-file known_hosts \
+    --timer systemd --service-account gitops --cluster-role cluster-admin`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, err := parse(f.name)
+			if o := f.timer; err == nil && string(o.Kind)+o.Account+o.ClusterRole+o.Image+o.MetricsFile != "" {
+				err = f.timer.Check()
+			}
+			if err != nil {
+				return err
+			}
+			s, err := g.open(cmd, *g.cluster)
+			if err == nil {
+				if err = s.load(name); err == nil || errors.Is(err, errNoSource) {
+					err = g.bootstrap(cmd, s, args[0], f)
+				}
+			}
+			return failed(err)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.name, "name", "holdfast-gitops/cluster", "NAMESPACE/NAME of the source; objects without a namespace get this one")
+	flags.StringVar(&f.ref, "ref", "", "branch (default: that of HEAD)")
+	flags.StringVar(&f.path, "path", "", "folder (default: the root)")
+	flags.DurationVar(&f.interval, "interval", time.Minute, "time between the runs of the timer")
+	flags.StringSliceVar(&f.allow, "allow", nil, "actions that need no approval (default: Create,Update, and with --prune also Delete)")
+	flags.BoolVar(&f.prune, "prune", false, "delete objects that have left Git")
+	flags.BoolVar(&f.selfHeal, "self-heal", false, "undo live changes in each run")
+	flags.BoolVar(&f.wait, "wait", false, "wait until the objects are healthy")
+	flags.StringVar(&f.secret, "secret", "", "Secret for the credential; without other flags for it, it must exist (default: NAME-git)")
+	flags.StringVar(&f.username, "username", "git", "user for HTTPS")
+	f.files["password"] = flags.String("password-file", "", "file with the token for HTTPS, or the passphrase of the private key")
+	f.files["identity"] = flags.String("private-key-file", "", "file with the private key for SSH")
+	f.files["known_hosts"] = flags.String("known-hosts-file", "", "file with the host's SSH keys")
+	f.files["ca.crt"] = flags.String("ca-file", "", "file with further certificate authorities for HTTPS")
+	flags.StringArrayVar(&f.trusted, "trusted-keys-file", nil, "apply only commits that a public SSH or OpenPGP key of this file has signed; may be repeated")
+	addTimerFlags(cmd, &f.timer)
+	return cmd
+}
+
+func (g *gitops) bootstrap(cmd *cobra.Command, s *session, url string, f bootstrapFlags) error {
+	secrets, err := f.secrets()
+	if err != nil {
+		return err
+	}
+	if s.source.UID != "" && s.source.Spec.Source.URL != fullURL(url) && !cmd.Flags().Changed("name") {
+		return fmt.Errorf("the source %s exists with another URL; give --name, a new one or this one", f.name)
+	}
+	request := pull.Request{First: s.source.Status.AppliedCommit == ""}
+	f.fill(s.source, fullURL(url), secrets, cmd.Flags())
+	if err := s.Bootstrap(s.ctx, s.source, secrets); err != nil {
+		return err
+	}
+	s.Progress("the source is %s", f.name)
+	if f.timer.Kind == "" {
+		return g.reconcile(s, request)
+	}
+	account, err := g.grant(cmd, s, &f.timer)
+	if err != nil {
+		return err
+	}
+	err = g.reconcile(account, request)
+	return errors.Join(err, s.installTimer(f.timer)) // also after a failure, so that a corrected commit needs no person
+}
+
+var shortURL = regexp.MustCompile(`^([\w.-]+@[\w.-]+):/?([^/].*)$`)
+
+// fullURL returns git@host:path as a URL, and other text as it is.
+func fullURL(text string) string { return shortURL.ReplaceAllString(text, "ssh://$1/$2") }
+
+func (f bootstrapFlags) secrets() (pull.Secrets, error) {
+	given := pull.Secrets{Credential: map[string][]byte{}, TrustedKeys: map[string][]byte{}}
+	var failed error
+	read := func(file string) []byte {
+		text, err := os.ReadFile(file)
+		failed = errors.Join(failed, err)
+		return bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\uFEFF")), []byte("\r\n"), []byte("\n"))
+	}
+	for key, file := range f.files {
+		if *file != "" {
+			given.Credential[key] = read(*file)
+		}
+	}
+	if password, has := given.Credential["password"]; has {
+		given.Credential["username"], given.Credential["password"] = []byte(f.username), bytes.TrimRight(password, "\n")
+	}
+	for i, file := range f.trusted {
+		given.TrustedKeys[fmt.Sprint("keys-", i+1)] = read(file)
+	}
+	return given, failed
+}
+
+// fill writes the flags that were given into a source.
+func (f bootstrapFlags) fill(s *v1alpha1.GitOpsSource, url string, secrets pull.Secrets, flags *pflag.FlagSet) {
+	source, safety, sync := &s.Spec.Source, &s.Spec.Safety, &s.Spec.Sync
+	if source.URL = url; len(secrets.Credential) > 0 {
+		source.SecretRef = cmp.Or(source.SecretRef, &v1alpha1.LocalReference{Name: s.Name + "-git"})
+	}
+	if f.prune && len(safety.Allow) == 0 {
+		safety.Allow = []v1alpha1.PlanAction{v1alpha1.ActionCreate, v1alpha1.ActionUpdate, v1alpha1.ActionDelete}
+	}
+	flags.Visit(func(flag *pflag.Flag) {
+		switch flag.Name {
+		case "ref":
+			source.Ref = f.ref
+		case "path":
+			source.Path = f.path
+		case "interval":
+			source.Interval = &metav1.Duration{Duration: f.interval}
+		case "secret":
+			source.SecretRef = &v1alpha1.LocalReference{Name: f.secret}
+		case "trusted-keys-file":
+			source.SignedCommitsRequired, source.TrustedKeysRef = true, cmp.Or(source.TrustedKeysRef, &v1alpha1.LocalReference{Name: s.Name + "-signers"})
+		case "allow":
+			safety.Allow = nil
+			for _, action := range f.allow {
+				safety.Allow = append(safety.Allow, v1alpha1.PlanAction(action))
+			}
+		case "prune":
+			safety.Prune = f.prune
+		case "self-heal":
+			sync.SelfHeal = f.selfHeal
+		case "wait":
+			sync.Wait = f.wait
+		case "timer":
+			sync.Automated = true
+		}
+	})
+}

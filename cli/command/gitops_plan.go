@@ -1,0 +1,101 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/cli/pull"
+)
+
+// errChanges ends a plan that has changes. It is no failure.
+var errChanges = errors.New("the plan has changes")
+
+func (g *gitops) planCommand() *cobra.Command {
+	var local string
+	cmd := &cobra.Command{
+		Use:   "plan NAMESPACE/SOURCE",
+		Short: "Show what a run would do, and change nothing",
+		Long: `Plans the newest commit against the live objects, and prints a diff without the values of Secrets.
+
+Exit codes: 0 nothing to do; 2 changes; 1 the commit is blocked, or any error.`,
+		Example: "  holdfast gitops plan edge/site\n  holdfast gitops plan edge/site --local .",
+		Args:    cobra.ExactArgs(1),
+		RunE: g.withSource(func(s *session) error {
+			p, err := s.plan(local)
+			if err != nil {
+				return err
+			}
+			diffs, err := p.Diffs()
+			if err != nil {
+				return err
+			}
+			err = g.show(s.out, struct {
+				Plan     *v1alpha1.Plan             `json:"plan"`
+				LeftOver []v1alpha1.ObjectReference `json:"leftOver,omitempty"`
+				Diffs    []pull.Diff                `json:"diffs,omitempty"`
+			}{p.Plan, p.LeftOver, diffs}, func() {
+				for _, d := range diffs {
+					fmt.Fprintln(s.out, d.Text)
+				}
+				if p.Plan.Summary != "" {
+					printPlan(s.out, p.Plan)
+				}
+				printLeftOver(s.out, s.source, p.LeftOver)
+			})
+			switch {
+			case p.Plan.Verdict == v1alpha1.PlanBlocked:
+				return fmt.Errorf("commit %s would not be applied: %s", p.Plan.Commit, oneLine(p.Plan.Message))
+			case err == nil && p.Changed():
+				return errChanges
+			}
+			return err
+		}),
+	}
+	cmd.Flags().StringVar(&local, "local", "", "plan the files of this checkout, given by its root, instead of the branch")
+	return cmd
+}
+
+func (s *session) plan(local string) (pull.Planned, error) {
+	if local == "" {
+		return s.Plan(s.ctx, s.source)
+	}
+	d, err := checkout.Open(s.ctx, filepath.Join(local, pull.Folder(s.source)))
+	if err != nil {
+		return pull.Planned{}, fmt.Errorf("--local must be the root of a checkout that has source.path: %w", err)
+	}
+	return s.PlanFolder(s.ctx, s.source, d.Folder, d), nil
+}
+
+func (g *gitops) validateCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "validate [FOLDER]",
+		Short: "Check without a cluster that a folder builds, and has nothing that a run refuses",
+		Long:  "Builds the folder, and looks for private keys, encrypted documents and a second source. Only plan checks the objects against their schemas.",
+		Args:  cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			d, errOpen := checkout.Open(cmd.Context(), append(args, ".")[0])
+			renderer, err := newRenderer(cmd.Context())
+			if err := errors.Join(errOpen, err); err != nil {
+				return failure{err}
+			}
+			var result struct {
+				Objects int    `json:"objects"`
+				Problem string `json:"problem,omitempty"`
+			}
+			var problem error
+			if result.Objects, problem = pull.Validate(renderer, d.Folder, d); problem != nil {
+				result.Problem = problem.Error()
+			}
+			return failed(errors.Join(problem, g.show(cmd.OutOrStdout(), result, func() {
+				if problem == nil {
+					printLine(cmd.OutOrStdout(), fmt.Sprintf("%s is valid, and gives %d objects", d.Folder, result.Objects))
+				}
+			})))
+		},
+	}
+}

@@ -1,0 +1,46 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestValidateNeedsNoClusterAndNamesTheFile(t *testing.T) {
+	source := func(name, more string) string {
+		return "---\n{apiVersion: holdfast.dev/v1alpha1, kind: GitOpsSource, metadata: {name: " + name + "}, spec: {source: {url: 'https://git.example/a'}, " + more + "}}\n"
+	}
+	for _, c := range []struct {
+		text string
+		code int
+		want string
+	}{
+		{"\uFEFF" + strings.ReplaceAll(source("site", ""), "\n", "\r\n"), 0, "gives 1 objects"},
+		{source("site", "safety: {allow: [Delte]}"), 1, `a.yaml: "Delte" in safety.allow`},
+		{source("site", "sync: {selfheal: true}"), 1, `unknown field "spec.sync.selfheal"`},
+		{source("site", "") + source("more", ""), 1, "a.yaml: GitOpsSource more is another source"},
+		{"{apiVersion: v1, kind: Secret, metadata: {name: a}, sops: {}}", 1, "a.yaml: Secret a is encrypted"},
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "a.yaml"), []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		if code := Run(t.Context(), []string{"gitops", "validate", dir}, nil, &out, &out); code != c.code || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%s: exit code %d: %s", c.text, code, &out)
+		}
+	}
+}
+
+func TestBootstrapTakesTheShortFormOfAURL(t *testing.T) {
+	for text, want := range map[string]string{
+		"git@github.com:example/fleet.git": "ssh://git@github.com/example/fleet.git",
+		"ssh://git@git.example:2222/a":     "ssh://git@git.example:2222/a",
+		"https://git.example/a":            "https://git.example/a",
+	} {
+		if got := fullURL(text); got != want {
+			t.Errorf("%s becomes %s", text, got)
+		}
+	}
+}

@@ -1,0 +1,108 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/timer"
+)
+
+func addTimerFlags(cmd *cobra.Command, o *timer.Options) {
+	flags := cmd.Flags()
+	flags.StringVar((*string)(&o.Kind), "timer", "", "install a timer: cronjob, systemd or systemd-user")
+	flags.StringVar(&o.Account, "service-account", "", "the ServiceAccount, in the source's namespace, that the timer's runs act as; it is created if it is missing")
+	flags.StringVar(&o.ClusterRole, "cluster-role", "", "bind this ClusterRole to the account in all namespaces (default: you give it the rights to apply)")
+	flags.StringVar(&o.Image, "image", "", "Holdfast's image, for a CronJob")
+	flags.StringVar(&o.MetricsFile, "metrics-file", "", "for systemd: each run writes gauges to this file, for node_exporter")
+}
+
+func (g *gitops) timerCommand() *cobra.Command {
+	var o timer.Options
+	cmd := &cobra.Command{
+		Use:   "timer NAMESPACE/SOURCE --timer KIND --service-account NAME",
+		Short: "Install or replace the timer of a source",
+		Long: `Installs a CronJob, or units of systemd on this machine. The runs apply only while sync.automated is true.
+A user who may edit the source, or push to its branch, gets the rights of the account.`,
+		Args:    cobra.ExactArgs(1),
+		PreRunE: func(*cobra.Command, []string) error { return o.Check() },
+	}
+	cmd.RunE = g.withSource(func(s *session) error {
+		if _, err := g.grant(cmd, s, &o); err != nil {
+			return err
+		}
+		return s.installTimer(o)
+	})
+	addTimerFlags(cmd, &o)
+	return cmd
+}
+
+func (s *session) installTimer(o timer.Options) error {
+	if !s.source.Spec.Sync.Automated {
+		s.Progress("warning: sync.automated of the source is false, so the timer only reports")
+	}
+	return s.timers().Install(s.ctx, o)
+}
+
+// grant prepares the account of a timer, and completes o. It returns a session as that account, once its rights are in force.
+func (g *gitops) grant(cmd *cobra.Command, s *session, o *timer.Options) (*session, error) {
+	if o.Kind != timer.CronJob {
+		if err := g.describeMachine(o); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.timers().Grant(s.ctx, *o); err != nil {
+		return nil, err
+	}
+	caller, err := username(s.ctx, s.Client)
+	if err != nil {
+		return nil, err
+	}
+	c := *g.cluster
+	c.as = timer.Username(s.source, o.Account)
+	if o.Impersonate = caller != c.as || g.as != ""; !o.Impersonate {
+		c.as = ""
+	}
+	account, err := g.open(cmd, c)
+	if err != nil {
+		return nil, err
+	}
+	account.source = s.source
+	var refused error
+	if wait.PollUntilContextTimeout(s.ctx, 100*time.Millisecond, 10*time.Second, true, func(ctx context.Context) (bool, error) {
+		refused = account.Client.Get(ctx, client.ObjectKeyFromObject(s.source), &v1alpha1.GitOpsSource{})
+		return refused == nil, nil
+	}) != nil {
+		return nil, fmt.Errorf("act as the account %s: %w", o.Account, refused)
+	}
+	return account, nil
+}
+
+// describeMachine adds to o how a unit finds this program and this cluster.
+func (g *gitops) describeMachine(o *timer.Options) error {
+	raw, errConfig := g.loader().RawConfig()
+	program, err := os.Executable()
+	o.Program, o.Context = program, cmp.Or(g.context, raw.CurrentContext)
+	err = errors.Join(errConfig, err)
+	absolute := func(file string) string {
+		file, errPath := filepath.Abs(file)
+		err = errors.Join(err, errPath)
+		return file
+	}
+	for _, file := range g.loader().ConfigAccess().GetLoadingPrecedence() {
+		o.Kubeconfigs = append(o.Kubeconfigs, absolute(file))
+	}
+	if o.MetricsFile != "" {
+		o.MetricsFile = absolute(o.MetricsFile)
+	}
+	return err
+}
