@@ -46,6 +46,7 @@ help: ## Print this help
 	@echo 'Settings, given as make NAME=value or in the environment:'
 	@echo '  ONCE=1             demo: end after the story, with exit 0 only if every step held'
 	@echo '  APPLIER=argocd     demo: with Argo CD in the place of Flux; needs redis-server'
+	@echo '  APPLIER=none       demo: holdfast gitops in an empty cluster, without Flux or Argo CD'
 	@echo '  INSTALL=1          test: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'

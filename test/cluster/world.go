@@ -39,6 +39,7 @@ var accessYAML string
 // Options say what kind of world Start makes. The zero value is a whole one in a temporary folder.
 type Options struct {
 	WithoutFlux bool      // Flux's kinds are there and its controllers are not, for tests that need no applier
+	Empty       bool      // as WithoutFlux, and no kind of Flux or Holdfast is there
 	ForNode     bool      // nodes may join and pods are scheduled; of Flux and of Holdfast nothing is there, not even kinds
 	Temp        string    // folder in which the world's is made; "": the temporary folder
 	Keep        bool      // leave the folder after Stop; KEEP=1 in the environment does the same
@@ -88,6 +89,7 @@ func Start(ctx context.Context, o Options) (*World, error) {
 	if o.Out == nil {
 		o.Out = os.Stderr
 	}
+	o.WithoutFlux = o.WithoutFlux || o.Empty
 	o.Keep = o.Keep || os.Getenv("KEEP") == "1"
 	root, err := findCheckout()
 	if err != nil {
@@ -184,8 +186,10 @@ func (w *World) furnish(ctx context.Context) error {
 	if w.options.ForNode {
 		return nil // what is to run in pods is installed as people install it
 	}
-	if err := w.installKinds(ctx); err != nil {
-		return err
+	if !w.options.Empty {
+		if err := w.installKinds(ctx); err != nil {
+			return err
+		}
 	}
 	return w.grantAccess(ctx)
 }

@@ -8,6 +8,7 @@ var _ = Describe("On a real node", Ordered, ContinueOnFailure, Label("node"), fu
 	Describe("the injected pod", podStories)
 	Describe("the status of the holder", statusStories)
 	Describe("the gate", Label("gate"), gateStories)
+	Describe("holdfast gitops", Label("gitops"), gitopsStories)
 	Describe("the injected pod in trouble", troubleStories)
 	Describe("the injected pod", rolloutStories)
 	Describe("the injected pod", startupStories)
