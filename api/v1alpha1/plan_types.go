@@ -39,7 +39,8 @@ const (
 	RuleAllowEmpty     SafetyRule = "allowEmpty"
 	RuleMaximumDeletes SafetyRule = "maximumDeletes"
 	RuleProtected      SafetyRule = "protectedResources"
-	RuleSelf           SafetyRule = "self" // is no field: a commit must not loosen its own source
+	RuleStillInGit     SafetyRule = "stillInGit" // is no field: a deletion must not take along an object of the commit
+	RuleSelf           SafetyRule = "self"       // is no field: a commit must not loosen its own source
 )
 
 // PlanVerdict is what the gate says of a plan.

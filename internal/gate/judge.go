@@ -16,6 +16,10 @@ import (
 func Judge(safety v1alpha1.Safety, observed []Observed) v1alpha1.Plan {
 	steps := Classify(observed)
 	j := judge{Safety: safety, deleted: deletions(steps), empties: !slices.ContainsFunc(observed, func(o Observed) bool { return o.Effect != Prunes && !o.Self })}
+	j.inGit = map[v1alpha1.ObjectReference]bool{}
+	for _, o := range observed {
+		j.inGit[o.Object] = o.Effect != Prunes && o.Owner != Another
+	}
 	plan := v1alpha1.Plan{PlanRecord: v1alpha1.PlanRecord{Verdict: v1alpha1.PlanAllowed, Summary: summary(steps),
 		Prunes: slices.ContainsFunc(observed, func(o Observed) bool { return o.Effect == Prunes && o.Owner != Absent })}}
 	var approved []string // what an approval is for
@@ -58,8 +62,11 @@ func Judge(safety v1alpha1.Safety, observed []Observed) v1alpha1.Plan {
 
 // RuleName returns a rule for messages.
 func RuleName(rule v1alpha1.SafetyRule) string {
-	if rule == v1alpha1.RuleSelf {
+	switch rule {
+	case v1alpha1.RuleSelf:
 		return "the rule for the source's own settings"
+	case v1alpha1.RuleStillInGit:
+		return "the rule for objects that stay in Git"
 	}
 	return "safety." + string(rule)
 }
@@ -120,6 +127,7 @@ type judge struct {
 	v1alpha1.Safety
 	deleted int
 	empties bool
+	inGit   map[v1alpha1.ObjectReference]bool
 }
 
 // rule returns the rule that blocks a step, or "".
@@ -134,6 +142,8 @@ func (j judge) rule(s Step) v1alpha1.SafetyRule {
 		return v1alpha1.RulePrune
 	case !j.allows(s.Action), s.Effect == Recreates && !j.allows(v1alpha1.ActionReplace):
 		return v1alpha1.RuleAllow
+	case deletes && j.keptAlong(s) != "":
+		return v1alpha1.RuleStillInGit
 	case deletes && j.empties && !j.AllowEmpty:
 		return v1alpha1.RuleAllowEmpty
 	case (deletes || len(s.Along) > 0) && j.MaximumDeletes != nil && j.deleted > int(*j.MaximumDeletes):
@@ -187,6 +197,16 @@ func (j judge) protectedAlong(s Step) (name string) {
 	return name
 }
 
+// keptAlong returns an object of the commit that goes with a step, or "".
+func (j judge) keptAlong(s Step) (name string) {
+	for _, d := range s.Along {
+		if j.inGit[d.Object] {
+			name = max(name, Name(d.Object))
+		}
+	}
+	return name
+}
+
 func (j judge) note(s Step) string {
 	var parts []string
 	if s.Loosens != "" {
@@ -201,7 +221,7 @@ func (j judge) note(s Step) string {
 	if n := deletions([]Step{{Observed: s.Observed}}); n > 0 {
 		parts = append(parts, fmt.Sprintf("objects that go with it: %d", n))
 	}
-	if name := j.protectedAlong(s); name != "" {
+	if name := cmp.Or(j.protectedAlong(s), j.keptAlong(s)); name != "" {
 		parts = append(parts, "it takes "+name+" along")
 	}
 	return strings.Join(parts, "; ")

@@ -43,6 +43,7 @@ func TestJudge(t *testing.T) {
 		{allow("Delete"), objects{kept, deleted, seen("b", Ours, Prunes, "a", "derived")}, "2 Delete, 1 NoOp", ""},
 		{allow("Delete"), objects{kept, seen("b", Ours, Prunes, "c", "d")}, "1 Delete, 1 NoOp", "maximumDeletes"},
 		{allow("Delete"), objects{deleted}, "1 Delete", "allowEmpty"},
+		{allow("Delete"), objects{kept, seen("a", Ours, Prunes, "kept")}, "1 Delete, 1 NoOp", "stillInGit"},
 		{empty, objects{deleted}, "1 Delete", ""},
 		{allow("Replace"), objects{seen("db-1", Ours, Recreates)}, "1 Replace", "protectedResources"},
 		{allow("Delete"), objects{kept, seen("a", Ours, Prunes, "keys")}, "1 Delete, 1 NoOp", "protectedResources"},

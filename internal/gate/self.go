@@ -3,13 +3,14 @@ package gate
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// Loosens says in what next trusts or allows more than now, or returns "". The text has each new value, because an approval
+// Loosens says in what next trusts or allows more than now, or follows something else, or returns "". The text has each new value, because an approval
 // is for this text.
 func Loosens(now, next v1alpha1.GitOpsSourceSpec) string {
 	var found []string
@@ -23,6 +24,10 @@ func Loosens(now, next v1alpha1.GitOpsSourceSpec) string {
 		note(*cmp.Or(a, none) != *cmp.Or(b, none), field, cmp.Or(b, none).Name)
 	}
 	note(now.Source.URL != next.Source.URL, "source.url", next.Source.URL)
+	// After a mistake in these two, no run would find the revert.
+	branch := func(s v1alpha1.GitSource) string { return cmp.Or(strings.TrimPrefix(s.Ref, "refs/heads/"), "HEAD") }
+	note(branch(now.Source) != branch(next.Source), "source.ref", branch(next.Source))
+	note(path.Join(".", now.Source.Path) != path.Join(".", next.Source.Path), "source.path", path.Join(".", next.Source.Path))
 	secret("source.secretRef", now.Source.SecretRef, next.Source.SecretRef)
 	secret("source.knownHostsRef", now.Source.KnownHostsRef, next.Source.KnownHostsRef)
 	secret("source.trustedKeysRef", now.Source.TrustedKeysRef, next.Source.TrustedKeysRef)

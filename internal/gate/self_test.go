@@ -11,7 +11,8 @@ import (
 func TestAChangeOfASourceNeedsAnApprovalIfItTrustsOrAllowsMore(t *testing.T) {
 	for _, c := range []struct{ now, next, want string }{
 		{"source: {url: a}", "source: {url: b}", "source.url becomes b"},
-		{"source: {ref: a, path: a, interval: 1m}", "{source: {ref: b, path: b}, sync: {automated: true}}", ""},
+		{"source: {ref: a, path: a, interval: 1m}", "{source: {ref: refs/heads/a, path: ./a/}, sync: {automated: true}}", ""},
+		{"source: {ref: main, path: a}", "source: {ref: mian}", "source.ref becomes mian; source.path becomes ."},
 		{"source: {secretRef: {name: a}}", "{}", "source.secretRef becomes (none)"},
 		{"{}", "source: {knownHostsRef: {name: a}}", "source.knownHostsRef becomes a"},
 		{"source: {trustedKeysRef: {name: a}}", "source: {trustedKeysRef: {name: b}}", "source.trustedKeysRef becomes b"},
