@@ -6,8 +6,10 @@ const (
 	// GitOpsFieldManager is the field manager of holdfast gitops.
 	GitOpsFieldManager = "holdfast-gitops"
 
-	// SourceNameLabel and SourceNamespaceLabel on an object name the GitOpsSource that holdfast gitops has applied it for.
-	SourceNameLabel      = "gitops.holdfast.dev/name"
+	// SourceNameLabel on an object names the GitOpsSource that holdfast gitops has applied it for.
+	SourceNameLabel = "gitops.holdfast.dev/name"
+
+	// SourceNamespaceLabel is the namespace of that source.
 	SourceNamespaceLabel = "gitops.holdfast.dev/namespace"
 
 	// SuspendedAnnotation on the Lease of a GitOpsSource stops its runs. It says who has suspended it, when, and why.

@@ -66,7 +66,7 @@ With --timer, later runs start by themselves. If the source exists, it changes o
 	flags.BoolVar(&f.prune, "prune", false, "delete objects that have left Git")
 	flags.BoolVar(&f.selfHeal, "self-heal", false, "undo live changes in each run")
 	flags.BoolVar(&f.wait, "wait", false, "wait until the objects are healthy")
-	flags.StringVar(&f.secret, "secret", "", "Secret for the credential; without other flags for it, it must exist (default: NAME-git)")
+	flags.StringVar(&f.secret, "secret", "", "use the credential in this Secret, or store the given one there instead of in NAME-git")
 	flags.StringVar(&f.username, "username", "git", "user for HTTPS")
 	f.files["password"] = flags.String("password-file", "", "file with the token for HTTPS, or the passphrase of the private key")
 	f.files["identity"] = flags.String("private-key-file", "", "file with the private key for SSH")
@@ -161,8 +161,6 @@ func (f bootstrapFlags) fill(s *v1alpha1.GitOpsSource, url string, secrets pull.
 			sync.SelfHeal = f.selfHeal
 		case "wait":
 			sync.Wait = f.wait
-		case "timer":
-			sync.Automated = true
 		}
 	})
 }

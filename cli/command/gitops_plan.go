@@ -75,10 +75,11 @@ func (g *gitops) validateCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "validate [FOLDER]",
 		Short: "Check without a cluster that a folder builds, and has nothing that a run refuses",
-		Long:  "Builds the folder, and looks for private keys, encrypted documents and a second source. Only plan checks the objects against their schemas.",
+		Long:  "Builds the folder, and looks for private keys, encrypted documents and a second source. Only plan checks the objects against their schemas.\nOutside a Git checkout, the folder counts as the whole repository.",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			d, errOpen := checkout.Open(cmd.Context(), append(args, ".")[0])
+			folder := append(args, ".")[0]
+			d, errOpen := checkout.Open(cmd.Context(), folder)
 			renderer, err := newRenderer(cmd.Context())
 			if err := errors.Join(errOpen, err); err != nil {
 				return failure{err}
@@ -93,7 +94,7 @@ func (g *gitops) validateCommand() *cobra.Command {
 			}
 			return failed(errors.Join(problem, g.show(cmd.OutOrStdout(), result, func() {
 				if problem == nil {
-					printLine(cmd.OutOrStdout(), fmt.Sprintf("%s is valid, and gives %d objects", d.Folder, result.Objects))
+					printLine(cmd.OutOrStdout(), fmt.Sprintf("%s is valid, and gives %d objects", folder, result.Objects))
 				}
 			})))
 		},

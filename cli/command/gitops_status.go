@@ -76,7 +76,7 @@ func (s sourceStatus) print(out io.Writer) {
 		fmt.Fprintln(out, "  "+bold(out, "SUSPENDED "+oneLine(s.Suspended)))
 	}
 	line("source", fmt.Sprintf("%s, branch %s, folder %s", spec.Source.URL, cmp.Or(spec.Source.Ref, "HEAD"), pull.Folder(s.source)))
-	line("sync", fmt.Sprintf("automated %t, interval %s, selfHeal %t, prune %t", spec.Sync.Automated, s.source.Interval(), spec.Sync.SelfHeal, spec.Safety.Prune))
+	line("sync", fmt.Sprintf("automated %t, interval %s, selfHeal %t, wait %t, prune %t", spec.Sync.Automated, s.source.Interval(), spec.Sync.SelfHeal, spec.Sync.Wait, spec.Safety.Prune))
 	if s.Ready == nil {
 		line("ready", "Unknown: there was no run yet")
 		return
@@ -92,7 +92,7 @@ func (s sourceStatus) print(out io.Writer) {
 	} else if s.LastRun != nil {
 		line("last run", time.Since(s.LastRun.Time).Round(time.Second).String()+" ago")
 	}
-	if s.RetryAt != nil {
+	if s.RetryAt != nil && spec.Sync.Automated {
 		line("retry", "by the timer, from "+s.RetryAt.UTC().Format(time.RFC3339))
 	}
 	if s.Plan != nil && s.Plan.Commit != s.AppliedCommit && len(s.Plan.Actions) > 0 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,7 +32,7 @@ func (g *gitops) timerCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "timer NAMESPACE/SOURCE --timer KIND --service-account NAME",
 		Short: "Install or replace the timer of a source",
-		Long: `Installs a CronJob, or units of systemd on this machine. The runs apply only while sync.automated is true.
+		Long: `Installs a CronJob, or units of systemd on this machine, and sets sync.automated. The runs apply only while that is true.
 A user who may edit the source, or push to its branch, gets the rights of the account.`,
 		Args:    cobra.ExactArgs(1),
 		PreRunE: func(*cobra.Command, []string) error { return o.Check() },
@@ -48,7 +49,11 @@ A user who may edit the source, or push to its branch, gets the rights of the ac
 
 func (s *session) installTimer(o timer.Options) error {
 	if !s.source.Spec.Sync.Automated {
-		s.Progress("warning: sync.automated of the source is false, so the timer only reports")
+		// Not as the field manager of the runs, so that it stays if a declaration in the repository leaves it out.
+		on := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"sync":{"automated":true}}}`))
+		if err := s.Client.Patch(s.ctx, s.source, on, client.FieldOwner("holdfast-timer")); err != nil {
+			return fmt.Errorf("set sync.automated: %w", err)
+		}
 	}
 	return s.timers().Install(s.ctx, o)
 }

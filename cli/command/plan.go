@@ -131,7 +131,11 @@ func gated(ctx context.Context, c client.Client, name client.ObjectKey) (found p
 }
 
 func printApproval(out io.Writer, p planned) {
-	if p.blocked() && p.plan.Digest != "" {
+	switch digest, user, _ := strings.Cut(p.GetAnnotations()[v1alpha1.ApprovalAnnotation], " "); {
+	case !p.blocked() || p.plan.Digest == "":
+	case digest == p.plan.Digest:
+		printLine(out, user+" has approved it; that counts from the next plan, if the policy for approvals is installed")
+	default:
 		fmt.Fprintf(out, "To apply it all the same: holdfast approve %s --digest %s\n", client.ObjectKeyFromObject(p), p.plan.Digest)
 	}
 }

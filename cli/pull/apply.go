@@ -12,7 +12,6 @@ import (
 	"github.com/fluxcd/pkg/ssa/utils"
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -150,8 +149,9 @@ func (p Puller) write(ctx context.Context, c *survey.Change, within time.Duratio
 
 // validate sends the dry run that the plan could not, so that an invalid document stops the run before other objects change.
 func (p Puller) validate(ctx context.Context, c *survey.Change) error {
-	// The API server lists a new kind a moment after it has established it.
-	err := retry.OnError(wait.Backoff{Duration: 100 * time.Millisecond, Factor: 2, Steps: 6}, meta.IsNoMatchError, func() error {
+	// The API server serves a new kind or schema a moment after it has stored the CRD.
+	early := func(err error) bool { return !apierrors.IsNotFound(err) && ctx.Err() == nil }
+	err := retry.OnError(wait.Backoff{Duration: 100 * time.Millisecond, Factor: 2, Steps: 6}, early, func() error {
 		return p.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(c.Document.DeepCopy()), client.DryRunAll, client.ForceOwnership, client.FieldOwner(v1alpha1.GitOpsFieldManager))
 	})
 	if client.IgnoreNotFound(err) != nil { // what is not found, such as a Role, comes with the same stage

@@ -67,7 +67,13 @@ func (p Puller) Bootstrap(ctx context.Context, s *v1alpha1.GitOpsSource, given S
 	if err := p.put(ctx, o); err != nil {
 		return err
 	}
-	return p.read(ctx, s)
+	wanted := s.Spec
+	if err := p.read(ctx, s); err != nil {
+		return err
+	}
+	stored := client.MergeFrom(s.DeepCopy())
+	s.Spec = wanted
+	return p.Client.Patch(ctx, s, stored) // an apply does not remove what another field manager has set
 }
 
 func (p Puller) put(ctx context.Context, o *unstructured.Unstructured) error {
@@ -102,7 +108,9 @@ func (p Puller) installKind(ctx context.Context) error {
 	case client.IgnoreNotFound(err) != nil:
 		return err
 	}
-	p.Progress("installing the kind GitOpsSource and the policy for approvals")
+	if crd.GetUID() == "" {
+		p.Progress("installing the kind GitOpsSource and the policy for approvals")
+	}
 	err := fs.WalkDir(charts.GitOps, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err

@@ -45,7 +45,7 @@ func lockOf(l *coordinationv1.Lease, now time.Time) Lock {
 // ReadLock returns the lock of a source.
 func ReadLock(ctx context.Context, c client.Reader, s *v1alpha1.GitOpsSource) (Lock, error) {
 	l := &coordinationv1.Lease{ObjectMeta: timer.Meta(s)}
-	if err := c.Get(ctx, client.ObjectKeyFromObject(l), l); client.IgnoreNotFound(err) != nil {
+	if err := client.IgnoreNotFound(c.Get(ctx, client.ObjectKeyFromObject(l), l)); err != nil {
 		return Lock{}, fmt.Errorf("read the Lease: %w", err)
 	}
 	return lockOf(l, time.Now()), nil
@@ -66,7 +66,7 @@ func changeLease(ctx context.Context, c client.Client, s *v1alpha1.GitOpsSource,
 	raced := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
 	return retry.OnError(retry.DefaultRetry, raced, func() error {
 		l := &coordinationv1.Lease{ObjectMeta: timer.Meta(s)}
-		if err := c.Get(ctx, client.ObjectKeyFromObject(l), l); client.IgnoreNotFound(err) != nil {
+		if err := client.IgnoreNotFound(c.Get(ctx, client.ObjectKeyFromObject(l), l)); err != nil {
 			return err
 		}
 		if err := change(l); err != nil {

@@ -114,7 +114,7 @@ func (p Puller) plan(ctx context.Context, s *v1alpha1.GitOpsSource, revision v1a
 // observe returns all of a Planned but its Plan. An error means that no approval can open the commit.
 func (p Puller) observe(ctx context.Context, s *v1alpha1.GitOpsSource, folder string, files render.Tree, request Request) (found Planned, _ error) {
 	documents, err := survey.Documents(p.Renderer, folder, files)
-	if err = cmp.Or(checkSource(s), err); err != nil {
+	if err := cmp.Or(checkSource(s), err); err != nil {
 		return found, err
 	}
 	p.Progress("planning %d objects", len(documents))
@@ -172,6 +172,9 @@ func (p Puller) accountOf(ctx context.Context, s *v1alpha1.GitOpsSource) func(rb
 
 func (p Puller) judge(ctx context.Context, s *v1alpha1.GitOpsSource, changes []survey.Change) v1alpha1.Plan {
 	plan := gate.Judge(s.Spec.Safety, survey.Observations(changes))
+	if plan.Verdict == v1alpha1.PlanBlocked && !slices.ContainsFunc(changes, func(c survey.Change) bool { return c.Effect != gate.Prunes }) {
+		plan.Message = "the folder " + Folder(s) + " has no objects, so check source.path: " + plan.Message
+	}
 	if approval := s.Annotations[v1alpha1.ApprovalAnnotation]; approval != "" {
 		gate.Approve(&plan, approval, survey.ApprovalsCount(ctx, p.Client))
 	}

@@ -130,6 +130,9 @@ func (r *run) work(ctx context.Context) Result {
 	case needsTime:
 		return waiting()
 	case needsNothing:
+		if !r.request.Timer {
+			r.Progress("sync.selfHeal is off, so live objects are not compared; --heal does that once")
+		}
 		return succeeded(Result{LeftOver: s.Status.LeftOver}, branch.tip)
 	}
 	if err := r.fetch(ctx, branch); err != nil {

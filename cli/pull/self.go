@@ -1,6 +1,7 @@
 package pull
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -53,7 +54,7 @@ func (s self) admit(o v1alpha1.ObjectReference, annotations map[string]string, n
 func (s self) loosens(o v1alpha1.ObjectReference, content *unstructured.Unstructured, next v1alpha1.GitOpsSourceSpec, first bool) string {
 	now := s.Spec
 	if first {
-		now.Safety = next.Safety
+		now.Safety, now.Source.Ref = next.Safety, cmp.Or(now.Source.Ref, next.Source.Ref)
 	}
 	switch {
 	case isSource(o):

@@ -63,7 +63,7 @@ func rules(s *v1alpha1.GitOpsSource) []rbacv1.PolicyRule {
 func (t Timers) Grant(ctx context.Context, o Options) error {
 	s := t.Source
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: o.Account}}
-	if err := t.Client.Create(ctx, account); client.IgnoreAlreadyExists(err) != nil {
+	if err := client.IgnoreAlreadyExists(t.Client.Create(ctx, account)); err != nil {
 		return fmt.Errorf("create the account: %w", err)
 	}
 	subjects := []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: s.Namespace, Name: o.Account}}

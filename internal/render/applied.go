@@ -1,6 +1,7 @@
 package render
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -38,7 +39,7 @@ func (s *Snapshot) Whole() (all []Applied, err error) {
 	}
 	for _, o := range s.Objects {
 		if o.Problem != nil {
-			return nil, o.Problem
+			return nil, fmt.Errorf("%s: %w", o.Identity, o.Problem)
 		}
 		text, err := s.textOf(o, 0)
 		if err != nil {

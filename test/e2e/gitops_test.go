@@ -140,6 +140,17 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		s.push(ctx, files("8"))
 		s.run(ctx, 0)
 		Expect(kubectl(ctx, cluster.Admin, "get", "nuts.pull.example", "-A", "-o", "jsonpath={..metadata.namespace}")).To(Equal("gitops-inner gitops-kinds"))
+
+		By("a new field comes with its first use")
+		grown := files("8, color: red")
+		grown["apps/a.yaml"] = strings.Replace(grown["apps/a.yaml"], "properties: {", "properties: {color: {type: string}, ", 1)
+		s.push(ctx, grown)
+		s.run(ctx, 0)
+
+		s.patch(ctx, "safety: {prune: true, allow: [Create, Update, Delete]}, sync: {wait: true}")
+		s.blocks(ctx, "it takes Nut gitops-inner/a along", map[string]string{"apps/a.yaml": strings.TrimSuffix(grown["apps/a.yaml"], coreObject("Namespace", "gitops-inner", ""))})
+		s.exits(ctx, 0, "holdfast gitops bootstrap %s --name %s/site --prune=false --wait=false", s.url(s.name), s.name)
+		Expect(s.source(ctx).Spec.Sync.Wait).To(BeFalse(), "bootstrap turns off what kubectl has set")
 	})
 
 	It("prunes only as far as its switches and an approval allow", storyBound, func(ctx SpecContext) {
