@@ -29,11 +29,11 @@ func TestAReceiverNeedsItsFilesAndNoReceiverNone(t *testing.T) {
 }
 
 func TestWhatIsReceivedNowhereOpensNoPort(t *testing.T) {
-	facts, receiver, err := receive(settings{audit: audit.ServerOptions{Address: "0"}}, logr.Discard())
-	if err != nil || receiver != nil || facts == nil {
-		t.Fatalf("facts %v, receiver %v: %v", facts, receiver, err)
+	by, err := listenForAuthors(settings{audit: audit.ServerOptions{Address: "0"}, admission: admissionSettings{address: "0"}}, nil, logr.Discard())
+	if err != nil || by.audit != nil || by.admission != nil || by.facts == nil || by.facts.Expected() {
+		t.Fatalf("%+v: %v", by, err)
 	}
-	if first, _ := facts.Received(); !first.IsZero() {
+	if first, _ := by.facts.Received(); !first.IsZero() {
 		t.Errorf("a fact arrived at %s", first)
 	}
 }

@@ -24,6 +24,10 @@ const (
 	// ConditionAuditFactsReceived on a KubeProvider is True once an audit event of that cluster has arrived.
 	ConditionAuditFactsReceived ConditionType = "AuditFactsReceived"
 
+	// ConditionAdmissionCallsReceived on a KubeProvider is True once the API server has called gitmirror's admission webhook,
+	// since gitmirror started. It is absent if that webhook is off.
+	ConditionAdmissionCallsReceived ConditionType = "AdmissionCallsReceived"
+
 	// ConditionValidated on a GitTarget is True when its references are valid and its branch and path can be written.
 	ConditionValidated ConditionType = "Validated"
 
@@ -76,6 +80,9 @@ const (
 const (
 	// ReasonNoAuditEvents: no audit event has ever arrived. Until then, commits name no author.
 	ReasonNoAuditEvents Reason = "NoAuditEvents"
+
+	// ReasonNoAdmissionCalls means that the API server has not called the admission webhook yet, or cannot be told to.
+	ReasonNoAdmissionCalls Reason = "NoAdmissionCalls"
 )
 
 // Reasons of a GitProvider.

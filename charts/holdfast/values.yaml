@@ -125,9 +125,17 @@ gitmirror:
     clusterRole: view
     # -- Namespaces in which gitmirror may read. Default: all.
     namespaces: []
+  # -- What names the author of each edit. `admission` is a webhook that needs no certificate and no flag of the API
+  # server. `audit` is stronger, and needs both. With `both`, an audit event wins.
+  authors: audit
+  admission:
+    # -- The only namespaces for which the API server may call that webhook. Default: all that are mirrored.
+    namespaces: []
+    # -- The only resources, such as `configmaps` or `deployments.apps`. Default: all that are mirrored.
+    resources: []
   audit:
-    # -- Receive the API server's audit events, which name the author of each edit. Without them, the author of
-    # every commit is `unknown (attribution unresolved)`, and the other values of this part have no effect.
+    # -- Receive the API server's audit events, unless `authors` is `admission`. If neither names authors, each commit
+    # is by `unknown (attribution unresolved)`. Without audit events, the other values of this part have no effect.
     enabled: true
     # -- Secret with gitmirror's certificate (`tls.crt`, `tls.key`) and the authority of the API server's client
     # certificate (`ca.crt`). You must create it; gitmirror's pod does not start without it.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 )
 
 func (s State) edited(e Edited) State {
@@ -110,6 +112,9 @@ func (s State) addWrites(closed []commitWindow) State {
 			}
 			if e.Impersonator != "" && !slices.Contains(w.Impersonators, e.Impersonator) {
 				w.Impersonators = append(w.Impersonators, e.Impersonator)
+			}
+			if w.Evidence == "" || e.Evidence == fact.ByAdmission {
+				w.Evidence = e.Evidence
 			}
 			w.bytes += e.bytes
 		}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	kjson "sigs.k8s.io/json"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -38,6 +39,7 @@ type storedEdit struct {
 	At           time.Time    `json:"At"`
 	Seen         time.Time    `json:"Seen"`
 	Impersonator string       `json:"Impersonator,omitempty"`
+	Evidence     string       `json:"Evidence,omitempty"`
 	Confirmed    bool         `json:"Confirmed,omitempty"`
 }
 
@@ -109,7 +111,7 @@ func storeLine(l line) storedLine {
 	if e := l.Edit; e != nil {
 		out.Edit = &storedEdit{
 			Target: storedName(e.Target), Author: storedAuthor(e.Author), Intent: storeIntent(e.Intent),
-			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator, Confirmed: e.Confirmed,
+			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator, Evidence: string(e.Evidence), Confirmed: e.Confirmed,
 		}
 	}
 	if s := l.Save; s != nil {
@@ -156,7 +158,7 @@ func loadLine(text []byte) (line, error) {
 	if e := l.Edit; e != nil {
 		out.Edit = &Edit{
 			Target: types.NamespacedName(e.Target), Author: Author(e.Author), Intent: loadIntent(e.Intent),
-			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator, Confirmed: e.Confirmed,
+			At: e.At, Seen: e.Seen, Impersonator: e.Impersonator, Evidence: fact.Evidence(e.Evidence), Confirmed: e.Confirmed,
 		}
 	}
 	if s := l.Save; s != nil {

@@ -20,6 +20,8 @@ const (
 	edited = "Kubernetes-User: "
 	// impersonated names a user who acted in the author's name.
 	impersonated = "Impersonated-By: "
+	// evidence says what proves the user.
+	evidence     = "Holdfast-Evidence: "
 	maxSubject   = 72 // runes
 	maxBodyLines = 50
 )
@@ -80,7 +82,7 @@ var (
 	// divider is a line at which git stops reading a message.
 	divider        = regexp.MustCompile(`(?m)^(---(\s|$)|# -+ >8)`)
 	endsInTrailers = regexp.MustCompile(`\S\s*\n(\n[A-Za-z][\w-]*: .+)+\n*$`)
-	ownTrailer     = regexp.MustCompile(`(?im)^(` + trailer + `|` + edited + `|` + impersonated + `)`)
+	ownTrailer     = regexp.MustCompile(`(?im)^(` + trailer + `|` + edited + `|` + impersonated + `|` + evidence + `)`)
 )
 
 // withTrailers returns a message that ends in ours. Trailers of the text, such as Signed-off-by, join them, because
@@ -105,7 +107,7 @@ func withoutControls(text string) string {
 
 var emptyLines = regexp.MustCompile(`\n{3,}`)
 
-// trailers are the last paragraph of a message: the user, who acted in the user's name, and the write.
+// trailers are the last paragraph of a message: the user, who acted in the user's name, the write, and the evidence.
 func trailers(w Write) string {
 	var lines []string
 	if w.Author.User != "" {
@@ -115,7 +117,10 @@ func trailers(w Write) string {
 		by := AuthorOf(user)
 		lines = append(lines, fmt.Sprintf("%s%s <%s>", impersonated, by.Name, by.Email))
 	}
-	return strings.Join(append(lines, trailer+w.ID), "\n")
+	if lines = append(lines, trailer+w.ID); w.Evidence != "" {
+		lines = append(lines, evidence+string(w.Evidence))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // short returns a name for people: "Deployment team-a/web".

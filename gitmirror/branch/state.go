@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -18,6 +19,8 @@ type Edit struct {
 	Seen   time.Time // when gitmirror saw it, before it waited for its author
 	// Impersonator is the user who acted in the author's name; empty if the author acted.
 	Impersonator string
+	// Evidence is what names the author; empty if nothing does.
+	Evidence fact.Evidence
 	// Initial reports whether the object existed before gitmirror started. The next start finds it again.
 	Initial bool
 
@@ -64,10 +67,12 @@ type Write struct {
 	Made time.Time // when the newest edit was made
 	// Impersonators are the users who acted in the author's name, each once.
 	Impersonators []string
-	Style         Style
-	Reading       writeback.Reading
-	Message       string // of a Save; "": as Style says
-	Empty         bool   // a commit is made even if nothing changes
+	// Evidence is the weakest that names the author of an edit; empty if there is none.
+	Evidence fact.Evidence
+	Style    Style
+	Reading  writeback.Reading
+	Message  string // of a Save; "": as Style says
+	Empty    bool   // a commit is made even if nothing changes
 
 	Confirmed []object.Identity // the objects whose deletion a user has confirmed
 	Recent    Deletions         // of the target, before this write

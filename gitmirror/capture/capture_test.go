@@ -321,7 +321,7 @@ func TestDecideTellsAnEditFromTheAppliersWrite(t *testing.T) {
 				want.Intent = c.intent
 			}
 			if row.attributed != "" {
-				want.Username, want.Impersonator, want.Made = row.attributed, "imp", at
+				want.Username, want.Impersonator, want.Made, want.Evidence = row.attributed, "imp", at, fact.ByAudit
 			}
 			if diff := cmp.Diff(want, edit); diff != "" || skip != row.skip {
 				t.Errorf("skip %q, want %q; edit (-want +got)\n%s", skip, row.skip, diff)
@@ -336,7 +336,7 @@ func TestADocumentGoesOnlyIfAUserDeletedTheObject(t *testing.T) {
 		kept string
 		skip Skip
 	}{
-		"":                                  {kept: "no audit event says who deleted it"},
+		"":                                  {kept: "no audit event or admission call says who deleted it"},
 		"alice":                             {},
 		"system:admin":                      {},
 		"system:serviceaccount:ci:deployer": {},

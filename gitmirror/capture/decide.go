@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -24,6 +25,9 @@ type Edit struct {
 
 	// Made is when the API server answered the request, in UTC. It is zero if Username is empty.
 	Made time.Time
+
+	// Evidence is what names the author. It is empty if Username is.
+	Evidence fact.Evidence
 }
 
 // Decide returns the edit that a candidate is, or the reason why it is none. f is the fact for its Key, or nil. A write by
@@ -43,7 +47,7 @@ func Decide(c Candidate, f *fact.Fact) (Edit, Skip) {
 	case f == nil || c.mixed(f):
 		return Edit{Intent: c.intent}, ""
 	}
-	return Edit{Intent: c.intent, Username: f.Username, Impersonator: f.Impersonator, Made: f.At}, ""
+	return Edit{Intent: c.intent, Username: f.Username, Impersonator: f.Impersonator, Made: f.At, Evidence: f.Evidence()}, ""
 }
 
 // Deletion returns the edit that a deletion is. The document stays unless a user asked for the deletion: controllers and the garbage
@@ -51,14 +55,14 @@ func Decide(c Candidate, f *fact.Fact) (Edit, Skip) {
 func Deletion(in writeback.Intent, f *fact.Fact) (Edit, Skip) {
 	switch {
 	case f == nil:
-		in.Kept = "no audit event says who deleted it"
+		in.Kept = "no audit event or admission call says who deleted it"
 		return Edit{Intent: in}, ""
-	case strings.HasPrefix(f.Username, "system:serviceaccount:") && fromApplier(f):
+	case strings.HasPrefix(f.Username, "system:serviceaccount:") && fromApplier(f), f.UserAgent == v1alpha1.GitOpsFieldManager && !f.Admitted: // a person can run that one
 		return Edit{}, WrittenByApplier
 	case slices.ContainsFunc(controlPlane, func(prefix string) bool { return strings.HasPrefix(f.Username, prefix) }):
 		in.Kept = f.Username + " deleted it, and no user"
 	}
-	return Edit{Intent: in, Username: f.Username, Impersonator: f.Impersonator, Made: f.At}, ""
+	return Edit{Intent: in, Username: f.Username, Impersonator: f.Impersonator, Made: f.At, Evidence: f.Evidence()}, ""
 }
 
 // controlPlane are the beginnings of the usernames of Kubernetes itself.

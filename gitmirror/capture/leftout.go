@@ -27,6 +27,9 @@ func (e Editors) Admit(edit Edit, c Candidate, f *fact.Fact) (Edit, Skip) {
 	var skip Skip
 	switch {
 	case in.Gone:
+		if proven && in.Kept == "" {
+			in.Kept = e.mayBeApplier(f)
+		}
 		if in.Kept != "" && !placed(c.live) && (hasOwner(c.live) || e.foreign(c.live, false) == WrittenByOperator) {
 			return Edit{}, WrittenByOperator
 		}

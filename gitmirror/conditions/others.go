@@ -46,13 +46,28 @@ func KubeProvider(p *v1alpha1.KubeProvider, factsReceived bool, now time.Time) v
 		l.set(v1alpha1.ConditionAuditFactsReceived, Fault{}, "audit events have arrived before; none has since gitmirror was started last")
 	default:
 		status.Set(&l.conds, v1alpha1.ConditionAuditFactsReceived, metav1.ConditionFalse, v1alpha1.ReasonNoAuditEvents, p.Generation, now,
-			"no audit event has ever arrived; until one does, commits name no author. "+
+			"no audit event has ever arrived; until one does, commits name no author, unless admission is on. "+
 				"Point the API server's --audit-webhook-config-file at gitmirror's audit address")
 	}
 	return v1alpha1.KubeProviderStatus{
 		ObservedGeneration: p.Generation,
 		Conditions:         l.ready(Fault{}, "the cluster is mirrored"),
 	}
+}
+
+// Admission returns the conditions of a KubeProvider with the one about the admission webhook. problem is why its
+// configuration cannot be written, or "".
+func Admission(st v1alpha1.KubeProviderStatus, called bool, problem string, now time.Time) []metav1.Condition {
+	l, found := on(st.Conditions, st.ObservedGeneration, now), Fault{}
+	switch {
+	case problem != "":
+		found = Fault{Reason: v1alpha1.ReasonNoAdmissionCalls, Message: "gitmirror cannot write its ValidatingWebhookConfiguration: " + problem}
+	case !called:
+		found = Fault{Reason: v1alpha1.ReasonNoAdmissionCalls, Unknown: true, Message: "the API server has not called since gitmirror started. " +
+			"If a mirrored object was written meanwhile, let the API server reach gitmirror's port for admission"}
+	}
+	l.set(v1alpha1.ConditionAdmissionCallsReceived, found, "the API server calls the admission webhook")
+	return l.conds
 }
 
 // ExpectFacts reports whether audit events are expected, which is so once a cluster has sent any. all are the

@@ -22,7 +22,7 @@ type RequestSeen struct {
 	Author   string              // who created the request; "": no audit event says it
 	As       string              // who created it in the name of Author; "": the author
 	Awaited  bool                // the audit event may still arrive
-	Audited  bool                // audit events arrive from the cluster
+	Audited  bool                // audit events or admission calls arrive from the cluster
 	Mirrored bool                // the GitTarget is mirrored
 	Phase    v1alpha1.Reason     // how far the branch worker has come; "": it does not know the request
 	Result   v1alpha1.Reason     // how it ended there; "": it has not
@@ -131,7 +131,7 @@ func (s RequestSeen) judge() (f Fault, passes bool) {
 	case !Claimed(s.Request.Status) && s.Awaited:
 		return going(v1alpha1.ReasonProgressing, "waiting for the audit event that names the author")
 	case !Claimed(s.Request.Status) && s.Author == "" && s.Audited:
-		return Fault{Reason: v1alpha1.ReasonAuthorUnresolved, Message: "no audit event names the user who created this request, so no edit is committed; create it again"}, false
+		return Fault{Reason: v1alpha1.ReasonAuthorUnresolved, Message: "no audit event or admission call names the user who created this request, so no edit is committed; create it again"}, false
 	case !Claimed(s.Request.Status):
 		return going(v1alpha1.ReasonSaving, "the author is known")
 	case !s.Mirrored && !patient && s.Now.Sub(s.Start) > startup:

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
@@ -38,9 +39,11 @@ type CommitRequestReconciler struct {
 	client.Client
 	Mirror Saver
 	Facts  Facts
-	Clock  clock.PassiveClock
-	Start  time.Time     // of this process
-	Keep   time.Duration // how long a finished request stays
+	// Admission names authors that Facts does not. It may be nil.
+	Admission *admission.Receiver
+	Clock     clock.PassiveClock
+	Start     time.Time     // of this process
+	Keep      time.Duration // how long a finished request stays
 
 	mu    sync.Mutex
 	taken map[types.NamespacedName]branch.Save // those that the mirror knows
@@ -110,6 +113,10 @@ func (r *CommitRequestReconciler) observe(ctx context.Context, c *v1alpha1.Commi
 		until = audit.Awaited(c.CreationTimestamp.Time, r.Start)
 	}
 	seen.Awaited = !known && seen.Audited && seen.Now.Before(until)
+	if admitted := r.Admission.Creator(c.UID); admitted != nil && !known {
+		seen.Author = admitted.Username
+	}
+	seen.Audited = seen.Audited || r.Admission.Covers(c.Namespace)
 	return seen, nil
 }
 

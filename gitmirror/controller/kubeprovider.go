@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // KubeProviderReconciler writes on each KubeProvider whether audit events arrive.
@@ -23,6 +24,8 @@ type KubeProviderReconciler struct {
 	FactsReceived func() bool
 	// ExpectFacts receives whether audit events are expected, because a cluster has sent some before.
 	ExpectFacts func(bool)
+	// Admission returns the state of the admission webhook. Nil: it is off.
+	Admission func() (called bool, problem string)
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=kubeproviders,verbs=get;list;watch
@@ -35,6 +38,12 @@ func (r *KubeProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	next := conditions.KubeProvider(&p, r.FactsReceived(), r.Clock.Now().UTC())
+	if r.Admission != nil {
+		called, problem := r.Admission()
+		next.Conditions = conditions.Admission(next, called, problem, r.Clock.Now().UTC())
+	} else {
+		status.Clear(&next.Conditions, v1alpha1.ConditionAdmissionCallsReceived)
+	}
 	var all v1alpha1.KubeProviderList
 	if err := r.List(ctx, &all); err != nil {
 		return ctrl.Result{}, fmt.Errorf("list KubeProviders: %w", err)

@@ -52,7 +52,9 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 			return fmt.Errorf("read its GitRepository: %w", err)
 		}
 		r.SetFlux(k.Spec, source.Spec)
-		target.Closed = true
+		if target.Closed = true; k.Spec.ServiceAccountName != "" {
+			target.ApplierAccount = k.Namespace + "/" + k.Spec.ServiceAccountName
+		}
 		for _, ignore := range k.Spec.Ignore {
 			rule := capture.DriftRule{Pointers: ignore.Paths}
 			if s := ignore.Target; s != nil {

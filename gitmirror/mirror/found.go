@@ -252,6 +252,7 @@ func (r *running) submitEdits(in writeback.Intent, a capture.Authored, seen time
 	edit := branch.Edit{Target: r.name, Author: branch.Unresolved, Intent: in, At: seen.UTC(), Seen: seen}
 	if a.By != nil {
 		edit.Author, edit.Impersonator, edit.At = branch.AuthorOf(a.By.Username), a.By.Impersonator, a.By.At
+		edit.Evidence = a.By.Evidence()
 	}
 	log := r.mirror.opts.Log.WithValues("target", r.name, "object", in.Object.String(), "author", edit.Author.Name)
 	log.Info("found an edit that was made while gitmirror did not run", "field", in.Changes[0].Path.String(), "fields", len(in.Changes))

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
@@ -29,13 +30,16 @@ const (
 	handOver = audit.Grace + time.Second
 )
 
-// Options configure a Mirror. All fields are required.
+// Options configure a Mirror. All fields but Admission are required.
 type Options struct {
 	Client  dynamic.Interface // of the mirrored cluster
 	Facts   Facts
 	Build   render.Build
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
+
+	// Admission names authors that Facts does not. It may be nil.
+	Admission *admission.Receiver
 
 	// Credentials returns the credentials of a GitProvider. It is called each time they are needed.
 	Credentials func(ctx context.Context, provider types.NamespacedName) (gitstore.Credentials, error)
@@ -252,6 +256,18 @@ func (m *Mirror) ForgetSave(target types.NamespacedName, id string) {
 	if r := m.targets[target]; r != nil {
 		r.worker.ForgetSave(id)
 	}
+}
+
+// Watched returns what the targets watch.
+func (m *Mirror) Watched() (all []watch.Scope) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, r := range m.targets {
+		for res := range r.subs {
+			all = append(all, watch.Scope{Resource: res.GroupVersionResource, Namespace: res.Namespace})
+		}
+	}
+	return all
 }
 
 // names returns the names of all targets.

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -65,7 +66,8 @@ type running struct {
 // change is a candidate that waits for its author.
 type change struct {
 	capture.Candidate
-	inHand bool // it counts in running.inHand. A busy operator's changes do not, or no apply would find the branch quiet
+	admitted *fact.Fact // counts if no audit event names the author
+	inHand   bool       // it counts in running.inHand. A busy operator's changes do not, or no apply would find the branch quiet
 }
 
 // keepLater is how long changes are kept for a comparison. Older ones are in Git, or on their way there.
@@ -155,6 +157,10 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 			Ignored: t.Ignored, Home: r.name.Namespace, Applier: t.Applier,
 		})
 		c.Seen = time.Now()
+		var admitted *fact.Fact
+		if ev.Type != watch.Initial && !ev.Replayed { // else the state before it is not known
+			admitted = capture.Admitted(c, r.mirror.opts.Admission.Saw(ev.Old, ev.New), t.ApplierAccount)
+		}
 		if skip != "" {
 			r.mirror.opts.Metrics.skipped(skip)
 			if skip == capture.PlacedByApplier && !c.Initial {
@@ -177,7 +183,7 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 		}
 		r.editsLock.Unlock()
 		r.remember(c)
-		waiting := change{c, c.Initial || !r.writers.editors().Unlikely(c)}
+		waiting := change{c, admitted, c.Initial || !r.writers.editors().Unlikely(c)}
 		if waiting.inHand && r.inHand.Add(1) == 1 {
 			r.mirror.news.add(&r.name) // a request that waits must be taken back
 		}
@@ -247,7 +253,7 @@ func (r *running) submit(joined <-chan struct{}) {
 	for {
 		select {
 		case a := <-r.joiner.Out():
-			r.decide(a.Payload.Candidate, a.Fact)
+			r.decide(a.Payload.Candidate, cmp.Or(a.Fact, a.Payload.admitted))
 			if a.Payload.inHand && r.inHand.Add(-1) == 0 || len(r.target.Load().Refused) > 0 { // an apply may have undone one
 				r.mirror.news.add(&r.name)
 			}
@@ -291,7 +297,7 @@ func (r *running) submitDecided(edit capture.Edit, skip capture.Skip, seen time.
 		by = t.Style.Committer
 	}
 	r.mirror.opts.Metrics.edited(edit)
-	err := r.worker.Submit(r.ctx, branch.Edit{Target: r.name, Author: by, Impersonator: edit.Impersonator, Intent: edit.Intent, At: made, Seen: seen, Initial: initial})
+	err := r.worker.Submit(r.ctx, branch.Edit{Target: r.name, Author: by, Impersonator: edit.Impersonator, Evidence: edit.Evidence, Intent: edit.Intent, At: made, Seen: seen, Initial: initial})
 	if err != nil {
 		r.mirror.opts.Log.Error(err, "edit not accepted by the branch worker", "target", r.name, "object", edit.Intent.Object.String(), "author", by.Name)
 	}

@@ -47,6 +47,8 @@ type Target struct {
 	AppliedAt time.Time
 
 	Applier v1alpha1.ApplierReference // of the folder; empty if it is not known
+	// ApplierAccount is the service account that it impersonates, as namespace/name; or "".
+	ApplierAccount string
 
 	Editors capture.Editors // its LeftOut counts only when the target starts
 

@@ -39,6 +39,7 @@ var Holdfast = Rules{
 		"cli/pull/due.go",
 		"cli/pull/record.go",
 		"cli/pull/self.go",
+		"gitmirror/admission/ledger.go",
 		"gitmirror/apply",
 		"gitmirror/audit/fact",
 		"gitmirror/audit/waiting.go",

@@ -64,7 +64,7 @@ func (b *bench) auditLag(ctx context.Context, alice client.Client, rounds int) (
 			return nil, err
 		}
 		took, err := b.audit.lag(ctx, func(ctx context.Context) (string, error) {
-			return patchLevel(ctx, alice, fmt.Sprintf("audit-%d", round))
+			return patchLevel(ctx, alice, editTeam, fmt.Sprintf("audit-%d", round))
 		})
 		if err != nil {
 			return nil, err
@@ -141,7 +141,7 @@ func (b *bench) mirroredEdit(ctx context.Context, team *scene.Team, alice client
 	if err != nil {
 		return 0, err
 	}
-	if _, err := patchLevel(ctx, alice, level); err != nil {
+	if _, err := patchLevel(ctx, alice, editTeam, level); err != nil {
 		return 0, err
 	}
 	begin := time.Now()
@@ -160,8 +160,8 @@ func (b *bench) mirroredEdit(ctx context.Context, team *scene.Team, alice client
 }
 
 // patchLevel changes one value as the user of c, and returns the new resourceVersion.
-func patchLevel(ctx context.Context, c client.Client, level string) (string, error) {
-	cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: editTeam, Name: "settings"}}
+func patchLevel(ctx context.Context, c client.Client, namespace, level string) (string, error) {
+	cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "settings"}}
 	patch, err := json.Marshal(map[string]any{"data": map[string]string{"level": level}})
 	if err != nil {
 		return "", err

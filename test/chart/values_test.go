@@ -85,6 +85,9 @@ var others = map[string]any{
 	"argocd.flavour":                          "openshift",
 	"gitmirror.pollInterval":                  "99s",
 	"gitmirror.reads.namespaces":              []any{"team-z"},
+	"gitmirror.authors":                       "admission",
+	"gitmirror.admission.namespaces":          []any{"team-z"},
+	"gitmirror.admission.resources":           []any{"configmaps"},
 	"gitmirror.audit.service.type":            "LoadBalancer",
 	"gitmirror.audit.service.nodePort":        30999,
 	"gitmirror.data.size":                     "77Gi",
@@ -110,6 +113,8 @@ var others = map[string]any{
 // alone are values that only show without what hides them.
 var alone = map[string]values{
 	"image.tag":                          {"image": values{"digest": ""}},
+	"gitmirror.admission.namespaces":     {"gitmirror": values{"authors": "admission"}},
+	"gitmirror.admission.resources":      {"gitmirror": values{"authors": "admission"}},
 	"gitmirror.data.size":                {},
 	"gitmirror.data.existingClaim":       {"gitmirror": values{"data": values{"persistent": true}}},
 	"gitmirror.data.storageClassName":    {"gitmirror": values{"data": values{"persistent": true}}},

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -51,7 +52,7 @@ func (w *World) etcd() component {
 
 // apiServer gets little time to end, because it would only wait for its watchers.
 func (w *World) apiServer() component {
-	return component{name: APIServer, grace: time.Second, ready: w.answers(w.apiURL() + "/readyz"), args: []string{
+	c := component{name: APIServer, grace: time.Second, ready: w.answers(w.apiURL() + "/readyz"), args: []string{
 		"--etcd-servers=http://" + loopback(w.ports.etcdClient),
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", fmt.Sprintf("--secure-port=%d", w.ports.apiServer),
 		"--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/24",
@@ -62,6 +63,8 @@ func (w *World) apiServer() component {
 		"--audit-policy-file=" + filepath.Join(w.root, "docs", "audit-policy.yaml"), "--audit-webhook-config-file=" + w.path("audit-webhook.kubeconfig"),
 		"--audit-webhook-mode=batch", "--audit-webhook-batch-max-wait=100ms",
 	}}
+	c.args = slices.DeleteFunc(c.args, func(arg string) bool { return w.options.WithoutAudit && strings.HasPrefix(arg, "--audit-") })
+	return c
 }
 
 func (w *World) controllerManager() component {

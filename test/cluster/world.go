@@ -38,12 +38,13 @@ var accessYAML string
 
 // Options say what kind of world Start makes. The zero value is a whole one in a temporary folder.
 type Options struct {
-	WithoutFlux bool      // Flux's kinds are there and its controllers are not, for tests that need no applier
-	Empty       bool      // as WithoutFlux, and no kind of Flux or Holdfast is there
-	ForNode     bool      // nodes may join and pods are scheduled; of Flux and of Holdfast nothing is there, not even kinds
-	Temp        string    // folder in which the world's is made; "": the temporary folder
-	Keep        bool      // leave the folder after Stop; KEEP=1 in the environment does the same
-	Out         io.Writer // progress for a person; nil: standard error
+	WithoutFlux  bool      // Flux's kinds are there and its controllers are not, for tests that need no applier
+	WithoutAudit bool      // the API server has no flags for audit, as in a managed cluster
+	Empty        bool      // as WithoutFlux, and no kind of Flux or Holdfast is there
+	ForNode      bool      // nodes may join and pods are scheduled; of Flux and of Holdfast nothing is there, not even kinds
+	Temp         string    // folder in which the world's is made; "": the temporary folder
+	Keep         bool      // leave the folder after Stop; KEEP=1 in the environment does the same
+	Out          io.Writer // progress for a person; nil: standard error
 
 	// Args are further arguments by component, after the usual ones; the last of two equal flags wins.
 	Args map[string][]string

@@ -31,14 +31,7 @@ func emptyWorld(ctx context.Context) machine {
 	host, port, err := net.SplitHostPort(m.address)
 	Expect(err).NotTo(HaveOccurred())
 	shellIn(ctx, m.home, "ssh-keygen -q -t ed25519 -N '' -f identity; ssh-keyscan -p "+port+" "+host+" >known_hosts")
-	own, err := cluster.Start(context.WithoutCancel(ctx), cluster.Options{Out: GinkgoWriter, Empty: true})
-	Expect(err).NotTo(HaveOccurred())
-	shared := world
-	world = own
-	DeferCleanup(func() error {
-		world = shared
-		return own.Stop()
-	})
+	ownWorld(ctx, cluster.Options{Empty: true})
 	return m
 }
 

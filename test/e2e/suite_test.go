@@ -60,6 +60,20 @@ var _ = ReportAfterEach(func(report SpecReport) {
 	}
 })
 
+// ownWorld puts another world in the place of the shared one, until the end of an ordered container.
+func ownWorld(ctx context.Context, o cluster.Options) {
+	GinkgoHelper()
+	o.Out = GinkgoWriter
+	own, err := cluster.Start(context.WithoutCancel(ctx), o)
+	Expect(err).NotTo(HaveOccurred())
+	shared := world
+	world = own
+	DeferCleanup(func() error {
+		world = shared
+		return own.Stop()
+	})
+}
+
 // quickPoll lets stories that are not about polling see pushes soon.
 const quickPoll = "--poll-interval=1s"
 

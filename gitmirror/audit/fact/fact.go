@@ -32,6 +32,9 @@ type Fact struct {
 	// UserAgent is what the client calls itself, cut to maxUserAgent bytes. It proves nothing.
 	UserAgent string
 
+	// Admitted reports whether the fact comes from the admission webhook, and not from an audit event.
+	Admitted bool
+
 	// Verb is create, update, patch or delete.
 	Verb string
 
@@ -40,6 +43,23 @@ type Fact struct {
 
 	// Received is when the API server got the request, and At when it answered, UTC. Zero if unknown.
 	Received, At time.Time
+}
+
+// Evidence names what a fact comes from, for the trailer of a commit.
+type Evidence string
+
+// The sources of facts.
+const (
+	ByAudit     Evidence = "audit"
+	ByAdmission Evidence = "admission"
+)
+
+// Evidence returns what f comes from.
+func (f Fact) Evidence() Evidence {
+	if f.Admitted {
+		return ByAdmission
+	}
+	return ByAudit
 }
 
 // Writer returns which of two facts about the same version belongs to the write that made it. It returns false if that

@@ -84,7 +84,7 @@ func withoutAudit() []string { return guideBlocks(false) }
 func guideBlocks(audit bool) []string {
 	GinkgoHelper()
 	all := blocks("install-flux.md")
-	without := func(script string) bool { return strings.Contains(script, "  audit:\n    enabled: false\n") }
+	without := func(script string) bool { return strings.Contains(script, "  authors: admission\n") }
 	with := func(script string) bool { return strings.Contains(script, "helm install") && !without(script) }
 	for _, way := range []func(string) bool{with, without} {
 		Expect(slices.DeleteFunc(slices.Clone(all), func(script string) bool { return !way(script) })).To(HaveLen(1), "the guide prints each way once")

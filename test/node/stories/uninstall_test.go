@@ -131,17 +131,18 @@ func uninstallStories() {
 		uninstalled(ctx)
 	})
 
-	It("takes the guide back to a Kustomization that no trigger holds, with its commands as they are printed", storyBound, func(ctx SpecContext) {
+	It("takes the guide back to a Kustomization that no trigger holds, with its commands as they are printed", Label("admission"), storyBound, func(ctx SpecContext) {
 		By("installed again, as in a cluster whose API server cannot be configured")
 		reinstalled(ctx)
 
-		By("an edit is mirrored and applied, and the commit names no author")
+		By("an edit is mirrored and applied, and admission names its author")
 		Expect(kubectl(ctx, "-n", "holdfast-system", "get", "service,secret", "-o", "name")).NotTo(ContainSubstring("service/holdfast-gitmirror"))
 		tip, err := world.Git.Head(ctx, guideTeam.Name, gitserver.Branch)
 		Expect(err).NotTo(HaveOccurred())
 		kubectl(ctx, "-n", guideTeam.Name, "patch", "configmap", "settings", "--type=merge", "-p", `{"data":{"level":"trace"}}`)
-		c, err := guideTeam.AwaitCommit(ctx, tip, "attribution-unresolved@holdfast.invalid")
+		c, err := guideTeam.AwaitCommit(ctx, tip, "admin@users.holdfast.invalid")
 		Expect(err).NotTo(HaveOccurred())
+		Expect(c.Message).To(HaveSuffix("Holdfast-Evidence: admission"))
 		Expect(guideTeam.Await(ctx, "the edit's commit is applied", func(ctx context.Context) (bool, string, error) {
 			k, err := guideTeam.Kustomization(ctx)
 			return k.Status.LastAppliedRevision == "main@sha1:"+c.Hash && k.Spec.Suspend, k.Status.LastAppliedRevision, err

@@ -26,6 +26,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.conditions[?(@.type=="AdmissionCallsReceived")].status
+      name: Admission
+      priority: 1
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:

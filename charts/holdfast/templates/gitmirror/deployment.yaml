@@ -39,7 +39,7 @@ spec:
             - --poll-interval={{ $v.pollInterval }}
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
-            {{- if $v.audit.enabled }}
+            {{- if include "holdfast.audit" . }}
             - --audit-bind-address=:9443
             - --audit-tls-cert-file=/etc/holdfast/audit/tls.crt
             - --audit-tls-key-file=/etc/holdfast/audit/tls.key
@@ -50,6 +50,16 @@ spec:
             {{- else }}
             - --audit-bind-address=0
             {{- end }}
+            {{- if include "holdfast.admission" . }}
+            - --admission-bind-address=:10250
+            - --admission-url=https://holdfast-authors.{{ .Release.Namespace }}.svc
+            {{- with ($v.admission).namespaces }}
+            - --admission-namespaces={{ join "," . }}
+            {{- end }}
+            {{- with ($v.admission).resources }}
+            - --admission-resources={{ join "," . }}
+            {{- end }}
+            {{- end }}
             - --log-level={{ $v.logLevel }}
             {{- range $v.extraArgs }}
             - {{ quote . }}
@@ -59,8 +69,12 @@ spec:
             {{- toYaml . | nindent 12 }}
           {{- end }}
           ports:
-            {{- if $v.audit.enabled }}
+            {{- if include "holdfast.audit" . }}
             - {name: https-audit, containerPort: 9443}
+            {{- end }}
+            {{- if include "holdfast.admission" . }}
+            {{- /* Firewalls of managed clusters let the API server reach this port, because it is kubelet's. */}}
+            - {name: https-admission, containerPort: 10250}
             {{- end }}
             - {name: http-metrics, containerPort: 8080}
             - {name: http-health, containerPort: 8081}
@@ -75,7 +89,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/gitmirror}
             - {name: tmp, mountPath: /tmp}
-            {{- if $v.audit.enabled }}
+            {{- if include "holdfast.audit" . }}
             - {name: audit, mountPath: /etc/holdfast/audit, readOnly: true}
             {{- if $v.audit.tokenSecretName }}
             - {name: audit-token, mountPath: /etc/holdfast/audit-token, readOnly: true}
@@ -95,7 +109,7 @@ spec:
           {{- end }}
         - name: tmp
           emptyDir: {}
-        {{- if $v.audit.enabled }}
+        {{- if include "holdfast.audit" . }}
         - name: audit
           secret:
             secretName: {{ $v.audit.secretName | quote }}

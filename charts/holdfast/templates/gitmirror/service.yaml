@@ -1,4 +1,4 @@
-{{- if .Values.gitmirror.audit.enabled }}
+{{- if include "holdfast.audit" . }}
 {{- with .Values.gitmirror.audit.service }}
 # The API server sends its audit events to this Service.
 apiVersion: v1

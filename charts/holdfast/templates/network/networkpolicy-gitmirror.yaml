@@ -10,8 +10,14 @@ spec:
       {{- include "holdfast.selector" (dict "component" "gitmirror") | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    {{- if $.Values.gitmirror.audit.enabled }}
+    {{- if include "holdfast.audit" $ }}
     - {{ include "holdfast.ports" (list "https-audit") | nindent 6 | trim }}
+      {{- with include "holdfast.peers" (dict "field" "from" "peers" .apiServer.peers) | trim }}
+      {{- . | nindent 6 }}
+      {{- end }}
+    {{- end }}
+    {{- if include "holdfast.admission" $ }}
+    - {{ include "holdfast.ports" (list "https-admission") | nindent 6 | trim }}
       {{- with include "holdfast.peers" (dict "field" "from" "peers" .apiServer.peers) | trim }}
       {{- . | nindent 6 }}
       {{- end }}

@@ -9,7 +9,7 @@ What to do next:
    the keys tls.crt, tls.key and ca.crt, for holdfast-gitmirror.holdfast-system.svc or for the address that the API server
    uses. Then let the API server send its audit events to gitmirror.
    https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md
-   If you cannot change the API server, set gitmirror.audit.enabled to false. Commits then name no author.
+   If you cannot change the API server, set gitmirror.authors to admission.
 
 3. Add a holder to Argo CD's application-controller, which restarts it:
 

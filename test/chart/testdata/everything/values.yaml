@@ -36,6 +36,8 @@ gitmirror:
   logLevel: WARN
   pollInterval: 30s
   reads: {clusterRole: mirrored, namespaces: [team-a, team-b]}
+  authors: both
+  admission: {namespaces: [team-a, team-b], resources: [configmaps, deployments.apps]}
   audit:
     secretName: audit
     tokenSecretName: audit-token

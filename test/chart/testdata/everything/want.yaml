@@ -7,7 +7,7 @@ What to do next:
    the keys tls.crt, tls.key and ca.crt, for holdfast-gitmirror.holdfast-system.svc or for the address that the API server
    uses. Then let the API server send its audit events to gitmirror.
    https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md
-   If you cannot change the API server, set gitmirror.audit.enabled to false. Commits then name no author.
+   If you cannot change the API server, set gitmirror.authors to admission.
 
 2. Add a holder to kustomize-controller, which restarts it:
      kubectl label namespace flux-system holdfast.dev/inject=enabled
@@ -31,6 +31,85 @@ holdfast.dev/break-glass on the held object to a reason.
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+# ==== authors/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-authors"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [holdfast-authors]
+    verbs: [get, update]
+# ==== authors/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-authors"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-authors}
+subjects:
+  - {kind: ServiceAccount, name: holdfast-gitmirror, namespace: "holdfast-system"}
+# ==== authors/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "holdfast-authors"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+spec:
+  selector:
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/component: gitmirror
+  ports:
+    - {name: https-admission, port: 443, targetPort: https-admission}
+# ==== authors/validatingwebhookconfiguration.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: "holdfast-authors"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
 # ==== fence/binding-applications.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -507,6 +586,10 @@ spec:
             - --audit-tls-key-file=/etc/holdfast/audit/tls.key
             - --audit-client-ca-file=/etc/holdfast/audit/ca.crt
             - --audit-token-file=/etc/holdfast/audit-token/token
+            - --admission-bind-address=:10250
+            - --admission-url=https://holdfast-authors.holdfast-system.svc
+            - --admission-namespaces=team-a,team-b
+            - --admission-resources=configmaps,deployments.apps
             - --log-level=WARN
             - "--log-level=DEBUG"
           env:
@@ -514,6 +597,7 @@ spec:
               value: /etc/authorities
           ports:
             - {name: https-audit, containerPort: 9443}
+            - {name: https-admission, containerPort: 10250}
             - {name: http-metrics, containerPort: 8080}
             - {name: http-health, containerPort: 8081}
           livenessProbe:
@@ -1544,6 +1628,11 @@ spec:
   ingress:
     - ports:
         - {protocol: TCP, port: https-audit}
+      from:
+        - ipBlock:
+            cidr: 10.0.0.1/32
+    - ports:
+        - {protocol: TCP, port: https-admission}
       from:
         - ipBlock:
             cidr: 10.0.0.1/32

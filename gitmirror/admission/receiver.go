@@ -1,0 +1,182 @@
+package admission
+
+import (
+	"crypto/rand"
+	"crypto/subtle"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	admissionv1 "k8s.io/api/admission/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/utils/ptr"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+)
+
+const (
+	maxCall     = 8 << 20 // bytes; a call has two states of an object
+	callsAtOnce = 8
+	maxText     = 1024 // bytes of a username, uid or version
+)
+
+// outcome is what became of a call.
+type outcome string
+
+const (
+	recorded  outcome = "Recorded"
+	dryRun    outcome = "DryRun"
+	full      outcome = "Full"
+	malformed outcome = "Malformed"
+	refused   outcome = "Refused" // the caller lacks the secret path
+)
+
+// Receiver takes the calls of the API server, and names the authors of changes. It is safe for concurrent use. A nil Receiver
+// knows no author.
+type Receiver struct {
+	Bounds Bounds
+	Calls  *prometheus.CounterVec
+
+	path   string // only the API server knows it
+	slots  chan struct{}
+	called chan struct{} // is closed by the first call
+	first  sync.Once
+
+	mu     sync.Mutex
+	ledger *ledger
+}
+
+// NewReceiver returns a Receiver with a new secret path.
+func NewReceiver(bounds Bounds) *Receiver {
+	return &Receiver{Bounds: bounds, path: "/authors/" + strings.ToLower(rand.Text()), slots: make(chan struct{}, callsAtOnce), called: make(chan struct{}), ledger: newLedger(),
+		Calls: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "holdfast_gitmirror_admission_calls_total", Help: "Calls of the admission webhook, by outcome."}, []string{"outcome"})}
+}
+
+// ServeHTTP records a request, and then allows it.
+func (r *Receiver) ServeHTTP(w http.ResponseWriter, call *http.Request) {
+	if subtle.ConstantTimeCompare([]byte(call.URL.Path), []byte(r.path)) != 1 {
+		r.Calls.WithLabelValues(string(refused)).Inc()
+		http.NotFound(w, call)
+		return
+	}
+	select {
+	case r.slots <- struct{}{}:
+		defer func() { <-r.slots }()
+	case <-call.Context().Done():
+		return
+	}
+	var review admissionv1.AdmissionReview
+	body, err := io.ReadAll(http.MaxBytesReader(w, call.Body, maxCall))
+	if err != nil || json.Unmarshal(body, &review) != nil || review.Request == nil {
+		r.Calls.WithLabelValues(string(malformed)).Inc()
+		http.Error(w, "this is no AdmissionReview", http.StatusBadRequest)
+		return
+	}
+	r.Calls.WithLabelValues(string(r.record(review.Request, time.Now()))).Inc()
+	r.first.Do(func() { close(r.called) })
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(admissionv1.AdmissionReview{TypeMeta: review.TypeMeta, // if it fails, the API server goes on without an answer
+		Response: &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}})
+}
+
+func (r *Receiver) record(call *admissionv1.AdmissionRequest, now time.Time) outcome {
+	from, made, ok := read(call)
+	made.at = now
+	var options metav1.PatchOptions // those of a creation and an update have the same field
+	_ = json.Unmarshal(call.Options.Raw, &options)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if ok && capture.IsApplier(options.FieldManager) { // also by a dry run, which Flux sends before it deletes
+		r.ledger.applying.Add(made.user, options.FieldManager)
+	}
+	switch {
+	case ptr.Deref(call.DryRun, false):
+		return dryRun
+	case !ok:
+		return malformed
+	case !r.ledger.record(from, made):
+		return full
+	}
+	return recorded
+}
+
+// read returns the state that a request starts from, and what it asks for.
+func read(call *admissionv1.AdmissionRequest) (from state, made request, ok bool) {
+	var subject struct {
+		Metadata struct {
+			UID             types.UID `json:"uid"`
+			ResourceVersion string    `json:"resourceVersion"`
+		} `json:"metadata"`
+	}
+	known := call.OldObject.Raw
+	if call.Operation == admissionv1.Create {
+		known = call.Object.Raw
+	}
+	err, id := json.Unmarshal(known, &subject), &subject.Metadata
+	made.user, from = call.UserInfo.Username, state{UID: id.UID, ResourceVersion: id.ResourceVersion}
+	switch call.Operation {
+	case admissionv1.Create:
+		from = fact.CreationOf(id.UID)
+	case admissionv1.Delete:
+		from = fact.DeletionOf(id.UID)
+	default:
+		var object map[string]any
+		if json.Unmarshal(call.Object.Raw, &object) != nil || object == nil || id.ResourceVersion == "" {
+			return from, made, false
+		}
+		if made.scales = call.SubResource == "scale"; made.scales {
+			made.replicas, _, _ = unstructured.NestedInt64(object, "spec", "replicas")
+		} else {
+			made.content = contentOf(object)
+		}
+	}
+	return from, made, err == nil && made.user != "" && id.UID != "" && len(made.user)+len(id.UID)+len(id.ResourceVersion) <= maxText
+}
+
+// Saw returns who made a change that a watch has reported, or nil. old is nil for a new object, and next for a deleted one.
+// For a deletion, the user agent is an applier's if the same user has applied as one.
+func (r *Receiver) Saw(old, next *unstructured.Unstructured) *fact.Fact {
+	if r == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	made, known := r.ledger.saw(old, next, time.Now())
+	if !known {
+		return nil
+	}
+	f := factOf(made)
+	if next == nil {
+		f.UserAgent, _ = r.ledger.applying.Peek(made.user)
+	}
+	return f
+}
+
+// Creator returns who has just created an object, or nil.
+func (r *Receiver) Creator(uid types.UID) *fact.Fact {
+	if r == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if made, known := r.ledger.only(fact.CreationOf(uid), time.Now(), anyRequest); known {
+		return factOf(made)
+	}
+	return nil
+}
+
+func factOf(made request) *fact.Fact {
+	return &fact.Fact{Username: made.user, Admitted: true, Received: made.at.UTC(), At: made.at.UTC()}
+}
+
+// Covers reports whether the API server should call for the CommitRequests of a namespace.
+func (r *Receiver) Covers(namespace string) bool {
+	return r != nil && r.Bounds.admitNamespace(namespace)
+}

@@ -1,0 +1,73 @@
+package admission
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	registration "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+)
+
+// Bounds limit the calls that gitmirror asks for, whatever is mirrored. An empty list is no limit.
+type Bounds struct {
+	Namespaces []string
+	Resources  []string // such as configmaps or deployments.apps
+}
+
+// never are the resources that have secrets, or whose writes must not wait.
+var never = []string{"secrets", "leases.coordination.k8s.io", "events", "events.events.k8s.io"}
+
+func (b Bounds) admitNamespace(name string) bool {
+	return name != metav1.NamespaceSystem && (len(b.Namespaces) == 0 || slices.Contains(b.Namespaces, name))
+}
+
+func (b Bounds) admitResource(r schema.GroupResource) bool {
+	return !slices.Contains(never, r.String()) && (len(b.Resources) == 0 || slices.Contains(b.Resources, r.String()))
+}
+
+// webhooks returns one webhook for each watched version of a resource, and one for CommitRequests. The API server converts
+// each request to the version of the watch.
+func webhooks(watched []watch.Scope, b Bounds, to registration.WebhookClientConfig) (all []registration.ValidatingWebhook) {
+	namespaces := map[schema.GroupVersionResource][]string{}
+	for _, s := range watched {
+		if b.admitResource(s.Resource.GroupResource()) && (s.Namespace == "" || b.admitNamespace(s.Namespace)) {
+			namespaces[s.Resource] = append(namespaces[s.Resource], s.Namespace)
+		}
+	}
+	if len(watched) > 0 {
+		requests := v1alpha1.GroupVersion.WithResource("commitrequests")
+		all = append(all, webhook("save", requests, []string{requests.Resource}, b.Namespaces, to, registration.Create))
+	}
+	for _, r := range slices.SortedFunc(maps.Keys(namespaces), func(a, b schema.GroupVersionResource) int { return cmp.Compare(a.String(), b.String()) }) {
+		in := namespaces[r]
+		if slices.Contains(in, "") {
+			in = b.Namespaces
+		}
+		name := strings.TrimSuffix(r.Resource+"."+r.Version+"."+r.Group, ".")
+		all = append(all, webhook(name, r, []string{r.Resource, r.Resource + "/scale"}, in, to, registration.Create, registration.Update, registration.Delete))
+	}
+	return all
+}
+
+// webhook returns one that cannot stop a request. Without namespaces, it is for all but kube-system.
+func webhook(name string, r schema.GroupVersionResource, resources, namespaces []string, to registration.WebhookClientConfig, operations ...registration.OperationType) registration.ValidatingWebhook {
+	selected := []metav1.LabelSelectorRequirement{{Key: corev1.LabelMetadataName, Operator: metav1.LabelSelectorOpNotIn, Values: []string{metav1.NamespaceSystem}}}
+	if len(namespaces) > 0 {
+		selected = append(selected, metav1.LabelSelectorRequirement{Key: corev1.LabelMetadataName, Operator: metav1.LabelSelectorOpIn,
+			Values: slices.Compact(slices.Sorted(slices.Values(namespaces)))})
+	}
+	return registration.ValidatingWebhook{
+		Name: name + ".authors.holdfast.dev", ClientConfig: to, AdmissionReviewVersions: []string{"v1"},
+		FailurePolicy: new(registration.Ignore), TimeoutSeconds: new(int32(1)), SideEffects: new(registration.SideEffectClassNone),
+		MatchPolicy: new(registration.Equivalent), NamespaceSelector: &metav1.LabelSelector{MatchExpressions: selected}, ObjectSelector: &metav1.LabelSelector{},
+		Rules: []registration.RuleWithOperations{{Operations: operations, Rule: registration.Rule{
+			APIGroups: []string{r.Group}, APIVersions: []string{r.Version}, Resources: resources, Scope: new(registration.NamespacedScope)}}},
+	}
+}

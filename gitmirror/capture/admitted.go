@@ -1,0 +1,48 @@
+package capture
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+)
+
+// collectors are the controllers of Kubernetes that delete users' objects.
+var collectors = []string{"kube-system/generic-garbage-collector", "kube-system/namespace-controller", "kube-system/ttl-after-finished-controller"}
+
+// IsApplier reports whether a field manager is an applier's.
+func IsApplier(manager string) bool { return appliers[manager] }
+
+// Admitted completes a fact from admission, which has no user agent. f may be nil. applierAccount is the account that the
+// target's applier impersonates, or "".
+//
+// The field manager of a write stands for its user agent. A deletion has none, so an applier is known by its account.
+func Admitted(c Candidate, f *fact.Fact, applierAccount string) *fact.Fact {
+	if f == nil {
+		return nil
+	}
+	done, account := *f, AccountOf(f.Username)
+	switch {
+	case !c.intent.Gone && len(c.writers) == 1:
+		done.UserAgent = c.writers[0] + "/"
+	case account == "":
+	case slices.Contains(collectors, account):
+		done.UserAgent = controllerManager + "/"
+	case account == applierAccount && c.intent.Gone,
+		slices.ContainsFunc([]string{"kustomize-controller", "-application-controller"}, func(name string) bool { return strings.HasSuffix(account, name) }):
+		done.UserAgent = "kustomize-controller/"
+	}
+	return &done
+}
+
+// mayBeApplier returns why the deletion of a fact from admission may be a prune or a forced replace, or "". gitmirror does
+// not know each account that an applier impersonates, and a pattern could match one.
+func (e Editors) mayBeApplier(f *fact.Fact) string {
+	switch account := AccountOf(f.Username); {
+	case f.Admitted && fromApplier(f):
+		return f.Username + " deleted it, and has also written as an applier"
+	case f.Admitted && account != "" && (e.Listed == nil || !slices.Contains(e.Listed.ServiceAccounts, account)):
+		return "the service account " + account + " deleted it, and may be an applier's; name it without a pattern in spec.editors.serviceAccounts if it is not"
+	}
+	return ""
+}

@@ -1,0 +1,20 @@
+package cluster
+
+import "context"
+
+// StartGitmirrorWithAdmission starts gitmirror with the admission webhook instead of the audit receiver, on the same port.
+// It first creates what the chart would.
+func (w *World) StartGitmirrorWithAdmission(ctx context.Context, args ...string) error {
+	if err := w.Apply(ctx, `---
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: holdfast-authors}}
+---
+{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: holdfast-authors},
+  rules: [{apiGroups: [admissionregistration.k8s.io], resources: [validatingwebhookconfigurations], resourceNames: [holdfast-authors], verbs: [get, update]}]}
+---
+{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: holdfast-authors},
+  roleRef: {kind: ClusterRole, name: holdfast-authors}, subjects: [{kind: User, name: "`+GitmirrorUser+`"}]}`); err != nil {
+		return err
+	}
+	address := loopback(w.ports.gitmirrorAudit)
+	return w.StartGitmirror(ctx, append([]string{"--audit-bind-address=0", "--admission-bind-address=" + address, "--admission-url=https://" + address}, args...)...)
+}
