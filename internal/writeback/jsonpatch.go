@@ -119,7 +119,7 @@ func (w jsonPatch) unset(p object.Path) bool {
 
 // append adds the operations for a change. A test guards each index, so that the build fails if the base moves an element.
 func (w jsonPatch) append(c object.Change) {
-	content := object.MapOf(object.Copy(w.have))
+	content, guarded := object.MapOf(object.Copy(w.have)), map[string]bool{}
 	for _, step := range object.ElementChanges(c) {
 		last := len(step.Path) - 1
 		parent, hasParent := object.Lookup(content, step.Path[:last])
@@ -139,20 +139,24 @@ func (w jsonPatch) append(c object.Change) {
 			}
 			step.Path, step.Value = at[:last], slices.Insert(slices.Clone(list), at[last].Position-1, step.Value)
 		}
-		w.guard(content, at)
+		if w.guard(content, at, guarded); at[len(at)-1].InList() && op["op"] != "replace" {
+			clear(guarded) // the elements move
+		}
 		op["path"] = pointer(content, at)
 		w.operations = append(w.operations, object.Copy(op))
 		_, _ = object.Apply(content, step.Change) // the check finds a step that does not fit
 	}
 }
 
-// guard adds a test for each element on a path: of its name, or else of the deepest value that the path has.
-func (w jsonPatch) guard(content map[string]any, p object.Path) {
+// guard adds a test for each element on a path: of its name, or else of the deepest value that the path has. It leaves
+// out the elements in guarded, because a second test would have the values that the patch has just set.
+func (w jsonPatch) guard(content map[string]any, p object.Path, guarded map[string]bool) {
 	for i, step := range p {
 		element, has := object.Lookup(content, p[:i+1])
-		if !step.InList() || !has {
+		if !step.InList() || !has || guarded[pointer(content, p[:i+1])] {
 			continue
 		}
+		guarded[pointer(content, p[:i+1])] = true
 		depth, _ := depthIn(content, p)
 		at := p[:depth]
 		if object.NameOf(element) != "" {
