@@ -1,7 +1,9 @@
 package branch
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -26,6 +28,9 @@ func (t *target) refuse(now time.Time, w *pending) {
 				kept = append(kept, earlier)
 			} else if !whole {
 				r.Changes = object.Join(earlier.Changes, r.Changes)
+				if earlier.At.Equal(now) && !strings.Contains(r.Reason, earlier.Reason) { // it had no Event yet
+					r.Reason = fmt.Sprintf("%s. Before that: %.400s", r.Reason, earlier.Reason)
+				}
 			}
 		}
 		if whole || len(r.Changes) > 0 {

@@ -1,7 +1,6 @@
 package branch
 
 import (
-	"reflect"
 	"testing"
 	"time"
 
@@ -9,17 +8,19 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-func TestARefusedChangeEndsWhenALaterEditWritesIt(t *testing.T) {
-	good, bad := object.Change{Path: object.Path{{Key: "good"}}, Value: "a"}, object.Change{Path: object.Path{{Key: "bad"}}, Value: "b"}
-	var target target
-	target.refuse(time.Now(), &pending{refused: []writeback.Refusal{{Intent: writeback.Intent{Changes: []object.Change{good, bad}}}}})
-	write := func(c object.Change) {
-		target.refuse(time.Now(), &pending{Write: Write{Intents: []writeback.Intent{{Changes: []object.Change{c}}}}})
+func TestTwoRefusalsOfOneObjectAtOnceKeepBothReasons(t *testing.T) {
+	var apps target
+	now, w := time.Now(), &pending{}
+	for _, field := range []string{"env", "annotation"} {
+		r := writeback.Refusal{Reason: field + " has a secret"}
+		r.Object, r.Changes = object.Identity{Kind: "Pod", Name: "web"}, []object.Change{{Path: object.Path{{Key: field}}, Value: "a"}}
+		w.refused = append(w.refused, r)
 	}
-	if write(good); len(target.refused) != 1 || !reflect.DeepEqual(target.refused[0].Changes, []object.Change{bad}) {
-		t.Errorf("after one of two: %+v", target.refused)
+	apps.refuse(now, w)
+	if len(apps.refused) != 1 || apps.refused[0].Reason != "annotation has a secret. Before that: env has a secret" {
+		t.Errorf("%+v", apps.refused)
 	}
-	if write(bad); len(target.refused) > 0 {
-		t.Errorf("after both: %+v", target.refused)
+	if got := unwritten(w); got != "2 of the edits cannot be written to Git; Pod web: env has a secret" {
+		t.Errorf("a save says %q", got)
 	}
 }

@@ -93,7 +93,8 @@ func unwritten(w *pending) string {
 	if len(w.refused) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d of the edits cannot be written to Git; the status of the GitTarget says why", len(w.refused))
+	first := w.refused[0] // the next apply may take it out of the GitTarget's status
+	return fmt.Sprintf("%d of the edits cannot be written to Git; %s: %s", len(w.refused), short(first.Object), first.Reason)
 }
 
 // unsay takes the message of a Save from the first write of a rejected push that has one, because the server may refuse the message. It
