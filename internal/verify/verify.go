@@ -61,7 +61,7 @@ func (keys Keys) signer(repo *gitstore.Repository, commit string) (string, error
 		edit, signer := strings.Contains(c.Message, "\nHoldfast-Write: "), keys.find(c)
 		switch {
 		case signer == "" && edit:
-			return "", fmt.Errorf("no trusted key has signed the live edit %s; set spec.commit.signingKey of the GitProvider, trust its key, and push a signed commit", commit)
+			return "", fmt.Errorf("no trusted key has signed the live edit %s; set spec.commit.signingKey of each GitProvider that writes this branch, trust its key, and push a signed commit", commit)
 		case c.Signature == "":
 			return "", fmt.Errorf("commit %s is not signed; review it, and push a signed commit on top", commit)
 		case signer == "":
