@@ -102,7 +102,7 @@ test-e2e: ## The kinds, the stories and the facts against the real kube-apiserve
 	@test -n "$$LABEL" || { echo '== the parts of the world'; $(GO) -C test test $(race) -short -count=1 ./cluster; }
 	@test -n "$$LABEL" || { echo '== the kinds, the samples and kubectl'; $(GO) -C test test $(race) -count=1 -timeout 15m ./api; }
 	@echo '== stories, and facts about the real controllers; each of three processes has a world of its own'
-	@$(GO) -C test tool ginkgo run $(race) --procs=3 --timeout=75m --label-filter="$${LABEL:-!soak}" --silence-skips --succinct --no-color ./e2e
+	@gitea=$$(hack/gitea.sh) && PATH="$$PATH$${gitea:+:$$gitea}" $(GO) -C test tool ginkgo run $(race) --procs=3 --timeout=75m --label-filter="$${LABEL:-!soak}" --silence-skips --succinct --no-color ./e2e
 
 .PHONY: test-node
 test-node: ## Stories with real pods on a real node; without root and containerd they are skipped, and say what is missing

@@ -34,8 +34,8 @@ if [ ! -s "$HOLDFAST_SKIPPED" ]; then
 fi
 echo '== skipped (as root, make test INSTALL=1 installs the packages):'
 sort -u "$HOLDFAST_SKIPPED" | sed 's/^/   /'
-# No package gives a checkout its history.
-if [ "${INSTALL:-}" = 1 ] && grep -qv 'this checkout lacks the commit' "$HOLDFAST_SKIPPED"; then
+# No package of Debian gives a checkout its history, or has Gitea. With micromamba, hack/gitea.sh installs it or fails.
+if [ "${INSTALL:-}" = 1 ] && grep -qv -e 'this checkout lacks the commit' -e 'gitea is not on PATH' "$HOLDFAST_SKIPPED"; then
   echo 'with INSTALL=1, nothing may be skipped' >&2
   exit 1
 fi

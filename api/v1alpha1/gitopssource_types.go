@@ -36,7 +36,7 @@ type GitOpsSourceSpec struct {
 type GitSource struct {
 	// URL of the repository, without a password. If it is set, nothing is applied from another repository.
 	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:Pattern=`^(https?://|ssh://([^/:@]+@)?)[^@]+$`
+	// +kubebuilder:validation:Pattern=`^(https?://|ssh://([^/:@]+@)?|[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:)[^@]+$`
 	// +optional
 	URL string `json:"url,omitempty"`
 

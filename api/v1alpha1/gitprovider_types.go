@@ -6,14 +6,20 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 type GitProviderSpec struct {
 	// URL of the repository, https, http or ssh, without a password in it.
 	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:XValidation:rule="self.matches('^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$')",message="url must be https://host/path or ssh://user@host/path without password, query or fragment; put credentials into secretRef"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$|^[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:[^ ?#@]+$')",message="url must be https://host/path, ssh://user@host/path or user@host:path without password, query or fragment; put credentials into secretRef"
 	URL string `json:"url"`
 
 	// SecretRef names a Secret in this namespace with the credentials: keys username and password, or bearerToken. Over SSH:
-	// identity and known_hosts, and password if identity is encrypted. Flux uses the same keys. Without it, gitmirror uses the
+	// identity and known_hosts, and password if identity is encrypted. The keys of a GitHub App work as in Flux and
+	// Argo CD. Without it, gitmirror uses the
 	// repository anonymously.
 	// +optional
 	SecretRef *LocalReference `json:"secretRef,omitempty"`
+
+	// NoticeSecretRef names a Secret in this namespace whose key token is the secret of the host's push webhook. Without it,
+	// gitmirror takes no such webhook for this repository.
+	// +optional
+	NoticeSecretRef *LocalReference `json:"noticeSecretRef,omitempty"`
 
 	// AllowedBranches are the branches that GitTargets may write: names, or globs such as release/*. A * does not match
 	// a slash. Default: main.

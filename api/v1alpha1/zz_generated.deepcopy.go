@@ -660,6 +660,11 @@ func (in *GitProviderSpec) DeepCopyInto(out *GitProviderSpec) {
 		*out = new(LocalReference)
 		**out = **in
 	}
+	if in.NoticeSecretRef != nil {
+		in, out := &in.NoticeSecretRef, &out.NoticeSecretRef
+		*out = new(LocalReference)
+		**out = **in
+	}
 	if in.AllowedBranches != nil {
 		in, out := &in.AllowedBranches, &out.AllowedBranches
 		*out = make([]string, len(*in))

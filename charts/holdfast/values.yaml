@@ -119,6 +119,10 @@ gitmirror:
   logLevel: INFO
   # -- How often to check each branch for new commits.
   pollInterval: 10s
+  # -- Least time between two pushes to a branch. A single edit is pushed at once.
+  pushInterval: 10s
+  # -- Receive the push webhooks of Git hosts, at the Service `holdfast-notices`. Expose it with an Ingress or Gateway of yours.
+  notices: false
   reads:
     # -- ClusterRole that lets gitmirror read the mirrored objects. `view` does not include Secrets. If it is
     # empty, bind a role yourself.
@@ -156,6 +160,7 @@ gitmirror:
       annotations: {}
   data:
     # -- Maximum size of the local copies of the repositories. They are a cache: gitmirror can fetch them again.
+    # One fetch may take half of it.
     size: 2Gi
     # -- Keep the copies on a persistent volume, so that gitmirror fetches less after a restart. Edits that cannot be
     # pushed, for example during an outage of Git, then keep their authors also if the pod is replaced.
@@ -173,10 +178,10 @@ gitmirror:
   extraVolumes: []
   # -- Mounts of these volumes.
   extraVolumeMounts: []
-  # -- Resources of the pod.
+  # -- Resources of the pod. Up to 768 MiB of the limit are for two builds at once, and gitmirror tries to keep to the rest.
   resources:
     requests: {cpu: 50m, memory: 128Mi}
-    limits: {cpu: "2", memory: 1Gi}
+    limits: {cpu: "2", memory: 1536Mi}
   # -- Annotations of the ServiceAccount.
   serviceAccountAnnotations: {}
   # -- Annotations of the Deployment.
@@ -258,7 +263,7 @@ networkPolicy:
     # -- Addresses of Git hosts, and of proxies to them, as a list of NetworkPolicyPeers. Default: all.
     peers: []
     # -- Ports of the Git hosts.
-    ports: [443, 80]
+    ports: [443, 80, 22]
 
 uninstall:
   # -- When the chart is uninstalled, first run a Job that hands back everything that is held with `holdfast release`.

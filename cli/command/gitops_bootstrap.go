@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -82,11 +81,11 @@ func (g *gitops) bootstrap(cmd *cobra.Command, s *session, url string, f bootstr
 	if err != nil {
 		return err
 	}
-	if s.source.UID != "" && s.source.Spec.Source.URL != fullURL(url) && !cmd.Flags().Changed("name") {
+	if s.source.UID != "" && s.source.Spec.Source.URL != url && !cmd.Flags().Changed("name") {
 		return fmt.Errorf("the source %s exists with another URL; give --name, a new one or this one", f.name)
 	}
 	request := pull.Request{First: s.source.Status.AppliedCommit == ""}
-	f.fill(s.source, fullURL(url), secrets, cmd.Flags())
+	f.fill(s.source, url, secrets, cmd.Flags())
 	if err := s.Bootstrap(s.ctx, s.source, secrets); err != nil {
 		return err
 	}
@@ -102,11 +101,6 @@ func (g *gitops) bootstrap(cmd *cobra.Command, s *session, url string, f bootstr
 	return errors.Join(err, s.installTimer(f.timer)) // also after a failure, so that a corrected commit needs no person
 }
 
-var shortURL = regexp.MustCompile(`^([\w.-]+@[\w.-]+):/?([^/].*)$`)
-
-// fullURL returns git@host:path as a URL, and other text as it is.
-func fullURL(text string) string { return shortURL.ReplaceAllString(text, "ssh://$1/$2") }
-
 func (f bootstrapFlags) secrets() (pull.Secrets, error) {
 	given := pull.Secrets{Credential: map[string][]byte{}, TrustedKeys: map[string][]byte{}}
 	var failed error
@@ -120,8 +114,8 @@ func (f bootstrapFlags) secrets() (pull.Secrets, error) {
 			given.Credential[key] = read(*file)
 		}
 	}
-	if password, has := given.Credential["password"]; has {
-		given.Credential["username"], given.Credential["password"] = []byte(f.username), bytes.TrimRight(password, "\n")
+	if _, has := given.Credential["password"]; has {
+		given.Credential["username"] = []byte(f.username)
 	}
 	for i, file := range f.trusted {
 		given.TrustedKeys[fmt.Sprint("keys-", i+1)] = read(file)

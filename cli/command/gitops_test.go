@@ -32,15 +32,3 @@ func TestValidateNeedsNoClusterAndNamesTheFile(t *testing.T) {
 		}
 	}
 }
-
-func TestBootstrapTakesTheShortFormOfAURL(t *testing.T) {
-	for text, want := range map[string]string{
-		"git@github.com:example/fleet.git": "ssh://git@github.com/example/fleet.git",
-		"ssh://git@git.example:2222/a":     "ssh://git@git.example:2222/a",
-		"https://git.example/a":            "https://git.example/a",
-	} {
-		if got := fullURL(text); got != want {
-			t.Errorf("%s becomes %s", text, got)
-		}
-	}
-}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"path"
 	"strings"
 	"time"
@@ -29,8 +28,7 @@ func openRemote(ctx context.Context, source v1alpha1.GitSource, credentials gits
 	if err != nil {
 		return nil, err
 	}
-	at, _ := url.Parse(source.URL) // Open has parsed it
-	r, branch := &remote{Repository: repo, host: at.Host}, strings.TrimPrefix(source.Ref, "refs/heads/")
+	r, branch := &remote{Repository: repo, host: repo.Host()}, strings.TrimPrefix(source.Ref, "refs/heads/")
 	if branch == "HEAD" {
 		branch = ""
 	}

@@ -11,6 +11,9 @@ spec:
   # Over SSH, it has the keys identity and known_hosts (docs/git.md).
   secretRef:
     name: fleet-git
+  # To take the host's push webhooks, name a Secret with their secret in token (docs/git.md).
+  #noticeSecretRef:
+  #  name: fleet-webhook
   # The branches that GitTargets may write. A * matches everything except a slash. Default: main.
   allowedBranches:
     - main

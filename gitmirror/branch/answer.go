@@ -14,7 +14,7 @@ func (s State) synced(e Synced) State {
 	if e.Err != nil {
 		return s.fail(e.Now, syncing, e.Err)
 	}
-	s.nextPoll, s.covered = e.Now.Add(s.config.Poll), s.newestAtStart
+	s.nextPoll, s.covered = s.pollAfter(e.Now), s.newestAtStart
 	s.judged = e.Tip
 	s.endRefusals(e.Replanned)
 	ours := false
@@ -124,8 +124,8 @@ func (s State) pushed(e Pushed) State {
 	s.doing = idle
 	switch {
 	case e.Err == nil:
-		s.movedAt = e.Now
-		s.nextPoll, s.covered = e.Now.Add(s.config.Poll), s.newestAtStart
+		s.movedAt, s.pushedAt = e.Now, e.Now
+		s.nextPoll, s.covered = s.pollAfter(e.Now), s.newestAtStart
 		s.tip, s.tipOurs = s.sent[len(s.sent)-1], true
 		s.base.commit = s.tip
 		for _, w := range slices.Clone(s.writes) {

@@ -16,12 +16,14 @@ import (
 // BenchmarkManyEdits compares gitmirror with the git command. Run it with -benchtime 1x: each run makes 1,000 commits by 20 users and
 // pushes them, or one commit with 5,000 new files.
 func BenchmarkManyEdits(b *testing.B) {
-	for _, n := range []int{1000, 10_000} {
-		files := map[string]string{}
-		for i := range n {
-			files[fmt.Sprintf("apps/app-%d.yaml", i)] = manifestOf(fmt.Sprint("app-", i), "0")
+	for _, size := range []struct{ files, together int }{{1000, 1000}, {10_000, 10_000}, {1000, 100}, {10_000, 100}} {
+		files, folders := map[string]string{}, size.files/size.together
+		path := func(i int) string { return fmt.Sprintf("apps/%d/app-%d.yaml", i%folders, i) }
+		for i := range size.files {
+			files[path(i)] = manifestOf(fmt.Sprint("app-", i), "0")
 		}
-		b.Run(fmt.Sprintf("of 1000 in %d files by gitmirror", n), func(b *testing.B) {
+		n := fmt.Sprintf("%d folders of %d", folders, size.together)
+		b.Run(fmt.Sprintf("of 1000 in %s files by gitmirror", n), func(b *testing.B) {
 			w := startReal(b, files)
 			for round := range b.N {
 				for i := range 1000 {
@@ -30,14 +32,14 @@ func BenchmarkManyEdits(b *testing.B) {
 				pushed(w)
 			}
 		})
-		b.Run(fmt.Sprintf("of 1000 in %d files by git", n), func(b *testing.B) {
+		b.Run(fmt.Sprintf("of 1000 in %s files by git", n), func(b *testing.B) {
 			w := startReal(b, files)
 			dir := w.server.Clone()
 			b.ResetTimer()
 			for round := range b.N {
 				for i := range 1000 {
 					name := fmt.Sprint("app-", i)
-					writeFile(b, filepath.Join(dir, "apps", name+".yaml"), manifestOf(name, fmt.Sprint(round+1)))
+					writeFile(b, filepath.Join(dir, path(i)), manifestOf(name, fmt.Sprint(round+1)))
 					w.server.In(dir, "commit", "-qam", "update "+name)
 				}
 				w.server.In(dir, "-c", "http.postBuffer=1000000000", "push", "-q")

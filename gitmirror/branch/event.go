@@ -58,6 +58,12 @@ type Repointed struct{ Now time.Time }
 // PushWanted: an apply waits for the edits in hand. All commit windows close.
 type PushWanted struct{ Now time.Time }
 
+// Noticed: the branch may have moved. FromHost is true for a webhook of the host, and false for what an applier has seen.
+type Noticed struct {
+	Now      time.Time
+	FromHost bool
+}
+
 // Stopped: no more edits come. All commit windows close.
 type Stopped struct{ Now time.Time }
 
@@ -108,6 +114,7 @@ func (TargetSet) event()     {}
 func (TargetRemoved) event() {}
 func (Repointed) event()     {}
 func (PushWanted) event()    {}
+func (Noticed) event()       {}
 func (Stopped) event()       {}
 func (Synced) event()        {}
 func (Committed) event()     {}

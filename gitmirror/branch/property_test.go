@@ -248,7 +248,8 @@ func (m *model) push(e Push) {
 }
 
 func everyEditArrivesOnce(t *rapid.T) {
-	m := &model{t: t, state: NewState(Config{Prefix: "w", Poll: 10 * time.Second}), now: dawn, local: map[string]modelCommit{}, ended: map[string]Saved{}}
+	pace := rapid.SampledFrom([]time.Duration{0, 10 * time.Second}).Draw(t, "pace")
+	m := &model{t: t, state: NewState(Config{Prefix: "w", Poll: 10 * time.Second, Pace: pace}), now: dawn, local: map[string]modelCommit{}, ended: map[string]Saved{}}
 	if rapid.Bool().Draw(t, "not empty") {
 		m.foreign()
 	}

@@ -12,7 +12,7 @@ func (w *Worker) Run(ctx context.Context) error {
 	journal, newest, err := openJournal(w.opts.Journal)
 	w.warn(err)
 	defer journal.close()
-	state := NewState(Config{Prefix: w.opts.Prefix, Poll: w.opts.Poll, Edits: newest})
+	state := NewState(Config{Prefix: w.opts.Prefix, Poll: w.opts.Poll, Pace: w.opts.Pace, Edits: newest})
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	answers := make(chan Event, 1)

@@ -144,6 +144,7 @@ const (
 type Config struct {
 	Prefix string        // as in Options
 	Poll   time.Duration // as in Options
+	Pace   time.Duration // as in Options
 	Edits  uint64        // number of the newest edit in the journal
 }
 
@@ -177,6 +178,7 @@ type State struct {
 	oneAuthor  bool // a push was rejected and none has succeeded since, so each push has the commits of one author only
 	syncDue    bool
 	nextPoll   time.Time
+	pacing
 	batchAt    time.Time // when the first of the writes that wait may be planned; zero if none waits for a time
 	movedAt    time.Time
 	stopping   bool

@@ -70,6 +70,9 @@ func Step(s State, e Event) (State, []Effect) {
 	case PushWanted:
 		now, s.pushWanted = e.Now, true
 		s = s.closeWindows(now, func(commitWindow) bool { return true })
+	case Noticed:
+		now = e.Now
+		s = s.noticed(e)
 	case Stopped:
 		now = e.Now
 		s.stopping = true
@@ -99,9 +102,12 @@ func (s State) next(now time.Time) (State, []Effect) {
 		return s, nil
 	}
 	var batch []Write
-	batch, s.batchAt = s.batch(now)
+	if s.batchAt = s.pacedUntil(now); s.batchAt.IsZero() {
+		batch, s.batchAt = s.batch(now)
+	}
 	if s.syncDue || !s.tipKnown && (len(batch) > 0 || !s.stopping) || !s.stopping && !now.Before(s.nextPoll) {
 		s.doing, s.syncDue, s.newestAtStart = syncing, false, s.newest
+		s.syncedAt, s.news = now, false
 		return s, []Effect{s.sync()}
 	}
 	if len(batch) > 0 {
@@ -179,7 +185,7 @@ func (s State) batchOf(now time.Time, rejected bool) (out []Write, next time.Tim
 		if w.unsaid != "" {
 			write.Message, write.Empty = "", false
 		}
-		if out = append(out, write); len(out) == maxBatch {
+		if out = append(out, write); len(out) == s.batchSize() {
 			break
 		}
 	}

@@ -159,6 +159,11 @@ func (p *player) event(verb string, plain []string, args map[string]string) (Eve
 		d, err := time.ParseDuration(plain[0])
 		p.now = p.now.Add(d)
 		return Ticked{Now: p.now}, err
+	case "pace":
+		p.state.config.Pace, err = time.ParseDuration(plain[0])
+		return Ticked{Now: p.now}, err
+	case "notice":
+		return Noticed{Now: p.now, FromHost: plain[0] == "host"}, nil
 	case "repoint":
 		return Repointed{Now: p.now}, nil
 	case "push-now":

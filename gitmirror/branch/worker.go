@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
@@ -32,6 +33,8 @@ type Options struct {
 	History *History
 	// Poll is how long after the last sync or push the worker fetches again. Default 10s.
 	Poll time.Duration
+	// Pace is the least time from one push to the next, unless a save, an apply or a stop waits for it. Default: none.
+	Pace time.Duration
 	// MaxBytes bounds the edits kept; above it Submit waits. Default 64 MiB.
 	MaxBytes int64
 	// Drain bounds how long Run goes on pushing what it has after its context ended. Default 20s.
@@ -204,6 +207,15 @@ func (w *Worker) Push() {
 	defer w.mu.Unlock()
 	if w.snapshot.Collecting || w.snapshot.Busy && !w.snapshot.PushWanted {
 		w.post(PushWanted{Now: w.now()})
+	}
+}
+
+// Notice causes a fetch. Calls that come faster than the worker reads them count as one.
+func (w *Worker) Notice(fromHost bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !slices.ContainsFunc(w.inbox, func(e Event) bool { n, is := e.(Noticed); return is && n.FromHost == fromHost }) {
+		w.post(Noticed{Now: w.now(), FromHost: fromHost})
 	}
 }
 

@@ -1,9 +1,9 @@
 package controller
 
 import (
+	"bytes"
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,17 +11,23 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // probes is how many servers are asked at the same time, so that a server that does not answer delays no other
 // GitProvider.
 const probes = 16
+
+// firstRetry is when a server is asked again after its first refusal.
+const firstRetry = 2 * time.Second
 
 // recheck is how often to check again what no event of the cluster reports.
 const recheck = time.Minute
@@ -50,6 +56,9 @@ func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	res, err := again(writeStatus(ctx, r.Client, "GitProvider", &p, p.Status, next))
 	if err == nil && res.IsZero() {
 		res.RequeueAfter = recheck
+		if ready := status.Get(next.Conditions, v1alpha1.ConditionReady); !found.None() { // each wait doubles the time since the first failure
+			res.RequeueAfter = min(max(r.Clock.Since(ready.LastTransitionTime.Time), firstRetry), recheck)
+		}
 	}
 	return res, err
 }
@@ -92,7 +101,7 @@ func Credentials(ctx context.Context, secrets client.Reader, p *v1alpha1.GitProv
 		return gitstore.Credentials{}, fmt.Errorf("read Secret %q: %w", name, err)
 	}
 	creds := gitstore.CredentialsIn(s.Data)
-	found := creds.Password != "" || creds.BearerToken != "" || creds.Authorities != ""
+	found := creds.Password != "" || creds.BearerToken != "" || creds.Authorities != "" || creds.App.PrivateKey != ""
 	if overSSH(p) {
 		found = creds.Identity != "" && creds.KnownHosts != ""
 	}
@@ -100,6 +109,19 @@ func Credentials(ctx context.Context, secrets client.Reader, p *v1alpha1.GitProv
 		return gitstore.Credentials{}, fmt.Errorf("Secret %q of spec.secretRef holds no credentials for spec.url; give it keys %s", name, keysOf(p)) //nolint:staticcheck // begins with a kind's name
 	}
 	return creds, nil
+}
+
+// NoticeToken reads the secret of a provider's push webhook. It returns nil if there is none.
+func NoticeToken(ctx context.Context, providers, secrets client.Reader, name types.NamespacedName) ([]byte, error) {
+	p, err := get(ctx, providers, name.Namespace, name.Name, &v1alpha1.GitProvider{})
+	if p == nil || p.Spec.NoticeSecretRef == nil {
+		return nil, err
+	}
+	s, err := get(ctx, secrets, p.Namespace, p.Spec.NoticeSecretRef.Name, &corev1.Secret{})
+	if s == nil {
+		return nil, err
+	}
+	return bytes.TrimRight(s.Data["token"], "\r\n"), nil
 }
 
 // Signer returns a signer with the SSH key in a Secret.
@@ -119,7 +141,7 @@ func Signer(ctx context.Context, secrets client.Reader, name types.NamespacedNam
 	return signer, nil
 }
 
-func overSSH(p *v1alpha1.GitProvider) bool { return strings.HasPrefix(p.Spec.URL, "ssh:") }
+func overSSH(p *v1alpha1.GitProvider) bool { return gitstore.OverSSH(p.Spec.URL) }
 
 // keysOf returns which keys the Secret of a GitProvider must have.
 func keysOf(p *v1alpha1.GitProvider) string {
@@ -131,6 +153,8 @@ func keysOf(p *v1alpha1.GitProvider) string {
 
 // SetupWithManager registers the reconciler.
 func (r *GitProviderReconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return ctrl.NewControllerManagedBy(mgr).Named("gitprovider").For(&v1alpha1.GitProvider{}).
+	// A new status must cause no probe: an answer of the server can differ each time.
+	byUsers := predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, predicate.LabelChangedPredicate{})
+	return ctrl.NewControllerManagedBy(mgr).Named("gitprovider").For(&v1alpha1.GitProvider{}, builder.WithPredicates(byUsers)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: probes}).Complete(r)
 }

@@ -361,7 +361,7 @@ func TestARepositorysFaultIsSaidInTheProvidersWords(t *testing.T) {
 	}
 }
 
-func TestAProviderIsAskedAgainAfterAMinuteAndItsCredentialsStayAccepted(t *testing.T) {
+func TestAProviderIsAskedAgainAndItsCredentialsStayAccepted(t *testing.T) {
 	p := &v1alpha1.GitProvider{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: v1alpha1.GitProviderSpec{URL: "https://git.example/shop"}}
 	c := holding(t, p)
 	answer, accepted := gitstore.ErrUnreachable, ""
@@ -375,7 +375,8 @@ func TestAProviderIsAskedAgainAfterAMinuteAndItsCredentialsStayAccepted(t *testi
 		return "main", nil
 	}}
 	for _, want := range []bool{false, true, false} {
-		if res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil || res.RequeueAfter != time.Minute {
+		after := map[bool]time.Duration{false: 2 * time.Second, true: time.Minute}[want]
+		if res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil || res.RequeueAfter != after {
 			t.Errorf("%+v, %v", res, err)
 		}
 		got := &v1alpha1.GitProvider{}
@@ -396,6 +397,13 @@ func TestAProviderIsAskedAgainAfterAMinuteAndItsCredentialsStayAccepted(t *testi
 		}
 		if answer = nil; want {
 			answer = gitstore.ErrAuthentication
+		}
+	}
+	answer = gitstore.ErrAuthentication
+	for failed, after := range map[time.Duration]time.Duration{8 * time.Second: 8 * time.Second, time.Hour: time.Minute} {
+		r.Clock = testclock.NewFakePassiveClock(noon.Add(failed))
+		if res, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil || res.RequeueAfter != after {
+			t.Errorf("%s after the first failure: %+v, %v", failed, res, err)
 		}
 	}
 }

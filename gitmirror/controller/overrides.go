@@ -19,8 +19,8 @@ import (
 )
 
 // +kubebuilder:rbac:groups=kustomize.toolkit.fluxcd.io,resources=kustomizations,verbs=get
-// +kubebuilder:rbac:groups=source.toolkit.fluxcd.io,resources=gitrepositories,verbs=get
-// +kubebuilder:rbac:groups=argoproj.io,resources=applications,verbs=get
+// +kubebuilder:rbac:groups=source.toolkit.fluxcd.io,resources=gitrepositories,verbs=get;list;watch
+// +kubebuilder:rbac:groups=argoproj.io,resources=applications,verbs=get;list;watch
 
 // readAs adds to a target how the trigger's applier reads the folder, and what it changes on the documents.
 func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mirror.Target) error {
@@ -32,6 +32,7 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 		if err != nil || a == nil || a.Spec.Source == nil {
 			return err
 		}
+		target.Fetcher = mirror.Fetcher{Resource: mirror.Applications, NamespacedName: ref}
 		r.ClientSide = a.Spec.SyncPolicy == nil || !slices.Contains(a.Spec.SyncPolicy.SyncOptions, "ServerSideApply=true")
 		target.Closed, r.Guard = closed(a), pruneGuard(a, t.Reported().Operation)
 		if n := len(a.Status.History); n > 0 && t.Reported().Operation == nil && !target.Unheld {
@@ -51,6 +52,7 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 		if err := c.Get(ctx, types.NamespacedName(t.Reported().Source.GitRepository), &source); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read its GitRepository: %w", err)
 		}
+		target.Fetcher = mirror.Fetcher{Resource: mirror.GitRepositories, NamespacedName: types.NamespacedName(t.Reported().Source.GitRepository)}
 		r.SetFlux(k.Spec, source.Spec)
 		if target.Closed = true; k.Spec.ServiceAccountName != "" {
 			target.ApplierAccount = k.Namespace + "/" + k.Spec.ServiceAccountName

@@ -77,6 +77,7 @@ func (m *Mirror) branch(key branchKey, url string) (*owned, error) {
 		History:    m.history,
 		Branch:     key.branch,
 		Poll:       m.opts.Poll,
+		Pace:       m.opts.Pace,
 		Signer: func(ctx context.Context, secret string) (gitstore.Signer, error) {
 			return m.opts.Signer(ctx, types.NamespacedName{Namespace: key.provider.Namespace, Name: secret})
 		},
@@ -130,7 +131,8 @@ func (m *Mirror) repository(key repoKey) (*gitstore.Repository, error) {
 		return repo, nil
 	}
 	repo, err := gitstore.Open(m.dataPath("", key.provider.String()), key.url, gitstore.Options{
-		Credentials: func(ctx context.Context) (gitstore.Credentials, error) { return m.opts.Credentials(ctx, key.provider) },
+		MaxFetchBytes: m.opts.MaxFetchBytes,
+		Credentials:   func(ctx context.Context) (gitstore.Credentials, error) { return m.opts.Credentials(ctx, key.provider) },
 	})
 	if err != nil {
 		return nil, fmt.Errorf("open the repository of GitProvider %s: %w", key.provider, err)

@@ -38,6 +38,9 @@ type Options struct {
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
 
+	Pace          time.Duration // the least time between two pushes of a branch; may be 0
+	MaxFetchBytes int64         // 0: the default of gitstore
+
 	// Admission names authors that Facts does not. It may be nil.
 	Admission *admission.Receiver
 

@@ -38,6 +38,9 @@ type running struct {
 	reported uint64                           // newest refusal that was reported; only tell uses it
 	rejected branch.Author                    // author of the newest rejected commits that were reported; only tell uses it
 
+	fetcher  Fetcher            // that follow was called with last; under the mirror's lock
+	unfollow context.CancelFunc // ends its subscription; may be nil
+
 	substitutes *substitutes
 	writers     writers
 	unproven    atomic.Int64 // see maxUnproven
@@ -103,6 +106,7 @@ func (r *running) set(t Target) {
 	t.Resources = r.versions.choose(t.Resources)
 	r.target.Store(&t)
 	r.writers.setList(t.Editors.Listed)
+	r.follow(t.Fetcher)
 	wanted := map[Resource]bool{}
 	for _, res := range t.Resources {
 		res = res.watched()

@@ -50,6 +50,8 @@ type Target struct {
 	// ApplierAccount is the service account that it impersonates, as namespace/name; or "".
 	ApplierAccount string
 
+	Fetcher Fetcher // of the applier; zero if it is not known
+
 	Editors capture.Editors // its LeftOut counts only when the target starts
 
 	Ignored []capture.Ignored   // fields whose changes are no edits, because the applier ignores them

@@ -48,6 +48,7 @@ var Holdfast = Rules{
 		"gitmirror/branch/collect.go",
 		"gitmirror/branch/event.go",
 		"gitmirror/branch/message.go",
+		"gitmirror/branch/pace.go",
 		"gitmirror/branch/refuse.go",
 		"gitmirror/branch/save.go",
 		"gitmirror/branch/snapshot.go",

@@ -12,5 +12,5 @@
 //     other hosts are not followed, answers are bounded, and no error text carries a credential.
 //
 // The store on disk is a cache of the remote. It may be deleted while the process is stopped. The branch worker then
-// makes commits that were not pushed again.
+// makes commits that were not pushed again. While the process runs, a store that has gathered too much is fetched anew.
 package gitstore

@@ -5,8 +5,10 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
+	"github.com/go-git/go-git/v5/plumbing/format/pktline"
 	"github.com/go-git/go-git/v5/plumbing/transport"
 )
 
@@ -35,6 +37,17 @@ type RejectedError struct {
 	// Text is the server's own words, bounded and without control characters.
 	Text string
 }
+
+// Protected reports whether the words of a host say that the branch takes no direct push.
+func Protected(text string) bool {
+	return protectedBranch.MatchString(text) && !otherRule.MatchString(text)
+}
+
+// GitHub names a protected branch also when it only wants a signature.
+var (
+	protectedBranch = regexp.MustCompile(`(?i)protected branch|branch \S+ is protected|through (a )?pull request|TF402455|permission denied to update branch`)
+	otherRule       = regexp.MustCompile(`(?i)signature`)
+)
 
 func (e *RejectedError) Error() string {
 	return fmt.Sprintf("the server rejected the push; allow this account to push the branch: %s", e.Text)
@@ -97,6 +110,19 @@ func classify(err error, c Credentials) error {
 	return out
 }
 
+// unlisted returns why a server that was reached has listed no refs, if err shows that; else nil.
+func unlisted(err error, overSSH, pushing bool) error {
+	switch {
+	case strings.Contains(err.Error(), "no space after hash"):
+		return errors.New("the repository uses SHA-256 for its objects, and Holdfast reads only SHA-1, as Flux and Argo CD do")
+	case !overSSH || !errors.Is(err, pktline.ErrInvalidPktLen): // Gitea answers a refusal in words, which go-git drops
+		return nil
+	case pushing:
+		return &remoteError{kind: ErrAuthentication, text: "it accepts the key, and refuses a push; a deploy key needs write access"}
+	}
+	return &remoteError{kind: ErrRepositoryNotFound}
+}
+
 // maxText bounds in bytes what is repeated of a server's words.
 const maxText = 512
 
@@ -120,7 +146,7 @@ func clean(text string, c Credentials) string {
 // spellings returns every form in which c can appear in a text.
 func (c Credentials) spellings() []string {
 	var all []string
-	for _, s := range []string{c.Password, c.BearerToken, c.Identity} {
+	for _, s := range []string{c.Password, c.BearerToken, c.Identity, c.App.PrivateKey} {
 		if s != "" {
 			all = append(all, s)
 		}

@@ -83,7 +83,12 @@ func (r *Repository) readObject(kind plumbing.ObjectType, hash plumbing.Hash, ma
 	if object, ok := r.cached.Get(hash); ok && object.Type() == kind && object.Size() <= maxBytes {
 		return contentOf(object) // the store would open the object's file first, twice
 	}
-	size, err := r.store.EncodedObjectSize(hash)
+	store := r.store
+	size, err := store.EncodedObjectSize(hash)
+	if errors.Is(err, plumbing.ErrObjectNotFound) && r.retired != nil {
+		store = r.retired
+		size, err = store.EncodedObjectSize(hash)
+	}
 	if errors.Is(err, plumbing.ErrObjectNotFound) && kind == plumbing.BlobObject { // a fetch leaves out large files
 		return nil, fmt.Errorf("%s %s is not in the store: %w", kind, hash, ErrTooLarge)
 	}
@@ -93,7 +98,7 @@ func (r *Repository) readObject(kind plumbing.ObjectType, hash plumbing.Hash, ma
 	if size > maxBytes {
 		return nil, fmt.Errorf("%s %s has %d bytes, more than %d: %w", kind, hash, size, maxBytes, ErrTooLarge)
 	}
-	object, err := r.store.EncodedObject(kind, hash)
+	object, err := store.EncodedObject(kind, hash)
 	if err != nil {
 		return nil, fmt.Errorf("read %s %s: %w", kind, hash, err)
 	}

@@ -24,6 +24,8 @@ func (r *Repository) Push(ctx context.Context, branch, old string, commits []Com
 	if err := chained(old, commits); err != nil {
 		return fmt.Errorf("push %s: %w", refName(branch), err)
 	}
+	r.exchanging.RLock()
+	defer r.exchanging.RUnlock()
 	last := commits[len(commits)-1].Hash
 	said := r.send(ctx, branch, old, last, commits)
 	tip, err := r.Tip(ctx, branch)
@@ -37,6 +39,9 @@ func (r *Repository) Push(ctx context.Context, branch, old string, commits []Com
 	}
 	switch {
 	case tip == last:
+		if _, known := r.fetched(branch); !known && old != "" {
+			return nil // the store is new, and lacks the history before these commits
+		}
 		if err := r.recordFetched(branch, plumbing.NewHash(last)); err != nil {
 			return fmt.Errorf("push %s: record the tip: %w", refName(branch), err)
 		}

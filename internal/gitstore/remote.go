@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
@@ -22,7 +23,7 @@ import (
 )
 
 const (
-	// maxPack bounds the bytes of one fetch.
+	// maxPack is the default of Options.MaxFetchBytes.
 	maxPack = 8 << 30
 	// maxObject bounds each file of a repository. A fetch holds whole files in memory, several times, and shares the memory with those of
 	// other teams. Most hosts leave large files out, so that the limit does not matter.
@@ -33,6 +34,11 @@ const (
 	// fetchPattern names the files a fetch writes before its pack is complete.
 	fetchPattern = "fetching-*"
 )
+
+func init() {
+	// Azure DevOps refuses a fetch without multi_ack. go-git reads such answers rightly, because it sends all its haves at once.
+	transport.UnsupportedCapabilities = []capability.Capability{capability.ThinPack}
+}
 
 // Probe checks that the server lets these credentials read the repository and push to it. It returns the branch that HEAD
 // names, or "" if there is none, as in an empty repository.
@@ -92,6 +98,9 @@ func begin[S transport.Session](ctx context.Context, r *Repository, open func(tr
 	ctx, cancel := context.WithTimeout(ctx, r.opts.Timeout)
 	defer cancel()
 	var none S
+	if err := r.pause.check(time.Now()); err != nil {
+		return none, nil, Credentials{}, err
+	}
 	creds, endpoint, err := r.reach(ctx)
 	if err != nil {
 		return none, nil, creds, err
@@ -130,7 +139,8 @@ func begin[S transport.Session](ctx context.Context, r *Repository, open func(tr
 	refs, err := o.session.AdvertisedReferencesContext(ctx)
 	if err != nil {
 		end(o.session)
-		return none, nil, creds, classify(err, creds)
+		_, pushing := any(&none).(*transport.ReceivePackSession)
+		return none, nil, creds, cmp.Or(unlisted(err, OverSSH(r.url), pushing), classify(err, creds))
 	}
 	return o.session, refs, creds, nil
 }
@@ -151,6 +161,13 @@ func (r *Repository) reach(ctx context.Context) (Credentials, *transport.Endpoin
 			return creds, nil, &remoteError{kind: ErrAuthentication, text: "read the credentials: " + clean(err.Error(), creds)}
 		}
 	}
+	if creds.App.PrivateKey != "" {
+		token, err := r.appToken(ctx, creds)
+		if err != nil {
+			return creds, nil, err
+		}
+		creds.Username, creds.Password, creds.BearerToken = "x-access-token", token, ""
+	}
 	endpoint, err := transport.NewEndpoint(r.url)
 	if err != nil {
 		return creds, nil, classify(err, creds)
@@ -165,6 +182,11 @@ func (r *Repository) Fetch(ctx context.Context, branch string) (string, error) {
 		return "", fmt.Errorf("fetch %s: %w", branch, err)
 	}
 	defer end(session)
+	if err := r.renew(time.Now()); err != nil { // only now that the server answers
+		return "", fmt.Errorf("fetch %s: tidy the object store: %w", branch, err)
+	}
+	r.exchanging.RLock()
+	defer r.exchanging.RUnlock()
 	want, ok := adv.References[refName(branch).String()]
 	if !ok {
 		return "", fmt.Errorf("fetch %s: %w", branch, ErrBranchNotFound)
@@ -227,12 +249,13 @@ func (r *Repository) receive(ctx context.Context, session transport.UploadPackSe
 		return classify(err, creds)
 	}
 	defer func() { _ = res.Close() }()
-	n, err := io.Copy(file, io.LimitReader(demux(req.Capabilities, res), maxPack+1))
+	most := cmp.Or(r.opts.MaxFetchBytes, maxPack)
+	n, err := io.Copy(file, io.LimitReader(demux(req.Capabilities, res), most+1))
 	switch {
 	case err != nil:
 		return classify(err, creds)
-	case n > maxPack:
-		return fmt.Errorf("the pack: %w", ErrTooLarge)
+	case n > most:
+		return fmt.Errorf("the branch has more than %d MiB, which is half of the data folder; raise gitmirror.data.size of the chart: %w", most>>20, ErrTooLarge)
 	}
 	if req.Filter == "" {
 		if err := checkSizes(file); err != nil {

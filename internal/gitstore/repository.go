@@ -1,7 +1,6 @@
 package gitstore
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -10,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -22,38 +22,6 @@ import (
 	"github.com/go-git/go-git/v5/storage/filesystem"
 )
 
-// Credentials of a Git server. The zero value is anonymous. Over HTTP, a bearer token is preferred to a password.
-type Credentials struct {
-	Username    string
-	Password    string // over SSH: of Identity, if it is encrypted
-	BearerToken string
-	Identity    string // private key for SSH, PEM
-	KnownHosts  string // host keys for SSH, as in a known_hosts file
-	Authorities string // for HTTPS, PEM, besides those of the machine
-}
-
-// CredentialsIn returns the credentials in the data of a Secret, with the keys of Flux or Argo CD.
-func CredentialsIn(data map[string][]byte) Credentials {
-	return Credentials{
-		Username: string(data["username"]), Password: string(data["password"]), BearerToken: string(data["bearerToken"]),
-		Identity: cmp.Or(string(data["identity"]), string(data["sshPrivateKey"])), KnownHosts: string(data["known_hosts"]),
-		Authorities: string(data["ca.crt"]),
-	}
-}
-
-// auth returns c as go-git wants it for an endpoint; nil is anonymous.
-func (r *Repository) auth(c Credentials, at *transport.Endpoint) (transport.AuthMethod, error) {
-	switch {
-	case at.Protocol == "ssh":
-		return r.sshAuth(c, at)
-	case c.BearerToken != "":
-		return &githttp.TokenAuth{Token: c.BearerToken}, nil
-	case c.Username != "" || c.Password != "":
-		return &githttp.BasicAuth{Username: c.Username, Password: c.Password}, nil
-	}
-	return nil, nil
-}
-
 // Options say how to connect to a repository.
 type Options struct {
 	// Credentials is called before every exchange, so that a rotated Secret is used at once. Nil means anonymous.
@@ -64,6 +32,8 @@ type Options struct {
 	FetchTimeout time.Duration
 	// Depth is how many commits the first fetch of a branch brings. Default MaxHistory.
 	Depth int
+	// MaxFetchBytes bounds what one fetch downloads. It needs twice as much disk. Default 8 GiB.
+	MaxFetchBytes int64
 }
 
 // Repository is one remote repository and its objects on disk. It may be used by several goroutines.
@@ -75,10 +45,16 @@ type Repository struct {
 	connecting  sync.Mutex          // guards client and authorities
 	client      transport.Transport // keeps its connections for the next exchange
 	authorities string              // of client
+	app         *installation       // of the GitHub App that was used last; under connecting
+	pause       pause
 
-	mu     sync.Mutex // guards store, which go-git does not
-	store  *filesystem.Storage
-	cached cache.Object // of store
+	exchanging sync.RWMutex // is held for reading by each fetch and push, and for writing by renew
+
+	mu               sync.Mutex // guards store, which go-git does not
+	store            *filesystem.Storage
+	cached           cache.Object        // of store
+	retired          *filesystem.Storage // what renew has replaced, or nil; only for reading
+	renewed, checked time.Time           // when renew has replaced the store, and when it has looked last
 }
 
 // maxObjectCache bounds the decoded objects kept in memory.
@@ -102,16 +78,37 @@ func Open(dataDir, rawURL string, opts Options) (*Repository, error) {
 	if err := tidy(dir); err != nil {
 		return nil, fmt.Errorf("tidy the object store: %w", err)
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("make the object store: %w", err)
-	}
-	cached := cache.NewObjectLRU(maxObjectCache)
+	r := &Repository{url: rawURL, dir: dir, opts: opts, cached: cache.NewObjectLRU(maxObjectCache)}
+	var err error
+	r.store, err = r.openStore(dir)
+	return r, err
+}
+
+// openStore opens the objects in a folder, and makes it if it is missing.
+func (r *Repository) openStore(dir string) (*filesystem.Storage, error) {
 	// Not with ExclusiveAccess: that lists every object anew after each one written.
-	store := filesystem.NewStorage(osfs.New(dir), cached)
-	if err := store.Init(); err != nil {
+	store := filesystem.NewStorage(osfs.New(dir), r.cached)
+	if err := errors.Join(os.MkdirAll(dir, 0o700), store.Init()); err != nil {
 		return nil, fmt.Errorf("make the object store: %w", err)
 	}
-	return &Repository{url: rawURL, dir: dir, opts: opts, store: store, cached: cached}, nil
+	return store, nil
+}
+
+// Host returns the host of the repository, with its port if the URL has one.
+func (r *Repository) Host() string {
+	if short := shortURL.FindStringSubmatch(r.url); short != nil {
+		return short[1]
+	}
+	u, _ := url.Parse(r.url) // Open has parsed it
+	return u.Host
+}
+
+// shortURL is user@host:path, as hosts print it.
+var shortURL = regexp.MustCompile(`^[\w.-]+@([\w.-]+):[^\s?#@]+$`)
+
+// OverSSH reports whether a URL of a repository is one for SSH.
+func OverSSH(rawURL string) bool {
+	return strings.HasPrefix(rawURL, "ssh:") || shortURL.MatchString(rawURL)
 }
 
 // clientFor returns a client that trusts the authorities of c.
@@ -120,10 +117,10 @@ func (r *Repository) clientFor(c Credentials) (transport.Transport, error) {
 	defer r.connecting.Unlock()
 	switch {
 	case r.client != nil && r.authorities == c.Authorities:
-	case strings.HasPrefix(r.url, "ssh:"):
+	case OverSSH(r.url):
 		r.client = gitssh.NewClient(nil)
 	default:
-		over, err := newClient(c.Authorities)
+		over, err := newClient(c.Authorities, &r.pause)
 		if err != nil {
 			return nil, err
 		}
@@ -136,47 +133,15 @@ func (r *Repository) clientFor(c Credentials) (transport.Transport, error) {
 func checkURL(raw string) error {
 	u, err := url.Parse(raw)
 	switch {
+	case shortURL.MatchString(raw):
 	case err != nil:
-		return errors.New("the url does not parse; it must be https://host/path or ssh://user@host/path")
+		return errors.New("the url does not parse; it must be https://host/path, ssh://user@host/path or user@host:path")
 	case u.Scheme != "http" && u.Scheme != "https" && u.Scheme != "ssh", u.Host == "":
 		return errors.New("the url must be https://host/path or ssh://user@host/path")
 	case u.User != nil && (u.Scheme != "ssh" || strings.Contains(u.User.String(), ":")):
 		return errors.New("the url must not carry credentials; put them into the Secret")
 	case u.RawQuery != "" || u.Fragment != "":
 		return errors.New("the url must not have a query or a fragment")
-	}
-	return nil
-}
-
-// What tidy allows to gather before it starts the store anew.
-const (
-	maxPacks     = 64
-	maxFanOutDir = 400 // loose objects in one of the 256 folders; about 100 000 in all
-)
-
-// tidy removes what a killed fetch left in dir, and the whole store when it has gathered more than it should: it is a
-// cache, and go-git has no way to repack it while it is in use.
-func tidy(dir string) error {
-	left, err := filepath.Glob(filepath.Join(dir, fetchPattern))
-	if err != nil {
-		return err
-	}
-	for _, f := range left {
-		if err := os.Remove(f); err != nil {
-			return err
-		}
-	}
-	packs, err := filepath.Glob(filepath.Join(dir, "objects", "pack", "*.pack"))
-	if err != nil {
-		return err
-	}
-	// Hashes are spread evenly, so the size of this folder shows that of all.
-	loose, err := filepath.Glob(filepath.Join(dir, "objects", "00", "*"))
-	if err != nil {
-		return err
-	}
-	if len(packs) > maxPacks || len(loose) > maxFanOutDir {
-		return os.RemoveAll(dir)
 	}
 	return nil
 }

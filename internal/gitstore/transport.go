@@ -21,7 +21,7 @@ const (
 var errRedirect = errors.New("the server redirects to another host, which is not followed; put the final address into the url")
 
 // newClient returns an HTTP client that stays on the host it was sent to and reads bounded answers. It trusts the authorities too, PEM.
-func newClient(authorities string) (*http.Client, error) {
+func newClient(authorities string, p *pause) (*http.Client, error) {
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	if authorities != "" {
 		trusted, err := x509.SystemCertPool()
@@ -36,7 +36,7 @@ func newClient(authorities string) (*http.Client, error) {
 	t.DialContext = (&net.Dialer{Timeout: 10 * time.Second, KeepAlive: 30 * time.Second}).DialContext
 	t.TLSHandshakeTimeout = 10 * time.Second
 	return &http.Client{
-		Transport: bounded{t},
+		Transport: bounded{t, p},
 		CheckRedirect: func(req *http.Request, via []*http.Request) error {
 			if len(via) > 0 && !sameHost(via[0].URL, req.URL) {
 				return errRedirect
@@ -57,8 +57,11 @@ func sameHost(from, to *url.URL) bool {
 	return from.Scheme == "http" && to.Scheme == "https" && from.Port() == "" && to.Port() == ""
 }
 
-// bounded limits how much of an answer that go-git reads whole can be read.
-type bounded struct{ next http.RoundTripper }
+// bounded limits how much of an answer that go-git reads whole can be read. It also notes a Retry-After.
+type bounded struct {
+	next  http.RoundTripper
+	pause *pause
+}
 
 func (b bounded) RoundTrip(req *http.Request) (*http.Response, error) {
 	res, err := b.next.RoundTrip(req)
@@ -68,6 +71,7 @@ func (b bounded) RoundTrip(req *http.Request) (*http.Response, error) {
 	switch {
 	case res.StatusCode >= http.StatusMultipleChoices:
 		res.Body = limit(res.Body, maxErrorBody)
+		b.pause.note(res, time.Now())
 	case strings.HasSuffix(req.URL.Path, "/info/refs"):
 		res.Body = limit(res.Body, maxRefsBody)
 	}

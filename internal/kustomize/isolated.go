@@ -25,6 +25,9 @@ const (
 	atOnce    = 2
 )
 
+// MemoryOfBuilds is how many bytes the processes of one Isolated may need together.
+const MemoryOfBuilds = atOnce * maxMemory
+
 // request is what a process gets on its standard input.
 type request struct {
 	Folder string            `json:"folder"`

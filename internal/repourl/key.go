@@ -4,6 +4,7 @@ import (
 	"net"
 	"net/url"
 	"path"
+	"regexp"
 	"strings"
 )
 
@@ -34,11 +35,22 @@ func Key(raw string) (key string, ok bool) {
 	return host + "/" + repo, true
 }
 
-// Same reports whether a and b name the same repository. It is false if one of them names no repository.
+// Same reports whether a and b name the same repository. It is false if one of them names no repository. A server has
+// other ports for SSH than for HTTP, so the ports count only if both use the same of the two.
 func Same(a, b string) bool {
 	ka, okA := Key(a)
 	kb, okB := Key(b)
+	if overHTTP(a) != overHTTP(b) {
+		ka, kb = withPort.ReplaceAllString(ka, "$1/"), withPort.ReplaceAllString(kb, "$1/")
+	}
 	return okA && okB && ka == kb
+}
+
+var withPort = regexp.MustCompile(`^([^/]+):\d+/`)
+
+func overHTTP(raw string) bool {
+	scheme, _, _ := strings.Cut(strings.ToLower(strings.TrimSpace(raw)), "://")
+	return scheme == "http" || scheme == "https"
 }
 
 // split returns the parts of raw. The port is empty if it is the default port of the scheme.

@@ -24,6 +24,8 @@ func TestSame(t *testing.T) {
 		{"http and https are one", plain, "http://git.example:80/team/app", true},
 		{"user and password mean nothing", plain, "https://bob:secret@git.example/team/app", true},
 		{"ssh and https are one", plain, "ssh://git@git.example:22/team/app.git", true},
+		{"ssh has a port of its own", "https://git.example:3000/team/app", "ssh://git@git.example:2222/team/app.git", true},
+		{"two ports of ssh are two servers", "git@git.example:team/app", "ssh://git@git.example:2222/team/app.git", false},
 		{"the scp form is ssh", plain, "git@git.example:team/app.git", true},
 		{"the scp form needs no user", plain, "git.example:/team/app", true},
 		{"an escaped path is its plain form", plain, "https://git.example/te%61m/app", true},

@@ -29,6 +29,7 @@ status:
 spec:
   url: https://git.example.org/team-a/fleet.git
   secretRef: {name: fleet-git}
+  noticeSecretRef: {name: hook}
   allowedBranches: [main]
   commit: {committer: {name: Holdfast, email: holdfast@example.org}, authors: [{user: a, name: A, email: a@b}], signingKey: {secretRef: {name: key}}}
 status:

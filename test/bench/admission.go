@@ -23,10 +23,10 @@ func (b *bench) admission(ctx context.Context) error {
 		say("admission: turn %d of 4", turn+1)
 		var err error
 		if turn%2 == 0 {
-			err = errors.Join(b.world.StartGitmirrorWithAdmission(ctx), t.AwaitAdmission(ctx))
+			err = errors.Join(b.world.StartGitmirrorWithAdmission(ctx, unpaced), t.AwaitAdmission(ctx))
 		} else {
 			_, err = b.world.Kubectl(ctx, cluster.Admin, "delete", "validatingwebhookconfiguration/holdfast-authors")
-			err = errors.Join(err, b.world.StartGitmirror(ctx))
+			err = errors.Join(err, b.world.StartGitmirror(ctx, unpaced))
 		}
 		if err == nil {
 			err = awaitAuthors(ctx, t)

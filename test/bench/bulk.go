@@ -52,7 +52,7 @@ func (b *bench) bulk(ctx context.Context) error {
 		}
 		us = append(us, user)
 	}
-	if err := errors.Join(b.audit.close(), b.world.StartGitmirror(ctx)); err != nil {
+	if err := errors.Join(b.audit.close(), b.world.StartGitmirror(ctx, unpaced)); err != nil {
 		return err
 	}
 	if err := b.bulkEdits(ctx, us); err != nil {

@@ -22,6 +22,9 @@ const (
 	editTeam  = "bench-edit"
 	editTwin  = "bench-git" // the repository that git pushes to
 
+	// unpaced has each round's edit pushed at once, as a single edit is. The rounds follow one another too closely for that.
+	unpaced = "--push-interval=0"
+
 	// auditPeriod is how long the API server of the world collects audit events before it sends them.
 	auditPeriod = 100 * time.Millisecond
 )
@@ -86,7 +89,7 @@ func (b *bench) mirror(ctx context.Context, team *scene.Team) (*clone, error) {
 	if err := b.audit.close(); err != nil {
 		return nil, err
 	}
-	if err := b.world.StartGitmirror(ctx, "--poll-interval=1s"); err != nil {
+	if err := b.world.StartGitmirror(ctx, "--poll-interval=1s", unpaced); err != nil {
 		return nil, err
 	}
 	team.NoApply = true // and idleTimeout is 0

@@ -21,7 +21,7 @@ import (
 
 // gates compares a plan with kubectl diff, and a gated apply with an ungated one.
 func (b *bench) gates(ctx context.Context) error {
-	if err := errors.Join(b.world.Apply(ctx, scene.HolderAsController), b.audit.close(), b.world.StartHolder(ctx), b.world.StartGitmirror(ctx, "--poll-interval=2s")); err != nil {
+	if err := errors.Join(b.world.Apply(ctx, scene.HolderAsController), b.audit.close(), b.world.StartHolder(ctx), b.world.StartGitmirror(ctx, "--poll-interval=2s", unpaced)); err != nil {
 		return err
 	}
 	teams := make([]*scene.Team, 3) // ungated, gated, and gated with many objects

@@ -27,7 +27,7 @@ type timed func(level string) (time.Duration, error)
 
 // shared measures pushes and edits among Kustomizations that share a source.
 func (b *bench) shared(ctx context.Context) error {
-	if err := errors.Join(b.audit.close(), b.world.StartHolder(ctx), b.world.StartGitmirror(ctx, "--poll-interval=2s")); err != nil {
+	if err := errors.Join(b.audit.close(), b.world.StartHolder(ctx), b.world.StartGitmirror(ctx, "--poll-interval=2s", unpaced)); err != nil {
 		return err
 	}
 	one, err := b.fleet(ctx, "held", 1)

@@ -83,6 +83,7 @@ var others = map[string]any{
 	"runAsUser":                               4711,
 	"flux.flavour":                            "operator",
 	"argocd.flavour":                          "openshift",
+	"gitmirror.pushInterval":                  "99s",
 	"gitmirror.pollInterval":                  "99s",
 	"gitmirror.reads.namespaces":              []any{"team-z"},
 	"gitmirror.authors":                       "admission",

@@ -43,7 +43,7 @@ func editAs(ctx context.Context, t *scene.Team, user string, edits int) error {
 var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, Label("admission"), func() {
 	BeforeAll(func(ctx SpecContext) {
 		ownWorld(ctx, cluster.Options{WithoutAudit: true})
-		Expect(world.StartGitmirrorWithAdmission(ctx)).To(Succeed())
+		Expect(world.StartGitmirrorWithAdmission(ctx, "--push-interval=0")).To(Succeed())
 	}, NodeTimeout(3*time.Minute))
 
 	It("names the author of each kind of write and of a save, as its page says", storyBound, func(ctx SpecContext) {
@@ -122,7 +122,7 @@ var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, L
 		t := admittedTeam(ctx, scene.Options{Name: "authors-down"})
 		Expect(world.StopGitmirror(false)).To(Succeed())
 		kubectl(ctx, cluster.Bob, "-n", t.Name, "label", "configmap/settings", "while=down")
-		Expect(world.StartGitmirrorWithAdmission(ctx)).To(Succeed())
+		Expect(world.StartGitmirrorWithAdmission(ctx, "--push-interval=0")).To(Succeed())
 		seen(ctx, t)
 		Expect(t.AwaitAdmission(ctx)).To(Succeed())
 		tip := head(ctx, t)

@@ -74,13 +74,13 @@ func ownWorld(ctx context.Context, o cluster.Options) {
 	})
 }
 
-// quickPoll lets stories that are not about polling see pushes soon.
-const quickPoll = "--poll-interval=1s"
+// quick lets stories that are not about the pace of polls and pushes see both soon.
+var quick = []string{"--poll-interval=1s", "--push-interval=0"}
 
 // runGitmirror starts gitmirror as most stories want it.
 func runGitmirror(ctx context.Context) {
 	GinkgoHelper()
-	Expect(world.StartGitmirror(ctx, quickPoll)).To(Succeed())
+	Expect(world.StartGitmirror(ctx, quick...)).To(Succeed())
 }
 
 // runDefaultGitmirror runs gitmirror with its default flags for the length of a story. Call it before the story makes its team.
@@ -92,7 +92,7 @@ func runDefaultGitmirror(ctx context.Context) {
 		Expect(world.StartGitmirror(ctx, args...)).To(Succeed())
 	}
 	restart(ctx)
-	DeferCleanup(func(ctx SpecContext) { restart(ctx, quickPoll) }, NodeTimeout(time.Minute))
+	DeferCleanup(func(ctx SpecContext) { restart(ctx, quick...) }, NodeTimeout(time.Minute))
 }
 
 // team creates a team, with short timers unless o sets others. At the end of the story, its branch is not watched any

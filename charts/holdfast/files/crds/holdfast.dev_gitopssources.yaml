@@ -194,7 +194,7 @@ spec:
                     description: URL of the repository, without a password. If it
                       is set, nothing is applied from another repository.
                     maxLength: 2048
-                    pattern: ^(https?://|ssh://([^/:@]+@)?)[^@]+$
+                    pattern: ^(https?://|ssh://([^/:@]+@)?|[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:)[^@]+$
                     type: string
                 type: object
                 x-kubernetes-validations:

@@ -151,10 +151,24 @@ spec:
                     - secretRef
                     type: object
                 type: object
+              noticeSecretRef:
+                description: |-
+                  NoticeSecretRef names a Secret in this namespace whose key token is the secret of the host's push webhook. Without it,
+                  gitmirror takes no such webhook for this repository.
+                properties:
+                  name:
+                    description: Name of the object.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                required:
+                - name
+                type: object
               secretRef:
                 description: |-
                   SecretRef names a Secret in this namespace with the credentials: keys username and password, or bearerToken. Over SSH:
-                  identity and known_hosts, and password if identity is encrypted. Flux uses the same keys. Without it, gitmirror uses the
+                  identity and known_hosts, and password if identity is encrypted. The keys of a GitHub App work as in Flux and
+                  Argo CD. Without it, gitmirror uses the
                   repository anonymously.
                 properties:
                   name:
@@ -171,9 +185,11 @@ spec:
                 maxLength: 2048
                 type: string
                 x-kubernetes-validations:
-                - message: url must be https://host/path or ssh://user@host/path without
-                    password, query or fragment; put credentials into secretRef
-                  rule: self.matches('^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$')
+                - message: url must be https://host/path, ssh://user@host/path or
+                    user@host:path without password, query or fragment; put credentials
+                    into secretRef
+                  rule: self.matches('^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$|^[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:[^
+                    ?#@]+$')
             required:
             - url
             type: object

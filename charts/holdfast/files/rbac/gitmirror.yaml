@@ -32,6 +32,8 @@ rules:
   - applications
   verbs:
   - get
+  - list
+  - watch
 - apiGroups:
   - coordination.k8s.io
   resources:
@@ -94,3 +96,5 @@ rules:
   - gitrepositories
   verbs:
   - get
+  - list
+  - watch

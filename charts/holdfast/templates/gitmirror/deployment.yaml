@@ -37,6 +37,16 @@ spec:
           args:
             - --data-dir=/var/lib/gitmirror
             - --poll-interval={{ $v.pollInterval }}
+            {{- with $v.pushInterval }}
+            - --push-interval={{ . }}
+            {{- end }}
+            {{- if not (and $v.data.persistent $v.data.existingClaim) }}
+            - --data-size={{ $v.data.size }}
+            {{- end }}
+            - --memory-limit=$(MEMORY_LIMIT)
+            {{- if $v.notices }}
+            - --notice-bind-address=:9292
+            {{- end }}
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
             {{- if include "holdfast.audit" . }}
@@ -64,11 +74,16 @@ spec:
             {{- range $v.extraArgs }}
             - {{ quote . }}
             {{- end }}
-          {{- with $v.extraEnv }}
           env:
+            - name: MEMORY_LIMIT
+              valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
+            {{- with $v.extraEnv }}
             {{- toYaml . | nindent 12 }}
-          {{- end }}
+            {{- end }}
           ports:
+            {{- if $v.notices }}
+            - {name: http-notices, containerPort: 9292}
+            {{- end }}
             {{- if include "holdfast.audit" . }}
             - {name: https-audit, containerPort: 9443}
             {{- end }}

@@ -19,6 +19,9 @@ ports:
 - ports:
     - {protocol: UDP, port: 53}
     - {protocol: TCP, port: 53}
+    {{- /* The pods of OpenShift's DNS listen here. */}}
+    - {protocol: UDP, port: 5353}
+    - {protocol: TCP, port: 5353}
 - {{ include "holdfast.ports" .apiServer.ports | nindent 2 | trim }}
   {{- with include "holdfast.peers" (dict "field" "to" "peers" .apiServer.peers) | trim }}
   {{- . | nindent 2 }}

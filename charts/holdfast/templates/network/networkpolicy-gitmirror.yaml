@@ -22,6 +22,9 @@ spec:
       {{- . | nindent 6 }}
       {{- end }}
     {{- end }}
+    {{- if $.Values.gitmirror.notices }}
+    - {{ include "holdfast.ports" (list "http-notices") | nindent 6 | trim }}
+    {{- end }}
     - {{ include "holdfast.ports" (list "http-metrics") | nindent 6 | trim }}
       {{- with include "holdfast.peers" (dict "field" "from" "peers" .metricsFrom) | trim }}
       {{- . | nindent 6 }}

@@ -229,6 +229,8 @@ rules:
     - applications
     verbs:
     - get
+    - list
+    - watch
   - apiGroups:
     - coordination.k8s.io
     resources:
@@ -291,6 +293,8 @@ rules:
     - gitrepositories
     verbs:
     - get
+    - list
+    - watch
 # ==== gitmirror/clusterrolebinding-reads.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -378,6 +382,9 @@ spec:
           args:
             - --data-dir=/var/lib/gitmirror
             - --poll-interval=10s
+            - --push-interval=10s
+            - --data-size=2Gi
+            - --memory-limit=$(MEMORY_LIMIT)
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
             - --audit-bind-address=:9443
@@ -385,6 +392,9 @@ spec:
             - --audit-tls-key-file=/etc/holdfast/audit/tls.key
             - --audit-client-ca-file=/etc/holdfast/audit/ca.crt
             - --log-level=INFO
+          env:
+            - name: MEMORY_LIMIT
+              valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
           ports:
             - {name: https-audit, containerPort: 9443}
             - {name: http-metrics, containerPort: 8080}
@@ -396,7 +406,7 @@ spec:
           resources:
             limits:
               cpu: "2"
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 50m
               memory: 128Mi

@@ -36,6 +36,8 @@ gitmirror:
   logLevel: WARN
   pollInterval: 30s
   reads: {clusterRole: mirrored, namespaces: [team-a, team-b]}
+  pushInterval: 30s
+  notices: true
   authors: both
   admission: {namespaces: [team-a, team-b], resources: [configmaps, deployments.apps]}
   audit:

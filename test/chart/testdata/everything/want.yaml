@@ -423,6 +423,8 @@ rules:
     - applications
     verbs:
     - get
+    - list
+    - watch
   - apiGroups:
     - coordination.k8s.io
     resources:
@@ -485,6 +487,8 @@ rules:
     - gitrepositories
     verbs:
     - get
+    - list
+    - watch
 # ==== gitmirror/clusterrolebinding.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -579,6 +583,10 @@ spec:
           args:
             - --data-dir=/var/lib/gitmirror
             - --poll-interval=30s
+            - --push-interval=30s
+            - --data-size=5Gi
+            - --memory-limit=$(MEMORY_LIMIT)
+            - --notice-bind-address=:9292
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
             - --audit-bind-address=:9443
@@ -593,9 +601,12 @@ spec:
             - --log-level=WARN
             - "--log-level=DEBUG"
           env:
+            - name: MEMORY_LIMIT
+              valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
             - name: SSL_CERT_DIR
               value: /etc/authorities
           ports:
+            - {name: http-notices, containerPort: 9292}
             - {name: https-audit, containerPort: 9443}
             - {name: https-admission, containerPort: 10250}
             - {name: http-metrics, containerPort: 8080}
@@ -607,7 +618,7 @@ spec:
           resources:
             limits:
               cpu: "2"
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 100m
               memory: 128Mi
@@ -758,6 +769,30 @@ subjects:
   - kind: ServiceAccount
     namespace: "holdfast-system"
     name: holdfast-gitmirror
+# ==== gitmirror/service-notices.yaml
+# Git hosts send their push webhooks to this Service, through an Ingress or Gateway of yours.
+apiVersion: v1
+kind: Service
+metadata:
+  name: "holdfast-notices"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+spec:
+  selector:
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/component: gitmirror
+  ports:
+    - {name: http-notices, port: 80, targetPort: http-notices}
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -1637,6 +1672,8 @@ spec:
         - ipBlock:
             cidr: 10.0.0.1/32
     - ports:
+        - {protocol: TCP, port: http-notices}
+    - ports:
         - {protocol: TCP, port: http-metrics}
       from:
         - namespaceSelector:
@@ -1646,6 +1683,8 @@ spec:
     - ports:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
     - ports:
         - {protocol: TCP, port: 6443}
       to:
@@ -1755,6 +1794,8 @@ spec:
     - ports:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
     - ports:
         - {protocol: TCP, port: 6443}
       to:
@@ -1787,6 +1828,8 @@ spec:
     - ports:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
     - ports:
         - {protocol: TCP, port: 6443}
       to:

@@ -143,6 +143,8 @@ rules:
     - applications
     verbs:
     - get
+    - list
+    - watch
   - apiGroups:
     - coordination.k8s.io
     resources:
@@ -205,6 +207,8 @@ rules:
     - gitrepositories
     verbs:
     - get
+    - list
+    - watch
 # ==== gitmirror/clusterrolebinding-reads.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -294,10 +298,16 @@ spec:
           args:
             - --data-dir=/var/lib/gitmirror
             - --poll-interval=10s
+            - --push-interval=10s
+            - --data-size=2Gi
+            - --memory-limit=$(MEMORY_LIMIT)
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
             - --audit-bind-address=0
             - --log-level=INFO
+          env:
+            - name: MEMORY_LIMIT
+              valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
           ports:
             - {name: http-metrics, containerPort: 8080}
             - {name: http-health, containerPort: 8081}
@@ -308,7 +318,7 @@ spec:
           resources:
             limits:
               cpu: "2"
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 50m
               memory: 128Mi

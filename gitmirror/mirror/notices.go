@@ -1,0 +1,72 @@
+package mirror
+
+import (
+	"context"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+)
+
+// The resources of a Fetcher.
+var (
+	GitRepositories = schema.GroupVersionResource{Group: "source.toolkit.fluxcd.io", Version: "v1", Resource: "gitrepositories"}
+	Applications    = schema.GroupVersionResource{Group: "argoproj.io", Version: "v1alpha1", Resource: "applications"}
+)
+
+// Fetcher is the object whose status says which commit Flux or Argo CD has seen.
+type Fetcher struct {
+	Resource schema.GroupVersionResource
+	types.NamespacedName
+}
+
+// commitIn returns the commit in a state of the fetcher, or "". o may be nil.
+func (f Fetcher) commitIn(o *unstructured.Unstructured) string {
+	if o == nil || o.GetName() != f.Name {
+		return ""
+	}
+	part := "sync"
+	if f.Resource == GitRepositories {
+		part = "artifact"
+	}
+	revision, _, _ := unstructured.NestedString(o.Object, "status", part, "revision")
+	return revision[strings.LastIndex(revision, ":")+1:] // Flux writes main@sha1:COMMIT
+}
+
+// Notice tells the branches of a GitProvider that its host has sent a push webhook.
+func (m *Mirror) Notice(provider types.NamespacedName) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for key, b := range m.branches {
+		if key.provider == provider {
+			b.worker.Notice(true)
+		}
+	}
+}
+
+// follow has the branch fetched whenever f sees a commit that is not the tip. The caller must hold the mirror's lock.
+func (r *running) follow(f Fetcher) {
+	if f == r.fetcher {
+		return
+	}
+	if r.unfollow != nil {
+		r.unfollow()
+	}
+	if r.fetcher = f; f == (Fetcher{}) {
+		return
+	}
+	var ctx context.Context
+	ctx, r.unfollow = context.WithCancel(r.ctx)
+	sub := r.mirror.streams.Subscribe(watch.Scope{Resource: f.Resource, Namespace: f.Namespace})
+	r.mirror.lines.Go(func() {
+		defer sub.Close()
+		for ev, err := sub.Next(ctx); err == nil; ev, err = sub.Next(ctx) {
+			if commit := f.commitIn(ev.New); ev.Old != nil && commit != "" && commit != f.commitIn(ev.Old) && commit != r.worker.Snapshot().Tip {
+				r.worker.Notice(false)
+			}
+		}
+	})
+}

@@ -1,0 +1,110 @@
+package gitstore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/bradleyfalzon/ghinstallation/v2"
+	"github.com/go-git/go-git/v5/plumbing/transport"
+	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
+)
+
+// Credentials of a Git server. The zero value is anonymous. Over HTTP, an App is preferred to a bearer token, and that to a
+// password.
+type Credentials struct {
+	Username    string
+	Password    string // over SSH: of Identity, if it is encrypted
+	BearerToken string
+	App         App
+	Identity    string // private key for SSH, PEM
+	KnownHosts  string // host keys for SSH, as in a known_hosts file
+	Authorities string // for HTTPS, PEM, besides those of the machine
+}
+
+// App is an installation of a GitHub App.
+type App struct {
+	ID, InstallationID string
+	PrivateKey         string // PEM
+	BaseURL            string // of the API; "": that of github.com
+}
+
+// CredentialsIn returns the credentials in the data of a Secret, with the keys of Flux or Argo CD. A value from a file may
+// end in a line break.
+func CredentialsIn(data map[string][]byte) Credentials {
+	line := func(key string) string { return strings.TrimRight(string(data[key]), "\r\n") }
+	return Credentials{
+		Username: line("username"), Password: line("password"), BearerToken: line("bearerToken"),
+		App: App{ID: line("githubAppID"), InstallationID: line("githubAppInstallationID"), PrivateKey: line("githubAppPrivateKey"),
+			BaseURL: cmp.Or(line("githubAppBaseURL"), line("githubAppEnterpriseBaseUrl"))},
+		Identity: cmp.Or(string(data["identity"]), string(data["sshPrivateKey"])), KnownHosts: string(data["known_hosts"]),
+		Authorities: cmp.Or(string(data["ca.crt"]), string(data["caFile"])),
+	}
+}
+
+// auth returns c as go-git wants it for an endpoint; nil is anonymous.
+func (r *Repository) auth(c Credentials, at *transport.Endpoint) (transport.AuthMethod, error) {
+	switch {
+	case at.Protocol == "ssh":
+		return r.sshAuth(c, at)
+	case c.BearerToken != "":
+		return &githttp.TokenAuth{Token: c.BearerToken}, nil
+	case c.Username != "" || c.Password != "":
+		return &githttp.BasicAuth{Username: c.Username, Password: c.Password}, nil
+	}
+	return nil, nil
+}
+
+// installation keeps the token of an App, and renews it a minute before it ends.
+type installation struct {
+	*ghinstallation.Transport
+	app         App
+	authorities string
+}
+
+// appToken returns a token of c.App.
+func (r *Repository) appToken(ctx context.Context, c Credentials) (string, error) {
+	in, err := r.installationOf(c)
+	if err != nil {
+		return "", &remoteError{kind: ErrAuthentication, text: clean(err.Error(), c)}
+	}
+	token, err := in.Token(ctx)
+	if err == nil {
+		return token, nil
+	}
+	failed := &remoteError{kind: ErrUnreachable, text: "get a token of the GitHub App: " + clean(err.Error(), c)}
+	if refusal, ok := errors.AsType[*ghinstallation.HTTPError](err); ok && refusal.Response != nil {
+		if end(refusal.Response.Body); refusal.Response.StatusCode < http.StatusTooManyRequests {
+			failed.kind = ErrAuthentication
+		}
+	}
+	return "", failed
+}
+
+func (r *Repository) installationOf(c Credentials) (*installation, error) {
+	r.connecting.Lock()
+	defer r.connecting.Unlock()
+	if r.app != nil && r.app.app == c.App && r.app.authorities == c.Authorities {
+		return r.app, nil
+	}
+	app, errApp := strconv.ParseInt(c.App.ID, 10, 64)
+	installed, errInstalled := strconv.ParseInt(c.App.InstallationID, 10, 64)
+	if errApp != nil || errInstalled != nil {
+		return nil, errors.New("a GitHub App needs numbers in githubAppID and githubAppInstallationID")
+	}
+	client, err := newClient(c.Authorities, &r.pause)
+	if err != nil {
+		return nil, err
+	}
+	tokens, err := ghinstallation.New(client.Transport, app, installed, []byte(c.App.PrivateKey))
+	if err != nil {
+		return nil, fmt.Errorf("githubAppPrivateKey: %w", err)
+	}
+	tokens.BaseURL, tokens.Client = cmp.Or(c.App.BaseURL, tokens.BaseURL), client
+	r.app = &installation{tokens, c.App, c.Authorities}
+	return r.app, nil
+}

@@ -1,0 +1,35 @@
+package gitstore
+
+import (
+	"net/http"
+	"strconv"
+	"sync/atomic"
+	"time"
+)
+
+// maxPause bounds a Retry-After, so that a wrong one does not stop a repository for good.
+const maxPause = time.Hour
+
+// pause is until when a server has asked not to be called. It is safe for concurrent use.
+type pause struct{ until atomic.Pointer[time.Time] }
+
+// note keeps the Retry-After of an answer, which is in seconds or a date.
+func (p *pause) note(answer *http.Response, now time.Time) {
+	value, wait := answer.Header.Get("Retry-After"), time.Duration(0)
+	if seconds, err := strconv.ParseUint(value, 10, 32); err == nil {
+		wait = time.Duration(seconds) * time.Second
+	} else if at, err := http.ParseTime(value); err == nil {
+		wait = at.Sub(now)
+	}
+	if wait > 0 {
+		p.until.Store(new(now.Add(min(wait, maxPause))))
+	}
+}
+
+// check returns an error while the pause lasts.
+func (p *pause) check(now time.Time) error {
+	if until := p.until.Load(); until != nil && now.Before(*until) {
+		return &remoteError{kind: ErrUnreachable, text: "it limits the rate of requests, and has asked for a pause until " + until.UTC().Format(time.RFC3339)}
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+
+	"github.com/holdfast-gitops/holdfast/test/scene"
+)
+
+// notice compares the way from a push webhook to its apply. Flux alone gets what its Receiver would write.
+func (b *bench) notice(ctx context.Context) error {
+	if err := errors.Join(b.audit.close(), b.world.StartHolder(ctx)); err != nil {
+		return err
+	}
+	receiver, err := b.world.StartGitmirrorWithNotices(ctx)
+	if err != nil {
+		return err
+	}
+	held, errHeld := b.fleet(ctx, "held", 2)
+	alone, errAlone := b.fleet(ctx, "alone", 2)
+	if err := errors.Join(errHeld, errAlone); err != nil {
+		return err
+	}
+	if err := b.world.Apply(ctx, fmt.Sprintf(`---
+{apiVersion: v1, kind: Secret, metadata: {name: hook, namespace: %[1]s}, stringData: {token: %[1]s}}
+---
+{apiVersion: holdfast.dev/v1alpha1, kind: GitProvider, metadata: {name: repo, namespace: %[1]s}, spec: {url: %[2]q, noticeSecretRef: {name: hook}}}`,
+		held.Name, b.world.Git.URL(held.Name))); err != nil {
+		return err
+	}
+	const what = "push webhook → applied"
+	took, err := b.inTurns(what, pushAndNotify(ctx, held, receiver), pushToAll(ctx, alone, false))
+	if err != nil {
+		return err
+	}
+	b.table.add(compare(what, named{"held", took[0]}, named{"alone", took[1]}, 1.2))
+	return errors.Join(removeFleet(ctx, held), removeFleet(ctx, alone), b.world.StopGitmirror(true), b.world.StopHolder(true), b.audit.open())
+}
+
+// pushAndNotify times a push from its webhook, which is sent as GitLab does.
+func pushAndNotify(ctx context.Context, f *scene.Fleet, receiver string) timed {
+	return func(level string) (time.Duration, error) {
+		commit, errCommit := f.World.Git.Commit(ctx, f.Name, "main", pusher, level, scene.Levels(level, f.Children...))
+		call, errCall := http.NewRequestWithContext(ctx, http.MethodPost, receiver+f.Name+"/repo", nil)
+		if err := errors.Join(errCommit, errCall, pause(ctx, time.Second)); err != nil { // gitmirror takes one notice a second
+			return 0, err
+		}
+		call.Header.Set("X-Gitlab-Token", f.Name)
+		begin := time.Now()
+		answer, err := http.DefaultClient.Do(call)
+		if err != nil {
+			return 0, err
+		}
+		if err := answer.Body.Close(); err != nil || answer.StatusCode != http.StatusOK {
+			return 0, errors.Join(err, fmt.Errorf("the webhook got %s", answer.Status))
+		}
+		err = awaitObjects(ctx, f, &kustomizev1.KustomizationList{}, len(f.Children), func(k *kustomizev1.Kustomization) bool {
+			return strings.HasSuffix(k.Status.LastAppliedRevision, commit)
+		})
+		return time.Since(begin), errors.Join(err, awaitRest(ctx, f))
+	}
+}

@@ -1,0 +1,188 @@
+package cluster
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"encoding/json"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+
+	"golang.org/x/crypto/ssh"
+)
+
+// GiteaUser owns all repositories of a Gitea.
+const GiteaUser = "team"
+
+// nobody is the user that runs Gitea in the place of root, which Gitea refuses.
+const nobody = 65534
+
+// Gitea is a real Git host on loopback, over HTTPS and SSH.
+type Gitea struct {
+	Token      string // of GiteaUser
+	Authority  string // of its certificate, PEM
+	KnownHosts string
+
+	https, ssh int
+	dir        string
+	password   string
+	client     *http.Client
+	process    *process
+}
+
+// StartGitea starts the gitea that is on PATH. The caller must stop it.
+func (w *World) StartGitea(ctx context.Context) (g *Gitea, err error) {
+	ports, errPorts := w.ports.more(2)
+	dir, errDir := os.MkdirTemp("", "holdfast-gitea-") // only its owner may enter the world's folder
+	if err := errors.Join(errPorts, errDir); err != nil {
+		return nil, err
+	}
+	g = &Gitea{https: ports[0], ssh: ports[1], dir: dir, password: rand.Text(), client: w.http, Authority: string(w.pki.cluster.pem)}
+	if err := g.start(ctx, w); err != nil {
+		return nil, errors.Join(err, g.Stop())
+	}
+	return g, nil
+}
+
+func (g *Gitea) start(ctx context.Context, w *World) error {
+	attr, err := g.furnish(w.pki.cluster)
+	if err != nil {
+		return err
+	}
+	program, config := filepath.Join(g.dir, "gitea"), "--config="+filepath.Join(g.dir, "app.ini")
+	env := w.environment("HOME="+g.dir, "TMPDIR="+g.dir, "GITEA_WORK_DIR="+g.dir)
+	for _, args := range [][]string{{"migrate"}, {"admin", "user", "create", "--username=" + GiteaUser, "--password=" + g.password, "--email=team@example.org", "--must-change-password=false"}} {
+		cmd := exec.CommandContext(ctx, program, append([]string{config}, args...)...)
+		cmd.Env, cmd.Dir, cmd.SysProcAttr = env, g.dir, attr
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("gitea %s: %w\n%s", args[0], err, out)
+		}
+	}
+	if g.process, err = startProcess("gitea", program, []string{config, "web"}, env, w.logFile("gitea"), attr); err != nil {
+		return err
+	}
+	if err := g.process.waitReady(ctx, w.answers("https://"+loopback(g.https)+"/api/healthz")); err != nil {
+		return err
+	}
+	var token struct{ SHA1 string }
+	err = g.Call(ctx, http.MethodPost, "/users/"+GiteaUser+"/tokens", `{"name":"git","scopes":["write:repository"]}`, &token)
+	g.Token = token.SHA1
+	return err
+}
+
+// furnish fills Gitea's folder, with a copy of the program, and returns how to run that.
+func (g *Gitea) furnish(ca *authority) (*syscall.SysProcAttr, error) {
+	found, err := exec.LookPath("gitea")
+	if err != nil {
+		return nil, err
+	}
+	program, errProgram := os.ReadFile(found)
+	serving, errServing := ca.server("gitea")
+	hostKey, public, errKey := NewSSHKey()
+	if err := errors.Join(errProgram, errServing, errKey); err != nil {
+		return nil, err
+	}
+	g.KnownHosts = fmt.Sprintf("[127.0.0.1]:%d %s\n", g.ssh, public)
+	attr := dieWithParent()
+	for name, content := range map[string][]byte{"gitea": program, "tls.crt": serving.cert, "tls.key": serving.key, "host.key": []byte(hostKey), "app.ini": fmt.Appendf(nil, `
+[server]
+PROTOCOL=https
+CERT_FILE=%[1]s/tls.crt
+KEY_FILE=%[1]s/tls.key
+DOMAIN=127.0.0.1
+HTTP_ADDR=127.0.0.1
+HTTP_PORT=%[2]d
+OFFLINE_MODE=true
+START_SSH_SERVER=true
+BUILTIN_SSH_SERVER_USER=git
+SSH_SERVER_HOST_KEYS=%[1]s/host.key
+SSH_LISTEN_HOST=127.0.0.1
+SSH_LISTEN_PORT=%[3]d
+SSH_PORT=%[3]d
+[database]
+DB_TYPE=sqlite3
+SQLITE_JOURNAL_MODE=WAL
+[security]
+INSTALL_LOCK=true
+[cron.update_checker]
+ENABLED=false
+[webhook]
+ALLOWED_HOST_LIST=loopback
+`, g.dir, g.https, g.ssh)} {
+		err = errors.Join(err, os.WriteFile(filepath.Join(g.dir, name), content, 0o700), handOver(filepath.Join(g.dir, name)))
+	}
+	if os.Getuid() == 0 {
+		attr.Credential = &syscall.Credential{Uid: nobody, Gid: nobody}
+	}
+	return attr, errors.Join(err, handOver(g.dir))
+}
+
+// handOver gives a file of root to the user that runs Gitea.
+func handOver(name string) error {
+	if os.Getuid() != 0 {
+		return nil
+	}
+	return os.Chown(name, nobody, nobody)
+}
+
+// Stop ends Gitea, and removes its files.
+func (g *Gitea) Stop() (err error) {
+	if g.process != nil {
+		err = g.process.kill()
+	}
+	return errors.Join(err, os.RemoveAll(g.dir))
+}
+
+// HTTPS is the URL of a repository over HTTPS.
+func (g *Gitea) HTTPS(repository string) string {
+	return fmt.Sprintf("https://%s/%s/%s.git", loopback(g.https), GiteaUser, repository)
+}
+
+// SSH is the URL of a repository over SSH.
+func (g *Gitea) SSH(repository string) string {
+	return fmt.Sprintf("ssh://git@%s/%s/%s.git", loopback(g.ssh), GiteaUser, repository)
+}
+
+// Call sends JSON to a path below /api/v1, as GiteaUser. It decodes the answer into answer, unless that is nil.
+func (g *Gitea) Call(ctx context.Context, method, path, body string, answer any) error {
+	req, err := http.NewRequestWithContext(ctx, method, "https://"+loopback(g.https)+"/api/v1"+path, bytes.NewBufferString(body))
+	if err != nil {
+		return err
+	}
+	req.SetBasicAuth(GiteaUser, g.password)
+	req.Header.Set("Content-Type", "application/json")
+	res, err := (&http.Client{Transport: g.client.Transport}).Do(req)
+	if err != nil {
+		return err
+	}
+	text, err := io.ReadAll(res.Body)
+	switch err = errors.Join(err, res.Body.Close()); {
+	case res.StatusCode >= http.StatusMultipleChoices:
+		return fmt.Errorf("%s %s: %s: %s", method, path, res.Status, text)
+	case err != nil || answer == nil:
+		return err
+	}
+	return json.Unmarshal(text, answer)
+}
+
+// NewSSHKey returns a new private key as PEM, and its public key as in authorized_keys.
+func NewSSHKey() (private, public string, err error) {
+	_, key, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		return "", "", err
+	}
+	block, errBlock := ssh.MarshalPrivateKey(key, "")
+	shown, errShown := ssh.NewPublicKey(key.Public())
+	if err := errors.Join(errBlock, errShown); err != nil {
+		return "", "", err
+	}
+	return string(pem.EncodeToMemory(block)), string(bytes.TrimSpace(ssh.MarshalAuthorizedKey(shown))), nil
+}
