@@ -146,19 +146,24 @@ func settling(ctx context.Context, t *scene.Team, level string) (commit string, 
 func resumed(ctx context.Context, t *scene.Team, level string) (commit string, begin func()) {
 	GinkgoHelper()
 	commit = pushed(ctx, t, level)
+	revive := withoutKustomizeController()
+	ask(ctx, t, "r1", commit)
+	reaches(ctx, t, "r1", v1alpha1.OperationRunning)
+	return commit, func() { revive(ctx) }
+}
+
+// withoutKustomizeController kills it. It is back when begin is called, or at the end of the story.
+func withoutKustomizeController() (begin func(context.Context)) {
+	GinkgoHelper()
 	Expect(world.Kill(cluster.KustomizeController)).To(Succeed())
-	begin = func() {
+	begin = func(ctx context.Context) {
 		GinkgoHelper()
-		Expect(world.Revive(ctx, cluster.KustomizeController)).To(Succeed())
-	}
-	DeferCleanup(func(ctx SpecContext) {
 		if !world.Running(cluster.KustomizeController) {
 			Expect(world.Revive(ctx, cluster.KustomizeController)).To(Succeed())
 		}
-	})
-	ask(ctx, t, "r1", commit)
-	reaches(ctx, t, "r1", v1alpha1.OperationRunning)
-	return commit, begin
+	}
+	DeferCleanup(func(ctx SpecContext) { begin(ctx) })
+	return begin
 }
 
 // deny refuses the holder's writes of the team's Kustomization for which the CEL expression is true, until allow. The reason

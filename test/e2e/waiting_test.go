@@ -33,10 +33,12 @@ func editWitnessed(ctx context.Context, t *scene.Team) (neverUndone func()) {
 var _ = Describe("An edit that is not in Git yet", Label("flux", "rounds"), func() {
 	It("takes back a request that waits for kustomize-controller", storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "wait-line"})
-		_, begin := resumed(ctx, t, "info # the same")
+		begin := withoutKustomizeController()
+		pushLevel(ctx, t, "info # the same")
+		Eventually(func() bool { return kustomization(ctx, t).Spec.Suspend }, time.Minute, 100*time.Millisecond).Should(BeFalse())
 		neverUndone := editWitnessed(ctx, t)
 		Eventually(func() bool { return kustomization(ctx, t).Spec.Suspend }, time.Minute, 100*time.Millisecond).Should(BeTrue())
-		begin()
+		begin(ctx)
 		neverUndone()
 		Expect(warnings(ctx, t.Name)).To(BeEmpty())
 	})
