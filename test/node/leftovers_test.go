@@ -1,12 +1,14 @@
 package node
 
 import (
+	"bufio"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/holdfast-gitops/holdfast/test/cluster/buildcache"
 )
@@ -71,23 +73,25 @@ func TestOnlyWhatADeadTestLeftIsRemoved(t *testing.T) {
 func TestAFolderIsMarkedForAsLongAsItsProcessLives(t *testing.T) {
 	if dir := os.Getenv("HOLDFAST_MARK"); dir != "" { // the process that is killed
 		t.Setenv("TMPDIR", dir)
-		if _, _, err := makeDir(); err != nil {
+		_, lock, err := makeDir()
+		if err != nil {
 			t.Fatal(err)
 		}
+		defer lock.Release()
+		fmt.Println("marked")
 		select {}
 	}
 	temp := t.TempDir()
-	cmd := exec.Command(os.Args[0], "-test.run=^TestAFolderIsMarkedForAsLongAsItsProcessLives$")
+	cmd := exec.Command(os.Args[0], "-test.run=^TestAFolderIsMarkedForAsLongAsItsProcessLives$", "-test.timeout=1m")
 	cmd.Env = append(os.Environ(), "HOLDFAST_MARK="+temp)
-	if err := cmd.Start(); err != nil {
+	out, errPipe := cmd.StdoutPipe()
+	if err := errors.Join(errPipe, cmd.Start()); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Process.Kill() })
-	marks := func() []string { all, _ := filepath.Glob(filepath.Join(temp, prefix+"*", aliveFile)); return all }
-	for end := time.Now().Add(20 * time.Second); len(marks()) == 0 || !held(t, marks()[0]); {
-		if time.Now().After(end) {
-			t.Fatal("the other process made no folder")
-		}
+	// To look at the lock instead would take it, maybe just when the other process asks for it.
+	if said, err := bufio.NewReader(out).ReadString('\n'); said != "marked\n" {
+		t.Fatalf("the other process made no folder: %q, %v", said, err)
 	}
 	if removed, err := clearLeftovers(temp, nil); err != nil || removed != nil {
 		t.Fatalf("while it lives: removed %q, %v", removed, err)
@@ -99,19 +103,6 @@ func TestAFolderIsMarkedForAsLongAsItsProcessLives(t *testing.T) {
 	if removed, err := clearLeftovers(temp, nil); err != nil || len(removed) != 1 {
 		t.Fatalf("once it is killed: removed %q, %v", removed, err)
 	}
-}
-
-// held reports whether a process has the lock at path.
-func held(t *testing.T, path string) bool {
-	t.Helper()
-	lock, err := buildcache.TryLock(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if lock != nil {
-		lock.Release()
-	}
-	return lock == nil
 }
 
 func TestTheCgroupHierarchiesAreReadFromTheMounts(t *testing.T) {
