@@ -75,7 +75,7 @@ func TestTheExampleInTheDocumentationIsTrue(t *testing.T) {
 		"prod/kustomization.yaml": "namespace: shop\nresources: [../base, login.yaml]\n",
 		"prod/login.yaml":         "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\n",
 		"base/kustomization.yaml": "resources: [web.yaml]\n",
-		"base/web.yaml":           "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n---\napiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: web}]}\n",
+		"base/web.yaml":           "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {template: {spec: {containers: [{name: web, image: web}]}}}\n",
 	}))
 	var out, errs bytes.Buffer
 	code := Run(t.Context(), []string{"check"}, nil, &out, &errs)
