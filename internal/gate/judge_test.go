@@ -48,6 +48,7 @@ func TestJudge(t *testing.T) {
 		{allow("Replace"), objects{seen("db-1", Ours, Recreates)}, "1 Replace", "protectedResources"},
 		{allow("Delete"), objects{kept, seen("a", Ours, Prunes, "keys")}, "1 Delete, 1 NoOp", "protectedResources"},
 		{allow("Update"), objects{seen("keys", Ours, Changes)}, "1 Update", ""},
+		{none, objects{{Owner: Ours, Effect: Changes, Self: true, Loosens: "safety.prune becomes true"}}, "1 Update", v1alpha1.RuleSelf},
 	} {
 		plan := Judge(row.safety, row.objects)
 		if plan.Summary != row.summary || plan.Actions[0].Rule != row.rule || (plan.Verdict == v1alpha1.PlanBlocked) != (row.rule != "") {
@@ -69,6 +70,25 @@ func TestAnApprovalIsForWhatIsBlockedOrDeleted(t *testing.T) {
 	for what, other := range map[string]string{"a further Delete": digest(db, seen("web", Ours, Prunes)), "another uid": digest(again), "more that goes along": digest(seen("db", Ours, Prunes, "a"))} {
 		if other == digest(db) {
 			t.Errorf("%s keeps it", what)
+		}
+	}
+}
+
+func TestOnlyACheckedApprovalOfTheDigestOpensAPlan(t *testing.T) {
+	blocked := Judge(v1alpha1.Safety{}, []Observed{seen("db", Ours, Prunes)})
+	for _, row := range []struct {
+		annotation string
+		checked    bool
+		want       v1alpha1.PlanVerdict
+	}{
+		{blocked.Digest + " bob", true, v1alpha1.PlanApproved},
+		{blocked.Digest + " bob", false, v1alpha1.PlanBlocked},
+		{Digest("another plan") + " bob", true, v1alpha1.PlanBlocked},
+		{"", true, v1alpha1.PlanBlocked},
+	} {
+		plan := blocked
+		if Approve(&plan, row.annotation, row.checked); plan.Verdict != row.want || (plan.Approver == "bob") != (row.want == v1alpha1.PlanApproved) {
+			t.Errorf("%+v: %+v", row, plan)
 		}
 	}
 }
