@@ -46,7 +46,7 @@ func (w *World) nodeArgs(name string) []string {
 	case ControllerManager:
 		return []string{"--controllers=" + strings.Join([]string{
 			"endpointslice-controller", "node-lifecycle-controller", "taint-eviction-controller", "pod-garbage-collector-controller",
-			"job-controller", "ttl-after-finished-controller", "statefulset-controller", "disruption-controller", "resourcequota-controller",
+			"cronjob-controller", "job-controller", "ttl-after-finished-controller", "statefulset-controller", "disruption-controller", "resourcequota-controller",
 		}, ",")}
 	}
 	return nil
