@@ -11,8 +11,7 @@ type GitProviderSpec struct {
 
 	// SecretRef names a Secret in this namespace with the credentials: keys username and password, or bearerToken. Over SSH:
 	// identity and known_hosts, and password if identity is encrypted. The keys of a GitHub App work as in Flux and
-	// Argo CD. Without it, gitmirror uses the
-	// repository anonymously.
+	// Argo CD. Without it, gitmirror uses the repository anonymously.
 	// +optional
 	SecretRef *LocalReference `json:"secretRef,omitempty"`
 

@@ -53,10 +53,14 @@ func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	}
 	defaultBranch, found := r.ask(ctx, &p)
 	next := conditions.Provider(&p, found, defaultBranch, r.Clock.Now().UTC())
+	ready := status.Get(next.Conditions, v1alpha1.ConditionReady)
+	if token, err := NoticeToken(ctx, r.Client, r.Secrets, req.NamespacedName); p.Spec.NoticeSecretRef != nil && err == nil && len(token) == 0 {
+		ready.Message += fmt.Sprintf("; webhooks are refused until the Secret %q has the key token", p.Spec.NoticeSecretRef.Name) // polls go on, so it stays Ready
+	}
 	res, err := again(writeStatus(ctx, r.Client, "GitProvider", &p, p.Status, next))
 	if err == nil && res.IsZero() {
 		res.RequeueAfter = recheck
-		if ready := status.Get(next.Conditions, v1alpha1.ConditionReady); !found.None() { // each wait doubles the time since the first failure
+		if !found.None() { // each wait doubles the time since the first failure
 			res.RequeueAfter = min(max(r.Clock.Since(ready.LastTransitionTime.Time), firstRetry), recheck)
 		}
 	}

@@ -361,6 +361,19 @@ func TestARepositorysFaultIsSaidInTheProvidersWords(t *testing.T) {
 	}
 }
 
+func TestAProviderSaysThatTheSecretOfItsWebhookIsMissing(t *testing.T) {
+	p := &v1alpha1.GitProvider{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: v1alpha1.GitProviderSpec{NoticeSecretRef: &v1alpha1.LocalReference{Name: "hook"}}}
+	c := holding(t, p)
+	r := GitProviderReconciler{Client: c, Secrets: c, Clock: testclock.NewFakePassiveClock(noon), Probe: func(context.Context, types.NamespacedName, string) (string, error) { return "main", nil }}
+	_, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop})
+	if err := errors.Join(err, c.Get(t.Context(), shop, p)); err != nil {
+		t.Fatal(err)
+	}
+	if ready := status.Get(p.Status.Conditions, v1alpha1.ConditionReady); ready.Status != metav1.ConditionTrue || !strings.Contains(ready.Message, `webhooks are refused until the Secret "hook"`) {
+		t.Errorf("%+v", ready)
+	}
+}
+
 func TestAProviderIsAskedAgainAndItsCredentialsStayAccepted(t *testing.T) {
 	p := &v1alpha1.GitProvider{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: v1alpha1.GitProviderSpec{URL: "https://git.example/shop"}}
 	c := holding(t, p)

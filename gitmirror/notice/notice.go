@@ -63,7 +63,7 @@ func (r *Receiver) Server(address string) *manager.Server {
 }
 
 func (r *Receiver) answer(w http.ResponseWriter, call *http.Request) (code int, text string) {
-	const wrong = "the secret is wrong, or this GitProvider has none in spec.noticeSecretRef"
+	const wrong = "the secret or the name is wrong; compare with the key token of the Secret in spec.noticeSecretRef of the GitProvider"
 	provider := types.NamespacedName{Namespace: call.PathValue("namespace"), Name: call.PathValue("name")}
 	token, err := r.tokenOf(call.Context(), provider)
 	switch {

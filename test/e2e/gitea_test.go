@@ -152,7 +152,7 @@ var _ = Describe("A repository on Gitea", Ordered, ContinueOnFailure, Label("git
 		By("a protected branch")
 		h.call(ctx, http.MethodPost, "/branch_protections", `{"rule_name":"main","enable_push":false}`, nil)
 		editLevel(ctx, cluster.Alice, h.Name, "trace")
-		Expect(h.AwaitTargetPushFailed(ctx)).To(ContainSubstring("because the branch is protected"))
+		Expect(h.AwaitTargetPushFailed(ctx)).To(ContainSubstring("the branch is protected; let"))
 		h.call(ctx, http.MethodDelete, "/branch_protections/main", "", nil)
 		Eventually(func() string { _, author := h.tip(ctx); return author }, healBound, 300*time.Millisecond).Should(Equal(cluster.Alice))
 	})

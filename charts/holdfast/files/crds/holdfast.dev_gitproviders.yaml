@@ -168,8 +168,7 @@ spec:
                 description: |-
                   SecretRef names a Secret in this namespace with the credentials: keys username and password, or bearerToken. Over SSH:
                   identity and known_hosts, and password if identity is encrypted. The keys of a GitHub App work as in Flux and
-                  Argo CD. Without it, gitmirror uses the
-                  repository anonymously.
+                  Argo CD. Without it, gitmirror uses the repository anonymously.
                 properties:
                   name:
                     description: Name of the object.
