@@ -140,7 +140,8 @@ webhooks: [{name: inject.holdfast.dev, clientConfig: {caBundle: `+caBundle+`}}]
 			build.Env = append(os.Environ(), "CGO_ENABLED=0")
 			out, err := build.CombinedOutput()
 			Expect(err).NotTo(HaveOccurred(), string(out))
-			args := strings.Fields(run(ctx, "-n", cluster.HoldfastNamespace, "get", "deployment", "holdfast-"+name, "-o", "jsonpath={.spec.template.spec.containers[0].args[*]}"))
+			said := run(ctx, "-n", cluster.HoldfastNamespace, "get", "deployment", "holdfast-"+name, "-o", "jsonpath={.spec.template.spec.containers[0].args[*]}")
+			args := strings.Fields(strings.ReplaceAll(said, "$(MEMORY_LIMIT)", "1073741824")) // as kubelet does
 			Expect(args).NotTo(BeEmpty())
 			out, err = exec.CommandContext(ctx, path, append(args, "--version")...).CombinedOutput() // which ends it once all before are read
 			Expect(err).NotTo(HaveOccurred(), string(out))
