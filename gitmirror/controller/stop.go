@@ -16,11 +16,12 @@ const applyBound = 4 * time.Second
 
 // EndApplies takes back the requests that no holder has begun, and waits for the applies that run. Otherwise they would undo edits that
 // users make after gitmirror has stopped, and nobody would know. The next gitmirror looks for such edits, and then asks again.
-func EndApplies(ctx context.Context, c client.Client) error {
+// live must not be a cache, which may lack a request that was just made.
+func EndApplies(ctx context.Context, live client.Reader, c client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, applyBound)
 	defer cancel()
 	for {
-		all, err := triggers(ctx, c)
+		all, err := triggers(ctx, live)
 		if err != nil {
 			return err
 		}
