@@ -3,6 +3,7 @@ package timer
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -113,6 +114,19 @@ func (t Timers) bind(ctx context.Context, role string, subjects []rbacv1.Subject
 func (t Timers) revoke(ctx context.Context) error {
 	if err := t.Client.DeleteAllOf(ctx, &rbacv1.ClusterRoleBinding{}, client.MatchingLabels(t.grantLabels())); err != nil && !apierrors.IsForbidden(err) {
 		return fmt.Errorf("delete the ClusterRoleBindings of the timer: %w", err)
+	}
+	return nil
+}
+
+// removeApprovalsRole deletes the ClusterRole that the timers share, once nobody has it.
+func (t Timers) removeApprovalsRole(ctx context.Context) error {
+	var bindings rbacv1.ClusterRoleBindingList
+	err := t.Client.List(ctx, &bindings)
+	if err == nil && !slices.ContainsFunc(bindings.Items, func(b rbacv1.ClusterRoleBinding) bool { return b.RoleRef.Name == approvalsRole }) {
+		err = t.Client.Delete(ctx, &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: approvalsRole}})
+	}
+	if client.IgnoreNotFound(err) != nil && !apierrors.IsForbidden(err) {
+		return fmt.Errorf("delete the ClusterRole %s: %w", approvalsRole, err)
 	}
 	return nil
 }

@@ -100,7 +100,7 @@ func (t Timers) Reschedule(ctx context.Context) error {
 
 // Remove removes each timer, and the rights that Grant has given.
 func (t Timers) Remove(ctx context.Context) error {
-	return errors.Join(t.remove(ctx, ""), t.revoke(ctx))
+	return errors.Join(t.remove(ctx, ""), t.revoke(ctx), t.removeApprovalsRole(ctx))
 }
 
 func (t Timers) remove(ctx context.Context, keep Kind) (err error) {
