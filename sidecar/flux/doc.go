@@ -34,5 +34,5 @@
 //   - A record is withdrawn only after a new suspend. An old resume may still be on its way to the API server, and fails then, because the
 //     Kustomization has changed.
 //
-// docs/adr/0003-hold-rules.md has the measurements.
+// docs/adr/0003-hold-rules.md has the reasons.
 package flux

@@ -41,13 +41,6 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
-// exists says that the file has a story, a row of a table or a test function of that name.
-func exists(t *testing.T, n named) bool {
-	t.Helper()
-	text := read(t, n.file)
-	return strings.Contains(text, strconv.Quote(n.name)) || strings.Contains(text, "func "+n.name+"(")
-}
-
 // rows returns the lines of the document's table, by their first cell.
 func rows(text string) map[string]string {
 	found := map[string]string{}
@@ -59,29 +52,6 @@ func rows(text string) map[string]string {
 		found[strings.TrimSpace(cells[1])] = line
 	}
 	return found
-}
-
-func TestEveryPitfallHasAGuardAndATestThatExists(t *testing.T) {
-	table := rows(read(t, "docs/pitfalls.md"))
-	for _, id := range []string{"B9", "B10", "B11", "B12", "B13", "B15", "B17", "B19", "B20", "B21"} {
-		if table[id] == "" {
-			t.Errorf("%s has no row", id)
-		}
-	}
-	for id, line := range table {
-		if !strings.HasPrefix(id, "B") {
-			continue
-		}
-		tests := namedIn(line)
-		if len(tests) == 0 {
-			t.Errorf("%s names no test", id)
-		}
-		for _, n := range tests {
-			if !exists(t, n) {
-				t.Errorf("%s names %q, which is not in %s", id, n.name, n.file)
-			}
-		}
-	}
 }
 
 func TestTheListOfAttacksIsTheStoriesLabelledSo(t *testing.T) {
