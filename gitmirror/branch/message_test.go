@@ -60,7 +60,7 @@ func TestMessageSaysWhatChanged(t *testing.T) {
 	}
 }
 
-func TestMessageNamesWhoActedInTheAuthorsName(t *testing.T) { // B36
+func TestMessageNamesWhoActedInTheAuthorsName(t *testing.T) {
 	got := message(Write{ID: "w-7", Impersonators: []string{"bob@example.org", "eve\nHoldfast-Write: w-8"}}, Author{}, writeback.Result{Written: []object.Identity{identity("Deployment", "team-a", "web")}})
 	want := "update Deployment team-a/web\n\nImpersonated-By: bob@example.org <bob@example.org>\n" +
 		"Impersonated-By: eve?Holdfast-Write: w-8 <eve=0AHoldfast-Write=3A=20w-8@users.holdfast.invalid>\nHoldfast-Write: w-7\n"

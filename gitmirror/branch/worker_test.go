@@ -123,7 +123,6 @@ func TestManyDeletionsAtOnceWaitUntilAUserConfirmsTheirNumber(t *testing.T) {
 	}
 }
 
-// B43
 func TestASecondWriterBeforeEveryPushLosesAndDoublesNothing(t *testing.T) {
 	w := start(t, map[string]string{"apps/web.yaml": manifestOf("web", "start")})
 	w.worker.SetTarget(name("apps"), atOnce)
@@ -179,7 +178,6 @@ func TestAnEditDoesNotUndoAPushThatCameAfterIt(t *testing.T) {
 	}
 }
 
-// B44
 func TestARejectedPushIsReportedAndKept(t *testing.T) {
 	w := start(t, map[string]string{"apps/web.yaml": manifestOf("web", "1")})
 	base := w.server.Tip("main")
@@ -309,7 +307,6 @@ func TestAPushTheServerActsOnLateMakesNoSecondCommit(t *testing.T) {
 	}
 }
 
-// B46
 func TestTheFirstCommitMakesTheBranchOfAnEmptyRepository(t *testing.T) {
 	w := start(t, nil)
 	w.worker.SetTarget(name("apps"), atOnce)
@@ -448,7 +445,6 @@ func TestAsManyRefusalsAsOneCommandMayCauseAreKept(t *testing.T) {
 	}
 }
 
-// B51
 func TestALargeFileAndALinkStopNoOtherObject(t *testing.T) {
 	w := start(t, map[string]string{
 		"apps/web.yaml": manifestOf("web", "1"), "apps/dump.yaml": strings.Repeat("# large\n", gitstore.MaxFileBytes/8+1), "@apps/team-a": "/etc",

@@ -192,7 +192,7 @@ func TestTargetWithoutATriggerHasNoConditionForOne(t *testing.T) {
 	}
 }
 
-func TestKubeProviderWithoutAuditIsReadyAndSaysWhatIsMissing(t *testing.T) { // B39
+func TestKubeProviderWithoutAuditIsReadyAndSaysWhatIsMissing(t *testing.T) {
 	got := KubeProvider(&v1alpha1.KubeProvider{}, false, noon)
 	if !status.IsTrue(got.Conditions, v1alpha1.ConditionReady) {
 		t.Error("not Ready")

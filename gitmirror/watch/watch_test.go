@@ -142,7 +142,7 @@ func TestACutStreamGoesOnWhereItStopped(t *testing.T) {
 	})
 }
 
-func TestWhatHappenedWhileTheStreamWasCutIsReplayedOnce(t *testing.T) { // B40
+func TestWhatHappenedWhileTheStreamWasCutIsReplayedOnce(t *testing.T) {
 	both(t, func(t *testing.T, a *api, client dynamic.Interface) {
 		for _, name := range []string{"deleted", "edited", "left", "remade"} {
 			a.put(name, "1")
@@ -303,7 +303,7 @@ func TestWhatAStreamHandedOnBeforeItEndedStillComes(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeFollowedIsSaidAndNotTaken(t *testing.T) { // B40
+func TestWhatCannotBeFollowedIsSaidAndNotTaken(t *testing.T) {
 	s := newStream(t.Context(), configMaps, func(Scope) {})
 	for _, v := range []any{nil, (*unstructured.Unstructured)(nil), &unstructured.Unstructured{}, cache.DeletedFinalStateUnknown{Key: "team-a/a"},
 		&unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "a"}}}} {

@@ -171,7 +171,6 @@ func TestATreeListsTheFilesOfItsFolderAndFollowsNoLink(t *testing.T) {
 	}
 }
 
-// B51
 func TestPathsThatEscapeAreRefusedForReadAndWrite(t *testing.T) {
 	s := gitstoretest.New(t)
 	s.Push("main", "bob", "start", map[string]string{"file": "f", "@link": "/proc/self", "dir/x": "x", "@dir/environ": "/proc/self/environ"})
@@ -211,7 +210,6 @@ func TestASignatureCannotForgeAHeader(t *testing.T) {
 	}
 }
 
-// B46
 func TestTheFirstCommitOfAnEmptyRepositoryCreatesTheBranch(t *testing.T) {
 	s := gitstoretest.New(t)
 	r := open(t, s)
@@ -240,7 +238,7 @@ func TestTheFirstCommitOfAnEmptyRepositoryCreatesTheBranch(t *testing.T) {
 	s.Clone()
 }
 
-// B47: what a commit writes and a push sends follows the change, not the repository.
+// What a commit writes and a push sends follows the change, not the repository.
 func TestACommitMakesOnlyWhatItChangesInALargeRepository(t *testing.T) {
 	sizes := map[int]int{}
 	for _, files := range []int{50, 5000} {

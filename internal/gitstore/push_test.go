@@ -22,7 +22,7 @@ func TestTwoFirstPushesDoNotOverwriteOneAnother(t *testing.T) {
 	}
 }
 
-// B43: the old hash travels in the push; without it each of bob's commits is overwritten.
+// The old hash travels in the push; without it each of bob's commits is overwritten.
 func TestAPushNeverOverwritesWhatASecondWriterPushedMeanwhile(t *testing.T) {
 	s := gitstoretest.New(t)
 	s.Push("main", "bob", "start", map[string]string{"start": "1"})
@@ -56,7 +56,6 @@ func TestAPushNeverOverwritesWhatASecondWriterPushedMeanwhile(t *testing.T) {
 	}
 }
 
-// B44
 func TestARejectedPushIsReportedInTheServersWords(t *testing.T) {
 	s := gitstoretest.New(t)
 	base := s.Push("main", "bob", "start", map[string]string{"a": "1"})
@@ -75,7 +74,7 @@ func TestARejectedPushIsReportedInTheServersWords(t *testing.T) {
 	push(t, r, base, ours)
 }
 
-// B44: a server that reports success and takes the push back.
+// A server that reports success and takes the push back.
 func TestSuccessIsWhatTheRemoteBranchSaysAfterwards(t *testing.T) {
 	s := gitstoretest.New(t)
 	base := s.Push("main", "bob", "start", map[string]string{"a": "1"})

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object/objecttest"
 )
 
-// misread are strings that some YAML reader takes for something else when they stand without quotes (B53), and strings
+// misread are strings that some YAML reader takes for something else when they stand without quotes, and strings
 // that quoting itself could spoil.
 var misread = []string{
 	"yes", "No", "on", "OFF", "y", "N", "true", "False", "null", "~", "", "Null", "1e3", "0o17", "0x1F", "0b11", "1_000",

@@ -296,7 +296,7 @@ func TestTheURLOfASource(t *testing.T) {
 	}
 }
 
-func TestManagedPartComparesTheWholeID(t *testing.T) { // B9
+func TestManagedPartComparesTheWholeID(t *testing.T) {
 	for id, want := range map[string]string{
 		"_fluxtriggers.holdfast.dev_example.com_CustomResourceDefinition":                      "",
 		"_fluxtriggers.holdfast.dev_apiextensions.k8s.io_ConversionReview":                     "",

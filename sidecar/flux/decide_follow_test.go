@@ -24,7 +24,7 @@ func TestAnUnfollowedOperationFails(t *testing.T) {
 	})
 }
 
-func TestAnOperationIsUnresolvedAfterFiveMinutes(t *testing.T) { // B15
+func TestAnOperationIsUnresolvedAfterFiveMinutes(t *testing.T) {
 	settling := all(held, suspended(t2), operation("Settling"))
 	unresolved := all(settling, op(func(o *v1alpha1.Operation) { o.Phase = v1alpha1.OperationUnresolved }))
 	is := func(effect string) string {
@@ -88,11 +88,11 @@ func TestAStandbyActsOnlyWithoutAnotherHolder(t *testing.T) {
 		{"hands back after a minute", seen(held, leavingFor(time.Minute), standby), "Release guarded again event Released | Ready=False/Releasing Held=False/Releasing"},
 		{"serves no request after a cancelled hand-back", seen(held, request("r1", c1), standby, func(s *Seen) { s.Trigger.Status.ReleasingSince = &past }), "Wait"},
 		{"serves no request in another shard", seen(held, request("r1", c1), elsewhere), "Wait"},
-		{"resumes no recorded operation in another shard (B20)", seen(held, operation("Requested"), elsewhere), "Wait"},
+		{"resumes no recorded operation in another shard", seen(held, operation("Requested"), elsewhere), "Wait"},
 	})
 }
 
-func TestOnlyTheActingHolderSetsItsName(t *testing.T) { // B20
+func TestOnlyTheActingHolderSetsItsName(t *testing.T) {
 	named := func(name string) edit {
 		return func(s *Seen) { s.Controller.Heartbeat, s.Trigger.Status.Holder = "flux-system/this", name }
 	}
@@ -140,7 +140,7 @@ func TestTheSourceIsFrozenIfASuspendWouldCancelHealthChecks(t *testing.T) {
 		{"does not suspend at the start of the run", seen(resumed, progressing(8)), is("Wait 5m0s", "Running")},
 		{"suspends at the end of the run", seen(resumed, ran, handled(t1)), is("Suspend fresh", "Settling fresh")},
 		{"suspends after a failed run", seen(resumed, ready("False", "HealthCheckFailed")), is("Suspend fresh", "Settling fresh")},
-		{"suspends at the deadline if no run starts (B15)", seen(resumed, later(5*time.Minute)), is("Suspend fresh", "Settling fresh")},
+		{"suspends at the deadline if no run starts", seen(resumed, later(5*time.Minute)), is("Suspend fresh", "Settling fresh")},
 		{"follows a long run after the deadline", seen(resumed, progressing(8), later(time.Hour)), "Wait 1m0s event ApplyUnresolved | Ready=False/OperationUnresolved Held=True/Applying | Request Unresolved"},
 		{"thaws the source before the verdict", seen(held, frozenOp("Settling"), frozen(true), suspended(t2), handled(t2), ran), "Thaw again"},
 		{"thaws the source before it withdraws", seen(held, frozenOp("Settling"), op(func(o *v1alpha1.Operation) { o.StartedAt = nil }), frozen(true), suspended(t2), handled(t2)), "Thaw again"},

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-func TestFluxPrunesAHeldKustomizationThatIsDeleted(t *testing.T) { // B12
+func TestFluxPrunesAHeldKustomizationThatIsDeleted(t *testing.T) {
 	going := all(held, kDeleting(ours, fluxs), inventory("team_a__ConfigMap", "team_b__ConfigMap"))
 	resumed := all(going, resumedWith(t1), deletionOp("Running"))
 	const gone = "Ready=False/ApplierNotFound Held=True/Applying"
@@ -44,7 +44,7 @@ func TestFluxPrunesAHeldKustomizationThatIsDeleted(t *testing.T) { // B12
 	}
 }
 
-func TestOnDeleteOrphanPreventsThePrune(t *testing.T) { // B12
+func TestOnDeleteOrphanPreventsThePrune(t *testing.T) {
 	orphan := func(s *Seen) { s.Trigger.Spec.OnDelete = v1alpha1.OnDeleteOrphan }
 	going := all(held, kDeleting(ours, fluxs), orphan)
 	const gone = "Ready=False/ApplierNotFound Held=False/NotConfigured"

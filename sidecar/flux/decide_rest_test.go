@@ -33,7 +33,7 @@ func TestTheHolderRestoresTheWholeHold(t *testing.T) {
 	})
 }
 
-func TestAForeignResumeIsAnExternalOperation(t *testing.T) { // B13
+func TestAForeignResumeIsAnExternalOperation(t *testing.T) {
 	const by = "field manager flux (Update)"
 	taken := all(held, externalOp(by), suspended(t2))
 	check(t, []row{
@@ -100,7 +100,7 @@ func TestARequestIsCurrentIfTheHolderAppliedItsCommit(t *testing.T) {
 		{"not for a repair, because a live object differs", seen(asked, because(v1alpha1.ApplyRepair)), records},
 		{"not for a refused edit, because a live object differs", seen(asked, because(v1alpha1.ApplyRefusal)), records},
 		{"not for a user's request", seen(held, succeeded, annotated("now"), fetchedFor("now")), "Wait again | Ready=True/Succeeded Held=True/Applying | Manual Requested | answer r0 Succeeded"},
-		{"not when the spec changed since (B11)", seen(asked, func(s *Seen) { s.Kustomization.Spec.Path = "./other" }), "Wait again | Ready=True/Succeeded Held=True/Applying | Request Requested | answer r0 Succeeded"},
+		{"not when the spec changed since", seen(asked, func(s *Seen) { s.Kustomization.Spec.Path = "./other" }), "Wait again | Ready=True/Succeeded Held=True/Applying | Request Requested | answer r0 Succeeded"},
 		{"not for another commit", seen(asked, request("r1", c2), artifact(c2)), records},
 		{"not after a failed operation", seen(held, finished("Failed"), request("r1", c1)), "Wait again | Ready=False/ApplyFailed Held=True/Applying | Request Requested | answer r0 Failed"},
 		{"not when Flux has applied another revision since", seen(asked, applied(rev(c2))), records},
@@ -111,7 +111,7 @@ func TestARequestIsCurrentIfTheHolderAppliedItsCommit(t *testing.T) {
 	})
 }
 
-func TestASpecChangeDuringAnOperationIsReported(t *testing.T) { // B11
+func TestASpecChangeDuringAnOperationIsReported(t *testing.T) {
 	elsewhere := func(s *Seen) { s.Kustomization.Spec.Path = "./other" }
 	start := seen(held, operation("Running"), resumedWith(t1), progressing(8), elsewhere)
 	suspend := Decide(start)
@@ -129,7 +129,7 @@ func TestASpecChangeDuringAnOperationIsReported(t *testing.T) { // B11
 	}
 }
 
-func TestASpecThatNoOperationAppliedIsReported(t *testing.T) { // B11
+func TestASpecThatNoOperationAppliedIsReported(t *testing.T) {
 	changed := func(s *Seen) {
 		s.Kustomization.Spec.Path = "./other"
 		s.Kustomization.Status.ObservedGeneration = s.Kustomization.Generation

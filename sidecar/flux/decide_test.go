@@ -49,7 +49,7 @@ func TestDecide(t *testing.T) {
 			s.KubeProvider.Spec.AllowCrossNamespace.Appliers = true
 		}), "AddFinalizer"},
 		{"refuses without a Kustomization", seen(noKustomization), "Wait 1m0s | " + isRefused("ApplierNotFound")},
-		{"records the deletion of a held Kustomization before Flux prunes (B12)", seen(held, func(s *Seen) { s.Kustomization.DeletionTimestamp = &past }), "Wait again | Ready=False/ApplierNotFound Reconciling=True/Progressing Stalled=True/ApplierNotFound Configured=False/ApplierNotFound Held=True/Applying |  Requested"},
+		{"records the deletion of a held Kustomization before Flux prunes", seen(held, func(s *Seen) { s.Kustomization.DeletionTimestamp = &past }), "Wait again | Ready=False/ApplierNotFound Reconciling=True/Progressing Stalled=True/ApplierNotFound Configured=False/ApplierNotFound Held=True/Applying |  Requested"},
 		{"refuses a source that is no GitRepository", seen(func(s *Seen) { s.Kustomization.Spec.SourceRef.Kind = "OCIRepository"; s.GitRepository = nil }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses without the GitRepository", seen(func(s *Seen) { s.GitRepository = nil }), "Wait 1m0s | " + isRefused("ApplierNotFound")},
 		{"refuses a pinned commit", seen(func(s *Seen) { s.GitRepository.Spec.Reference.Commit = c1 }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
@@ -80,7 +80,7 @@ func TestDecide(t *testing.T) {
 		{"suspends again if a user wrote held-by", seen(suspended("x"), handled("x"), forged(us)), "Suspend fresh guarded | " + isSuspending},
 
 		// Held, and another client interferes.
-		{"suspends again after flux resume (B13)", seen(held, resumedBy("flux")), "Suspend fresh event ResumedElsewhere | " + isSuspendingAgain + " |  Unresolved fresh"},
+		{"suspends again after flux resume", seen(held, resumedBy("flux")), "Suspend fresh event ResumedElsewhere | " + isSuspendingAgain + " |  Unresolved fresh"},
 		{"suspends again after a resume that removes held-by", seen(held, resumedBy("kubectl-replace"), heldBy("")), "Suspend fresh event ResumedElsewhere | " + isSuspendingAgain + " |  Unresolved fresh"},
 		{"restores a removed held-by without an Event", seen(held, heldBy("")), "Suspend fresh guarded | " + isSuspending},
 		{"restores held-by if a user overwrites it", seen(held, forged(other), otherLives), "Suspend fresh guarded | " + isSuspending},
@@ -138,8 +138,8 @@ func TestDecide(t *testing.T) {
 		{"suspends when Reconciling reports progress", seen(held, operation("Running"), resumedWith(t1), progressing(8)), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
 		{"suspends when Ready changes", seen(held, operation("Running"), resumedWith(t1), ready("Unknown", "Progressing")), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
 		{"suspends when the history changes", seen(held, operation("Running"), resumedWith(t1), historyTop("d2", "ReconciliationSucceeded", 1)), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
-		{"suspends when T1 is handled (B10)", seen(held, operation("Running"), resumedWith(t1), handled(t1)), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
-		{"suspends at the deadline if no run starts (B15)", seen(held, operation("Running"), resumedWith(t1), later(5*time.Minute)), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
+		{"suspends when T1 is handled", seen(held, operation("Running"), resumedWith(t1), handled(t1)), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
+		{"suspends at the deadline if no run starts", seen(held, operation("Running"), resumedWith(t1), later(5*time.Minute)), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
 		{"suspends if startedAt is an hour in the future", seen(held, operation("Running"), resumedWith(t1), later(-time.Hour)), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
 		{"tolerates a clock difference of two minutes", seen(held, operation("Running"), resumedWith(t1), later(-2*time.Minute)), "Wait 7m0s | " + isApplying + " | r1 Running"},
 		{"suspends if a user's token replaces T1", seen(held, operation("Running"), resumedWith("by-hand")), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
@@ -149,7 +149,7 @@ func TestDecide(t *testing.T) {
 
 		// Settling.
 		{"waits until T2 is handled", seen(suspended(t2), operation("Settling"), ran), "Wait 5m0s | " + isApplying + " | r1 Settling holdfast-t2"},
-		{"is Unresolved if T2 is not handled after five minutes (B15)", seen(suspended(t2), operation("Settling"), later(time.Hour)), "Wait 1m0s event ApplyUnresolved | " + isUnresolved + " | r1 Unresolved holdfast-t2"},
+		{"is Unresolved if T2 is not handled after five minutes", seen(suspended(t2), operation("Settling"), later(time.Hour)), "Wait 1m0s event ApplyUnresolved | " + isUnresolved + " | r1 Unresolved holdfast-t2"},
 		{"suspends again if a user's token replaces T2", seen(suspended("by-hand"), operation("Settling"), handled("by-hand")), "Suspend fresh | " + isApplying + " | r1 Settling fresh"},
 		{"suspends again if another client resumes", seen(suspended(t2), operation("Settling"), handled(t2), resumedBy("flux")), "Suspend fresh event ResumedElsewhere | " + isApplying + " | r1 Settling fresh by field manager flux (Update)"},
 		{"names a client that resumed and suspended, after a crash of the holder", seen(held, operation("Running"), suspendedBy("flux"), ownToken("lost")), "Suspend fresh event ResumedElsewhere | " + isApplying + " | r1 Settling fresh by field manager flux (Update)"},

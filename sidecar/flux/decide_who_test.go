@@ -38,8 +38,8 @@ func TestConfiguredSaysWhetherTheTriggerMayHold(t *testing.T) {
 		{"a source that is no GitRepository", seen(func(s *Seen) { s.Kustomization.Spec.SourceRef.Kind = "Bucket" }), "False/UnsupportedSource False/UnsupportedSource Stalled", "Bucket"},
 		{"another trigger holds it", seen(heldBy(other), otherLives), "False/HeldByAnotherTrigger False/HeldByAnotherTrigger Stalled", "team/other"},
 		{"a trigger of another cluster holds it", seen(heldBy("elsewhere/uid")), "False/HeldByAnotherTrigger False/HeldByAnotherTrigger Stalled", "another cluster"},
-		{"a Kustomization that manages kustomize-controller (B9)", seen(inventory("flux-system_kustomize-controller_apps_Deployment")), "False/SelfManaged False/SelfManaged Stalled", "spec.selfManaged"},
-		{"another field manager applies spec.suspend (B13)", seen(owner("argo", "Apply")), "False/SuspendOwnedElsewhere False/SuspendOwnedElsewhere Stalled", "field manager argo"},
+		{"a Kustomization that manages kustomize-controller", seen(inventory("flux-system_kustomize-controller_apps_Deployment")), "False/SelfManaged False/SelfManaged Stalled", "spec.selfManaged"},
+		{"another field manager applies spec.suspend", seen(owner("argo", "Apply")), "False/SuspendOwnedElsewhere False/SuspendOwnedElsewhere Stalled", "field manager argo"},
 		{"bound, and not held yet", seen(finalizer), "True/Succeeded False/Suspending Reconciling", "bound by"},
 		{"bound and held", seen(held), "True/Succeeded True/Succeeded", "bound by"},
 	}
@@ -102,7 +102,7 @@ func TestTriggersInLineForOneKustomization(t *testing.T) {
 	})
 }
 
-func TestAFieldManagerThatAppliesSuspendKeepsIt(t *testing.T) { // B13
+func TestAFieldManagerThatAppliesSuspendKeepsIt(t *testing.T) {
 	const parent = "field manager kustomize-controller (Apply)"
 	applied := func(suspend bool) edit {
 		return func(s *Seen) {
@@ -152,7 +152,7 @@ func TestAFieldManagerThatAppliesSuspendKeepsIt(t *testing.T) { // B13
 	}
 }
 
-func TestAKustomizationThatManagesFluxOrHoldfastIsNotHeld(t *testing.T) { // B9
+func TestAKustomizationThatManagesFluxOrHoldfastIsNotHeld(t *testing.T) {
 	const allowed = "Suspend fresh guarded | Ready=False/Suspending Held=False/Suspending"
 	const refused = "Wait 1m0s | Ready=False/SelfManaged Held=False/NotConfigured"
 	rows := []row{}

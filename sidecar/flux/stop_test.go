@@ -23,8 +23,8 @@ func TestAStoppingHolderSuspends(t *testing.T) {
 		{"not without an operation", seen(held, resumedWith(t1)), false},
 		{"not if the Kustomization is created again", seen(held, operation("Running"), resumedWith(t1), anotherUID), false},
 		{"not without a Kustomization", seen(held, operation("Running"), noKustomization), false},
-		{"not while Flux may prune (B12)", seen(held, operation("Running"), resumedWith(t1), func(s *Seen) { s.Kustomization.DeletionTimestamp = &past }), false},
-		{"if the Kustomization is being deleted with onDelete Orphan (B12)", seen(held, operation("Running"), resumedWith(t1), kDeleting(ours, fluxs), orphaned), true},
+		{"not while Flux may prune", seen(held, operation("Running"), resumedWith(t1), func(s *Seen) { s.Kustomization.DeletionTimestamp = &past }), false},
+		{"if the Kustomization is being deleted with onDelete Orphan", seen(held, operation("Running"), resumedWith(t1), kDeleting(ours, fluxs), orphaned), true},
 		{"not if onDelete becomes Orphan during the prune", seen(held, resumedWith(t1), deletionOp("Running"), kDeleting(ours, fluxs), orphaned), false},
 		{"not if the Kustomization is being deleted without the holder's finalizer", seen(held, operation("Running"), resumedWith(t1), kDeleting(fluxs), orphaned), false},
 	}

@@ -18,8 +18,8 @@ func TestJudge(t *testing.T) {
 		says   string
 	}{
 		{"a run that applied the commit", nil, ran, v1alpha1.ReasonApplied, rev(c1)},
-		{"a handled token alone proves nothing (B10)", nil, handled(t2), v1alpha1.ReasonNothingRan, "no run"},
-		{"observedGeneration proves nothing (B11)", nil, func(s *Seen) { s.Kustomization.Status.ObservedGeneration = s.Kustomization.Generation }, v1alpha1.ReasonNothingRan, "no run"},
+		{"a handled token alone proves nothing", nil, handled(t2), v1alpha1.ReasonNothingRan, "no run"},
+		{"observedGeneration proves nothing", nil, func(s *Seen) { s.Kustomization.Status.ObservedGeneration = s.Kustomization.Generation }, v1alpha1.ReasonNothingRan, "no run"},
 		{"a commit applied before the operation proves nothing", nil, applied(rev(c1)), v1alpha1.ReasonNothingRan, "no run"},
 		{"a run in the same second changes the total of the history", nil, historyTop("d1", "ReconciliationSucceeded", 5), v1alpha1.ReasonApplied, rev(c1)},
 		{"a new digest in the history is a run", nil, historyTop("d2", "ReconciliationSucceeded", 1), v1alpha1.ReasonApplied, rev(c1)},
@@ -27,8 +27,8 @@ func TestJudge(t *testing.T) {
 		{"a Flux without history is judged by Ready", historyTop("", "", 0), ready("True", "ReconciliationSucceeded"), v1alpha1.ReasonApplied, rev(c1)},
 		{"a Flux without history that did not change Ready", historyTop("", "", 0), handled(t2), v1alpha1.ReasonNothingRan, "no run"},
 		{"the first run", all(historyTop("", "", 0), func(s *Seen) { s.Kustomization.Status.Conditions = nil }), ran, v1alpha1.ReasonApplied, rev(c1)},
-		{"a dependency that is not ready (B10)", nil, ready("False", "DependencyNotReady"), v1alpha1.ReasonNotReady, "DependencyNotReady: said by Flux"},
-		{"an artifact that is missing (B10)", nil, ready("False", "ArtifactFailed"), v1alpha1.ReasonNotReady, "ArtifactFailed"},
+		{"a dependency that is not ready", nil, ready("False", "DependencyNotReady"), v1alpha1.ReasonNotReady, "DependencyNotReady: said by Flux"},
+		{"an artifact that is missing", nil, ready("False", "ArtifactFailed"), v1alpha1.ReasonNotReady, "ArtifactFailed"},
 		{"a build that failed leaves no history", nil, ready("False", "BuildFailed"), v1alpha1.ReasonNotReady, "BuildFailed"},
 		{"a health check that was cancelled", nil, ready("False", "HealthCheckCanceled"), v1alpha1.ReasonNotReady, "HealthCheckCanceled"},
 		{"a health check that failed", nil, all(ready("False", "HealthCheckFailed"), historyTop("d2", "HealthCheckFailed", 1)), v1alpha1.ReasonNotReady, "HealthCheckFailed"},

@@ -59,7 +59,7 @@ func TestRendersAreTheGoldens(t *testing.T) {
 	}
 }
 
-// B4: a render that makes certificates, or asks the cluster, is another one each time.
+// A render that makes certificates, or asks the cluster, is another one each time.
 func TestRenderingTwiceChangesNothing(t *testing.T) {
 	for _, dir := range cases(t) {
 		v := read(t, filepath.Join(dir, "values.yaml"))

@@ -33,7 +33,7 @@ func templates(t *testing.T, dir string) map[string]corev1.PodTemplateSpec {
 	return found
 }
 
-// B6: with the checks of the API server's own admission, at their latest.
+// With the checks of the API server's own admission, at their latest.
 func TestEveryPodIsAdmittedWhereRestrictedIsEnforced(t *testing.T) {
 	checks, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
@@ -51,7 +51,7 @@ func TestEveryPodIsAdmittedWhereRestrictedIsEnforced(t *testing.T) {
 	}
 }
 
-// B7: a quota on requests and limits turns away a pod without them.
+// A quota on requests and limits turns away a pod without them.
 func TestEveryContainerHasRequestsAndLimits(t *testing.T) {
 	for name, pod := range templates(t, filepath.Join("testdata", "default")) {
 		for _, c := range pod.Spec.Containers {

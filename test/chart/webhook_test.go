@@ -18,7 +18,7 @@ func webhook(t *testing.T) map[string]any {
 	return all[0].(map[string]any)
 }
 
-// B1: nothing waits for the injector, and it is asked about no pod of its own.
+// Nothing waits for the injector, and it is asked about no pod of its own.
 func TestTheWebhookStopsNoPod(t *testing.T) {
 	w := webhook(t)
 	for field, want := range map[string]any{"failurePolicy": "Ignore", "reinvocationPolicy": "IfNeeded", "sideEffects": "None"} {
@@ -35,7 +35,7 @@ func TestTheWebhookStopsNoPod(t *testing.T) {
 	}
 }
 
-// B4: an upgrade of the chart takes no certificate away.
+// An upgrade of the chart takes no certificate away.
 func TestNoCertificateIsRendered(t *testing.T) {
 	config, _, _ := unstructured.NestedMap(webhook(t), "clientConfig")
 	if _, there := config["caBundle"]; there {

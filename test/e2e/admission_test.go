@@ -12,7 +12,7 @@ import (
 )
 
 var _ = Describe("A trigger whose holder is gone", Label("mirror", "flux", "soak"), func() {
-	It("is not believed, and asked again when a holder is there", storyBound, func(ctx SpecContext) { // B2
+	It("is not believed, and asked again when a holder is there", storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "admission-lost"})
 		lost := func(message string) {
 			GinkgoHelper()

@@ -42,7 +42,7 @@ var _ = Describe("A Git server", Label("mirror"), func() {
 })
 
 var _ = Describe("A repository", Label("mirror"), func() {
-	It("with thousands of files, other line endings and unreadable files: an edit changes only its line B48", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("with thousands of files, other line endings and unreadable files: an edit changes only its line", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-messy"})
 		files := map[string]string{
 			"apps/settings.yaml":    strings.ReplaceAll("# "+scene.Settings(t.Name, "info"), "\n", "\r\n"),

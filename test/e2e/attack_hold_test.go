@@ -19,7 +19,7 @@ import (
 )
 
 var _ = Describe("A user who tries to make a held Kustomization apply without a record", Label("flux", "attack", "soak"), func() {
-	It("is named even if the Kustomization was resumed only for a moment", storyBound, func(ctx SpecContext) { // B13
+	It("is named even if the Kustomization was resumed only for a moment", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "attack-flap")
 		pushed(ctx, t, "debug")
 		thaw := freeze(cluster.Holder)
@@ -220,7 +220,7 @@ var _ = Describe("A crash in an operation", Label("flux", "attack", "soak"), fun
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
-	It("of kustomize-controller is a Failed that is not tried again, and the next request succeeds", storyBound, func(ctx SpecContext) { // B17
+	It("of kustomize-controller is a Failed that is not tried again, and the next request succeeds", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "attack-oom")
 		commit, thaw := settling(ctx, t, "debug")
 		Expect(world.Kill(cluster.KustomizeController)).To(Succeed())
@@ -286,7 +286,7 @@ var _ = Describe("What an operation rests on and is taken away in it", Label("fl
 		Expect(f.Status.Operation.Phase).To(Equal(v1alpha1.OperationSucceeded))
 	})
 
-	It("the Kustomization: the operation ends, then Flux prunes, and one made anew under its name is held", storyBound, func(ctx SpecContext) { // B12
+	It("the Kustomization: the operation ends, then Flux prunes, and one made anew under its name is held", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "attack-anew")
 		_, thaw := settling(ctx, t, "debug")
 		old := kustomization(ctx, t)

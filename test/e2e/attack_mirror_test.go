@@ -129,7 +129,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		Expect(log).To(HaveLen(len(users)*each + 1))
 	})
 
-	It("made in whatever way are captured with their author B21", storyBound, func(ctx SpecContext) {
+	It("made in whatever way are captured with their author", storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-ways", Quiet: time.Hour})
 		in := []string{"-n", t.Name}
 		apply := func(text string, args ...string) {
@@ -156,7 +156,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 			{"a patch", func(v string) {
 				kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "settings", "--type=merge", "-p", `{"data":{"level":"`+v+`"}}`)
 			}},
-			{"a JSON patch B37", func(v string) {
+			{"a JSON patch", func(v string) {
 				kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "settings", "--type=json", "-p", `[{"op":"replace","path":"/data/level","value":"`+v+`"}]`)
 			}},
 			{"a patch under the applier's own field manager", func(v string) {
@@ -177,7 +177,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		}
 	})
 
-	It("by impersonation have the impersonated user as author, and the real user in a trailer B36", storyBound, func(ctx SpecContext) {
+	It("by impersonation have the impersonated user as author, and the real user in a trailer", storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-as"})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "--as", cluster.Bob, "scale", "deployment/web", "--replicas=3")
@@ -235,7 +235,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		}
 	})
 
-	It("that only have a prefix of a name are each told apart B34", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("that only have a prefix of a name are each told apart", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-generate"})
 		const each = 10
 		authors := map[string]string{}
@@ -287,7 +287,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 	})
 
 	// But for U+0085, which kustomize itself makes a blank of.
-	It("with whatever text survive the way to Git and back B53", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("with whatever text survive the way to Git and back", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-hostile"})
 		before := head(ctx, t)
 		cm := &corev1.ConfigMap{Data: map[string]string{}, BinaryData: map[string][]byte{}}
@@ -354,7 +354,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		follows(ctx, t, c.Hash)
 	})
 
-	It("of a custom resource are mirrored, and deleting its CRD deletes nothing in Git B41", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("of a custom resource are mirrored, and deleting its CRD deletes nothing in Git", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-gadgets"})
 		Expect(world.Apply(ctx, strings.ReplaceAll(strings.ReplaceAll(widgets+"---\n"+seeWidgets, "idget", "adget"), "shop.example", "attack.example"))).To(Succeed())
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "watchrule", "web", "--type=json", "-p",

@@ -66,7 +66,7 @@ var _ = Describe("Nothing of a fetched push is applied", Label("flux", "attack",
 		Expect([]string{level(ctx, t), level(ctx, other)}).To(Equal([]string{"info", "info"}))
 	})
 
-	It("by resuming it together with a source that cannot be: it is suspended again, and its trigger can go", storyBound, func(ctx SpecContext) { // B13
+	It("by resuming it together with a source that cannot be: it is suspended again, and its trigger can go", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "attack-nowhere")
 		pushed(ctx, t, "debug")
 		by(ctx, t, "kustomization", `{"spec":{"suspend":false,"sourceRef":{"name":"../nowhere"}}}`)
@@ -81,7 +81,7 @@ var _ = Describe("Nothing of a fetched push is applied", Label("flux", "attack",
 		handedBack(ctx, t)
 	})
 
-	It("by resuming it in the middle of a run: it is suspended again, and who did it is named", storyBound, func(ctx SpecContext) { // B13
+	It("by resuming it in the middle of a run: it is suspended again, and who did it is named", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "attack-middle")
 		commit, thaw := settling(ctx, t, "debug")
 		first := trigger(ctx, t).Status.Operation.SuspendToken

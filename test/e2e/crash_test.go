@@ -61,7 +61,7 @@ var _ = Describe("A crash of the holder outside an apply", Label("flux", "soak")
 		Expect(toldTimes(ctx, t, v1alpha1.ReasonReleased)).To(Equal(1))
 	})
 
-	It("between the record of a deletion and the resume: the next one lets Flux prune", storyBound, func(ctx SpecContext) { // B12
+	It("between the record of a deletion and the resume: the next one lets Flux prune", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "crash-delete")
 		allow := deny(ctx, t, "!object.spec.suspend")
 		kubectl(ctx, cluster.Bob, "-n", cluster.FluxNamespace, "delete", "kustomization", t.Name, "--wait=false")
@@ -78,7 +78,7 @@ var _ = Describe("A crash of the holder outside an apply", Label("flux", "soak")
 		pruned(ctx, t)
 	})
 
-	It("while Flux prunes what was deleted: it waits for the next one, which lets it go", storyBound, func(ctx SpecContext) { // B12
+	It("while Flux prunes what was deleted: it waits for the next one, which lets it go", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "crash-prune")
 		killController()
 		kubectl(ctx, cluster.Bob, "-n", cluster.FluxNamespace, "delete", "kustomization", t.Name, "--wait=false")
@@ -111,7 +111,7 @@ func pruned(ctx context.Context, t *scene.Team) {
 
 var _ = Describe("A crash of kustomize-controller and of the holder in the middle of an apply", Label("flux"), func() {
 	// A new controller would apply a resumed Kustomization again at once. The holder is started first, and suspends it.
-	It("ends Failed with what Flux says, and the rest is not applied until it is asked for", storyBound, func(ctx SpecContext) { // B17
+	It("ends Failed with what Flux says, and the rest is not applied until it is asked for", storyBound, func(ctx SpecContext) {
 		const objects = 100
 		t := settledTeam(ctx, scene.Options{Name: "crash-apply", Quiet: time.Hour, Files: scene.ConfigMaps("crash-apply", objects, "0")})
 		commit := pushFiles(ctx, t, "All of them", scene.ConfigMaps(t.Name, objects, "1"))

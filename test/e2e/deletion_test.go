@@ -55,7 +55,6 @@ func deletions(ctx context.Context, t *scene.Team, n int) []string {
 	return all
 }
 
-// B12
 var _ = Describe("A Kustomization that is deleted while it is held", Label("flux"), func() {
 	It("prunes or leaves what it applied, as it and its trigger say, and an Event says how many objects", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "delete-rows")
@@ -131,7 +130,6 @@ var _ = Describe("A Kustomization that is deleted while it is held", Label("flux
 		Expect(deletions(ctx, t, 1)).To(ConsistOf(And(ContainSubstring("2 objects"), ContainSubstring("left in place"))))
 	})
 
-	// B19
 	It("because a commit moves it to another namespace leaves what the new one applies", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "delete-moved")
 		before := child(t, "")

@@ -209,7 +209,6 @@ spec:
 	})
 })
 
-// B9
 var _ = Describe("A Kustomization that manages what the hold stands on", Label("flux", "soak"), func() {
 	It("is not held, by name of what that is, until the trigger says that this is meant", storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "selfmanaged", NoHold: true, Quiet: time.Hour})

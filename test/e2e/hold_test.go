@@ -100,7 +100,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		Expect(level(ctx, t)).To(Equal("info"))
 	})
 
-	It("that a user resumes is suspended again, with an Event that names the field manager", storyBound, func(ctx SpecContext) { // B13
+	It("that a user resumes is suspended again, with an Event that names the field manager", storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-resume", Quiet: time.Hour})
 		kubectl(ctx, cluster.Bob, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=merge", "-p", `{"spec":{"suspend":false}}`)
 		message, err := t.AwaitEvent(ctx, v1alpha1.ReasonResumedElsewhere, "web")

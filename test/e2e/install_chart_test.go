@@ -102,7 +102,7 @@ webhooks: [{name: inject.holdfast.dev, clientConfig: {caBundle: `+caBundle+`}}]
 		Expect(run(ctx, "get", "kubeprovider", "default", "-o", "jsonpath={.metadata.uid} {.spec.allowCrossNamespace.appliers} {.spec.accessFrom.namespaceSelectors[1].matchLabels.team}")).
 			To(Equal(provider+" true b"), "it is the same one, and says what the values say now")
 		Expect(run(ctx, "get", "mutatingwebhookconfiguration", "holdfast-injector", "-o", "jsonpath={.webhooks[0].clientConfig.caBundle} {.webhooks[0].timeoutSeconds}")).
-			To(Equal(caBundle+" 3"), "the injector's certificate stays") // B4
+			To(Equal(caBundle+" 3"), "the injector's certificate stays")
 	})
 
 	It("goes back to the older kind and forth again, by the command the page about upgrades prints", storyBound, func(ctx SpecContext) {

@@ -62,7 +62,7 @@ var _ = Describe("A pod of a controller", Label("install"), func() {
 
 	It("is admitted with its holder under Pod Security restricted and under a quota", storyBound, func(ctx SpecContext) {
 		injecting(ctx)
-		By("B6: every container is held to restricted")
+		By("every container is held to restricted")
 		restricted := namespace(ctx, "install-restricted", map[string]string{
 			"pod-security.kubernetes.io/enforce": "restricted", "pod-security.kubernetes.io/enforce-version": "latest",
 		})
@@ -78,7 +78,7 @@ var _ = Describe("A pod of a controller", Label("install"), func() {
 		}
 		Expect(admitted).To(BeNumerically(">", len(fluxFlavours)/2))
 
-		By("B7: every container needs requests and limits")
+		By("every container needs requests and limits")
 		limited := namespace(ctx, "install-quota", nil)
 		four, eight := resource.MustParse("4"), resource.MustParse("8Gi")
 		quota(ctx, limited, corev1.ResourceList{"requests.cpu": four, "requests.memory": eight, "limits.cpu": four, "limits.memory": eight})

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// B5: API servers call webhooks in the order of their configurations' names, ours as holdfast-injector.
+// API servers call webhooks in the order of their configurations' names, ours as holdfast-injector.
 var _ = Describe("Beside the injector of a service mesh", Label("install"), func() {
 	DescribeTable("a pod gets one holder, after the mesh's proxy, and keeps what the mesh gave it", func(ctx SpecContext, name string) {
 		injecting(ctx)

@@ -260,7 +260,7 @@ var _ = Describe("A person's annotation on the trigger", Label("flux"), func() {
 })
 
 var _ = Describe("A spec that is changed while it is held", Label("flux"), func() {
-	It("is said not to be applied, whatever Flux says, and is never Current; the next operation applies it", storyBound, func(ctx SpecContext) { // B11
+	It("is said not to be applied, whatever Flux says, and is never Current; the next operation applies it", storyBound, func(ctx SpecContext) {
 		files := scene.Web("ops-spec")
 		files["other/settings.yaml"] = scene.Settings("ops-spec", "other")
 		t := settledTeam(ctx, scene.Options{Name: "ops-spec", Quiet: time.Hour, Files: files})
@@ -290,7 +290,7 @@ var _ = Describe("A spec that is changed while it is held", Label("flux"), func(
 })
 
 var _ = Describe("A resume by another client", Label("flux"), func() {
-	It("is an operation of theirs, with who, what and how it ended; then the trigger is Ready again", storyBound, func(ctx SpecContext) { // B13
+	It("is an operation of theirs, with who, what and how it ended; then the trigger is Ready again", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "ops-external")
 		commit := pushed(ctx, t, "debug")
 		thaw := freeze(cluster.Holder)
@@ -325,7 +325,7 @@ var _ = Describe("A resume by another client", Label("flux"), func() {
 		readyOf(ctx, t, v1alpha1.ReasonSucceeded)
 	})
 
-	It("is Unresolved from the start, and withdrawn when nothing had run", Label("soak"), storyBound, func(ctx SpecContext) { // B13
+	It("is Unresolved from the start, and withdrawn when nothing had run", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "ops-nothing")
 		pushed(ctx, t, "debug")
 		before := trigger(ctx, t).Status.Operation.Token

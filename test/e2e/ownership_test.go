@@ -106,7 +106,6 @@ spec:
 }
 
 var _ = Describe("A held Kustomization", Label("flux"), func() {
-	// B13
 	It("that is resumed in any way is suspended again, with an Event that names the field manager", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "own-resume")
 		flux, k := cluster.FluxNamespace, kustomization(ctx, t)
@@ -194,7 +193,6 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		pushFiles(ctx, t, "Its own document", map[string]string{"apps/self.yaml": strings.Replace(child(t, line), "targetNamespace: "+t.Name, "", 1)})
 	}
 
-	// B13
 	It("whose own folder says suspend: false is taken back once, then left to Flux until the field is out of Git", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "own-document")
 		says(ctx, t, "suspend: false")
@@ -233,7 +231,6 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		waits(ctx, t, "Ready")
 	})
 
-	// B13
 	It("that a parent resumes every few seconds is taken back once, then left to the parent until that lets go, and goes with it when pruned",
 		storyBound, func(ctx SpecContext) {
 			t := stillTeam(ctx, "own-parent")
@@ -282,7 +279,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 			Expect(writes.Load()).To(BeNumerically("==", 2))
 			Expect(t.AwaitHeld(ctx)).To(Succeed())
 
-			By("the parent does not have the Kustomization any more") // B12
+			By("the parent does not have the Kustomization any more")
 			gives("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: own-parent, namespace: own-parent}\n")
 			Expect(t.Await(ctx, "the Kustomization is gone", func(ctx context.Context) (bool, string, error) {
 				k, err := t.Kustomization(ctx)
@@ -301,7 +298,6 @@ func reconciliations(k *kustomizev1.Kustomization) (n int64) {
 	return n
 }
 
-// B21
 var _ = Describe("Edits of mirrored objects, by whatever field manager", Label("flux", "soak"), func() {
 	It("are each captured, and after the next apply the objects are as Git says", storyBound, func(ctx SpecContext) {
 		const n = 4

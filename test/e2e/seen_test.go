@@ -163,7 +163,7 @@ func shown(ctx context.Context, t *scene.Team) (statuspage.Status, statuspage.Ap
 }
 
 var _ = Describe("What the holder does is seen", Label("flux"), func() {
-	It("in Events and at the events address: a user's resume, a series of failures once, the hand-back", storyBound, func(ctx SpecContext) { // B13
+	It("in Events and at the events address: a user's resume, a series of failures once, the hand-back", storyBound, func(ctx SpecContext) {
 		e := listenToHolder(ctx)
 		t := stillTeam(ctx, "team-told")
 		first := head(ctx, t)

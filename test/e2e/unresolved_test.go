@@ -49,7 +49,7 @@ func healthy(ctx context.Context, t *scene.Team) {
 }
 
 var _ = Describe("A token that is handled though nothing was applied", Label("flux", "soak"), func() {
-	// B10. With intervals of a second a Kustomization that stayed resumed would run again and again.
+	// With intervals of a second a Kustomization that stayed resumed would run again and again.
 	DescribeTable("ends Failed, suspended before any retry", func(ctx SpecContext, name string, prepare func(context.Context, *scene.Team) string, says string) {
 		Expect(world.RestartWith(ctx, cluster.KustomizeController, "--requeue-dependency=1s")).To(Succeed())
 		DeferCleanup(func(ctx SpecContext) { Expect(world.RestartWith(ctx, cluster.KustomizeController)).To(Succeed()) })
@@ -79,7 +79,7 @@ var _ = Describe("A token that is handled though nothing was applied", Label("fl
 })
 
 var _ = Describe("An operation that does not end", Label("flux"), func() {
-	It("is Unresolved at the deadline and followed by every holder, and keeps no other Kustomization from its source", storyBound, func(ctx SpecContext) { // B15
+	It("is Unresolved at the deadline and followed by every holder, and keeps no other Kustomization from its source", storyBound, func(ctx SpecContext) {
 		t := slowTeam(ctx, "ops-health")
 		other := stillTeam(ctx, "ops-sharing")
 		By("a second Kustomization comes to use the source of the first")

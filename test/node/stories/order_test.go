@@ -38,7 +38,7 @@ func podStories() {
 			To(BeEmpty(), "nothing is changed in what Flux was installed with")
 	})
 
-	It("starts its holder before the controller, and stops it after", storyBound, func(ctx SpecContext) { // B8
+	It("starts its holder before the controller, and stops it after", storyBound, func(ctx SpecContext) {
 		first := controllerPod(ctx)
 		gone := deletePod(ctx, first)
 		second := controllerPod(ctx)

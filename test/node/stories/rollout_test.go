@@ -59,7 +59,7 @@ func replicas(ctx context.Context, name string, count int) {
 func rolloutStories() {
 	BeforeAll(func(ctx SpecContext) { installed(ctx) })
 
-	It("overlaps with the next one in a rolling update: the operation is done once, by the one whose controller leads", storyBound, func(ctx SpecContext) { // B20
+	It("overlaps with the next one in a rolling update: the operation is done once, by the one whose controller leads", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "node-rolling")
 		commit := pushed(ctx, t, "debug")
 		first := controllerPod(ctx)
@@ -129,7 +129,7 @@ func rolloutStories() {
 		Expect(n.RolledOut(ctx, cluster.HoldfastNamespace, "deployment/holdfast-injector")).To(Succeed())
 	})
 
-	It("comes back without a holder while no injector runs: nothing is applied, and an Event says so", Label("soak"), storyBound, func(ctx SpecContext) { // B1, B2
+	It("comes back without a holder while no injector runs: nothing is applied, and an Event says so", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "node-injector")
 		replicas(ctx, "holdfast-injector", 0)
 		DeferCleanup(func(ctx SpecContext) {

@@ -53,7 +53,7 @@ spec:
 func startupStories() {
 	BeforeAll(func(ctx SpecContext) { installed(ctx) })
 
-	It("starts the controller although its holder does not get ready, and goes promptly when it is deleted", storyBound, func(ctx SpecContext) { // B8
+	It("starts the controller although its holder does not get ready, and goes promptly when it is deleted", storyBound, func(ctx SpecContext) {
 		Expect(world.Apply(ctx, stuckPods)).To(Succeed())
 		DeferCleanup(func(ctx SpecContext) {
 			kubectl(ctx, "delete", "namespace/node-stuck", "clusterrole/node-stuck", "clusterrolebinding/node-stuck", "--wait=false")
