@@ -17,11 +17,14 @@ go -C test/chart run helm.sh/helm/v4/cmd/helm package "$PWD/charts/holdfast" --d
 echo "== the image, for $arch"
 go -C hack/image run . -version="$version" -arch="$arch" -ref="$repository:$tag" -o "$scratch/out/holdfast-$arch.tar" >/dev/null
 cp LICENSE "$scratch"
+# By these names, kubectl finds a plugin and its completion.
+ln -s holdfast "$scratch/kubectl-holdfast"
+ln -s holdfast "$scratch/kubectl_complete-holdfast"
 for platform in $PLATFORMS; do
   echo "== the command, for $platform"
   GOOS=${platform%/*} GOARCH=${platform#*/} go build -trimpath -o "$scratch/holdfast" \
     -ldflags "-s -w -X $(go list -m)/internal/program.number=$version" ./cli/holdfast
-  tar -czf "$scratch/out/holdfast_${tag#v}_${platform%/*}_${platform#*/}.tar.gz" -C "$scratch" holdfast LICENSE
+  tar -czf "$scratch/out/holdfast_${tag#v}_${platform%/*}_${platform#*/}.tar.gz" -C "$scratch" holdfast kubectl-holdfast kubectl_complete-holdfast LICENSE
 done
 
 (cd "$scratch/out" && sha256sum -- *) >"$dist/checksums.txt"

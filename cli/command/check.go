@@ -2,7 +2,6 @@ package command
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -21,7 +20,7 @@ import (
 const checkedFiles = 50_000
 
 func checkCommand() *cobra.Command {
-	var output string
+	var output format
 	cmd := &cobra.Command{
 		Use:   "check [FOLDER]",
 		Short: "Say which objects of a repository Holdfast can edit, before you install it",
@@ -31,20 +30,17 @@ It changes nothing, fetches nothing and needs no cluster.`,
 		Example: "  holdfast check\n  holdfast check clusters/production/team-a",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if output != "" && output != "json" {
-				return fmt.Errorf("--output is %q; the only format is json", output)
-			}
-			if err := check(cmd, cmp.Or(append(args, ".")...), output == "json"); err != nil {
+			if err := check(cmd, cmp.Or(append(args, ".")...), output); err != nil {
 				return failure{err}
 			}
 			return nil
 		},
 	}
-	cmd.Flags().StringVarP(&output, "output", "o", "", "json: print one report for programs")
+	output.addTo(cmd)
 	return cmd
 }
 
-func check(cmd *cobra.Command, folder string, asJSON bool) error {
+func check(cmd *cobra.Command, folder string, output format) error {
 	d, err := checkout.Open(cmd.Context(), folder)
 	if err != nil {
 		return err
@@ -56,7 +52,7 @@ func check(cmd *cobra.Command, folder string, asJSON bool) error {
 	var report checkout.Report
 	out := cmd.OutOrStdout()
 	err = d.Check(renderer, func(a checkout.Applier) {
-		if report.Add(a); asJSON {
+		if report.Add(a); output != "" {
 			printLine(cmd.ErrOrStderr(), "checked "+cmp.Or(a.Name, a.Folder))
 			return
 		}
@@ -71,10 +67,8 @@ func check(cmd *cobra.Command, folder string, asJSON bool) error {
 	switch {
 	case err != nil:
 		return cmp.Or(cmd.Context().Err(), err)
-	case asJSON:
-		encoder := json.NewEncoder(out)
-		encoder.SetIndent("", "  ")
-		return encoder.Encode(report)
+	case output != "":
+		return output.show(out, report, nil)
 	}
 	fmt.Fprintf(out, "live edits of %d of %d objects can be written", report.Writable, report.Objects)
 	if report.Appliers[0].Name == "" && len(cmd.Flags().Args()) > 0 {

@@ -31,18 +31,18 @@ import (
 
 func TestWhatIsTypedWronglyIsSaid(t *testing.T) {
 	for args, want := range map[string]string{
-		"release":                          "use --all",
-		"release a/b --all":                "exclude each other",
-		"release app":                      `"app" is not NAMESPACE/NAME`,
-		"release a/b/c":                    `"a/b/c" is not NAMESPACE/NAME`,
-		"release a/b --timeout=0s":         "--timeout",
-		"release a/b --tiemout=1s":         "unknown flag",
-		"relaese a/b":                      "unknown command",
-		"release a/b --timeout=soon":       "invalid argument",
-		"release --all --within=-1s":       "--within",
-		"release /b":                       `"/b" is not`,
-		"release --all a/b --dry-run":      "exclude each other",
-		"release a/b c --kubeconfig=/none": `"c" is not`,
+		"release":                           "use --all",
+		"release a/b --all":                 "exclude each other",
+		"release --all -n a":                "--all hands back in all namespaces",
+		"release a/b/c":                     `"a/b/c" is not NAMESPACE/NAME`,
+		"release a/b --timeout=0s":          "--timeout",
+		"release a/b --tiemout=1s":          "unknown flag",
+		"relaese a/b":                       "unknown command",
+		"release a/b --timeout=soon":        "invalid argument",
+		"release --all --within=-1s":        "--within",
+		"release /b":                        `"/b" is not`,
+		"release --all a/b --dry-run":       "exclude each other",
+		"release a/b c/ --kubeconfig=/none": `"c/" is not`,
 	} {
 		var out, errs bytes.Buffer
 		code := Run(t.Context(), strings.Fields(args), nil, &out, &errs)

@@ -2,11 +2,11 @@ package command
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,21 +23,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// format is the value of --output.
-type format string
-
-const formatJSON format = "json"
-
-func (f *format) String() string { return string(*f) }
-func (f *format) Type() string   { return "format" }
-
-func (f *format) Set(value string) error {
-	if *f = format(value); *f != formatJSON {
-		return errors.New("the only format is json")
-	}
-	return nil
-}
-
 // gitops is what the verbs of holdfast gitops share.
 type gitops struct {
 	*cluster
@@ -53,12 +38,16 @@ func gitopsCommand(c *cluster) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.PersistentFlags().StringVar(&c.as, "as", "", "user to impersonate")
 	reporting := []*cobra.Command{g.bootstrapCommand(), g.validateCommand(), g.planCommand(), g.reconcileCommand(), g.statusCommand(), g.historyCommand()}
 	for _, verb := range reporting {
-		verb.Flags().VarP(&g.output, "output", "o", "json prints the result for programs")
+		g.output.addTo(verb)
 	}
 	cmd.AddCommand(append(reporting, g.suspendCommand(), g.resumeCommand(), g.timerCommand(), g.removeCommand())...)
+	for _, verb := range cmd.Commands() {
+		if strings.Contains(verb.Use, "SOURCE") {
+			verb.ValidArgsFunction = c.completeNames(gitOpsSourceKind)
+		}
+	}
 	return cmd
 }
 
@@ -116,7 +105,7 @@ func (g *gitops) withSource(do func(*session) error) func(*cobra.Command, []stri
 		var name client.ObjectKey
 		if len(args) > 0 {
 			var err error
-			if name, err = parse(args[0]); err != nil {
+			if name, err = g.name(args[0]); err != nil {
 				return err
 			}
 		}
@@ -152,15 +141,4 @@ func username(ctx context.Context, c client.Client) (string, error) {
 		return "", fmt.Errorf("ask for your name: %w", err)
 	}
 	return self.Status.UserInfo.Username, nil
-}
-
-// show prints a result as JSON, or calls text.
-func (g *gitops) show(out io.Writer, result any, text func()) error {
-	if g.output != formatJSON {
-		text()
-		return nil
-	}
-	encoder := json.NewEncoder(out)
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(result)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -40,7 +41,10 @@ With --timer, later runs start by themselves. If the source exists, it changes o
     --timer systemd --service-account gitops --cluster-role cluster-admin`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := parse(f.name)
+			if namespace := *g.flags.Namespace; namespace != "" && !cmd.Flags().Changed("name") {
+				f.name = namespace + "/" + path.Base(f.name)
+			}
+			name, err := g.name(f.name)
 			if o := f.timer; err == nil && string(o.Kind)+o.Account+o.ClusterRole+o.Image+o.MetricsFile != "" {
 				err = f.timer.Check()
 			}

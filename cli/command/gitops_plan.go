@@ -18,7 +18,7 @@ var errChanges = errors.New("the plan has changes")
 func (g *gitops) planCommand() *cobra.Command {
 	var local string
 	cmd := &cobra.Command{
-		Use:   "plan NAMESPACE/SOURCE",
+		Use:   "plan [NAMESPACE/]SOURCE",
 		Short: "Show what a run would do, and change nothing",
 		Long: `Plans the newest commit against the live objects, and prints a diff without the values of Secrets.
 
@@ -34,7 +34,7 @@ Exit codes: 0 nothing to do; 2 changes; 1 the commit is blocked, or any error.`,
 			if err != nil {
 				return err
 			}
-			err = g.show(s.out, struct {
+			err = g.output.show(s.out, struct {
 				Plan     *v1alpha1.Plan             `json:"plan"`
 				LeftOver []v1alpha1.ObjectReference `json:"leftOver,omitempty"`
 				Diffs    []pull.Diff                `json:"diffs,omitempty"`
@@ -92,7 +92,7 @@ func (g *gitops) validateCommand() *cobra.Command {
 			if result.Objects, problem = pull.Validate(renderer, d.Folder, d); problem != nil {
 				result.Problem = problem.Error()
 			}
-			return failed(errors.Join(problem, g.show(cmd.OutOrStdout(), result, func() {
+			return failed(errors.Join(problem, g.output.show(cmd.OutOrStdout(), result, func() {
 				if problem == nil {
 					printLine(cmd.OutOrStdout(), fmt.Sprintf("%s is valid, and gives %d objects", folder, result.Objects))
 				}

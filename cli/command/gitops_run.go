@@ -21,7 +21,7 @@ func (g *gitops) reconcileCommand() *cobra.Command {
 	var request pull.Request
 	var metricsFile string
 	cmd := &cobra.Command{
-		Use:   "reconcile --once NAMESPACE/SOURCE",
+		Use:   "reconcile --once [NAMESPACE/]SOURCE",
 		Short: "Pull, plan and apply once",
 		Long: `Applies the newest commit if its whole plan is allowed, with your own rights.
 
@@ -54,7 +54,7 @@ func (g *gitops) reconcile(s *session, request pull.Request) error {
 	if err := s.timers().Reschedule(s.ctx); err != nil {
 		s.Progress("warning: the timer keeps its interval: %v", err)
 	}
-	err = g.show(s.out, result, func() {
+	err = g.output.show(s.out, result, func() {
 		if result.Plan != nil && result.Plan.Summary != "" {
 			printPlan(s.out, result.Plan)
 		}
@@ -85,7 +85,7 @@ func printLeftOver(out io.Writer, s *v1alpha1.GitOpsSource, refs []v1alpha1.Obje
 func (g *gitops) suspendCommand() *cobra.Command {
 	var message string
 	cmd := &cobra.Command{
-		Use:   "suspend NAMESPACE/SOURCE",
+		Use:   "suspend [NAMESPACE/]SOURCE",
 		Short: "Stop all runs, also one that is under way, until you resume",
 		Args:  cobra.ExactArgs(1),
 		RunE: g.withSource(func(s *session) error {
@@ -110,7 +110,7 @@ func (g *gitops) suspendCommand() *cobra.Command {
 
 func (g *gitops) resumeCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "resume NAMESPACE/SOURCE",
+		Use:   "resume [NAMESPACE/]SOURCE",
 		Short: "End a suspend",
 		Args:  cobra.ExactArgs(1),
 		RunE: g.withSource(func(s *session) error {
@@ -125,7 +125,7 @@ func (g *gitops) resumeCommand() *cobra.Command {
 
 func (g *gitops) removeCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "rm NAMESPACE/SOURCE",
+		Use:   "rm [NAMESPACE/]SOURCE",
 		Short: "Remove a source and its timer, and leave its objects",
 		Long:  "Removes the timer with its rights, the Lease and the source. The applied objects, the Secrets and the account stay. Units are removed only on this machine.",
 		Args:  cobra.ExactArgs(1),

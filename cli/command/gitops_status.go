@@ -36,14 +36,14 @@ type sourceStatus struct {
 
 func (g *gitops) statusCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "status [NAMESPACE/SOURCE]",
+		Use:   "status [[NAMESPACE/]SOURCE]",
 		Short: "Show what the last run found, for one source or for all",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: g.withSource(func(s *session) error {
 			var list v1alpha1.GitOpsSourceList
 			if s.source != nil {
 				list.Items = append(list.Items, *s.source)
-			} else if err := s.Client.List(s.ctx, &list); err != nil && !meta.IsNoMatchError(err) {
+			} else if err := s.Client.List(s.ctx, &list, client.InNamespace(*g.flags.Namespace)); err != nil && !meta.IsNoMatchError(err) {
 				return err
 			}
 			all := []sourceStatus{}
@@ -56,7 +56,7 @@ func (g *gitops) statusCommand() *cobra.Command {
 				all = append(all, sourceStatus{Name: client.ObjectKeyFromObject(&source).String(), Lock: lock, Ready: status.Get(st.Conditions, v1alpha1.ConditionReady),
 					AppliedCommit: st.AppliedCommit, Objects: len(st.Inventory), RetryAt: st.RetryAt, Plan: st.Plan, LeftOver: st.LeftOver, source: &source})
 			}
-			return g.show(s.out, all, func() {
+			return g.output.show(s.out, all, func() {
 				if len(all) == 0 {
 					fmt.Fprintln(s.out, "there is no GitOpsSource without a trigger; holdfast gitops bootstrap creates one")
 				}
@@ -113,12 +113,12 @@ func bold(out io.Writer, text string) string {
 
 func (g *gitops) historyCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "history NAMESPACE/SOURCE",
+		Use:   "history [NAMESPACE/]SOURCE",
 		Short: "List the last runs that changed something, the newest first",
 		Args:  cobra.ExactArgs(1),
 		RunE: g.withSource(func(s *session) error {
 			runs := append([]v1alpha1.SyncRun{}, s.source.Status.History...)
-			return g.show(s.out, runs, func() {
+			return g.output.show(s.out, runs, func() {
 				table := tabwriter.NewWriter(s.out, 0, 0, 3, ' ', 0)
 				defer table.Flush()
 				fmt.Fprintln(table, "STARTED\tCOMMIT\tOUTCOME\tPLAN\tSIGNER\tAPPROVER\tMESSAGE")

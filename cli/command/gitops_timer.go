@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -30,7 +31,7 @@ func addTimerFlags(cmd *cobra.Command, o *timer.Options) {
 func (g *gitops) timerCommand() *cobra.Command {
 	var o timer.Options
 	cmd := &cobra.Command{
-		Use:   "timer NAMESPACE/SOURCE --timer KIND --service-account NAME",
+		Use:   "timer [NAMESPACE/]SOURCE --timer KIND --service-account NAME",
 		Short: "Install or replace the timer of a source",
 		Long: `Installs a CronJob, or units of systemd on this machine, and sets sync.automated. The runs apply only while that is true.
 A user who may edit the source, or push to its branch, gets the rights of the account.`,
@@ -73,9 +74,9 @@ func (g *gitops) grant(cmd *cobra.Command, s *session, o *timer.Options) (*sessi
 		return nil, err
 	}
 	c := *g.cluster
-	c.as = timer.Username(s.source, o.Account)
-	if o.Impersonate = caller != c.as || g.as != ""; !o.Impersonate {
-		c.as = ""
+	c.as = &rest.ImpersonationConfig{UserName: timer.Username(s.source, o.Account)}
+	if o.Impersonate = caller != c.as.UserName || *g.flags.Impersonate != ""; !o.Impersonate {
+		c.as = nil
 	}
 	account, err := g.open(cmd, c)
 	if err != nil {
@@ -96,7 +97,7 @@ func (g *gitops) grant(cmd *cobra.Command, s *session, o *timer.Options) (*sessi
 func (g *gitops) describeMachine(o *timer.Options) error {
 	raw, errConfig := g.loader().RawConfig()
 	program, err := os.Executable()
-	o.Program, o.Context = program, cmp.Or(g.context, raw.CurrentContext)
+	o.Program, o.Context = program, cmp.Or(*g.flags.Context, raw.CurrentContext)
 	err = errors.Join(errConfig, err)
 	absolute := func(file string) string {
 		file, errPath := filepath.Abs(file)

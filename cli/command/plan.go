@@ -18,29 +18,37 @@ import (
 )
 
 func planCommand(c *cluster) *cobra.Command {
-	return &cobra.Command{
-		Use:     "plan NAMESPACE/TRIGGER",
-		Short:   "Print what the gate of a trigger has planned last, and what it blocks",
-		Example: "  holdfast plan team-a/web",
-		Args:    cobra.ExactArgs(1),
+	var output format
+	cmd := &cobra.Command{
+		Use:               "plan [NAMESPACE/]TRIGGER",
+		Short:             "Print what the gate of a trigger has planned last, and what it blocks",
+		Example:           "  holdfast plan team-a/web",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: c.completeNames(fluxTriggerKind, argoCDTriggerKind, gitOpsSourceKind),
 		RunE: withPlan(c, func(cmd *cobra.Command, _ client.Client, t planned) error {
-			printApproval(cmd.OutOrStdout(), t)
-			return nil
+			return output.show(cmd.OutOrStdout(), t.plan, func() {
+				printPlan(cmd.OutOrStdout(), t.plan)
+				printApproval(cmd.OutOrStdout(), t)
+			})
 		}),
 	}
+	output.addTo(cmd)
+	return cmd
 }
 
 func approveCommand(c *cluster) *cobra.Command {
 	var digest string
 	cmd := &cobra.Command{
-		Use:   "approve NAMESPACE/TRIGGER",
+		Use:   "approve [NAMESPACE/]TRIGGER",
 		Short: "Approve the blocked actions of a trigger's plan",
 		Long: `Prints the plan, and approves its blocked actions in your name. A later commit keeps the approval if it blocks and deletes the same.
 You need the verbs approve and patch on the trigger. For a GitOpsSource without a trigger, name the source.`,
-		Example: "  holdfast approve team-a/web",
-		Args:    cobra.ExactArgs(1),
+		Example:           "  holdfast approve team-a/web",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: c.completeNames(fluxTriggerKind, argoCDTriggerKind, gitOpsSourceKind),
 		RunE: withPlan(c, func(cmd *cobra.Command, reach client.Client, t planned) error {
 			plan := t.plan
+			printPlan(cmd.OutOrStdout(), plan)
 			switch {
 			case !t.blocked():
 				return errors.New("nothing is blocked")
@@ -69,10 +77,10 @@ You need the verbs approve and patch on the trigger. For a GitOpsSource without 
 	return cmd
 }
 
-// withPlan returns a command that prints the plan of the trigger in its argument, and then calls next.
+// withPlan returns a command that reads the plan of the trigger in its argument, and then calls next.
 func withPlan(c *cluster, next func(*cobra.Command, client.Client, planned) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		name, err := parse(args[0])
+		name, err := c.name(args[0])
 		if err != nil {
 			return err
 		}
@@ -82,7 +90,6 @@ func withPlan(c *cluster, next func(*cobra.Command, client.Client, planned) erro
 		}
 		t, err := gated(cmd.Context(), reach, name)
 		if err == nil {
-			printPlan(cmd.OutOrStdout(), t.plan)
 			err = next(cmd, reach, t)
 		}
 		if err != nil {

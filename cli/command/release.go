@@ -29,7 +29,7 @@ type releaseFlags struct {
 func releaseCommand(c *cluster) *cobra.Command {
 	var f releaseFlags
 	cmd := &cobra.Command{
-		Use:   "release (NAMESPACE/NAME... | --all)",
+		Use:   "release ([NAMESPACE/]TRIGGER... | --all)",
 		Short: "Hand appliers back to Flux or Argo CD, with or without Holdfast running",
 		Long: `Deletes triggers and hands their Kustomizations and Applications back: each applies on its own again. An Application gets its
 automated sync back as it was.
@@ -41,9 +41,17 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
   holdfast release --all --dry-run      # only print what would be done
   holdfast release --all --yes          # everything that is held
   holdfast release --all --yes --within=4m   # the same, with a time limit`,
-		Args: func(_ *cobra.Command, args []string) error { return f.check(args) },
+		Args:              func(_ *cobra.Command, args []string) error { return f.check(c, args) },
+		ValidArgsFunction: c.completeNames(fluxTriggerKind, argoCDTriggerKind),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.run(cmd, *c, args); err != nil {
+			for i, arg := range args {
+				name, err := c.name(arg)
+				if err != nil {
+					return err
+				}
+				args[i] = name.String()
+			}
+			if err := f.run(cmd, c, args); err != nil {
 				return failure{err}
 			}
 			return nil
@@ -58,21 +66,18 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 }
 
 // check returns what is wrong with the arguments.
-func (f releaseFlags) check(args []string) error {
+func (f releaseFlags) check(c *cluster, args []string) error {
 	switch {
 	case f.all && len(args) > 0:
 		return errors.New("--all and names exclude each other")
+	case f.all && *c.flags.Namespace != "":
+		return errors.New("--all hands back in all namespaces; leave --namespace out, or name the triggers")
 	case !f.all && len(args) == 0:
-		return errors.New("name triggers as NAMESPACE/NAME, or use --all")
+		return errors.New("name triggers as [NAMESPACE/]NAME, or use --all")
 	case f.timeout <= 0:
 		return errors.New("--timeout must be longer than 0s")
 	case f.within < 0:
 		return errors.New("--within cannot be shorter than 0s")
-	}
-	for _, a := range args {
-		if _, err := parse(a); err != nil {
-			return err
-		}
 	}
 	return nil
 }
@@ -86,7 +91,7 @@ func parse(arg string) (types.NamespacedName, error) {
 	return types.NamespacedName{Namespace: namespace, Name: name}, nil
 }
 
-func (f releaseFlags) run(cmd *cobra.Command, c cluster, args []string) error {
+func (f releaseFlags) run(cmd *cobra.Command, c *cluster, args []string) error {
 	reach, err := c.client()
 	if err != nil {
 		return err

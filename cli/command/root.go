@@ -7,6 +7,8 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
@@ -18,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -36,25 +37,22 @@ const (
 	exitChanges = 2 // holdfast gitops plan has found changes
 )
 
-// cluster selects the cluster of a command.
-type cluster struct {
-	kubeconfig string
-	context    string
-	as         string // the user to impersonate
-}
-
 // Main runs the command as a program, and exits.
 func Main() {
 	kustomize.ServeIfAsked()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	code := Run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	code := runAs(ctx, filepath.Base(os.Args[0]), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
 }
 
 // Run runs the command with args, which do not include the program's name, and returns the exit code.
 func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
-	var c cluster
+	return runAs(ctx, "holdfast", args, in, out, errs)
+}
+
+// rootCommand returns the command with all that are below it.
+func rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "holdfast",
 		Short:         "Command line of Holdfast",
@@ -63,9 +61,20 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 		SilenceUsage:  true,
 	}
 	root.SetVersionTemplate(program.VersionLine("holdfast") + "\n")
-	root.PersistentFlags().StringVar(&c.kubeconfig, "kubeconfig", "", "kubeconfig file (default: that of kubectl)")
-	root.PersistentFlags().StringVar(&c.context, "context", "", "context in the kubeconfig file (default: the current one)")
-	root.AddCommand(saveCommand(&c), planCommand(&c), approveCommand(&c), releaseCommand(&c), checkCommand(), gitopsCommand(&c), injectCommand())
+	c := newCluster(root)
+	root.AddCommand(saveCommand(c), planCommand(c), approveCommand(c), releaseCommand(c), checkCommand(), gitopsCommand(c), injectCommand())
+	return root
+}
+
+// runAs is Run for a program of this name. kubectl runs a plugin, and asks it for completions, by names of its own.
+func runAs(ctx context.Context, name string, args []string, in io.Reader, out, errs io.Writer) int {
+	root := rootCommand()
+	switch name {
+	case "kubectl-holdfast":
+		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl holdfast"}
+	case "kubectl_complete-holdfast":
+		args = append([]string{cobra.ShellCompRequestCmd}, args...)
+	}
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
@@ -77,11 +86,11 @@ func Run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 		return exitDone
 	case errors.Is(err, errChanges):
 		return exitChanges
-	case errors.As(err, &failed), ran.CommandPath() == "holdfast gitops plan": // there, 2 must mean changes
+	case errors.As(err, &failed), strings.HasSuffix(ran.CommandPath(), " gitops plan"): // there, 2 must mean changes
 		fmt.Fprintln(errs, "holdfast:", err)
 		return exitNot
 	}
-	fmt.Fprintf(errs, "holdfast: %v\nSee holdfast --help.\n", err)
+	fmt.Fprintf(errs, "holdfast: %v\nSee %s --help.\n", err, root.DisplayName())
 	return exitUsage
 }
 
@@ -90,34 +99,6 @@ type failure struct{ error }
 
 // Unwrap returns the error itself.
 func (f failure) Unwrap() error { return f.error }
-
-func (c cluster) loader() clientcmd.ClientConfig {
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = c.kubeconfig
-	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: c.context})
-}
-
-// config returns how to reach the cluster.
-func (c cluster) config() (*rest.Config, error) {
-	config, err := c.loader().ClientConfig()
-	if err != nil {
-		return nil, fmt.Errorf("find the cluster: %w; name a file with --kubeconfig", err)
-	}
-	config.QPS = -1 // the API server limits the rate itself
-	if c.as != "" {
-		config.Impersonate = rest.ImpersonationConfig{UserName: c.as}
-	}
-	return config, nil
-}
-
-// client returns a client without a cache.
-func (c cluster) client() (client.Client, error) {
-	config, err := c.config()
-	if err != nil {
-		return nil, err
-	}
-	return clientFor(config)
-}
 
 func clientFor(config *rest.Config) (client.Client, error) {
 	ctrllog.SetLogger(logr.Discard())

@@ -27,16 +27,17 @@ type saveFlags struct {
 func saveCommand(c *cluster) *cobra.Command {
 	var f saveFlags
 	cmd := &cobra.Command{
-		Use:   "save NAMESPACE/NAME",
+		Use:   "save [NAMESPACE/]GITTARGET",
 		Short: "Commit your edits now, with a message of your own",
 		Long: `Creates a CommitRequest for a GitTarget, waits for it, and prints the commit. Your edits that are not committed yet become one commit.
 Edits of other users are not part of it.
 
 Exit codes: 0 the edits are in Git, or there were none; 1 they could not be committed; 2 wrong arguments.`,
-		Example: `  holdfast save team-a/fleet -m "More replicas for the sale"`,
-		Args:    cobra.ExactArgs(1),
+		Example:           `  holdfast save team-a/fleet -m "More replicas for the sale"`,
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: c.completeNames(gitTargetKind),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			target, err := parse(args[0])
+			target, err := c.name(args[0])
 			if err == nil && cmd.Flags().Changed("message") && strings.TrimSpace(f.message) == "" {
 				err = errors.New("the message is empty; leave --message out for the message that other edits get")
 			}

@@ -121,7 +121,7 @@ cd "$1"; sha256sum -c checksums.txt; tar -xzf holdfast_*_linux_*.tar.gz`)
 		By("the command saves an edit, from the archive and from go install")
 		Expect(os.RemoveAll(filepath.Join(dir, "clone"))).To(Succeed())
 		kubectl(ctx, "-n", t.Name, "patch", "gittarget/web", "--type=merge", "-p", `{"spec":{"commit":{"idleTimeout":"1m"}}}`)
-		for _, command := range []string{"holdfast", "installed/holdfast"} {
+		for _, command := range []string{"holdfast", "kubectl-holdfast", "installed/holdfast"} {
 			shell(ctx, fmt.Sprintf(`cd %[1]s; kubectl -n %[2]s annotate --overwrite configmap/settings by=%[3]s; ./%[3]s save %[2]s/web --apply -m %[3]s`, dir, t.Name, command))
 			log, err := world.Git.Log(ctx, t.Name, "main")
 			Expect(err).NotTo(HaveOccurred())
