@@ -1,0 +1,91 @@
+package controller
+
+import (
+	"context"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+var (
+	holderMissingDesc = prometheus.NewDesc("holdfast_gitmirror_holder_missing",
+		"1 while no holder is alive for the trigger.", []string{"kind", "trigger"}, nil)
+	behindDesc = prometheus.NewDesc("holdfast_gitmirror_behind_seconds",
+		"How long the trigger's source has had a commit that is not applied.", []string{"kind", "trigger"}, nil)
+	waitingDesc = prometheus.NewDesc("holdfast_gitmirror_edits_waiting",
+		"Edits of the GitTarget that wait for their commit or push.", []string{"target"}, nil)
+	stuckDesc = prometheus.NewDesc("holdfast_gitmirror_edits_stuck",
+		"Waiting edits of the GitTarget, while a fault or a suspend keeps them out of Git.", []string{"target", "reason"}, nil)
+)
+
+// Gauges is a prometheus.Collector for the present state of each trigger and GitTarget. gitmirror reports on the
+// triggers, because a holder cannot report that it is away.
+type Gauges struct {
+	Cached client.Reader
+	Mirror Mirror
+	Clock  clock.PassiveClock
+}
+
+// Describe implements prometheus.Collector.
+func (Gauges) Describe(to chan<- *prometheus.Desc) {
+	for _, desc := range []*prometheus.Desc{holderMissingDesc, behindDesc, waitingDesc, stuckDesc} {
+		to <- desc
+	}
+}
+
+// Collect implements prometheus.Collector. It reports nothing about a kind until the cache has that kind.
+func (g Gauges) Collect(to chan<- prometheus.Metric) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	if all, err := triggers(ctx, g.Cached); err == nil {
+		for _, trigger := range all {
+			g.collectTrigger(to, trigger)
+		}
+	}
+	var targets v1alpha1.GitTargetList
+	if err := g.Cached.List(ctx, &targets, client.UnsafeDisableDeepCopy); err == nil {
+		for i := range targets.Items {
+			g.collectTarget(to, &targets.Items[i])
+		}
+	}
+}
+
+func (g Gauges) collectTrigger(to chan<- prometheus.Metric, trigger v1alpha1.Trigger) {
+	var missing, behind float64
+	if conditions.HolderMissing(trigger.Reported().Conditions) != nil {
+		missing = 1
+	}
+	if since := trigger.Reported().BehindSince; since != nil {
+		behind = max(0, g.Clock.Since(since.Time).Seconds()) // the holder's clock may be ahead
+	}
+	kind, name := v1alpha1.KindOf(trigger), client.ObjectKeyFromObject(trigger).String()
+	to <- prometheus.MustNewConstMetric(holderMissingDesc, prometheus.GaugeValue, missing, kind, name)
+	to <- prometheus.MustNewConstMetric(behindDesc, prometheus.GaugeValue, behind, kind, name)
+}
+
+func (g Gauges) collectTarget(to chan<- prometheus.Metric, target *v1alpha1.GitTarget) {
+	name := client.ObjectKeyFromObject(target)
+	state, _ := g.Mirror.State(name) // no edit waits for a target that is not mirrored
+	to <- prometheus.MustNewConstMetric(waitingDesc, prometheus.GaugeValue, float64(state.Pending), name.String())
+	if reason := stuckReason(target); reason != "" && state.Pending > 0 {
+		to <- prometheus.MustNewConstMetric(stuckDesc, prometheus.GaugeValue, float64(state.Pending), name.String(), string(reason))
+	}
+}
+
+// stuckReason returns why the target's edits cannot reach Git, or "" if they can.
+func stuckReason(target *v1alpha1.GitTarget) v1alpha1.Reason {
+	for _, condition := range []v1alpha1.ConditionType{v1alpha1.ConditionPushed, v1alpha1.ConditionValidated} {
+		c := status.Get(target.Status.Conditions, condition)
+		if c != nil && c.Status == metav1.ConditionFalse && v1alpha1.Reason(c.Reason) != v1alpha1.ReasonProgressing {
+			return v1alpha1.Reason(c.Reason)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,96 @@
+package controller
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	testclock "k8s.io/utils/clock/testing"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+)
+
+// gauged returns the series of one object, each as its name without the prefix, its labels' values and its value.
+func gauged(t *testing.T, object client.Object, pending int) []string {
+	t.Helper()
+	scheme := runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
+		t.Fatal(err)
+	}
+	object.SetNamespace("shop")
+	object.SetName("web")
+	registry := prometheus.NewPedanticRegistry()
+	registry.MustRegister(Gauges{
+		Cached: fake.NewClientBuilder().WithScheme(scheme).WithObjects(object).Build(),
+		Mirror: &fakeMirror{states: map[string]mirror.State{"web": {Pending: pending}}},
+		Clock:  testclock.NewFakePassiveClock(noon),
+	})
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var series []string
+	for _, family := range families {
+		for _, metric := range family.GetMetric() {
+			line := strings.TrimPrefix(family.GetName(), "holdfast_gitmirror_")
+			for _, label := range metric.GetLabel() {
+				line += " " + label.GetValue()
+			}
+			series = append(series, fmt.Sprint(line, " ", metric.GetGauge().GetValue()))
+		}
+	}
+	return series
+}
+
+func falseCondition(condition v1alpha1.ConditionType, reason v1alpha1.Reason) metav1.Condition {
+	return metav1.Condition{Type: string(condition), Status: metav1.ConditionFalse, Reason: string(reason)}
+}
+
+func TestGaugesOfATrigger(t *testing.T) {
+	away := []metav1.Condition{falseCondition(v1alpha1.ConditionHolderAvailable, v1alpha1.ReasonHolderMissing)}
+	for _, row := range []struct {
+		name            string
+		status          v1alpha1.TriggerStatus
+		behind, missing string
+	}{
+		{"a new trigger", v1alpha1.TriggerStatus{}, "0", "0"},
+		{"the holder is away", v1alpha1.TriggerStatus{Conditions: away}, "0", "1"},
+		{"a commit waits", v1alpha1.TriggerStatus{BehindSince: &metav1.Time{Time: noon.Add(-time.Minute)}}, "60", "0"},
+		{"the holder's clock is ahead", v1alpha1.TriggerStatus{BehindSince: &metav1.Time{Time: noon.Add(time.Minute)}}, "0", "0"},
+	} {
+		want := []string{"behind_seconds ArgoCDTrigger shop/web " + row.behind, "holder_missing ArgoCDTrigger shop/web " + row.missing}
+		if diff := cmp.Diff(want, gauged(t, &v1alpha1.ArgoCDTrigger{Status: row.status}, 0)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", row.name, diff)
+		}
+	}
+}
+
+func TestGaugesOfAGitTarget(t *testing.T) {
+	collecting := falseCondition(v1alpha1.ConditionPushed, v1alpha1.ReasonProgressing)
+	suspended := falseCondition(v1alpha1.ConditionPushed, v1alpha1.ReasonTargetSuspended)
+	unfit := falseCondition(v1alpha1.ConditionValidated, v1alpha1.ReasonPathNotAccepted)
+	for _, row := range []struct {
+		name       string
+		conditions []metav1.Condition
+		pending    int
+		want       []string
+	}{
+		{"edits on their way are not stuck", []metav1.Condition{collecting}, 2, []string{"edits_waiting shop/web 2"}},
+		{"a suspend without edits", []metav1.Condition{suspended}, 0, []string{"edits_waiting shop/web 0"}},
+		{"a suspend with edits", []metav1.Condition{suspended}, 2, []string{"edits_stuck TargetSuspended shop/web 2", "edits_waiting shop/web 2"}},
+		{"a fault of the folder", []metav1.Condition{collecting, unfit}, 1, []string{"edits_stuck PathNotAccepted shop/web 1", "edits_waiting shop/web 1"}},
+	} {
+		target := &v1alpha1.GitTarget{Status: v1alpha1.GitTargetStatus{Conditions: row.conditions}}
+		if diff := cmp.Diff(row.want, gauged(t, target, row.pending)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", row.name, diff)
+		}
+	}
+}
