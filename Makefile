@@ -165,10 +165,16 @@ generated = $(controller-gen) crd object paths=./api/... output:crd:dir=$(1) out
   $(controller-gen) rbac:roleName=holdfast-gitmirror,fileName=gitmirror.yaml paths=./gitmirror/... output:rbac:dir=$(3) && \
   $(controller-gen) rbac:roleName=holdfast-injector,fileName=injector.yaml paths=./injector/... output:rbac:dir=$(3)
 
+# reference writes the pages of the kinds, the commands and the flags into the folder $(1). Programs that have not changed are not linked again.
+reference = $(GO) build -buildvcs=false -o bin/reference/ ./cli/holdfast ./gitmirror ./injector ./sidecar && \
+  $(GO) run ./hack/reference -crds $(crds) -programs bin/reference -out $(1)
+
 .PHONY: generate
-generate: ## Write the CRDs, deep copies and roles again from the Go types and markers
+generate: ## Write the CRDs, deep copies, roles and docs/reference again from the Go source
 	@echo '== controller-gen: $(crds), $(deepcopy), $(rbac)'
 	@$(call generated,$(crds),$(dir $(deepcopy)),$(rbac),internal/argocd)
+	@echo '== docs/reference'
+	@$(call reference,docs/reference)
 
 .PHONY: chart
 chart: ## Write the chart's README and the goldens of its renders again from its values and templates
@@ -191,6 +197,9 @@ verify-source:
 	  diff -r $(crds) "$$new/crds" && diff $(deepcopy) "$$new/$(notdir $(deepcopy))" && \
 	  diff internal/argocd/$(notdir $(deepcopy)) "$$new/argocd/$(notdir $(deepcopy))" && diff -r $(rbac) "$$new/rbac" || \
 	  { echo 'verify: generated files differ from the Go types and markers; run make generate' >&2; exit 1; }
+	@echo '== docs/reference is up to date'
+	@new=$$(mktemp -d) && trap 'rm -rf "$$new"' EXIT && $(call reference,"$$new") && diff -r docs/reference "$$new" || \
+	  { echo 'verify: docs/reference differs from the kinds, commands and flags; run make generate' >&2; exit 1; }
 	@echo '== the README of the chart is up to date'
 	@$(helm-docs) --dry-run | diff charts/holdfast/README.md - || \
 	  { echo 'verify: charts/holdfast/README.md differs from its values and template; run make chart' >&2; exit 1; }

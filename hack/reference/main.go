@@ -1,0 +1,72 @@
+// Command reference writes docs/reference: a page for each kind from its CRD, and the commands and flags from what the
+// programs print for --help. `make generate` runs it, and `make verify-source` checks that the pages are up to date.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// notice begins each page.
+const notice = "<!-- Written by make generate. Change the Go source, and not this page. -->\n\n"
+
+func main() {
+	crds := flag.String("crds", "", "folder with the CRDs")
+	programs := flag.String("programs", "", "folder with the programs, as go build names them")
+	out := flag.String("out", "", "folder for the pages")
+	flag.Parse()
+	if *crds == "" || *programs == "" || *out == "" {
+		flag.Usage()
+		os.Exit(2)
+	}
+	if err := write(*crds, *programs, *out); err != nil {
+		fmt.Fprintln(os.Stderr, "reference:", err)
+		os.Exit(1)
+	}
+}
+
+func write(crds, programs, out string) error {
+	kinds, err := readKinds(crds)
+	if err != nil {
+		return err
+	}
+	pages := map[string]string{"README.md": indexPage(kinds)}
+	for _, k := range kinds {
+		pages[k.file()] = k.page()
+	}
+	if pages["commands.md"], err = commandsPage(helpOf(filepath.Join(programs, "holdfast"))); err != nil {
+		return err
+	}
+	if pages["flags.md"], err = flagsPage(programs); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(out, 0o755); err != nil {
+		return err
+	}
+	for name, text := range pages {
+		if err := os.WriteFile(filepath.Join(out, name), []byte(notice+text), 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func indexPage(kinds []kind) string {
+	var b strings.Builder
+	b.WriteString("# Reference\n\n- [The command `holdfast`](commands.md)\n- [The flags of the programs](flags.md)\n")
+	b.WriteString("- [The values of the chart](../../charts/holdfast/README.md#values)\n\n")
+	b.WriteString("`kubectl explain` prints the same texts as the pages of the kinds. The [samples](../samples) show the fields in use.\n\n")
+	b.WriteString("| kind | meaning |\n|---|---|\n")
+	for _, k := range kinds {
+		fmt.Fprintf(&b, "| [%s](%s) | %s |\n", k.name, k.file(), prose(k.schema.Description))
+	}
+	return b.String()
+}
+
+var markdown = strings.NewReplacer("|", `\|`, "*", `\*`, "<", "&lt;", "_", `\_`, "[", `\[`)
+
+// prose returns plain text as one line of Markdown that fits into a table.
+func prose(text string) string { return markdown.Replace(strings.Join(strings.Fields(text), " ")) }
