@@ -17,6 +17,6 @@
 // Step is the core: it folds events into the State and says what to do next, one thing at a time. Worker is the shell: it
 // takes edits, performs, and reports. The core records which writes a push carries before it asks for the push.
 //
-// The package never decides what a file should say (package manifest), when an apply is due, or who made an edit. It keeps
-// writes in memory only. After a restart, package mirror reads the cluster again.
+// The package never decides what a file should say (package writeback), when an apply is due, or who made an edit. Edits that
+// are not settled are also in a journal on disk, so they outlive the process.
 package branch

@@ -68,14 +68,19 @@ func helmMakes(t *testing.T, args []string) []*unstructured.Unstructured {
 	return objects(t, out.String())
 }
 
-// The block at the beginning of the chart's README is a complete install: all pods use the pushed image, and every
+func TestTheReadmesInstallAsTheyArePrinted(t *testing.T) {
+	t.Run("of the chart", func(t *testing.T) { checkInstall(t, filepath.Join(chartDir, "README.md")) })
+	t.Run("of the project", func(t *testing.T) { checkInstall(t, filepath.Join(chartDir, "..", "..", "README.md")) })
+}
+
+// checkInstall checks that the page's block with helm is a complete install: all pods use the pushed image, and every
 // Secret and ConfigMap that they mount exists.
-func TestTheReadmeInstallsAsItIsPrinted(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(chartDir, "README.md"))
+func checkInstall(t *testing.T, path string) {
+	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	block := regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindStringSubmatch(string(page))
+	block := regexp.MustCompile("(?ms)^```sh\n(helm .*?)^```$").FindStringSubmatch(string(page))
 	if block == nil {
 		t.Fatal("there is no block")
 	}

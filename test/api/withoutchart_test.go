@@ -11,22 +11,19 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 
-// The README's first block is make's, whose targets are what runs this.
-func TestTheCommandsOfTheReadmeMakeTheExample(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(world.Checkout(), "README.md"))
+func TestTheCommandsForAnInstallWithoutTheChartMakeTheExample(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(world.Checkout(), "docs", "without-chart.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var run []string
 	for _, m := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(string(text), -1) {
-		if !strings.HasPrefix(m[1], "make ") {
-			run = append(run, m[1])
-		}
+		run = append(run, m[1])
 	}
 	if len(run) != 1 {
-		t.Fatalf("%d blocks are not make's, and there should be one", len(run))
+		t.Fatalf("the page has %d blocks, and there should be one", len(run))
 	}
-	kubectl(t, "delete", "namespace", "team-a", "--timeout=60s") // the README makes it
+	kubectl(t, "delete", "namespace", "team-a", "--timeout=60s") // the page makes it
 
 	cmd := exec.CommandContext(t.Context(), "sh", "-eu", "-c", run[0])
 	cmd.Dir = world.Checkout()
