@@ -60,6 +60,12 @@ const (
 // +kubebuilder:printcolumn:name="Behind",type=date,JSONPath=`.status.behindSince`
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Reason",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
+// +kubebuilder:printcolumn:name="Applier",type=string,priority=1,JSONPath=`.spec.kustomizationRef.name`
+// +kubebuilder:printcolumn:name="Holding",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Held")].status`
+// +kubebuilder:printcolumn:name="Holder",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="HolderAvailable")].status`
+// +kubebuilder:printcolumn:name="Applied",type=string,priority=1,JSONPath=`.status.atRest.commit`
+// +kubebuilder:printcolumn:name="Plan",type=string,priority=1,JSONPath=`.status.gate.plan.verdict`
+// +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type FluxTrigger struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -191,14 +191,16 @@ type GitTargetStatus struct {
 	Commit string `json:"commit,omitempty"`
 
 	// RefusedCount is how many live objects have an edit that is not in Git because it cannot be written there. After
-	// a restart of gitmirror, it may lack some that are not among the newest five.
+	// a restart of gitmirror, it may lack some that are not among the newest 20.
 	// +optional
 	RefusedCount int32 `json:"refusedCount,omitempty"`
 
-	// Refused are the newest five of these objects, newest first.
+	// Refused are the newest 20 of these objects, newest first.
 	// +listType=atomic
 	// +optional
 	Refused []RefusedEdit `json:"refused,omitempty"`
+
+	EditTrail `json:",inline"`
 
 	// Withheld are the live objects that get no file, because they had the value of a variable that may come from a Secret.
 	// +listType=atomic
@@ -225,6 +227,14 @@ type RefusedEdit struct {
 	// Reason says why the edit is not in Git, and what to do.
 	Reason string `json:"reason"`
 
+	// Code is the cause, for programs. holdfast why explains it.
+	// +optional
+	Code RefusalCode `json:"code,omitempty"`
+
+	// File is where to look, as a path from the root of the repository. Absent if no file is at fault.
+	// +optional
+	File string `json:"file,omitempty"`
+
 	// At is when the edit was refused, UTC.
 	At metav1.Time `json:"at"`
 
@@ -247,6 +257,11 @@ type RefusedEdit struct {
 // +kubebuilder:printcolumn:name="Pushed",type=string,JSONPath=`.status.commit`
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
+// +kubebuilder:printcolumn:name="Trigger-Kind",type=string,priority=1,JSONPath=`.spec.applyTriggerRef.kind`
+// +kubebuilder:printcolumn:name="Trigger",type=string,priority=1,JSONPath=`.spec.applyTriggerRef.name`
+// +kubebuilder:printcolumn:name="Waiting",type=integer,priority=1,JSONPath=`.status.waitingCount`
+// +kubebuilder:printcolumn:name="Refused",type=integer,priority=1,JSONPath=`.status.refusedCount`
+// +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type GitTarget struct {
 	metav1.TypeMeta   `json:",inline"`

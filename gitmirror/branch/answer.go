@@ -61,6 +61,7 @@ func (s State) landed(now time.Time, id, commit string) State {
 		t := s.targets[w.Target]
 		t.pushed, t.err, t.editedAt = commit, nil, later(t.editedAt, now)
 		t.refuse(now, w)
+		t.recordCommit(now, w, commit)
 		return true
 	})
 	s.saves[id].end(SaveCommitted, commit, missing)
@@ -94,7 +95,7 @@ func (s State) committed(e Committed) State {
 			t.retryAt = e.Now.Add(folderRetry)
 			continue
 		}
-		w.refused, w.deletions = d.Refused, d.Deletions
+		w.refused, w.written, w.deletions = d.Refused, d.Written, d.Deletions
 		if d.Commit == "" {
 			t.refuse(e.Now, w)
 			nothing[w.ID] = true

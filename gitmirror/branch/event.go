@@ -92,6 +92,7 @@ type Done struct {
 	Write     string
 	Commit    string              // "": the branch has the changes already, they were refused, or there is an Err
 	Refused   []writeback.Refusal // intents left out of the commit
+	Written   []Written
 	Deletions Deletions
 	Err       error // the target's folder cannot be written
 }

@@ -197,7 +197,7 @@ func (p *performer) commitOne(parent, tip string, w Write, signer gitstore.Signe
 	case err != nil:
 		return d, err
 	}
-	d.Commit = made.Hash
+	d.Commit, d.Written = made.Hash, writtenBy(plan)
 	p.made[made.Hash] = made
 	p.history.record(made.Hash, w, plan.Rehashed)
 	return d, nil

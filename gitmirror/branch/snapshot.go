@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -68,6 +69,11 @@ type TargetState struct {
 	Pushed string
 	// Pending is how many edits wait to be pushed, without those in an open commit window.
 	Pending int
+	// WaitingCount is how many edits wait, also in an open commit window. Waiting are their first objects.
+	WaitingCount int
+	Waiting      []v1alpha1.WaitingEdit
+	// Committed are the newest edits that this worker has pushed, newest first.
+	Committed []v1alpha1.CommittedEdit
 	// Suspended reports whether the target's writes must wait.
 	Suspended bool
 	// Unpushed are objects whose edits an apply waits for, or may undo because they cannot be pushed, the oldest first, at most 20.
@@ -108,8 +114,9 @@ func (s State) Snapshot() Snapshot {
 		Err:     s.err, ErrSince: s.errSince,
 	}
 	for name, t := range s.targets {
-		out.Targets[name] = TargetState{Pushed: t.pushed, Refused: slices.Clip(t.refused), Err: t.err, Suspended: t.settings.Suspended, EditedAt: t.editedAt}
+		out.Targets[name] = TargetState{Pushed: t.pushed, Refused: slices.Clip(t.refused), Err: t.err, Suspended: t.settings.Suspended, EditedAt: t.editedAt, Committed: t.committed}
 	}
+	s.addWaiting(out.Targets)
 	for name, since := range s.inHand() {
 		t := out.Targets[name]
 		t.Busy, t.StuckSince = true, since

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -88,6 +89,7 @@ type pending struct {
 	commit  string              // newest commit made for it; "" before the first
 	inDoubt bool                // a push has carried a commit for it, and may have arrived
 	refused []writeback.Refusal // by its newest plan
+	written []Written           // by its newest plan
 	unsaid  string              // why it goes without the message of its Save: what the server said; "": it has it
 	bare    string              // newest commit without that message
 	// restored reports whether its edits are from before the start.
@@ -119,6 +121,7 @@ type target struct {
 	suspendedSince time.Time // zero unless settings.Suspended
 
 	deletions []pastDeletions
+	committed []v1alpha1.CommittedEdit // as in TargetState
 }
 
 // rejection is the server's refusal of a push that had the commits of one author only.

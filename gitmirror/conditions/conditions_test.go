@@ -169,12 +169,12 @@ func TestTargetSaysWhatStopsIt(t *testing.T) {
 }
 
 func TestTargetCountsRefusedEditsAndNamesTheNewest(t *testing.T) {
-	refused := slices.Repeat([]v1alpha1.RefusedEdit{{At: metav1.NewTime(noon.Add(time.Millisecond))}}, 7)
+	refused := slices.Repeat([]v1alpha1.RefusedEdit{{At: metav1.NewTime(noon.Add(time.Millisecond))}}, 27)
 	got := Target(working(func(s *TargetSeen) { s.Refused = refused }))
-	if got.RefusedCount != 7 || len(got.Refused) != 5 || !got.Refused[4].At.Time.Equal(noon) { // the API server keeps whole seconds
+	if got.RefusedCount != 27 || len(got.Refused) != 20 || !got.Refused[4].At.Time.Equal(noon) { // the API server keeps whole seconds
 		t.Errorf("counts %d, names %+v", got.RefusedCount, got.Refused)
 	}
-	if c := status.Get(got.Conditions, v1alpha1.ConditionEditsAccepted); c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "7 objects") {
+	if c := status.Get(got.Conditions, v1alpha1.ConditionEditsAccepted); c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "27 objects") {
 		t.Errorf("EditsAccepted is %+v", c)
 	}
 	if got = Target(working()); !status.IsTrue(got.Conditions, v1alpha1.ConditionEditsAccepted) {

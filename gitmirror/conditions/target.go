@@ -41,6 +41,7 @@ type TargetSeen struct {
 	Overridden []string               // objects and fields of edits that the applier overrides
 	LeftOut    []v1alpha1.LeftOutAccount
 	Withheld   []string
+	Trail      v1alpha1.EditTrail
 }
 
 // Validate returns why a GitTarget cannot be mirrored at all, judged by the objects that it refers to.
@@ -83,6 +84,7 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 		Commit:             s.Pushed,
 		RefusedCount:       int32(len(s.Refused)),
 		Refused:            newest(s.Refused),
+		EditTrail:          s.Trail,
 		LeftOut:            s.LeftOut,
 		Withheld:           s.Withheld,
 		Conditions:         l.ready(worst(validated, unless(pushed.Passing || s.Target.Spec.Suspend, pushed), trigger, edits, streams), "edits are mirrored"),
@@ -98,12 +100,9 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 	return st
 }
 
-// maxRefused is how many refused edits the status names.
-const maxRefused = 5
-
 // newest returns the newest refused edits for the status, with times in whole seconds.
 func newest(refused []v1alpha1.RefusedEdit) []v1alpha1.RefusedEdit {
-	first := slices.Clone(refused[:min(len(refused), maxRefused)])
+	first := slices.Clone(refused[:min(len(refused), v1alpha1.MaxRefusedEdits)])
 	for i, edit := range first {
 		first[i].At = metav1.NewTime(edit.At.Truncate(time.Second))
 	}

@@ -123,7 +123,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		for _, stream := range state.Streams {
 			seen.Streams = append(seen.Streams, conditions.Stream(stream))
 		}
-		seen.Pending, seen.Pushed = state.Pending, state.Pushed
+		seen.Pending, seen.Pushed, seen.Trail = state.Pending, state.Pushed, state.Trail
 		seen.PushErr, seen.PathErr, seen.Refused = state.PushErr, cmp.Or(seen.PathErr, state.PathErr), state.Refused
 		if seen.FetchErr = state.FetchErr; state.Unserved {
 			r.Mapper.forget(seen.Now)
@@ -145,6 +145,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 // observe reads the objects that the target refers to, and the resources that its WatchRules name.
 func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget) (conditions.TargetSeen, []mirror.Resource, error) {
 	seen := conditions.TargetSeen{Now: r.Clock.Now().UTC(), Target: t, LeftOut: t.Status.LeftOut, Withheld: t.Status.Withheld, Refused: t.Status.Refused}
+	seen.Trail.Committed = t.Status.Committed
 	var err error
 	if seen.Provider, err = get(ctx, r, t.Namespace, t.Spec.GitProviderRef.Name, &v1alpha1.GitProvider{}); err != nil {
 		return seen, nil, err
@@ -252,6 +253,7 @@ func mirrored(s conditions.TargetSeen, resources []mirror.Resource) mirror.Targe
 		Ignored: ignored(s.Trigger),
 	}
 	t.Confirmed, t.Refused = s.Target.Annotations[v1alpha1.ConfirmDeletionsAnnotation], s.Target.Status.Refused
+	t.Trail = s.Target.Status.EditTrail
 	if spec.ApplyTriggerRef == nil || s.Target.Status.Commit == "" { // else the applier would apply the other content of a branch made anew
 		t.Parent = spec.ParentBranch
 	}

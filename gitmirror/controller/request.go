@@ -182,7 +182,7 @@ func (r *RequestReconciler) nameObjects(ask *v1alpha1.ApplyRequest, of targets, 
 	}
 	var objects []v1alpha1.ObjectReference
 	for _, id := range edited {
-		if o := (v1alpha1.ObjectReference{Group: id.Group, Kind: id.Kind, Namespace: id.Namespace, Name: id.Name}); !slices.Contains(objects, o) {
+		if o := id.Reference(); !slices.Contains(objects, o) {
 			objects = append(objects, o)
 		}
 	}

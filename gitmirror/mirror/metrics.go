@@ -3,11 +3,14 @@ package mirror
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Metrics counts changes on their way from the watch to Git. It is a prometheus.Collector.
@@ -16,6 +19,10 @@ type Metrics struct {
 	refused prometheus.Counter
 	pushes  *prometheus.CounterVec
 	commits prometheus.Counter
+
+	refusals *prometheus.CounterVec
+	mu       sync.Mutex
+	kinds    map[string]bool // that refusals has as a label
 }
 
 // Outcomes of a change, besides the reasons to skip it.
@@ -45,6 +52,11 @@ func NewMetrics() *Metrics {
 			Name: "holdfast_gitmirror_edits_refused_total",
 			Help: "Edits that cannot be written to Git and were reported.",
 		}),
+		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "holdfast_gitmirror_refusals_total",
+			Help: "Edits that cannot be written to Git, by the kind of their object and the code of the refusal.",
+		}, []string{"kind", "reason"}),
+		kinds: map[string]bool{},
 		pushes: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_gitmirror_pushes_total",
 			Help: "Pushes, by outcome: Pushed, Moved (another client pushed first; tried again), Rejected by the server, or Failed.",
@@ -60,6 +72,7 @@ func NewMetrics() *Metrics {
 func (m *Metrics) Describe(c chan<- *prometheus.Desc) {
 	m.changes.Describe(c)
 	m.refused.Describe(c)
+	m.refusals.Describe(c)
 	m.pushes.Describe(c)
 	m.commits.Describe(c)
 }
@@ -68,8 +81,25 @@ func (m *Metrics) Describe(c chan<- *prometheus.Desc) {
 func (m *Metrics) Collect(c chan<- prometheus.Metric) {
 	m.changes.Collect(c)
 	m.refused.Collect(c)
+	m.refusals.Collect(c)
 	m.pushes.Collect(c)
 	m.commits.Collect(c)
+}
+
+// maxKinds bounds the values of the label kind. Later kinds count as otherKinds.
+const maxKinds, otherKinds = 100, "other"
+
+func (m *Metrics) countRefusal(r writeback.Refusal) {
+	kind := schema.GroupKind{Group: r.Object.Group, Kind: r.Object.Kind}.String()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.kinds) < maxKinds {
+		m.kinds[kind] = true
+	} else if !m.kinds[kind] {
+		kind = otherKinds
+	}
+	m.refused.Inc()
+	m.refusals.WithLabelValues(kind, string(r.Code)).Inc()
 }
 
 func (m *Metrics) skipped(s capture.Skip) { m.changes.WithLabelValues(string(s)).Inc() }

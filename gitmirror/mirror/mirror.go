@@ -115,6 +115,7 @@ func (m *Mirror) Start(ctx context.Context) error {
 			m.tell(ctx, names, all)
 		})
 	})
+	teller.Go(func() { m.sampleTrails(ctx) })
 	<-ctx.Done()
 	m.mu.Lock()
 	m.stopping = true
@@ -141,6 +142,7 @@ func (m *Mirror) tell(ctx context.Context, names map[types.NamespacedName]struct
 		m.compare(name)
 		m.confirm(name)
 		m.checkApply(name)
+		m.markApplied(name)
 		if ctx.Err() == nil {
 			m.opts.Changed(ctx, name)
 		}

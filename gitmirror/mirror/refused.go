@@ -34,6 +34,7 @@ func (r *running) standing(refused []branch.Refused, blind bool) (edits []v1alph
 		if name := edit.Object.String(); capture.Stands(edit.Intent, live[name]) {
 			objects, edits = append(objects, edit.Object), append(edits, v1alpha1.RefusedEdit{
 				Object: name, Author: edit.Author.User, Reason: status.Message("%s", edit.Reason), At: metav1.NewTime(edit.At), Checksum: checksum(live[name]),
+				Code: v1alpha1.RefusalCode(edit.Code), File: edit.File,
 			})
 		}
 	}

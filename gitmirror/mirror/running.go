@@ -41,6 +41,7 @@ type running struct {
 	fetcher  Fetcher            // that follow was called with last; under the mirror's lock
 	unfollow context.CancelFunc // ends its subscription; may be nil
 
+	trail       trail
 	substitutes *substitutes
 	writers     writers
 	unproven    atomic.Int64 // see maxUnproven
@@ -85,6 +86,7 @@ func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running 
 		writers: writers{known: t.Editors}, withheldBefore: slices.Clone(t.Withheld),
 		refusedBefore: afterRestart(t.Refused), started: time.Now().Truncate(time.Second), confirmed: t.Confirmed,
 	}
+	r.trail.EditTrail = t.Trail
 	r.target.Store(&t)
 	m.lines.Go(func() {
 		joined := make(chan struct{})

@@ -81,6 +81,7 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 	}
 	s.Blind = s.Blind || m.stopping || r.target.Load().Compare && !r.compared.Load()
 	s.Withheld = r.withheldObjects(own.Refused, s.Blind)
+	s.Trail = r.trail.report(own)
 	r.endOldRefusals(snap.ForeignMoves > 0)
 	s.Refused, s.RefusedObjects = r.standing(own.Refused, s.Blind)
 	return s, true
@@ -160,7 +161,7 @@ func (m *Mirror) reportRefusals(ctx context.Context, name types.NamespacedName) 
 		r.editsLock.Lock()
 		r.edits.Refuse(refused.Intent)
 		r.editsLock.Unlock()
-		m.opts.Metrics.refused.Inc()
+		m.opts.Metrics.countRefusal(refused.Refusal)
 		m.opts.Log.Info("edit refused", "target", name, "object", refused.Object.String(), "author", refused.Author.Name, "reason", refused.Reason)
 		m.opts.Refused(ctx, name, Refusal{Object: refused.Object, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
 			"an edit of %s by %s cannot be written to Git: %s (if Git has this object, the next apply undoes the edit)", refused.Object, refused.Author.Name, refused.Reason)})

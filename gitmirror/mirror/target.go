@@ -61,6 +61,7 @@ type Target struct {
 
 	Withheld   []string               // as in the GitTarget's status; it counts only when the target starts
 	Refused    []v1alpha1.RefusedEdit // the same
+	Trail      v1alpha1.EditTrail     // the same
 	InlineOnly bool                   // the Kustomization takes no variable from a Secret or ConfigMap
 
 	Closed bool // the applier applies nothing from other folders but what kustomizations name
@@ -102,6 +103,7 @@ type State struct {
 	Refused        []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
 	RefusedObjects []object.Identity      // their objects
 
+	Trail    v1alpha1.EditTrail
 	Withheld []string
 	LeftOut  []v1alpha1.LeftOutAccount
 

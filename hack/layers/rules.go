@@ -56,6 +56,7 @@ var Holdfast = Rules{
 		"gitmirror/branch/deletions.go",
 		"gitmirror/branch/step.go",
 		"gitmirror/branch/style.go",
+		"gitmirror/branch/trail.go",
 		"gitmirror/branch/weight.go",
 		"gitmirror/branch/window.go",
 		"gitmirror/capture",

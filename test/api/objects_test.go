@@ -57,7 +57,12 @@ status:
   commit: c0ffee
   leftOut: [{serviceAccount: db/operator, fieldManagers: [db]}]
   refusedCount: 1
-  refused: [{object: ConfigMap team-a/app, reason: "", at: "2030-01-02T03:04:05Z"}]
+  refused: [{object: ConfigMap team-a/app, reason: "", code: Variable, file: apps/app.yaml, at: "2030-01-02T03:04:05Z"}]
+  waitingCount: 2
+  waiting: [{object: {kind: ConfigMap, name: app}, author: alice, since: "2030-01-02T03:04:05Z"}]
+  committed: [{object: {kind: ConfigMap, name: app}, action: Update, author: alice, commit: c0ffee, at: "2030-01-02T03:04:05Z", appliedWith: c0ffee}]
+  fileCount: 1
+  files: [{object: {kind: ConfigMap, name: app}, file: apps/app.yaml}]
   conditions:
     - {type: Ready, status: Unknown, reason: Progressing, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
 `,

@@ -36,6 +36,30 @@ spec:
       name: Reason
       priority: 1
       type: string
+    - jsonPath: .spec.kustomizationRef.name
+      name: Applier
+      priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Held")].status
+      name: Holding
+      priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="HolderAvailable")].status
+      name: Holder
+      priority: 1
+      type: string
+    - jsonPath: .status.atRest.commit
+      name: Applied
+      priority: 1
+      type: string
+    - jsonPath: .status.gate.plan.verdict
+      name: Plan
+      priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].message
+      name: Message
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date

@@ -32,6 +32,26 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Reason
       type: string
+    - jsonPath: .spec.applyTriggerRef.kind
+      name: Trigger-Kind
+      priority: 1
+      type: string
+    - jsonPath: .spec.applyTriggerRef.name
+      name: Trigger
+      priority: 1
+      type: string
+    - jsonPath: .status.waitingCount
+      name: Waiting
+      priority: 1
+      type: integer
+    - jsonPath: .status.refusedCount
+      name: Refused
+      priority: 1
+      type: integer
+    - jsonPath: .status.conditions[?(@.type=="Ready")].message
+      name: Message
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -297,6 +317,63 @@ spec:
                 description: Commit is the newest commit that gitmirror pushed for
                   this GitTarget, as a full hash.
                 type: string
+              committed:
+                description: Committed are the newest 50 edits that gitmirror has
+                  pushed, newest first, and at most five of one object.
+                items:
+                  description: CommittedEdit is the part of a commit that is about
+                    one object.
+                  properties:
+                    action:
+                      description: Action says what happened to its document.
+                      enum:
+                      - Create
+                      - Update
+                      - Delete
+                      type: string
+                    appliedWith:
+                      description: |-
+                        AppliedWith is the commit of the first operation that gitmirror saw apply the edit. Absent until then, and
+                        without a trigger.
+                      type: string
+                    at:
+                      description: At is when the commit was pushed, UTC.
+                      format: date-time
+                      type: string
+                    author:
+                      description: Author is the username of the editor. Absent if
+                        it is not known.
+                      type: string
+                    commit:
+                      description: Commit that has the edit, as a full hash.
+                      type: string
+                    object:
+                      description: Object that was edited.
+                      properties:
+                        group:
+                          description: Group of the object. Optional.
+                          type: string
+                        kind:
+                          description: Kind of the object.
+                          type: string
+                        name:
+                          description: Name of the object.
+                          type: string
+                        namespace:
+                          description: Namespace of the object. Absent if it has none.
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                  required:
+                  - action
+                  - at
+                  - commit
+                  - object
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: 'Conditions: Ready, Reconciling, Stalled, Validated,
                   StreamsRunning, Pushed, EditsAccepted, ApplyTriggerReady, EditsApplied.'
@@ -358,6 +435,46 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              fileCount:
+                description: FileCount is how many objects of mirrored kinds the folder
+                  gives. It may be some seconds behind the branch.
+                format: int32
+                type: integer
+              files:
+                description: Files are the first 500 of these objects, each with its
+                  file.
+                items:
+                  description: ObjectFile says where an object comes from.
+                  properties:
+                    file:
+                      description: File has the object's document, or the kustomization
+                        that generates it. It is a path from the root of the repository.
+                      type: string
+                    object:
+                      description: Object as the applier names it.
+                      properties:
+                        group:
+                          description: Group of the object. Optional.
+                          type: string
+                        kind:
+                          description: Kind of the object.
+                          type: string
+                        name:
+                          description: Name of the object.
+                          type: string
+                        namespace:
+                          description: Namespace of the object. Absent if it has none.
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                  required:
+                  - file
+                  - object
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               leftOut:
                 description: LeftOut are the first 100 service accounts that have
                   written mirrored objects and are no editors.
@@ -387,8 +504,7 @@ spec:
                 format: int64
                 type: integer
               refused:
-                description: Refused are the newest five of these objects, newest
-                  first.
+                description: Refused are the newest 20 of these objects, newest first.
                 items:
                   description: RefusedEdit is a live object with an edit that could
                     not be written to Git.
@@ -404,6 +520,14 @@ spec:
                     checksum:
                       description: Checksum tells a gitmirror that starts whether
                         the object has changed since.
+                      type: string
+                    code:
+                      description: Code is the cause, for programs. holdfast why explains
+                        it.
+                      type: string
+                    file:
+                      description: File is where to look, as a path from the root
+                        of the repository. Absent if no file is at fault.
                       type: string
                     object:
                       description: Object with the edit, such as apps/Deployment team-a/web.
@@ -422,7 +546,52 @@ spec:
               refusedCount:
                 description: |-
                   RefusedCount is how many live objects have an edit that is not in Git because it cannot be written there. After
-                  a restart of gitmirror, it may lack some that are not among the newest five.
+                  a restart of gitmirror, it may lack some that are not among the newest 20.
+                format: int32
+                type: integer
+              waiting:
+                description: Waiting are the first 20 objects of these edits, oldest
+                  first.
+                items:
+                  description: WaitingEdit is an object with an edit that is not pushed
+                    yet.
+                  properties:
+                    author:
+                      description: Author is the username of the editor. Absent if
+                        it is not known.
+                      type: string
+                    object:
+                      description: Object with the edit.
+                      properties:
+                        group:
+                          description: Group of the object. Optional.
+                          type: string
+                        kind:
+                          description: Kind of the object.
+                          type: string
+                        name:
+                          description: Name of the object.
+                          type: string
+                        namespace:
+                          description: Namespace of the object. Absent if it has none.
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    since:
+                      description: Since is when the edit was made, UTC.
+                      format: date-time
+                      type: string
+                  required:
+                  - object
+                  - since
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
+              waitingCount:
+                description: WaitingCount is how many edits wait for their commit
+                  or their push. It may be a second behind.
                 format: int32
                 type: integer
               withheld:

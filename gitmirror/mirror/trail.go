@@ -1,0 +1,177 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// The trail of a target is for people, and no decision depends on it. So its costly parts are sampled: a stream of edits
+// causes neither a status write nor a render for each of them.
+
+const (
+	// sampleEvery is how often the edits that wait are listed.
+	sampleEvery = time.Second
+	// listFilesEvery is the least time between two lists of a target's files.
+	listFilesEvery = 5 * time.Second
+	// maxAppliedWalk is how many commits before an applied one are searched for edits.
+	maxAppliedWalk = 1000
+)
+
+// trail is what a target reports about its edits. It is under the mirror's lock. Its lists are replaced, never changed.
+type trail struct {
+	v1alpha1.EditTrail
+	joined  string // the commit of the branch worker's newest edit that Committed has
+	applied string // the applied commit that Committed knows of
+	listed  listing
+}
+
+// listing is what a list of files was made from.
+type listing struct {
+	at        time.Time
+	commit    string
+	settings  render.Settings
+	resources []Resource
+}
+
+// report returns the trail with the newest commits of the branch worker.
+func (t *trail) report(own branch.TargetState) v1alpha1.EditTrail {
+	if len(own.Committed) > 0 && own.Committed[0].Commit != t.joined {
+		t.Committed, t.joined = branch.JoinCommitted(own.Committed, t.Committed), own.Committed[0].Commit
+	}
+	if own.WaitingCount == 0 {
+		t.Waiting, t.WaitingCount = nil, 0
+	}
+	return t.EditTrail
+}
+
+// sampleTrails updates the waiting edits and the files of all targets until ctx is done.
+func (m *Mirror) sampleTrails(ctx context.Context) {
+	tick := time.NewTicker(sampleEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		for _, name := range m.names() {
+			if waiting, files := m.sampleWaiting(name), ctx.Err() == nil && m.listFiles(name); waiting || files {
+				m.news.add(&name)
+			}
+		}
+	}
+}
+
+// sampleWaiting reports whether other edits wait than before.
+func (m *Mirror) sampleWaiting(name types.NamespacedName) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := m.targets[name]
+	if r == nil {
+		return false
+	}
+	own := r.worker.Snapshot().Targets[name]
+	changed := int(r.trail.WaitingCount) != own.WaitingCount || !slices.Equal(r.trail.Waiting, own.Waiting)
+	r.trail.Waiting, r.trail.WaitingCount = own.Waiting, int32(own.WaitingCount)
+	return changed
+}
+
+// trailOf returns a target with its repository and a copy of its trail. The target is nil if it is not mirrored.
+func (m *Mirror) trailOf(name types.NamespacedName) (*running, *gitstore.Repository, trail) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := m.targets[name]
+	if r == nil {
+		return nil, nil, trail{}
+	}
+	t := r.target.Load()
+	r.trail.report(r.worker.Snapshot().Targets[name])
+	return r, m.repos[repoKey{t.Provider, t.URL}], r.trail
+}
+
+// listFiles lists the files of a target again if they may have changed, and reports whether they have.
+func (m *Mirror) listFiles(name types.NamespacedName) bool {
+	r, repo, before := m.trailOf(name)
+	if r == nil || time.Since(before.listed.at) < listFilesEvery {
+		return false
+	}
+	t := r.target.Load()
+	now := listing{at: time.Now(), commit: r.worker.Snapshot().Tip, settings: t.Reading.Settings, resources: t.Resources}
+	view := branch.View{Repository: repo, Folder: cmp.Or(t.Reading.From, t.Folder), Reading: t.Reading, Closed: true}
+	if now.commit == "" || slices.Equal(now.resources, before.listed.resources) && reflect.DeepEqual(now.settings, before.listed.settings) &&
+		m.history.Same(view, before.listed.commit, now.commit) {
+		return false
+	}
+	rendered, err := branch.Render(repo, m.index.Renderer, now.commit, t.settings())
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err != nil { // the condition Validated says why
+		r.trail.listed = listing{at: now.at}
+		return false
+	}
+	r.trail.listed = now
+	r.trail.Files, r.trail.FileCount = filesOf(rendered, t)
+	return r.trail.FileCount != before.FileCount || !slices.Equal(r.trail.Files, before.Files)
+}
+
+// filesOf returns the first objects that a target mirrors, and the number of all.
+func filesOf(rendered *render.Snapshot, t *Target) (files []v1alpha1.ObjectFile, count int32) {
+	for _, o := range rendered.Objects {
+		mirrored := slices.ContainsFunc(t.Resources, func(res Resource) bool {
+			return res.Group == o.Group && res.Kind == o.Kind && (res.Namespace == "" || o.Namespace == "" || res.Namespace == o.Namespace)
+		})
+		if !mirrored || !o.PassesThrough(rendered.Folder) {
+			continue
+		}
+		if count++; count <= v1alpha1.MaxFiles {
+			files = append(files, v1alpha1.ObjectFile{Object: o.Reference(), File: o.File})
+		}
+	}
+	return files, count
+}
+
+// markApplied notes which committed edits are in the history of a newly applied commit.
+func (m *Mirror) markApplied(name types.NamespacedName) {
+	r, repo, before := m.trailOf(name)
+	if r == nil {
+		return
+	}
+	t := r.target.Load()
+	if t.Applied == "" || t.Tried != "" || t.Applied == before.applied {
+		return
+	}
+	sought, found := map[string]bool{}, map[string]bool{}
+	for _, edit := range before.Committed {
+		if edit.AppliedWith == "" {
+			sought[edit.Commit] = true
+		}
+	}
+	walked := 0
+	err := repo.Walk(t.Applied, before.applied, func(hash, _ string) bool {
+		if walked++; sought[hash] {
+			found[hash] = true
+		}
+		return len(found) < len(sought) && walked < maxAppliedWalk
+	})
+	if err != nil {
+		return // the commit is not fetched yet, and the fetch is news
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r.trail.applied, r.trail.Committed = t.Applied, slices.Clone(r.trail.Committed)
+	for i, edit := range r.trail.Committed {
+		if found[edit.Commit] {
+			r.trail.Committed[i].AppliedWith = t.Applied
+		}
+	}
+}

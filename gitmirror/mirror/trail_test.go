@@ -1,0 +1,68 @@
+package mirror
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+func TestTheTrailFollowsAnEditUntilItIsApplied(t *testing.T) {
+	s := begin(t)
+	web := v1alpha1.ObjectReference{Kind: "ConfigMap", Namespace: "shop", Name: "web"}
+	start := s.server.Push("main", "bob", "what is not mirrored", map[string]string{"apps/key.yaml": "{apiVersion: v1, kind: Secret, metadata: {name: key}}"})
+	s.put("web", "1", "1")
+	target := s.target()
+	target.Trail.Committed = []v1alpha1.CommittedEdit{{Object: web, Commit: "from before the start"}}
+	s.set(target)
+	s.watched()
+	trail := s.until("the files", func(st State) bool { return st.Trail.FileCount > 0 }).Trail
+	if trail.FileCount != 1 || trail.Files[0] != (v1alpha1.ObjectFile{Object: web, File: "apps/web.yaml"}) {
+		t.Errorf("files: %v", trail.Files)
+	}
+
+	target.Suspended = true
+	s.set(target)
+	s.facts.say("web", "2", "alice")
+	s.put("web", "2", "2")
+	trail = s.until("the edit to wait", func(st State) bool { return st.Trail.WaitingCount == 1 }).Trail
+	if got := trail.Waiting[0]; got.Object != web || got.Author != "alice" {
+		t.Errorf("waiting: %v", got)
+	}
+
+	target.Suspended = false
+	s.set(target)
+	trail = s.until("the commit", func(st State) bool { return st.Pushed != "" }).Trail
+	commit := s.server.Git("rev-parse", "main")
+	if got := trail.Committed[0]; len(trail.Committed) != 2 || trail.WaitingCount != 0 ||
+		got != (v1alpha1.CommittedEdit{Object: web, Action: v1alpha1.EditUpdate, Author: "alice", Commit: commit, At: got.At}) {
+		t.Errorf("after the push: %v", trail)
+	}
+
+	target.Applied = start
+	s.set(target)
+	s.mirror.markApplied(apps)
+	if st, _ := s.mirror.State(apps); st.Trail.Committed[0].AppliedWith != "" {
+		t.Errorf("an older commit has applied it: %v", st.Trail.Committed[0])
+	}
+	target.Applied = s.server.Push("main", "bob", "later", map[string]string{"README.md": "Later."})
+	s.set(target)
+	trail = s.until("the apply", func(st State) bool { return st.Trail.Committed[0].AppliedWith == target.Applied }).Trail
+	if trail.Committed[1].AppliedWith != "" {
+		t.Errorf("a commit that the branch lacks counts as applied: %v", trail.Committed[1])
+	}
+}
+
+func TestRefusalsAreCountedByReasonAndByAHundredKinds(t *testing.T) {
+	s, m := &stage{T: t}, NewMetrics()
+	for i := range 103 {
+		r := writeback.Refusal{Code: writeback.Variable}
+		r.Object.Group, r.Object.Kind = "example.org", fmt.Sprint("Kind", i%102)
+		m.countRefusal(r)
+	}
+	first, other := s.counted(m.refusals.WithLabelValues("Kind0.example.org", "Variable")), s.counted(m.refusals.WithLabelValues("other", "Variable"))
+	if all := s.counted(m.refused); first != 2 || other != 2 || all != 103 {
+		t.Errorf("first kind %v, other kinds %v, all %v", first, other, all)
+	}
+}
