@@ -15,8 +15,8 @@ import (
 // small. The trigger's own status has up to 20.
 const maxHistory = 10
 
-// Build returns the document about triggers. It does not change them.
-func Build(now time.Time, triggers []v1alpha1.Trigger, leadership Leadership) Status {
+// Build returns the document about triggers, and about the GitTargets that name them. It changes neither.
+func Build(now time.Time, triggers []v1alpha1.Trigger, leadership Leadership, targets ...v1alpha1.GitTarget) Status {
 	s := Status{
 		APIVersion:  APIVersion,
 		GeneratedAt: metav1.NewTime(now.UTC().Truncate(time.Second)),
@@ -24,8 +24,9 @@ func Build(now time.Time, triggers []v1alpha1.Trigger, leadership Leadership) St
 		Total:       len(triggers),
 		Appliers:    make([]Applier, 0, len(triggers)),
 	}
+	named := byTrigger(targets)
 	for _, t := range triggers {
-		a := applier(t, now)
+		a := applier(t, named[nameOf(t)], now)
 		s.Appliers = append(s.Appliers, a)
 		s.Counts.add(a)
 	}
@@ -36,14 +37,15 @@ func Build(now time.Time, triggers []v1alpha1.Trigger, leadership Leadership) St
 }
 
 // applier returns the entry for t.
-func applier(t v1alpha1.Trigger, now time.Time) Applier {
+func applier(t v1alpha1.Trigger, targets []Target, now time.Time) Applier {
 	st, ref := t.Reported().DeepCopy(), t.Applier()
 	withoutCredentials(st)
 	a := Applier{
 		Trigger:            Name{v1alpha1.KindOf(t), t.GetNamespace(), t.GetName()},
 		Applier:            Name{ref.Kind, ref.Namespace, ref.Name},
 		State:              stateOf(st.Conditions),
-		NeedsAttention:     needsAttention(st),
+		NeedsAttention:     needsAttention(st) || slices.ContainsFunc(targets, Target.needsAttention),
+		GitTargets:         targets,
 		KubeProvider:       t.Common().Cluster(),
 		Held:               claim(st.Conditions, v1alpha1.ConditionHeld),
 		Ready:              claim(st.Conditions, v1alpha1.ConditionReady),

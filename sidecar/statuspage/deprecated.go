@@ -53,14 +53,14 @@ func (s server) events(w http.ResponseWriter, r *http.Request) {
 		Counts  Counts    `json:"counts"`
 	}
 	for tick := time.Tick(time.Second); ; {
-		triggers, ok := s.triggers(w, r)
+		triggers, targets, ok := s.objects(w, r)
 		if !ok {
 			return
 		}
 		name, leadership := "beat", s.leadership()
 		event.At, event.Leads = s.now().UTC(), leadership.Leads
-		if version := etag(triggers, leadership, ""); version != event.Version {
-			name, event.Version, event.Counts = "change", version, Build(event.At, triggers, leadership).Counts
+		if version := etag(triggers, targets, leadership, ""); version != event.Version {
+			name, event.Version, event.Counts = "change", version, Build(event.At, triggers, leadership, targets...).Counts
 		}
 		data, _ := json.Marshal(event) // these types cannot fail
 		fmt.Fprintf(w, "event: %s\ndata: %s\n\n", name, data)

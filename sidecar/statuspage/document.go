@@ -109,6 +109,9 @@ type Applier struct {
 	Source      *v1alpha1.TriggerSource `json:"source,omitempty"`
 	BehindSince *metav1.Time            `json:"behindSince,omitempty"`
 
+	// GitTargets are those that name the trigger.
+	GitTargets []Target `json:"gitTargets,omitempty"`
+
 	// Waiting is a request that has neither an answer nor an operation.
 	Waiting *v1alpha1.ApplyRequest `json:"waiting,omitempty"`
 

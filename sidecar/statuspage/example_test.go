@@ -95,7 +95,7 @@ func TestTheDocumentationNamesEveryField(t *testing.T) {
 	if !ok {
 		t.Fatalf("%s has no section Fields", page)
 	}
-	for _, kind := range []any{Status{}, Counts{}, Leadership{}, Claim{}, Applier{}} {
+	for _, kind := range []any{Status{}, Counts{}, Leadership{}, Claim{}, Applier{}, Target{}} {
 		of := reflect.TypeOf(kind)
 		for i := range of.NumField() {
 			name, _, _ := strings.Cut(of.Field(i).Tag.Get("json"), ",")

@@ -65,6 +65,14 @@ func searched(a Applier) string {
 	for _, op := range a.History {
 		words = append(words, op.Commit)
 	}
+	for _, t := range a.GitTargets {
+		for _, edit := range t.Waiting {
+			words = append(words, objectName(edit.Object), edit.Author)
+		}
+		for _, edit := range t.Refused {
+			words = append(words, edit.Object, edit.Author, string(edit.Code))
+		}
+	}
 	return strings.ToLower(strings.Join(words, " "))
 }
 

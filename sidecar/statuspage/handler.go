@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -18,8 +19,8 @@ import (
 // readTimeout is how long an answer waits for a cache that is not filled yet.
 const readTimeout = 5 * time.Second
 
-// Handler serves the page at / and the document at /status, to peers on the loopback interface only. It reads triggers
-// from cached, into the lists that newList returns.
+// Handler serves the page at / and the document at /status, to peers on the loopback interface only. It reads GitTargets
+// and triggers from cached, the triggers into the lists that newList returns.
 func Handler(cached client.Reader, newList func() v1alpha1.TriggerList, leadership func() Leadership, now func() time.Time) http.Handler {
 	s := server{cached, newList, leadership, now}
 	mux := http.NewServeMux()
@@ -39,52 +40,56 @@ type server struct {
 	now        func() time.Time
 }
 
-// triggers returns the triggers in the cache. If there are none to return, it answers the request itself and returns false.
-func (s server) triggers(w http.ResponseWriter, r *http.Request) ([]v1alpha1.Trigger, bool) {
+// objects returns the triggers and the GitTargets in the cache. If it cannot, it answers the request itself and returns false.
+func (s server) objects(w http.ResponseWriter, r *http.Request) ([]v1alpha1.Trigger, []v1alpha1.GitTarget, bool) {
 	ctx, cancel := context.WithTimeout(r.Context(), readTimeout)
 	defer cancel()
-	list := s.newList()
-	if err := s.cached.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil { // Build changes none of them
+	list, targets := s.newList(), &v1alpha1.GitTargetList{}
+	shared := client.UnsafeDisableDeepCopy // Build changes none of them
+	if err := errors.Join(s.cached.List(ctx, list, shared), s.cached.List(ctx, targets, shared)); err != nil {
 		log.FromContext(ctx).Error(err, "cannot list triggers for the status page")
 		http.Error(w, "The holder cannot read its triggers yet. Try again in a few seconds; /readyz says when it can.", http.StatusServiceUnavailable)
-		return nil, false
+		return nil, nil, false
 	}
-	return list.Triggers(), true
+	return list.Triggers(), targets.Items, true
 }
 
 func (s server) document(w http.ResponseWriter, r *http.Request) {
-	triggers, ok := s.triggers(w, r)
+	triggers, targets, ok := s.objects(w, r)
 	if !ok {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
 	out := json.NewEncoder(w)
 	out.SetIndent("", "  ")
-	_ = out.Encode(Build(s.now(), triggers, s.leadership())) // fails only if the client is gone
+	_ = out.Encode(Build(s.now(), triggers, s.leadership(), targets...)) // fails only if the client is gone
 }
 
 // page answers 304 Not Modified if the page would be the same as before, so that an open page costs little.
 func (s server) page(w http.ResponseWriter, r *http.Request) {
-	triggers, ok := s.triggers(w, r)
+	triggers, targets, ok := s.objects(w, r)
 	if !ok {
 		return
 	}
 	leadership := s.leadership()
-	tag := etag(triggers, leadership, r.URL.RawQuery)
+	tag := etag(triggers, targets, leadership, r.URL.RawQuery)
 	w.Header().Set("ETag", tag)
 	if r.Header.Get("If-None-Match") == tag {
 		w.WriteHeader(http.StatusNotModified)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_ = writePage(w, Build(s.now(), triggers, leadership), filterOf(r.URL.Query())) // fails only if the client is gone
+	_ = writePage(w, Build(s.now(), triggers, leadership, targets...), filterOf(r.URL.Query())) // fails only if the client is gone
 }
 
-// etag returns a value that changes with each trigger, with the leadership and with the query.
-func etag(triggers []v1alpha1.Trigger, leadership Leadership, query string) string {
+// etag returns a value that changes with each trigger and GitTarget, with the leadership and with the query.
+func etag(triggers []v1alpha1.Trigger, targets []v1alpha1.GitTarget, leadership Leadership, query string) string {
 	versions := make([]string, len(triggers))
 	for i, t := range triggers {
 		versions[i] = string(t.GetUID()) + "/" + t.GetResourceVersion()
+	}
+	for i := range targets {
+		versions = append(versions, string(targets[i].UID)+"/"+targets[i].ResourceVersion)
 	}
 	slices.Sort(versions) // the cache returns them in any order
 	return fmt.Sprintf(`"%x"`, sha256.Sum256(fmt.Append(nil, versions, leadership, query)))

@@ -21,6 +21,7 @@ var pages = template.Must(template.New("").Funcs(template.FuncMap{
 	"contains": strings.Contains,
 	"group":    group,
 	"label":    func(s State) string { return labels[s] },
+	"object":   objectName,
 	"short":    short,
 	"since":    since,
 	"stages":   stages,

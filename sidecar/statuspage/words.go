@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// sentence describes the state of a to a person. It contains no times, so it changes only when the trigger does.
+// sentence describes the state of a to a person. It contains no times, so it changes only when the trigger or a GitTarget does.
 func sentence(a Applier) string {
 	parts := []string{state(a)}
 	if a.State == StateHeld {
@@ -29,6 +29,7 @@ func sentence(a Applier) string {
 	if couldNotStart(a.LastHandledRequest) && a.Blocked == nil {
 		parts = append(parts, "The last request could not be started: "+a.LastHandledRequest.Message)
 	}
+	parts = append(parts, editSentences(a.GitTargets)...)
 	for i, part := range parts {
 		parts[i] = strings.TrimRight(part, ". ") + "."
 	}

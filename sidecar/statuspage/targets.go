@@ -1,0 +1,92 @@
+package statuspage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// Target is a GitTarget that names a trigger, with the edits that are not in Git.
+type Target struct {
+	Name string `json:"name"`
+
+	// Problem is why the GitTarget needs a user, for example because it cannot fetch. Nil if it does not.
+	Problem *Claim `json:"problem,omitempty"`
+
+	WaitingCount int32                  `json:"waitingCount,omitempty"`
+	Waiting      []v1alpha1.WaitingEdit `json:"waiting,omitempty"`
+	RefusedCount int32                  `json:"refusedCount,omitempty"`
+	Refused      []v1alpha1.RefusedEdit `json:"refused,omitempty"`
+}
+
+// triggerName identifies a trigger of any kind.
+type triggerName struct {
+	kind string
+	types.NamespacedName
+}
+
+func nameOf(t v1alpha1.Trigger) triggerName {
+	return triggerName{v1alpha1.KindOf(t), types.NamespacedName{Namespace: t.GetNamespace(), Name: t.GetName()}}
+}
+
+// byTrigger returns the GitTargets of each trigger, sorted by name. It does not change them.
+func byTrigger(targets []v1alpha1.GitTarget) map[triggerName][]Target {
+	all := map[triggerName][]Target{}
+	for i := range targets {
+		t := &targets[i]
+		if ref := t.Spec.ApplyTriggerRef; ref != nil {
+			name := triggerName{ref.Kind, types.NamespacedName{Namespace: t.Namespace, Name: ref.Name}}
+			all[name] = append(all[name], target(t))
+		}
+	}
+	for _, of := range all {
+		slices.SortFunc(of, func(a, b Target) int { return cmp.Compare(a.Name, b.Name) })
+	}
+	return all
+}
+
+func target(t *v1alpha1.GitTarget) Target {
+	st := &t.Status
+	out := Target{Name: t.Name, WaitingCount: st.WaitingCount, Waiting: st.Waiting, RefusedCount: st.RefusedCount, Refused: slices.Clone(st.Refused)}
+	for i, r := range out.Refused {
+		out.Refused[i].Reason, out.Refused[i].Checksum = status.Redact(r.Reason), ""
+	}
+	// The page has the trigger's own problems already.
+	ofTrigger := claim(st.Conditions, v1alpha1.ConditionApplyTriggerReady)
+	if stalled := claim(st.Conditions, v1alpha1.ConditionStalled); status.IsTrue(st.Conditions, v1alpha1.ConditionStalled) && stalled.Reason != ofTrigger.Reason {
+		stalled.Message = status.Redact(stalled.Message)
+		out.Problem = &stalled
+	}
+	return out
+}
+
+func objectName(o v1alpha1.ObjectReference) string { return object.Referred(o).String() }
+
+func (t Target) needsAttention() bool { return t.Problem != nil || t.RefusedCount > 0 }
+
+// editSentences says what keeps the edits of an applier out of Git.
+func editSentences(targets []Target) (parts []string) {
+	var waiting, refused int32
+	for _, t := range targets {
+		if t.Problem != nil {
+			parts = append(parts, fmt.Sprintf("GitTarget %s is not ready (%s)", t.Name, t.Problem.Reason))
+		}
+		waiting, refused = waiting+t.WaitingCount, refused+t.RefusedCount
+	}
+	count := func(n int32, one, many string) {
+		if n == 1 {
+			parts = append(parts, "1 edit "+one)
+		} else if n > 1 {
+			parts = append(parts, fmt.Sprintf("%d edits %s", n, many))
+		}
+	}
+	count(refused, "is refused", "are refused")
+	count(waiting, "waits for Git", "wait for Git")
+	return parts
+}

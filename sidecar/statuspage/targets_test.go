@@ -1,0 +1,65 @@
+package statuspage
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// gitTarget names the FluxTrigger team/app.
+func gitTarget(st v1alpha1.GitTargetStatus) v1alpha1.GitTarget {
+	return v1alpha1.GitTarget{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "fleet"}, Status: st,
+		Spec: v1alpha1.GitTargetSpec{ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: "app"}},
+	}
+}
+
+func TestTheEditsOfItsGitTargetsAreInTheSentenceOfAnApplier(t *testing.T) {
+	stalled := func(reason, ofTrigger string) v1alpha1.GitTarget {
+		return gitTarget(v1alpha1.GitTargetStatus{Conditions: []metav1.Condition{{Type: "Stalled", Status: "True", Reason: reason}, {Type: "ApplyTriggerReady", Reason: ofTrigger}}})
+	}
+	foreign := gitTarget(v1alpha1.GitTargetStatus{RefusedCount: 1})
+	foreign.Namespace = "other"
+	for _, row := range []struct {
+		says      string
+		target    v1alpha1.GitTarget
+		ending    string
+		attention bool
+	}{
+		{"edits that wait need no attention", gitTarget(v1alpha1.GitTargetStatus{EditTrail: v1alpha1.EditTrail{WaitingCount: 2}}), "2 edits wait for Git.", false},
+		{"a refused edit does", gitTarget(v1alpha1.GitTargetStatus{RefusedCount: 1}), "1 edit is refused.", true},
+		{"so does a GitTarget that cannot fetch", stalled("FetchFailed", "Succeeded"), "GitTarget fleet is not ready (FetchFailed).", true},
+		{"the trigger's own problem is not repeated", stalled("ApplyFailed", "ApplyFailed"), "is held.", false},
+		{"a GitTarget of another namespace names another trigger", foreign, "is held.", false},
+	} {
+		a := Build(noon, listed(trigger("team", "app")), Leadership{}, row.target).Appliers[0]
+		if !strings.HasSuffix(a.Sentence, row.ending) || a.NeedsAttention != row.attention {
+			t.Errorf("%s: %q, attention %t", row.says, a.Sentence, a.NeedsAttention)
+		}
+	}
+}
+
+func TestThePageFollowsWaitingAndRefusedEdits(t *testing.T) {
+	cached := cluster(t).Build()
+	h := Handler(cached, fluxTriggers, func() Leadership { return Leadership{} }, clock)
+	tag := ask(h, http.MethodGet, "/", nil).Header().Get("ETag")
+	target := gitTarget(v1alpha1.GitTargetStatus{
+		RefusedCount: 3, Refused: []v1alpha1.RefusedEdit{{Object: "ConfigMap team/login", Author: "<b>bob", Code: "Remote", Reason: "see https://u:hunter2@git.example/base", At: at(-5)}},
+		EditTrail: v1alpha1.EditTrail{WaitingCount: 1, Waiting: []v1alpha1.WaitingEdit{
+			{Object: v1alpha1.ObjectReference{Group: "apps", Kind: "Deployment", Namespace: "team", Name: "web"}, Author: "alice", Since: at(-2)},
+		}},
+	})
+	if err := cached.Create(t.Context(), &target); err != nil {
+		t.Fatal(err)
+	}
+	body := ask(h, http.MethodGet, "/?q=login", func(r *http.Request) { r.Header.Set("If-None-Match", tag) }).Body.String()
+	for _, want := range []string{"apps/Deployment team/web", "alice", "ConfigMap team/login", "&lt;b&gt;bob", "Remote", "https://git.example/base", "3 edits are refused"} {
+		if !strings.Contains(body, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
