@@ -54,10 +54,11 @@ func (e Editors) Excludes(f *fact.Fact) Skip {
 	if byKubernetes(f) {
 		return WrittenByOperator
 	}
-	return e.excludesAccount(AccountOf(f.Username))
+	return e.ExcludesAccount(AccountOf(f.Username))
 }
 
-func (e Editors) excludesAccount(account string) Skip {
+// ExcludesAccount returns why the writes of a service account, as namespace/name, are no edits, or "".
+func (e Editors) ExcludesAccount(account string) Skip {
 	matches := func(pattern string) bool {
 		ok, _ := path.Match(pattern, account) // the schema allows only valid patterns
 		return ok
@@ -101,7 +102,7 @@ func (e Editors) hasOwnManager(f *fact.Fact) bool {
 // WithList returns e with another spec.editors. It forgets the accounts that are editors now.
 func (e Editors) WithList(listed *v1alpha1.Editors) Editors {
 	e.Listed = listed
-	e.LeftOut = slices.DeleteFunc(slices.Clone(e.LeftOut), func(a v1alpha1.LeftOutAccount) bool { return e.excludesAccount(a.ServiceAccount) == "" })
+	e.LeftOut = slices.DeleteFunc(slices.Clone(e.LeftOut), func(a v1alpha1.LeftOutAccount) bool { return e.ExcludesAccount(a.ServiceAccount) == "" })
 	return e
 }
 

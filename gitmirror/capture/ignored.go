@@ -18,8 +18,8 @@ type Ignored struct {
 	Managers        []string // field managers; their fields are ignored
 }
 
-// matches reports whether i selects fields of the object.
-func (i Ignored) matches(object object.Identity) bool {
+// Matches reports whether i selects fields of the object.
+func (i Ignored) Matches(object object.Identity) bool {
 	group, _ := path.Match(i.Group, object.Group)
 	kind, _ := path.Match(i.Kind, object.Kind)
 	return group && kind && (i.Namespace == "" || i.Namespace == object.Namespace) && (i.Name == "" || i.Name == object.Name)
@@ -54,7 +54,7 @@ func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ig
 	}
 	var sets []any
 	for _, i := range ignored {
-		if i.matches(IdentityOf(live)) {
+		if i.Matches(IdentityOf(live)) {
 			sets = append(sets, i.fields(live)...)
 		}
 	}

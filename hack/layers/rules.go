@@ -36,9 +36,11 @@ type Rules struct {
 var Holdfast = Rules{
 	Module: "github.com/holdfast-gitops/holdfast",
 	Cores: []string{
+		"cli/command/overview.go",
 		"cli/pull/due.go",
 		"cli/pull/record.go",
 		"cli/pull/self.go",
+		"cli/why",
 		"gitmirror/admission/ledger.go",
 		"gitmirror/apply",
 		"gitmirror/audit/fact",
@@ -84,6 +86,7 @@ var Holdfast = Rules{
 		"sidecar/statuspage/page.go",
 		"sidecar/statuspage/stages.go",
 		"sidecar/statuspage/state.go",
+		"sidecar/statuspage/targets.go",
 		"sidecar/statuspage/words.go",
 	},
 	CoreMayNotImport: []string{
@@ -119,7 +122,7 @@ var Holdfast = Rules{
 	},
 	Parts: map[string][]string{
 		"api":       {},
-		"cli":       {"api", "charts", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/hold", "sidecar/perform"}, // without a holder, it acts as one
+		"cli":       {"api", "charts", "gitmirror/capture", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/hold", "sidecar/perform"}, // without a holder, it acts as one
 		"injector":  {"api", "internal"},
 		"internal":  {"api"},
 		"sidecar":   {"api", "internal"},

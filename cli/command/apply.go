@@ -1,0 +1,125 @@
+package command
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+)
+
+func applyCommand(c *cluster) *cobra.Command {
+	var within time.Duration
+	var wait bool
+	cmd := &cobra.Command{
+		Use:   "apply [NAMESPACE/]TRIGGER...",
+		Short: "Apply the newest commit now, and wait for the result",
+		Long: `Asks the holder to apply the tip of the branch without a quiet period. Edits that gitmirror has collected are pushed first.
+Several triggers are applied one after the other. You need the verbs get and patch on each.
+
+Exit codes: 0 all are applied; 1 at least one is not, or not within the timeout; 2 wrong arguments.`,
+		Example:           "  holdfast apply team-a/web",
+		Args:              cobra.MinimumNArgs(1),
+		ValidArgsFunction: c.completeNames(fluxTriggerKind, argoCDTriggerKind),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if within <= 0 {
+				return errors.New("--timeout must be longer than 0s")
+			}
+			return c.eachTrigger(cmd, args, func(reach client.Client, t v1alpha1.Trigger) (string, error) {
+				ctx, cancel := context.WithTimeoutCause(cmd.Context(), within, fmt.Errorf("not done within %s", within))
+				defer cancel()
+				if err := requestApply(ctx, reach, t); err != nil || !wait {
+					return "an apply is requested", err
+				}
+				return awaitApply(ctx, reach, t, cmd.ErrOrStderr())
+			})
+		},
+	}
+	cmd.Flags().DurationVar(&within, "timeout", 5*time.Minute, "how long to wait for each trigger")
+	cmd.Flags().BoolVar(&wait, "wait", true, "wait until the apply has ended")
+	return cmd
+}
+
+// cannotApply returns why the holder would not serve a request now, or nil.
+func cannotApply(t v1alpha1.Trigger) error {
+	conditions := t.Reported().Conditions
+	holder, held := status.Get(conditions, v1alpha1.ConditionHolderAvailable), status.Get(conditions, v1alpha1.ConditionHeld)
+	switch {
+	case !t.GetDeletionTimestamp().IsZero():
+		return errors.New("it is being deleted")
+	case t.Common().Suspend:
+		return fmt.Errorf("it is suspended; run holdfast resume %s", client.ObjectKeyFromObject(t))
+	case holder != nil && holder.Status == metav1.ConditionFalse:
+		return errors.New("no holder acts for it: " + holder.Message)
+	case held != nil && held.Status == metav1.ConditionFalse && v1alpha1.Reason(held.Reason) != v1alpha1.ReasonSuspending:
+		return fmt.Errorf("it does not hold %s: %s", t.Applier(), held.Message)
+	}
+	return nil
+}
+
+// requestApply gives the trigger's annotation a new value. It leaves none that would cause an apply much later.
+func requestApply(ctx context.Context, c client.Client, t v1alpha1.Trigger) error {
+	if err := cannotApply(t); err != nil {
+		return err
+	}
+	value := time.Now().UTC().Format(time.RFC3339) + "-" + rand.Text()[:8]
+	return patchTrigger(ctx, c, t, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.RequestedAtAnnotation, value))
+}
+
+func patchTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger, patch string) error {
+	err := c.Patch(ctx, t, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(fieldManager))
+	return advise("patch", resourceOf(t), t.GetNamespace(), err)
+}
+
+// awaitApply returns the holder's answer to the annotation. If another user asks meanwhile, the answer to that newer request counts.
+func awaitApply(ctx context.Context, c client.Client, t v1alpha1.Trigger, progress io.Writer) (string, error) {
+	name, uid, said := client.ObjectKeyFromObject(t), t.GetUID(), ""
+	for {
+		st, id := t.Reported(), hold.ManualID(uid, t.GetAnnotations()[v1alpha1.RequestedAtAnnotation])
+		switch answer := st.LastHandledManual; {
+		case t.GetUID() != uid || id == "":
+			return "", errors.New("the trigger was replaced, or has lost the request; run this again")
+		case answer != nil && answer.ID == id:
+			return outcomeOf(t, *answer)
+		}
+		if err := cannotApply(t); err != nil && (st.Operation == nil || st.Operation.RequestID != id) {
+			return "", fmt.Errorf("%w; the request stays", err)
+		}
+		if now := status.Get(st.Conditions, v1alpha1.ConditionReconciling); now != nil && now.Message != said {
+			said = now.Message
+			printLine(progress, said)
+		}
+		select {
+		case <-ctx.Done():
+			return "", fmt.Errorf("%w; the request stays, and holdfast status %s shows its end", context.Cause(ctx), name)
+		case <-time.After(pollEvery):
+		}
+		next := triggerOfKind(v1alpha1.KindOf(t))
+		if err := c.Get(ctx, name, next); err == nil {
+			t = next
+		} else if ctx.Err() == nil {
+			return "", advise("get", resourceOf(t), name.Namespace, err)
+		}
+	}
+}
+
+// outcomeOf returns the message of an answer, as an error unless the commit is applied.
+func outcomeOf(t v1alpha1.Trigger, answer v1alpha1.HandledRequest) (string, error) {
+	switch {
+	case answer.Outcome == v1alpha1.OutcomeSucceeded, answer.Outcome == v1alpha1.OutcomeCurrent:
+		return answer.Message, nil
+	case t.Reported().Gate.Blocked() != nil:
+		return "", fmt.Errorf("%s: %s; see holdfast plan %s", answer.Outcome, answer.Message, client.ObjectKeyFromObject(t))
+	}
+	return "", fmt.Errorf("%s: %s", answer.Outcome, answer.Message)
+}

@@ -1,0 +1,42 @@
+package command
+
+import (
+	"context"
+	"io"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+)
+
+func TestApplyEndsWithTheAnswerToItsOwnRequest(t *testing.T) {
+	answer := func(value, outcome string) string {
+		return `lastHandledManual: {id: ` + hold.ManualID("u1", value) + `, outcome: ` + outcome + `, message: said}`
+	}
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, row := range []struct{ says, status, want string }{
+		{"the commit is applied", answer("now", "Succeeded"), "said"},
+		{"the apply has failed", answer("now", "Failed"), "error: Failed: said"},
+		{"the gate blocks it", answer("now", "Failed") + ", gate: {plan: {verdict: Blocked}}", "error: Failed: said; see holdfast plan shop/web"},
+		{"an older answer does not count", answer("before", "Succeeded"), "error: context canceled; the request stays"},
+		{"the holder is gone", `conditions: [{type: HolderAvailable, status: "False", message: no Lease}]`, "error: no holder acts for it: no Lease"},
+		{"the applier is not held", `conditions: [{type: Held, status: "False", reason: NotConfigured}]`, "error: it does not hold Application argocd/web"},
+	} {
+		var trigger v1alpha1.ArgoCDTrigger
+		if err := yaml.UnmarshalStrict([]byte(`{metadata: {namespace: shop, name: web, uid: u1, annotations: {holdfast.dev/requestedAt: now}},
+spec: {applicationRef: {namespace: argocd, name: web}}, status: {`+row.status+`}}`), &trigger); err != nil {
+			t.Fatal(err)
+		}
+		got, err := awaitApply(ended, nil, &trigger, io.Discard)
+		if err != nil {
+			got = "error: " + err.Error()
+		}
+		if !strings.HasPrefix(got, row.want) {
+			t.Errorf("%s: got %s", row.says, got)
+		}
+	}
+}

@@ -1,0 +1,121 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// columns are the printer columns of one object, as package api defines them.
+type columns struct {
+	name  types.NamespacedName
+	index map[string]int // of cells, by the name of the column
+	cells []any
+}
+
+// cell returns the value of a column, or the zero value if the object has none.
+func cell[T string | float64](c columns, name string) (value T) {
+	if i, known := c.index[name]; known && i < len(c.cells) {
+		value, _ = c.cells[i].(T)
+	}
+	return value
+}
+
+// overviewRow is a trigger with its GitTargets, or a GitTarget without a trigger.
+type overviewRow struct {
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+	Applier   string `json:"applier,omitempty"` // as KIND/NAME
+
+	// Held is Unknown if no holder acts for the trigger, and empty for a GitTarget.
+	Held          metav1.ConditionStatus `json:"held,omitempty"`
+	HeldReason    v1alpha1.Reason        `json:"heldReason,omitempty"`
+	AppliedCommit string                 `json:"appliedCommit,omitempty"`
+	Plan          v1alpha1.PlanVerdict   `json:"plan,omitempty"`
+
+	GitTargets []string          `json:"gitTargets,omitempty"`
+	Waiting    int               `json:"waiting"`
+	Refused    int               `json:"refused"`
+	Problems   []overviewProblem `json:"problems,omitempty"`
+}
+
+// overviewProblem is what the Ready condition of a trigger or of a GitTarget has to report.
+type overviewProblem struct {
+	GitTarget string          `json:"gitTarget,omitempty"` // empty for the trigger's own
+	Reason    v1alpha1.Reason `json:"reason"`
+	Message   string          `json:"message"`
+}
+
+func (p overviewProblem) String() string {
+	if p.GitTarget == "" {
+		return fmt.Sprintf("%s: %s", p.Reason, p.Message)
+	}
+	return fmt.Sprintf("GitTarget %s: %s: %s", p.GitTarget, p.Reason, p.Message)
+}
+
+// overview returns the rows, sorted by namespace and name.
+func overview(fluxTriggers, argoCDTriggers, targets []columns) []overviewRow {
+	type key struct{ kind, namespace, name string }
+	rows, index := []overviewRow{}, map[key]int{}
+	add := func(kind, applier string, all []columns) {
+		for _, t := range all {
+			index[key{kind, t.name.Namespace, t.name.Name}] = len(rows)
+			rows = append(rows, triggerRow(kind, applier, t))
+		}
+	}
+	add(fluxTriggerKind.Kind, "Kustomization", fluxTriggers)
+	add(argoCDTriggerKind.Kind, "Application", argoCDTriggers)
+	for _, t := range targets {
+		i, named := index[key{cell[string](t, "Trigger-Kind"), t.name.Namespace, cell[string](t, "Trigger")}]
+		if !named {
+			i, rows = len(rows), append(rows, overviewRow{Kind: gitTargetKind.Kind, Namespace: t.name.Namespace, Name: t.name.Name})
+		}
+		rows[i].addTarget(t)
+	}
+	slices.SortStableFunc(rows, func(a, b overviewRow) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	return rows
+}
+
+func triggerRow(kind, applier string, t columns) overviewRow {
+	row := overviewRow{
+		Kind: kind, Namespace: t.name.Namespace, Name: t.name.Name, Applier: applier + "/" + cell[string](t, "Applier"),
+		Held: metav1.ConditionStatus(cell[string](t, "Holding")), HeldReason: v1alpha1.Reason(cell[string](t, "Held")),
+		AppliedCommit: cell[string](t, "Applied"), Plan: v1alpha1.PlanVerdict(cell[string](t, "Plan")),
+	}
+	switch own := readyOf(t); {
+	case row.Held == "" || cell[string](t, "Holder") == string(metav1.ConditionFalse): // the other conditions are out of date
+		row.Held, row.HeldReason = metav1.ConditionUnknown, v1alpha1.ReasonHolderMissing
+		row.Problems = []overviewProblem{{Reason: v1alpha1.ReasonHolderMissing, Message: "no holder acts for this trigger; run holdfast doctor"}}
+	case cell[string](t, "Ready") != string(metav1.ConditionTrue), own.Reason == v1alpha1.ReasonNotReferenced:
+		row.Problems = []overviewProblem{own}
+	}
+	return row
+}
+
+// addTarget adds the edits and the problem of a GitTarget. It leaves out a problem that only repeats the trigger's.
+func (r *overviewRow) addTarget(t columns) {
+	r.GitTargets = append(r.GitTargets, t.name.Name)
+	r.Waiting += int(cell[float64](t, "Waiting"))
+	r.Refused += int(cell[float64](t, "Refused"))
+	p := readyOf(t)
+	p.GitTarget = t.name.Name
+	if p.Reason == "" {
+		p.Reason, p.Message = v1alpha1.ReasonProgressing, "gitmirror has not seen it yet"
+	}
+	repeats := len(r.Problems) > 0 && r.Problems[0].GitTarget == "" && r.Problems[0].Reason == p.Reason
+	if p.Reason != v1alpha1.ReasonSucceeded && !repeats {
+		r.Problems = append(r.Problems, p)
+	}
+}
+
+func readyOf(c columns) overviewProblem {
+	return overviewProblem{Reason: v1alpha1.Reason(cell[string](c, "Reason")), Message: cell[string](c, "Message")}
+}

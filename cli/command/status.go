@@ -1,0 +1,173 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+const gitTargets = "gittargets.holdfast.dev"
+
+func statusCommand(c *cluster) *cobra.Command {
+	var output format
+	cmd := &cobra.Command{
+		Use:   "status [[NAMESPACE/]TRIGGER]",
+		Short: "List what is held, what is applied, and which edits and plans wait",
+		Long: `Prints a row for each trigger, and for each GitTarget without one: whether the applier is held, the applied commit, the edits
+that wait or are refused, the verdict of the gate, and what is wrong.
+
+Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 wrong arguments.`,
+		Example:           "  holdfast status -A\n  holdfast status -n team-a -o json",
+		Args:              cobra.MaximumNArgs(1),
+		ValidArgsFunction: c.completeNames(fluxTriggerKind, argoCDTriggerKind),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			var only client.ObjectKey
+			switch {
+			case len(args) == 0:
+				only.Namespace, err = c.scope()
+			case c.allNamespaces:
+				err = errors.New("--all-namespaces and a name exclude each other")
+			default:
+				only, err = c.name(args[0])
+			}
+			if err != nil {
+				return err
+			}
+			rows, err := readOverview(cmd.Context(), c, only, cmd.ErrOrStderr())
+			if err != nil {
+				return failure{err}
+			}
+			return failed(output.show(cmd.OutOrStdout(), rows, func() {
+				switch {
+				case len(rows) > 0:
+					printOverview(cmd.OutOrStdout(), rows, c.allNamespaces)
+				case c.allNamespaces:
+					printLine(cmd.ErrOrStderr(), "There is no trigger and no GitTarget; holdfast adopt creates them.")
+				default:
+					printLine(cmd.ErrOrStderr(), "There is no trigger and no GitTarget in the namespace "+only.Namespace+"; -A looks in all.")
+				}
+			}))
+		},
+	}
+	output.addTo(cmd)
+	c.addAllNamespaces(cmd)
+	return cmd
+}
+
+// readOverview returns the rows of a namespace, or of all if that is empty. With a name, it returns only those of that name.
+func readOverview(ctx context.Context, c *cluster, only client.ObjectKey, warnings io.Writer) ([]overviewRow, error) {
+	config, err := c.config()
+	if err != nil {
+		return nil, err
+	}
+	server, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	resources := []string{triggers, argocdTriggers, gitTargets}
+	tables, errs := make([][]columns, len(resources)), make([]error, len(resources))
+	var reading sync.WaitGroup
+	for i, resource := range resources {
+		reading.Go(func() { tables[i], errs[i] = readColumns(ctx, server.RESTClient(), resource, only.Namespace) })
+	}
+	reading.Wait()
+	if apierrors.IsNotFound(errs[2]) {
+		return nil, errors.New("the cluster does not have the kinds of Holdfast; install its chart")
+	}
+	for i, err := range errs {
+		switch {
+		case apierrors.IsForbidden(err) && slices.Contains(errs, nil):
+			printLine(warnings, "warning: you may not list "+resources[i]+", so the table lacks what they say")
+		case err != nil && !apierrors.IsNotFound(err):
+			return nil, advise("list", resources[i], only.Namespace, err)
+		}
+	}
+	rows := overview(tables[0], tables[1], tables[2])
+	if only.Name != "" {
+		if rows = slices.DeleteFunc(rows, func(r overviewRow) bool { return r.Name != only.Name }); len(rows) == 0 {
+			return nil, fmt.Errorf("there is no trigger %s, and no GitTarget without a trigger", only)
+		}
+	}
+	return rows, nil
+}
+
+// readColumns lists a resource as kubectl get -o wide does. Whole objects are many times larger, because of their histories.
+func readColumns(ctx context.Context, server rest.Interface, resource, namespace string) ([]columns, error) {
+	plural, _, _ := strings.Cut(resource, ".")
+	result := server.Get().AbsPath("apis", v1alpha1.GroupVersion.String()).Namespace(namespace).Resource(plural).
+		SetHeader("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io").Do(ctx)
+	if err := result.Error(); err != nil {
+		return nil, err
+	}
+	body, _ := result.Raw() // it has the same error
+	var table struct {
+		ColumnDefinitions []struct{ Name string }
+		Rows              []struct {
+			Cells  []any
+			Object struct{ Metadata client.ObjectKey }
+		}
+	}
+	if err := json.Unmarshal(body, &table); err != nil {
+		return nil, fmt.Errorf("read the table: %w", err)
+	}
+	index := map[string]int{}
+	for i, column := range table.ColumnDefinitions {
+		index[column.Name] = i
+	}
+	if _, current := index["Message"]; !current {
+		return nil, errors.New("its CRD is older than this command; upgrade the chart")
+	}
+	all := make([]columns, len(table.Rows))
+	for i, row := range table.Rows {
+		all[i] = columns{name: row.Object.Metadata, index: index, cells: row.Cells}
+	}
+	return all, nil
+}
+
+func printOverview(out io.Writer, rows []overviewRow, withNamespace bool) {
+	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	defer table.Flush()
+	line := func(cells ...string) {
+		for i, cell := range cells {
+			cells[i] = cmp.Or(oneLine(cell), "-")
+		}
+		if !withNamespace {
+			cells = cells[1:]
+		}
+		fmt.Fprintln(table, strings.Join(cells, "\t"))
+	}
+	line("NAMESPACE", "NAME", "APPLIER", "HELD", "APPLIED", "WAITING", "REFUSED", "PLAN", "PROBLEM")
+	for _, r := range rows {
+		held, waiting, refused := string(r.Held), "", ""
+		switch r.HeldReason {
+		case v1alpha1.ReasonApplying:
+			held += " (applying)"
+		case v1alpha1.ReasonTriggerSuspended:
+			held += " (suspended)"
+		}
+		if len(r.GitTargets) > 0 {
+			waiting, refused = strconv.Itoa(r.Waiting), strconv.Itoa(r.Refused)
+		}
+		var problems []string
+		for _, p := range r.Problems {
+			problems = append(problems, p.String())
+		}
+		line(r.Namespace, r.Name, r.Applier, held, fmt.Sprintf("%.10s", r.AppliedCommit), waiting, refused, string(r.Plan), strings.Join(problems, " | "))
+	}
+}

@@ -1,0 +1,66 @@
+package command
+
+import (
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// printed returns the columns of shop/NAME from pairs of a column's name and its value.
+func printed(name string, pairs ...any) []columns {
+	c := columns{name: types.NamespacedName{Namespace: "shop", Name: name}, index: map[string]int{}}
+	for i := 0; i < len(pairs); i += 2 {
+		c.index[pairs[i].(string)], c.cells = len(c.cells), append(c.cells, pairs[i+1])
+	}
+	return []columns{c}
+}
+
+func TestTheOverviewJoinsATriggerWithItsGitTargets(t *testing.T) {
+	held := func(more ...any) []columns {
+		return printed("web", append([]any{"Applier", "k", "Holding", "True", "Ready", "True", "Applied", "0123456789abcdef"}, more...)...)
+	}
+	target := func(more ...any) []columns {
+		return printed("fleet", append([]any{"Trigger-Kind", "FluxTrigger", "Trigger", "web", "Reason", "Succeeded"}, more...)...)
+	}
+	for _, row := range []struct {
+		says                  string
+		flux, argoCD, targets []columns
+		want                  string
+	}{
+		{"edits add up", held(), nil, append(target("Waiting", 2.0), target("Waiting", 1.0, "Refused", 4.0)...), "web Kustomization/k True 0123456789 3 4 - -"},
+		{"a ready trigger shows that its GitTarget cannot fetch", held(), nil, target("Reason", "FetchFailed", "Message", "down"), "web Kustomization/k True 0123456789 0 0 - GitTarget fleet: FetchFailed: down"},
+		{"a problem is named once", held("Ready", "False", "Reason", "ApplyBlocked", "Message", "no", "Plan", "Blocked"), nil, target("Reason", "ApplyBlocked"), "web Kustomization/k True 0123456789 0 0 Blocked ApplyBlocked: no"},
+		{"without a holder the hold is unknown", held("Holder", "False"), nil, nil, "web Kustomization/k Unknown 0123456789 - - - HolderMissing: no holder acts for this trigger; run holdfast doctor"},
+		{"a GitTarget of the other kind has its own row", nil, held("Held", "TriggerSuspended"), target(), "fleet - - - 0 0 - - web Application/k True (suspended) 0123456789 - - - -"},
+		{"a message cannot steer the terminal", nil, nil, target("Reason", "PushFailed", "Message", "a\x1b[2J\nb"), "fleet - - - 0 0 - GitTarget fleet: PushFailed: a [2J b"},
+	} {
+		var out strings.Builder
+		printOverview(&out, overview(row.flux, row.argoCD, row.targets), false)
+		_, body, _ := strings.Cut(out.String(), "\n")
+		if got := strings.Join(strings.Fields(body), " "); got != row.want {
+			t.Errorf("%s:\n got %s\nwant %s", row.says, got, row.want)
+		}
+	}
+}
+
+func TestWrongArgumentsOfTheDailyCommandsAreNamed(t *testing.T) {
+	withKubeconfig(t)
+	for args, want := range map[string]string{
+		"why web":                   "is not KIND/NAME",
+		"why deployment/shop/web":   "-n names the namespace",
+		"why cm/a --target a/b/c":   "is not NAMESPACE/NAME",
+		"status web -A":             "exclude each other",
+		"apply":                     "at least 1 arg",
+		"apply web --timeout 0s":    "--timeout",
+		"suspend":                   "use --all",
+		"suspend web --all":         "exclude each other",
+		"resume web -A":             "needs --all",
+		"resume a/web -n elsewhere": "is not in the namespace",
+	} {
+		var out, errs strings.Builder
+		if code := Run(t.Context(), strings.Fields(args), nil, &out, &errs); code != exitUsage || !strings.Contains(errs.String(), want) {
+			t.Errorf("holdfast %s: exit code %d, %q; want %q", args, code, &errs, want)
+		}
+	}
+}

@@ -1,0 +1,254 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/discovery/cached/memory"
+	"k8s.io/client-go/restmapper"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/why"
+)
+
+func whyCommand(c *cluster) *cobra.Command {
+	var output format
+	var target string
+	cmd := &cobra.Command{
+		Use:   "why KIND/NAME",
+		Short: "Say where the edits of an object are, or why they are not in Git",
+		Long: `Prints the file of an object and its last edits, each with author, commit and apply. If an edit waits, is refused or is
+not mirrored, it prints the reason and what to do. It reads with your own rights, and prints no value of the object.
+
+Exit codes: 0 there is an answer, whatever it is; 1 something could not be read; 2 wrong arguments.`,
+		Example: `  holdfast why deployment/web -n team-a
+  holdfast why configmap/settings -n shop --target fleet/edge   # an object of another cluster`,
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: c.completeObjects,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			kind, name, _ := strings.Cut(args[0], "/")
+			if kind == "" || name == "" || strings.Contains(name, "/") {
+				return fmt.Errorf("%q is not KIND/NAME, such as deployment/web; -n names the namespace", args[0])
+			}
+			namespace, err := c.namespace()
+			if err != nil {
+				return err
+			}
+			q := inquiry{kind: strings.ToLower(kind), name: client.ObjectKey{Namespace: namespace, Name: name}, warnings: cmd.ErrOrStderr()}
+			q.target = client.ObjectKey{Namespace: namespace, Name: target}
+			if strings.Contains(target, "/") {
+				if q.target, err = parse(target); err != nil {
+					return err
+				}
+			}
+			answer, err := q.run(cmd.Context(), c)
+			if err != nil {
+				return failure{err}
+			}
+			return failed(output.show(cmd.OutOrStdout(), answer, func() { printAnswer(cmd.OutOrStdout(), answer) }))
+		},
+	}
+	output.addTo(cmd)
+	cmd.Flags().StringVar(&target, "target", "", "answer only from the status of this GitTarget, as [NAMESPACE/]NAME; it may mirror another cluster")
+	cobra.CheckErr(cmd.RegisterFlagCompletionFunc("target", c.completeNames(gitTargetKind)))
+	return cmd
+}
+
+// mapping returns the kind that a user types as for kubectl: by its plural, singular or short name, perhaps with a group.
+func (c *cluster) mapping(typed string) (*meta.RESTMapping, error) {
+	config, err := c.config()
+	if err != nil {
+		return nil, err
+	}
+	served, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	cached := memory.NewMemCacheClient(served)
+	mapper := restmapper.NewShortcutExpander(restmapper.NewDeferredDiscoveryRESTMapper(cached), cached, nil)
+	kind, err := mapper.KindFor(schema.ParseGroupResource(typed).WithVersion(""))
+	if err != nil {
+		return nil, err
+	}
+	return mapper.RESTMapping(kind.GroupKind(), kind.Version)
+}
+
+// completeObjects offers the names of a kind, once the user has typed KIND/.
+func (c *cluster) completeObjects(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+	kind, _, found := strings.Cut(typed, "/")
+	if !found || len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	*c.flags.Timeout = completeWithin.String()
+	mapping, errKind := c.mapping(strings.ToLower(kind))
+	namespace, err := c.namespace()
+	if errors.Join(errKind, err) != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return offer(c.listNames(cmd.Context(), namespace, kind+"/", mapping.GroupVersionKind), typed, nil)
+}
+
+// inquiry reads what package why needs, with the caller's rights.
+type inquiry struct {
+	kind     string // as typed
+	name     client.ObjectKey
+	target   client.ObjectKey // without a name unless the user has named one
+	warnings io.Writer        // for what the answer lacks
+
+	client client.Client
+	events map[string][]corev1.Event // by namespace
+}
+
+func (q *inquiry) run(ctx context.Context, c *cluster) (_ why.Answer, err error) {
+	if q.client, err = c.client(); err != nil {
+		return why.Answer{}, err
+	}
+	q.events = map[string][]corev1.Event{}
+	mapping, err := c.mapping(q.kind)
+	switch {
+	case meta.IsNoMatchError(err) && q.target.Name == "":
+		return why.Answer{}, fmt.Errorf("the cluster has no kind %q; kubectl api-resources lists the kinds", q.kind)
+	case err != nil && !meta.IsNoMatchError(err):
+		return why.Answer{}, fmt.Errorf("look up the kind %q: %w", q.kind, err)
+	case q.target.Name != "":
+		return q.fromStatus(ctx, mapping)
+	}
+	question := q.question(mapping)
+	if question.IsSecret() {
+		return why.Explain(question, nil), nil
+	}
+	live := &unstructured.Unstructured{}
+	live.SetGroupVersionKind(mapping.GroupVersionKind)
+	if err := q.client.Get(ctx, q.name, live); err == nil {
+		question.Live = live
+	} else if !apierrors.IsNotFound(err) {
+		return why.Answer{}, advise("get", mapping.Resource.GroupResource().String(), question.Object.Namespace, err)
+	}
+	mirrors, err := q.mirrors(ctx, question)
+	return why.Explain(question, mirrors), err
+}
+
+func (q *inquiry) question(mapping *meta.RESTMapping) why.Question {
+	object := v1alpha1.ObjectReference{Group: mapping.Resource.Group, Kind: mapping.GroupVersionKind.Kind, Name: q.name.Name}
+	if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
+		object.Namespace = q.name.Namespace
+	}
+	return why.Question{Object: object, Resource: mapping.Resource.Resource}
+}
+
+// fromStatus answers from the GitTarget that the user has named. mapping is nil if this cluster does not serve the kind.
+func (q *inquiry) fromStatus(ctx context.Context, mapping *meta.RESTMapping) (why.Answer, error) {
+	var target v1alpha1.GitTarget
+	if err := q.client.Get(ctx, q.target, &target); err != nil {
+		return why.Answer{}, advise("get", gitTargets, q.target.Namespace, err)
+	}
+	question := why.Question{Object: why.Find(target.Status, schema.ParseGroupResource(q.kind), q.name.Namespace, q.name.Name)}
+	if mapping != nil {
+		question = q.question(mapping)
+	}
+	m, err := q.mirror(ctx, &target)
+	return why.FromStatus(question, m), err
+}
+
+// mirrors returns the GitTargets of this cluster that have a WatchRule for the object's namespace.
+func (q *inquiry) mirrors(ctx context.Context, question why.Question) (all []why.Mirror, _ error) {
+	var rules v1alpha1.WatchRuleList
+	err := q.client.List(ctx, &rules)
+	if apierrors.IsForbidden(err) {
+		if err = q.client.List(ctx, &rules, client.InNamespace(q.name.Namespace)); err == nil {
+			q.warn("you may not list WatchRules in all namespaces, so only GitTargets of %s are considered; --target names another", q.name.Namespace)
+		}
+	}
+	if err != nil {
+		return nil, advise("list", "watchrules.holdfast.dev", q.name.Namespace, err)
+	}
+	var names []client.ObjectKey
+	byTarget := map[client.ObjectKey][]v1alpha1.WatchRule{}
+	for _, rule := range rules.Items {
+		if name := (client.ObjectKey{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}); question.Covers(&rule) {
+			names, byTarget[name] = append(names, name), append(byTarget[name], rule)
+		}
+	}
+	slices.SortFunc(names, func(a, b client.ObjectKey) int { return strings.Compare(a.String(), b.String()) })
+	for _, name := range slices.Compact(names) {
+		target, err := q.localTarget(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if target == nil {
+			continue
+		}
+		m, err := q.mirror(ctx, target)
+		if err != nil {
+			return nil, err
+		}
+		m.Rules = byTarget[name]
+		all = append(all, m)
+	}
+	return all, nil
+}
+
+// localTarget returns a GitTarget, or nil if it does not exist or mirrors another cluster. If its KubeProvider cannot be read,
+// only the default one counts as this cluster.
+func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey) (*v1alpha1.GitTarget, error) {
+	var target v1alpha1.GitTarget
+	switch err := q.client.Get(ctx, name, &target); {
+	case apierrors.IsNotFound(err):
+		q.warn("a WatchRule names GitTarget %s, which does not exist", name)
+		return nil, nil
+	case err != nil:
+		return nil, advise("get", gitTargets, name.Namespace, err)
+	}
+	var provider v1alpha1.KubeProvider
+	cluster := target.Spec.KubeProviderRef.Name
+	switch err := q.client.Get(ctx, client.ObjectKey{Name: cluster}, &provider); {
+	case err == nil && !provider.Spec.InCluster:
+		return nil, nil
+	case err == nil, apierrors.IsNotFound(err): // the GitTarget's status says that it is missing
+	case !apierrors.IsForbidden(err):
+		return nil, advise("get", "kubeproviders.holdfast.dev", "", err)
+	case cluster != v1alpha1.DefaultKubeProvider:
+		q.warn("GitTarget %s is left out, because you may not read its KubeProvider %s; --target names it", name, cluster)
+		return nil, nil
+	}
+	return &target, nil
+}
+
+// mirror adds to a GitTarget its trigger and its Events, as far as the caller may read them.
+func (q *inquiry) mirror(ctx context.Context, target *v1alpha1.GitTarget) (why.Mirror, error) {
+	m := why.Mirror{Target: target}
+	if ref := target.Spec.ApplyTriggerRef; ref != nil {
+		trigger := triggerOfKind(ref.Kind)
+		if err := q.client.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: ref.Name}, trigger); err == nil {
+			m.Trigger = trigger
+		} else if !gone(err) && !apierrors.IsForbidden(err) {
+			return m, fmt.Errorf("get %s %s: %w", ref.Kind, ref.Name, err)
+		}
+	}
+	if _, read := q.events[target.Namespace]; !read {
+		var events corev1.EventList
+		err := q.client.List(ctx, &events, client.InNamespace(target.Namespace), client.MatchingFields{"involvedObject.kind": gitTargetKind.Kind})
+		if err != nil && !apierrors.IsForbidden(err) {
+			return m, advise("list", "events", target.Namespace, err)
+		}
+		q.events[target.Namespace] = events.Items
+	}
+	m.Events = q.events[target.Namespace]
+	return m, nil
+}
+
+func (q *inquiry) warn(text string, args ...any) {
+	printLine(q.warnings, "warning: "+fmt.Sprintf(text, args...))
+}

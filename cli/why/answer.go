@@ -1,0 +1,78 @@
+package why
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// State says in one word where the newest edit of an object is.
+type State string
+
+// Values of State.
+const (
+	Mirrored    State = "Mirrored"    // no edit of the object is known to be missing in Git
+	Waiting     State = "Waiting"     // an edit is on its way to Git
+	Refused     State = "Refused"     // an edit cannot be written to Git
+	NotMirrored State = "NotMirrored" // edits of the object do not reach Git
+	Unknown     State = "Unknown"     // the status does not say
+)
+
+// Answer is what is known about one object.
+type Answer struct {
+	Object v1alpha1.ObjectReference `json:"object"`
+
+	// Findings has one entry for each GitTarget that knows the object. It is never empty.
+	Findings []Finding `json:"findings"`
+}
+
+// Finding is what one GitTarget does with an object. If no GitTarget mirrors it, only State and Reason are set.
+type Finding struct {
+	State State `json:"state"`
+
+	// Reason is nil if the state is Mirrored.
+	Reason *Reason `json:"reason,omitempty"`
+
+	// Author and Since belong to the edit that waits or was refused.
+	Author string       `json:"author,omitempty"`
+	Since  *metav1.Time `json:"since,omitempty"`
+
+	// GitTarget is a namespace and a name.
+	GitTarget string `json:"gitTarget,omitempty"`
+	Branch    string `json:"branch,omitempty"`
+	File      string `json:"file,omitempty"`
+
+	// Trigger names the trigger of the GitTarget. Without one, no operation applies an edit.
+	Trigger string `json:"trigger,omitempty"`
+
+	// Edits are the newest edits in Git, newest first.
+	Edits []Edit `json:"edits,omitempty"`
+
+	// Notes are reasons why other edits of the object may be missing.
+	Notes []Reason `json:"notes,omitempty"`
+
+	// Events are the newest warnings of gitmirror about the object, newest first.
+	Events []Event `json:"events,omitempty"`
+}
+
+// Edit is an edit in Git.
+type Edit struct {
+	v1alpha1.CommittedEdit `json:",inline"`
+
+	// Operation has applied the edit. It is nil before that, and if the trigger's history does not have it.
+	Operation *Operation `json:"operation,omitempty"`
+}
+
+// Operation is an apply.
+type Operation struct {
+	Token      string               `json:"token"`
+	Reason     v1alpha1.ApplyReason `json:"reason,omitempty"`
+	FinishedAt *metav1.Time         `json:"finishedAt,omitempty"`
+}
+
+// Event is a warning of gitmirror.
+type Event struct {
+	At      metav1.Time     `json:"at"`
+	Reason  v1alpha1.Reason `json:"reason"`
+	Message string          `json:"message"`
+}

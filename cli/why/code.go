@@ -1,0 +1,75 @@
+package why
+
+import (
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// Code says to programs why an edit is not in Git. It is one of the constants below, a capture.Skip, or the code of a refusal.
+type Code string
+
+// Codes that only this package gives.
+const (
+	NamespaceNotWatched Code = "NamespaceNotWatched" // no WatchRule covers the namespace
+	KindNotWatched      Code = "KindNotWatched"      // WatchRules cover the namespace, and none names the resource
+	WatchRuleNotReady   Code = "WatchRuleNotReady"   // a WatchRule names the resource, and gitmirror refuses the rule
+	GitTargetNotReady   Code = "GitTargetNotReady"   // the GitTarget mirrors nothing, or cannot reach Git
+	Collecting          Code = "Collecting"          // the commit window is open, or the push is under way
+	PushBlocked         Code = "PushBlocked"         // edits wait until a user removes an obstacle
+	IgnoredField        Code = "IgnoredField"        // the Application does not compare some fields with Git
+	NotFound            Code = "NotFound"            // neither the cluster nor a status has the object
+	NotReported         Code = "NotReported"         // the status does not name the object, or its lists are cut
+)
+
+// remedies says for each code what the user can do.
+var remedies = map[Code]string{
+	NamespaceNotWatched: "run holdfast adopt for the applier of this object, or create a GitTarget and a WatchRule",
+	KindNotWatched:      "add the resource to a WatchRule, and let gitmirror list and watch it",
+	WatchRuleNotReady:   "correct the WatchRule as its message says",
+	GitTargetNotReady:   "correct what the message names; holdfast doctor checks the installation",
+	Collecting:          "wait, or commit now with holdfast save",
+	PushBlocked:         "remove the obstacle that the message names; gitmirror keeps the edit until then",
+	IgnoredField:        "change such a field in Git, or remove its entry from spec.ignoreDifferences",
+	NotFound:            "check the name, the namespace and the context",
+	NotReported:         "ask again in some seconds, and check that gitmirror runs; git log and holdfast check know all objects",
+
+	Code(capture.Derived):           "edit the object that it is made from",
+	Code(capture.SecretNotMirrored): "change the Secret at its source, such as a SOPS file or a secret store",
+	Code(capture.BeingDeleted):      "wait for its finalizers; the deletion is mirrored when the object is gone",
+	Code(capture.AppliedElsewhere):  "mirror it with the GitTarget of the applier that placed it, or change it in that applier's folder",
+	Code(capture.WrittenByOperator): "change the operator's own settings, or add the object to Git yourself",
+	Code(capture.NotAnEditor):       "if these writes are edits, add the account to spec.editors.serviceAccounts of the GitTarget",
+	Code(capture.EditorUnproven):    "add the object to Git yourself; later edits by editors are then committed",
+
+	Code(writeback.Secret):     "edit the file with sops, or change the Secret at its source",
+	Code(writeback.Withheld):   "add the file yourself, with the variable in place of its value",
+	Code(writeback.Variable):   "change the variable at its source, or the line that has it in Git",
+	Code(writeback.Overridden): "change the line that the message names",
+	Code(writeback.SideEffect): "make the change in Git, or give this object a patch of its own",
+	Code(writeback.Overtaken):  "make the edit again after the next apply, or set the value in Git",
+	Code(writeback.Outside):    "change the file in Git, or give its folder a GitTarget",
+	Code(writeback.NoDocument): "add a document to the folder, or edit the object in the folder that has it",
+	Code(writeback.NoPlace):    "make the change in Git",
+	Code(writeback.Unsafe):     "do what the message says, or make the change in Git",
+
+	Code(render.Unreadable):  "correct the file in Git, then make the edit again",
+	Code(render.BuildFailed): "make kustomize build succeed for the folder, then make the edit again",
+	Code(render.NotApplied):  "list the file in its kustomization, or stop excluding it",
+	Code(render.Duplicate):   "keep one document of the object, then make the edit again",
+	Code(render.Chart):       "change the values of the Helm release",
+	Code(render.Remote):      "change it at its source, or add a patch in Git",
+	Code(render.Plugin):      "change the input of the plugin in Git",
+}
+
+// Reason is one cause, with its remedy.
+type Reason struct {
+	// Code is empty for a refusal that has none in the status.
+	Code    Code   `json:"code,omitempty"`
+	Message string `json:"message"`
+	Remedy  string `json:"remedy,omitempty"`
+}
+
+func (c Code) because(message string) *Reason {
+	return &Reason{Code: c, Message: message, Remedy: remedies[c]}
+}

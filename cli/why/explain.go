@@ -1,0 +1,189 @@
+package why
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// Question names an object.
+type Question struct {
+	Object   v1alpha1.ObjectReference
+	Resource string // the plural name of its kind
+
+	// Live is nil if the object does not exist, or was not read.
+	Live *unstructured.Unstructured
+}
+
+// Mirror is a GitTarget with the objects that belong to it.
+type Mirror struct {
+	Target  *v1alpha1.GitTarget
+	Rules   []v1alpha1.WatchRule // those that cover the object's namespace
+	Trigger v1alpha1.Trigger     // nil if there is none, or if the caller may not read it
+	Events  []corev1.Event       // about GitTargets of its namespace
+}
+
+// IsSecret reports whether the question is about a Secret. The answer then needs neither the object nor a Mirror.
+func (q Question) IsSecret() bool { return q.Object.Group == "" && q.Object.Kind == "Secret" }
+
+// Covers reports whether a rule is about the namespace of the object.
+func (q Question) Covers(rule *v1alpha1.WatchRule) bool {
+	from := cmp.Or(rule.Spec.SourceNamespace, rule.Namespace)
+	return from == "*" || from == q.Object.Namespace
+}
+
+// namedBy reports whether a rule names the resource of the object.
+func (q Question) namedBy(rule v1alpha1.WatchRule) bool {
+	return slices.ContainsFunc(rule.Spec.Rules, func(r v1alpha1.ResourceRule) bool {
+		return slices.Contains(r.APIGroups, q.Object.Group) && slices.Contains(r.Resources, q.Resource)
+	})
+}
+
+// Explain answers a question from the GitTargets whose WatchRules cover the object's namespace. If some of them know the
+// object, it leaves the others out. Otherwise it gives each reason once.
+func Explain(q Question, mirrors []Mirror) Answer {
+	var knowing, others []Finding
+	for _, m := range mirrors {
+		rules := slices.DeleteFunc(slices.Clone(m.Rules), func(rule v1alpha1.WatchRule) bool { return !q.namedBy(rule) })
+		if len(rules) == 0 {
+			continue
+		}
+		f := q.reportedBy(m)
+		if refused := refusedRule(rules); refused != nil {
+			f.State, f.Reason = NotMirrored, refused
+		} else if f.State == "" {
+			f.State, f.Reason = q.judgeLive(m, f)
+		}
+		f.Notes = append(f.Notes, q.leftOutWrites(m)...)
+		if f.known() {
+			knowing = append(knowing, f)
+		} else if !slices.ContainsFunc(others, func(o Finding) bool { return o.code() == f.code() }) {
+			others = append(others, f)
+		}
+	}
+	switch {
+	case len(knowing) > 0:
+		return Answer{q.Object, knowing}
+	case len(others) > 0:
+		return Answer{q.Object, others}
+	}
+	return Answer{q.Object, []Finding{{State: NotMirrored, Reason: q.unwatched(mirrors)}}}
+}
+
+// FromStatus answers a question from the status of one GitTarget alone. The object may be in another cluster.
+func FromStatus(q Question, m Mirror) Answer {
+	f := q.reportedBy(m)
+	switch {
+	case f.State != "":
+	case f.known():
+		f.State = Mirrored
+	default:
+		f.State, f.Reason = Unknown, NotReported.because("the status of the GitTarget does not name it")
+	}
+	return Answer{q.Object, []Finding{f}}
+}
+
+// known reports whether the GitTarget's status names the object.
+func (f Finding) known() bool { return f.File != "" || len(f.Edits) > 0 || f.Since != nil }
+
+func (f Finding) code() Code {
+	if f.Reason == nil {
+		return ""
+	}
+	return f.Reason.Code
+}
+
+// unwatched returns why no GitTarget mirrors the object.
+func (q Question) unwatched(mirrors []Mirror) *Reason {
+	switch {
+	case q.IsSecret():
+		return Code(capture.SecretNotMirrored).because("Holdfast never writes a Secret to Git")
+	case len(mirrors) > 0:
+		rule := mirrors[0].Rules[0]
+		return KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources",
+			schema.GroupResource{Group: q.Object.Group, Resource: q.Resource}, rule.Namespace, rule.Name))
+	case q.Object.Namespace == "":
+		return NamespaceNotWatched.because(`it has no namespace, and no GitTarget has a WatchRule with sourceNamespace "*"`)
+	}
+	return NamespaceNotWatched.because("no GitTarget has a WatchRule for the namespace " + q.Object.Namespace)
+}
+
+// refusedRule returns why gitmirror refuses all of these rules, or nil if it does not.
+func refusedRule(rules []v1alpha1.WatchRule) (reason *Reason) {
+	for _, rule := range rules {
+		ready := status.Get(rule.Status.Conditions, v1alpha1.ConditionReady)
+		if ready == nil || ready.Status != metav1.ConditionFalse {
+			return nil
+		}
+		reason = WatchRuleNotReady.because(fmt.Sprintf("WatchRule %s/%s: %s: %s", rule.Namespace, rule.Name, ready.Reason, ready.Message))
+	}
+	return reason
+}
+
+// reportedBy returns what the status of a GitTarget says about the object. The state is empty if it names no obstacle.
+func (q Question) reportedBy(m Mirror) Finding {
+	t, name := m.Target, object.Referred(q.Object).String()
+	f := Finding{
+		GitTarget: t.Namespace + "/" + t.Name, Branch: t.Spec.Branch, File: q.fileIn(t.Status.Files),
+		Edits: q.editsIn(m), Events: q.eventsIn(m),
+	}
+	if ref := t.Spec.ApplyTriggerRef; ref != nil {
+		f.Trigger = ref.Name
+	}
+	stopped := cmp.Or(fault(t, v1alpha1.ConditionValidated), fault(t, v1alpha1.ConditionStreamsRunning))
+	blocked := fault(t, v1alpha1.ConditionPushed)
+	refused := slices.IndexFunc(t.Status.Refused, func(r v1alpha1.RefusedEdit) bool { return r.Object == name })
+	waiting := slices.IndexFunc(t.Status.Waiting, func(w v1alpha1.WaitingEdit) bool { return w.Object == q.Object })
+	var waits *Reason
+	if waiting >= 0 {
+		waits = Collecting.because("gitmirror collects the edits of the author for one commit, or pushes them")
+		if obstacle := cmp.Or(blocked, fault(t, v1alpha1.ConditionValidated)); obstacle != "" {
+			waits = PushBlocked.because(obstacle)
+		}
+	}
+	switch {
+	case refused >= 0:
+		r := t.Status.Refused[refused]
+		f.State, f.Reason, f.Author, f.Since, f.File = Refused, Code(r.Code).because(r.Reason), r.Author, &r.At, cmp.Or(f.File, r.File)
+		if waits != nil {
+			f.Notes = append(f.Notes, *waits)
+		}
+	case waiting >= 0:
+		w := t.Status.Waiting[waiting]
+		f.State, f.Reason, f.Author, f.Since = Waiting, waits, w.Author, &w.Since
+	case len(t.Status.Conditions) == 0:
+		f.State, f.Reason = NotMirrored, GitTargetNotReady.because("gitmirror has not seen this GitTarget")
+	case stopped != "":
+		f.State, f.Reason = NotMirrored, GitTargetNotReady.because(stopped)
+	case slices.Contains(t.Status.Withheld, name):
+		f.State, f.Reason = NotMirrored, withheld.because("it gets no file, because it had a value that may come from a Secret")
+	default:
+		if blocked != "" {
+			f.Notes = append(f.Notes, *PushBlocked.because(blocked))
+		}
+		if more := int(t.Status.RefusedCount) - len(t.Status.Refused); more > 0 || len(t.Status.Waiting) == v1alpha1.MaxWaitingEdits {
+			f.State, f.Reason = Unknown, NotReported.because(fmt.Sprintf(
+				"%d edits wait and %d are refused, and the status names only some of them", t.Status.WaitingCount, t.Status.RefusedCount))
+		}
+	}
+	return f
+}
+
+// fault returns the reason and the message of a condition that is False and needs a user, or "".
+func fault(t *v1alpha1.GitTarget, condition v1alpha1.ConditionType) string {
+	c := status.Get(t.Status.Conditions, condition)
+	if c == nil || c.Status != metav1.ConditionFalse || v1alpha1.Reason(c.Reason) == v1alpha1.ReasonProgressing {
+		return ""
+	}
+	return c.Reason + ": " + c.Message
+}

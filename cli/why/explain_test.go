@@ -1,0 +1,198 @@
+package why
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+const (
+	web     = `{kind: ConfigMap, namespace: shop, name: web}`
+	inGit   = `fileCount: 1, files: [{object: ` + web + `, file: apps/web.yaml}]`
+	waits   = `waitingCount: 1, waiting: [{object: ` + web + `, author: alice, since: "2030-01-02T03:04:05Z"}]`
+	refused = `refusedCount: 1, refused: [{object: ConfigMap shop/web, code: Variable, author: bob, at: "2030-01-02T03:04:05Z"}]`
+	byFlux  = `labels: {kustomize.toolkit.fluxcd.io/name: web, kustomize.toolkit.fluxcd.io/namespace: flux-system}`
+	deleted = "deleted"
+)
+
+func decode[T any](t *testing.T, text string) (value T) {
+	t.Helper()
+	if err := yaml.UnmarshalStrict([]byte(text), &value); err != nil {
+		t.Fatal(err)
+	}
+	return value
+}
+
+// question is about the ConfigMap shop/web with this metadata.
+func question(t *testing.T, metadata string) Question {
+	q := Question{Object: decode[v1alpha1.ObjectReference](t, web), Resource: "configmaps"}
+	if metadata != deleted {
+		q.Live = new(decode[unstructured.Unstructured](t, `{apiVersion: v1, kind: ConfigMap, metadata: {namespace: shop, name: web, `+metadata+`}}`))
+	}
+	return q
+}
+
+// mirror is the GitTarget shop/fleet with this status, a rule for ConfigMaps, and a trigger for the Kustomization web.
+func mirror(t *testing.T, status string) Mirror {
+	if !strings.Contains(status, "conditions:") {
+		status = `conditions: [{type: Ready, status: "True"}], ` + status
+	}
+	return Mirror{
+		Target:  new(decode[v1alpha1.GitTarget](t, `{metadata: {namespace: shop, name: fleet, uid: u1}, status: {`+status+`}}`)),
+		Rules:   decode[[]v1alpha1.WatchRule](t, `[{spec: {rules: [{apiGroups: [""], resources: [configmaps]}]}}]`),
+		Trigger: new(decode[v1alpha1.FluxTrigger](t, `spec: {kustomizationRef: {namespace: flux-system, name: web}}`)),
+	}
+}
+
+// brief returns the state, the code and the codes of the notes of each finding.
+func brief(a Answer) string {
+	var words []string
+	for _, f := range a.Findings {
+		words = append(words, string(f.State), string(f.code()))
+		for _, note := range f.Notes {
+			words = append(words, "note:"+string(note.Code))
+		}
+	}
+	return strings.Join(strings.Fields(strings.Join(words, " ")), " ")
+}
+
+func failing(condition, reason string) string {
+	return `conditions: [{type: ` + condition + `, status: "False", reason: ` + reason + `}], `
+}
+
+func writtenBy(manager string) string {
+	return `managedFields: [{manager: ` + manager + `, operation: Update, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:a": {}}}}]`
+}
+
+func TestExplainNamesTheStateAndTheReason(t *testing.T) {
+	for _, row := range []struct{ says, metadata, status, want string }{
+		{"an object with a file is mirrored", byFlux, inGit, "Mirrored"},
+		{"so is a new one whose commit is newer than the list of files", "", `committed: [{object: ` + web + `, action: Create}]`, "Mirrored"},
+		{"so is a deleted one", deleted, `committed: [{object: ` + web + `, action: Delete}]`, "Mirrored"},
+		{"a generated object has another hash", byFlux, `files: [{object: {kind: ConfigMap, namespace: shop, name: web-4h2mbtbbt6}, file: k}]`, "Mirrored"},
+		{"an edit waits for its commit", "", failing("Pushed", "Progressing") + waits, "Waiting Collecting"},
+		{"or for Git", "", failing("Pushed", "PushFailed") + waits, "Waiting PushBlocked"},
+		{"a refusal has its own code", byFlux, refused, "Refused Variable"},
+		{"it hides no later edit", byFlux, refused + "," + waits, "Refused Variable note:Collecting"},
+		{"a failing fetch is named before any edit", byFlux, failing("Pushed", "FetchFailed") + inGit, "Mirrored note:PushBlocked"},
+		{"a refusal that the status does not name may be its own", byFlux, "refusedCount: 1, " + inGit, "Unknown NotReported"},
+		{"gitmirror may not watch", byFlux, failing("StreamsRunning", "Forbidden") + inGit, "NotMirrored GitTargetNotReady"},
+		{"gitmirror has never run", "", "conditions: []", "NotMirrored GitTargetNotReady"},
+		{"it had a secret", "", "withheld: [ConfigMap shop/web]", "NotMirrored Withheld"},
+		{"a controller owns it", "ownerReferences: [{kind: Shop, name: a, controller: true}]", "", "NotMirrored Derived"},
+		{"it waits for a finalizer", `deletionTimestamp: "2030-01-02T03:04:05Z"`, inGit, "NotMirrored BeingDeleted"},
+		{"Helm has made it", "annotations: {meta.helm.sh/release-name: web}", "", "NotMirrored Chart"},
+		{"an operator has made it", writtenBy("trust-manager"), "", "NotMirrored WrittenByOperator"},
+		{"an operator has written a part of it", writtenBy("keda"), inGit + ", leftOut: [{serviceAccount: keda/keda-operator, fieldManagers: [keda]}]", "Mirrored note:WrittenByOperator"},
+		{"Flux has placed it from another folder", byFlux, "", "NotMirrored NoDocument"},
+		{"unless the list of files is cut", byFlux, "fileCount: 501", "Unknown NotReported"},
+		{"a user has just made it", writtenBy("kubectl-create"), "", "Unknown NotReported"},
+		{"its name is misspelled", deleted, "", "Unknown NotFound"},
+	} {
+		if got := brief(Explain(question(t, row.metadata), []Mirror{mirror(t, row.status)})); got != row.want {
+			t.Errorf("%s: got %s, want %s", row.says, got, row.want)
+		}
+	}
+}
+
+func TestExplainReadsTheRulesAndTheSpecs(t *testing.T) {
+	editors := &v1alpha1.Editors{}
+	for _, row := range []struct {
+		says, metadata, status string
+		change                 func(m *Mirror)
+		want                   string
+	}{
+		{"the rule names the resource in another group", "", "", func(m *Mirror) { m.Rules[0].Spec.Rules[0].APIGroups[0] = "apps" }, "NotMirrored KindNotWatched"},
+		{"the rule is refused", "", inGit, func(m *Mirror) {
+			m.Rules[0].Status = decode[v1alpha1.WatchRuleStatus](t, "{"+failing("Ready", "ResourceNotFound")+"}")
+		}, "NotMirrored WatchRuleNotReady"},
+		{"another applier has placed it in a foreign namespace", strings.Replace(byFlux, "name: web", "name: db", 1), "", func(m *Mirror) { m.Target.Namespace = "fleet" }, "NotMirrored AppliedElsewhere"},
+		{"its author may be no editor", writtenBy("script"), "", func(m *Mirror) { m.Target.Spec.Editors = editors }, "NotMirrored EditorUnproven"},
+		{"a writer is no editor", writtenBy("bot"), inGit + ", leftOut: [{serviceAccount: ci/bot, fieldManagers: [bot]}]", func(m *Mirror) { m.Target.Spec.Editors = editors }, "Mirrored note:NotAnEditor"},
+		{"Argo CD ignores a field", "", inGit, func(m *Mirror) {
+			m.Trigger.Reported().Source = &v1alpha1.TriggerSource{Ignored: []v1alpha1.IgnoredFields{{Kind: "*"}}}
+		}, "Mirrored note:IgnoredField"},
+	} {
+		m := mirror(t, row.status)
+		row.change(&m)
+		if got := brief(Explain(question(t, row.metadata), []Mirror{m})); got != row.want {
+			t.Errorf("%s: got %s, want %s", row.says, got, row.want)
+		}
+	}
+}
+
+func TestOfSeveralGitTargetsThoseAnswerThatKnowTheObject(t *testing.T) {
+	for want, mirrors := range map[string][]Mirror{
+		"NotMirrored NamespaceNotWatched": nil,
+		"NotMirrored NoDocument":          {mirror(t, ""), mirror(t, "")},
+		"Mirrored Waiting Collecting":     {mirror(t, ""), mirror(t, inGit), mirror(t, waits)},
+	} {
+		if got := brief(Explain(question(t, byFlux), mirrors)); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestAnEditHasTheFirstOperationThatAppliedIt(t *testing.T) {
+	m := mirror(t, `committed: [{object: `+web+`, commit: c3}, {object: {kind: Job, name: web}, commit: c2}, {object: `+web+`, commit: c1, appliedWith: c2}]`)
+	m.Trigger.Reported().History = decode[[]v1alpha1.Operation](t, `[{token: again, phase: Succeeded, appliedRevision: "main@sha1:c2"},
+{token: first, phase: Succeeded, appliedRevision: "main@sha1:c2"}, {token: before, phase: Succeeded, appliedRevision: "main@sha1:c0"}]`)
+	edits := FromStatus(question(t, deleted), m).Findings[0].Edits
+	if len(edits) != 2 || edits[0].Operation != nil || edits[1].Operation == nil || edits[1].Operation.Token != "first" {
+		t.Errorf("%+v", edits)
+	}
+}
+
+func TestOnlyEventsAboutTheObjectAndItsGitTargetAreShown(t *testing.T) {
+	m := mirror(t, inGit)
+	m.Events = decode[[]corev1.Event](t, `[{message: own, involvedObject: {uid: u1}, related: {apiVersion: v1, kind: ConfigMap, namespace: shop, name: web}},
+{involvedObject: {uid: u2}, related: {apiVersion: v1, kind: ConfigMap, namespace: shop, name: web}},
+{involvedObject: {uid: u1}, related: {apiVersion: v1, kind: ConfigMap, namespace: shop, name: db}}, {involvedObject: {uid: u1}}]`)
+	if events := FromStatus(question(t, deleted), m).Findings[0].Events; len(events) != 1 || events[0].Message != "own" {
+		t.Errorf("%+v", events)
+	}
+}
+
+func TestAKindOfAnotherClusterIsFoundInTheStatus(t *testing.T) {
+	m := mirror(t, `refused: [{object: example.org/Policy shop/web, code: NoPlace}], files: [{object: {group: example.org, kind: Zone, name: web}, file: z}]`)
+	for typed, want := range map[string]string{
+		"policies.example.org": "Refused NoPlace", "policy": "Refused NoPlace", "zone": "Mirrored", "policy.other.org": "Unknown NotReported",
+	} {
+		q := Question{Object: Find(m.Target.Status, schema.ParseGroupResource(typed), "shop", "web")}
+		if got := brief(FromStatus(q, m)); got != want {
+			t.Errorf("%s: got %s, want %s", typed, got, want)
+		}
+	}
+}
+
+func TestEachCodeHasARemedyAndARowInTheDocumentation(t *testing.T) {
+	read := func(file string) string {
+		text, err := os.ReadFile(filepath.Join("..", "..", file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	sources := read("cli/why/code.go") + read("internal/writeback/refusal.go") + read("internal/render/problem.go") + read("gitmirror/capture/skip.go")
+	noCause := map[Code]bool{"Unchanged": true, "PlacedByApplier": true, "WrittenByApplier": true} // there was no edit
+	page, count := read("docs/cli.md")+read("docs/missing-edits.md"), 0
+	for _, found := range regexp.MustCompile(`(?:Code|Skip) += "(\w+)"`).FindAllStringSubmatch(sources, -1) {
+		if code := Code(found[1]); !noCause[code] {
+			if count++; remedies[code] == "" || !regexp.MustCompile(`(?m)^\| (\w+, )*`+found[1]+`[ ,]`).MatchString(page) {
+				t.Errorf("%s lacks a remedy, or a row in docs/cli.md or docs/missing-edits.md", code)
+			}
+		}
+	}
+	if count != len(remedies) {
+		t.Errorf("%d codes, %d remedies", count, len(remedies))
+	}
+}

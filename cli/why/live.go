@@ -1,0 +1,95 @@
+package why
+
+import (
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+const withheld = Code(writeback.Withheld)
+
+// skipped says what each reason of package capture means for a live object.
+var skipped = map[capture.Skip]string{
+	capture.Derived:           "a controller makes it from another object",
+	capture.BeingDeleted:      "it is being deleted, so changes have no effect",
+	capture.AppliedElsewhere:  "another applier has placed it, so its document is in another folder",
+	capture.WrittenByOperator: "an operator or a controller has made it, so it gets no file",
+	capture.EditorUnproven:    "it gets no file, because its author is not known and may be an account that spec.editors leaves out",
+}
+
+// judgeLive returns the state of an object against which the GitTarget's status names no obstacle.
+func (q Question) judgeLive(m Mirror, f Finding) (State, *Reason) {
+	st := m.Target.Status
+	filesCut := int(st.FileCount) > len(st.Files)
+	switch {
+	case q.Live == nil && f.known():
+		return Mirrored, nil
+	case q.Live == nil:
+		return Unknown, NotFound.because("the cluster does not have it, and the GitTarget does not name it")
+	}
+	seen := capture.Seen{Resource: q.Resource, Old: q.Live, New: q.Live, Home: m.Target.Namespace}
+	if m.Trigger != nil {
+		seen.Applier = m.Trigger.Applier()
+	}
+	if _, skip := capture.Consider(seen); skip != capture.Unchanged { // no change of it would be an edit
+		return NotMirrored, Code(skip).because(skipped[skip])
+	}
+	if f.File != "" || len(f.Edits) > 0 && f.Edits[0].Action != v1alpha1.EditDelete {
+		return Mirrored, nil
+	}
+	switch skip := whyNoFile(seen, m.Target); {
+	case skip == capture.AppliedElsewhere: // of the objects in the GitTarget's own namespace, only those of Helm
+		return NotMirrored, Code(render.Chart).because("Helm makes it, so it has no document")
+	case filesCut && skip != capture.Derived:
+		return Unknown, NotReported.because(fmt.Sprintf("the status names the files of only %d of %d objects", len(st.Files), st.FileCount))
+	case skip == capture.PlacedByApplier:
+		return NotMirrored, Code(writeback.NoDocument).because(fmt.Sprintf("an applier has placed it, and the folder %s has no document of it", m.Target.Spec.Path))
+	case skip != "":
+		return NotMirrored, Code(skip).because(skipped[skip])
+	}
+	return Unknown, NotReported.because("it has no file yet, and gitmirror reports no edit of it")
+}
+
+// whyNoFile returns why gitmirror makes no file for a live object that it finds at its start, or "".
+func whyNoFile(seen capture.Seen, t *v1alpha1.GitTarget) capture.Skip {
+	seen.Old, seen.Initial = nil, true
+	candidate, skip := capture.Consider(seen)
+	if skip == "" {
+		edit, _ := capture.Decide(candidate, nil) // an object from before the start is an edit
+		_, skip = capture.Editors{Listed: t.Spec.Editors, LeftOut: t.Status.LeftOut}.Admit(edit, candidate, nil)
+	}
+	return skip
+}
+
+// leftOutWrites names the writes to the live object that are no edits.
+func (q Question) leftOutWrites(m Mirror) (notes []Reason) {
+	if q.Live == nil {
+		return nil
+	}
+	editors := capture.Editors{Listed: m.Target.Spec.Editors}
+	for _, account := range m.Target.Status.LeftOut {
+		i := slices.IndexFunc(q.Live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+			return e.Subresource != "status" && slices.Contains(account.FieldManagers, e.Manager)
+		})
+		if skip := editors.ExcludesAccount(account.ServiceAccount); i >= 0 && skip != "" {
+			notes = append(notes, *Code(skip).because(fmt.Sprintf("writes of service account %s are not committed, and its field manager %s has written this object",
+				account.ServiceAccount, q.Live.GetManagedFields()[i].Manager)))
+		}
+	}
+	if m.Trigger != nil && m.Trigger.Reported().Source != nil && slices.ContainsFunc(m.Trigger.Reported().Source.Ignored, q.selectedBy) {
+		notes = append(notes, *IgnoredField.because(fmt.Sprintf("%s ignores some fields of this object, so their changes are no edits", m.Trigger.Applier())))
+	}
+	return notes
+}
+
+// selectedBy reports whether an entry of an Application's ignoreDifferences is about the object.
+func (q Question) selectedBy(i v1alpha1.IgnoredFields) bool {
+	return capture.Ignored{Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name}.Matches(object.Referred(q.Object))
+}

@@ -1,0 +1,112 @@
+package why
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// maxEvents is how many Events a finding has.
+const maxEvents = 3
+
+// fileIn returns the file of the object, or "". A document may lack the namespace or name one that does not count. A generated
+// object has a hash in its name.
+func (q Question) fileIn(files []v1alpha1.ObjectFile) (file string) {
+	stem, _ := render.Stem(q.Object.Name)
+	for _, f := range files {
+		o := f.Object
+		if o == q.Object {
+			return f.File
+		}
+		name, _ := render.Stem(o.Name)
+		if o.Group == q.Object.Group && o.Kind == q.Object.Kind && name == stem &&
+			(o.Namespace == q.Object.Namespace || o.Namespace == "" || q.Object.Namespace == "") {
+			file = f.File
+		}
+	}
+	return file
+}
+
+// editsIn returns the committed edits of the object, each with the operation that applied it.
+func (q Question) editsIn(m Mirror) (edits []Edit) {
+	for _, edit := range m.Target.Status.Committed {
+		if edit.Object == q.Object {
+			edits = append(edits, Edit{edit, operationOf(m.Trigger, edit.AppliedWith)})
+		}
+	}
+	return edits
+}
+
+// operationOf returns the oldest operation of a trigger that applied a commit, or nil. The trigger may be nil.
+func operationOf(trigger v1alpha1.Trigger, commit string) *Operation {
+	if trigger == nil || commit == "" {
+		return nil
+	}
+	st := trigger.Reported()
+	all := st.History
+	if st.Operation != nil {
+		all = slices.Concat([]v1alpha1.Operation{*st.Operation}, all)
+	}
+	for _, op := range slices.Backward(all) {
+		if op.Phase == v1alpha1.OperationSucceeded && strings.HasSuffix(op.AppliedRevision, commit) {
+			return &Operation{Token: op.Token, Reason: op.Reason, FinishedAt: op.FinishedAt}
+		}
+	}
+	return nil
+}
+
+// eventsIn returns the newest Events of the GitTarget that are about the object.
+func (q Question) eventsIn(m Mirror) (events []Event) {
+	for _, e := range m.Events {
+		if o := e.Related; o != nil && e.InvolvedObject.UID == m.Target.UID &&
+			q.Object == (v1alpha1.ObjectReference{Group: o.GroupVersionKind().Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}) {
+			events = append(events, Event{At: metav1.NewTime(e.EventTime.Time), Reason: v1alpha1.Reason(e.Reason), Message: e.Message})
+		}
+	}
+	slices.SortFunc(events, func(a, b Event) int { return b.At.Compare(a.At.Time) })
+	return events[:min(len(events), maxEvents)]
+}
+
+// Find returns the object that a status names with this kind, as a user types it, and this name. It is for kinds that the
+// caller's cluster does not serve. If the status names no such object, the kind stays as it was typed.
+func Find(st v1alpha1.GitTargetStatus, typed schema.GroupResource, namespace, name string) v1alpha1.ObjectReference {
+	var named []v1alpha1.ObjectReference
+	for _, w := range st.Waiting {
+		named = append(named, w.Object)
+	}
+	for _, c := range st.Committed {
+		named = append(named, c.Object)
+	}
+	for _, r := range st.Refused {
+		named = append(named, parseObject(r.Object))
+	}
+	for _, f := range st.Files {
+		named = append(named, f.Object)
+	}
+	for _, o := range named {
+		plural, singular := meta.UnsafeGuessKindToResource(schema.GroupVersionKind{Kind: o.Kind})
+		if o.Name == name && (o.Namespace == namespace || o.Namespace == "") && (typed.Group == "" || typed.Group == o.Group) &&
+			(typed.Resource == plural.Resource || typed.Resource == singular.Resource) {
+			return o
+		}
+	}
+	return v1alpha1.ObjectReference{Group: typed.Group, Kind: typed.Resource, Namespace: namespace, Name: name}
+}
+
+// parseObject reads the name of an object in a refusal: [GROUP/]KIND [NAMESPACE/]NAME.
+func parseObject(text string) (o v1alpha1.ObjectReference) {
+	o.Kind, o.Name, _ = strings.Cut(text, " ")
+	if group, kind, grouped := strings.Cut(o.Kind, "/"); grouped {
+		o.Group, o.Kind = group, kind
+	}
+	if namespace, name, namespaced := strings.Cut(o.Name, "/"); namespaced {
+		o.Namespace, o.Name = namespace, name
+	}
+	return o
+}
