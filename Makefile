@@ -51,6 +51,8 @@ help: ## Print this help
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'
 	@echo '  HOLDFAST_CACHE=dir where the real Kubernetes and Flux are built and kept (default: holdfast in your cache folder)'
+	@echo '  KUBEBUILDER_ASSETS=dir take etcd and Kubernetes from there, if it has all that is needed: for the demo etcd,'
+	@echo '                     kube-apiserver and kubectl, for the stories kube-controller-manager too'
 	@echo '  FUZZTIME=20s       fuzz: how long for each target'
 	@echo '  MUTATE=packages    mutate: these instead of the cores, such as MUTATE=internal/binding'
 	@echo '  REQUIRE_NODE=1     test-node: where no node can be started, fail instead of skipping'

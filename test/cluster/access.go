@@ -25,7 +25,31 @@ func (w *World) grantAccess(ctx context.Context) error {
 			return fmt.Errorf("give %s its access: %w", user, err)
 		}
 	}
+	if w.options.WithoutControllerManager {
+		if err := w.aggregateRoles(ctx); err != nil {
+			return fmt.Errorf("fill the roles view, edit and admin: %w", err)
+		}
+	}
 	return w.CreateNamespace(ctx, "team-a")
+}
+
+// aggregateRoles gives the standard roles their rules, once. They are empty until kube-controller-manager does that.
+func (w *World) aggregateRoles(ctx context.Context) error {
+	for _, name := range []string{"view", "edit", "admin"} { // each is a part of the next
+		var role rbacv1.ClusterRole
+		var parts rbacv1.ClusterRoleList
+		if err := errors.Join(w.client.Get(ctx, client.ObjectKey{Name: name}, &role),
+			w.client.List(ctx, &parts, client.MatchingLabels{"rbac.authorization.k8s.io/aggregate-to-" + name: "true"})); err != nil {
+			return err
+		}
+		for _, part := range parts.Items {
+			role.Rules = append(role.Rules, part.Rules...)
+		}
+		if err := w.client.Update(ctx, &role); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // grantProduct gives a program of Holdfast the roles of its chart. A missing right thus fails in the tests first.

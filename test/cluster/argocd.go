@@ -61,9 +61,6 @@ func (w *World) StartArgoCDServers(ctx context.Context) (ArgoCDServers, error) {
 	if err != nil {
 		return ArgoCDServers{}, fmt.Errorf("%s is missing on this machine, install it: %w", Redis, err)
 	}
-	if redis, err = filepath.EvalSymlinks(redis); err != nil { // Debian has a relative link
-		return ArgoCDServers{}, err
-	}
 	cache, err := openCache(w.options.Out)
 	if err != nil {
 		return ArgoCDServers{}, err

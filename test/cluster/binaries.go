@@ -12,23 +12,14 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster/buildcache"
 )
 
-// kubeVersion is stamped into the control plane, whose version clients parse. It equals k8s.io/kubernetes in kube/go.mod.
-const (
-	kubeVersion = "v1.36.3"
-	kubeMajor   = "1"
-	kubeMinor   = "36"
-)
-
 // binaries are built programs by the name a component is started with.
 type binaries map[string]string
 
-// upstream lists what is built from other projects' modules.
-func upstream(root string) []buildcache.Program {
-	const version, strip = " -X k8s.io/component-base/version.", "-s -w"
-	kube := strip + version + "gitVersion=" + kubeVersion + version + "gitMajor=" + kubeMajor + version + "gitMinor=" + kubeMinor
+// fluxControllers lists the controllers of Flux.
+func fluxControllers(root string) []buildcache.Program {
+	const strip = "-s -w"
 	flux := filepath.Join(root, "test", "cluster", "flux")
 	return []buildcache.Program{
-		{Name: "kube", Dir: filepath.Join(root, "test", "cluster", "kube"), Package: ".", LDFlags: kube},
 		{Name: SourceController, Dir: flux, Package: "github.com/fluxcd/source-controller", LDFlags: strip},
 		{Name: KustomizeController, Dir: flux, Package: "github.com/fluxcd/kustomize-controller", LDFlags: strip},
 	}
@@ -55,20 +46,14 @@ func buildUpstream(ctx context.Context, root string, o Options) (binaries, error
 	if err != nil {
 		return nil, err
 	}
-	built := binaries{}
-	for _, p := range upstream(root) {
-		if o.WithoutFlux && p.Name != "kube" {
-			continue
-		}
-		path, err := cache.Get(ctx, p)
-		if err != nil {
+	built, err := kubernetes(ctx, cache, root, o)
+	if err != nil || o.WithoutFlux {
+		return built, err
+	}
+	for _, p := range fluxControllers(root) {
+		if built[p.Name], err = cache.Get(ctx, p); err != nil {
 			return nil, err
 		}
-		built[p.Name] = path
-	}
-	// One binary, called by the name of the component it should be.
-	for _, name := range []string{Etcd, APIServer, ControllerManager, scheduler, Kubelet, KubeProxy, "kubectl"} {
-		built[name] = built["kube"]
 	}
 	return built, nil
 }
@@ -88,13 +73,18 @@ func (b binaries) linkInto(dir string) error {
 	return nil
 }
 
-// link makes to the same file as from, replacing what is there; on another file system it copies.
+// link makes to the same file as from, replacing what is there; on another file system, or if the file is
+// another user's, it copies.
 func link(from, to string) error {
+	from, err := filepath.EvalSymlinks(from) // a relative link would lead nowhere in the world
+	if err != nil {
+		return err
+	}
 	if err := os.Remove(to); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	err := os.Link(from, to)
-	if !errors.Is(err, syscall.EXDEV) {
+	err = os.Link(from, to)
+	if !errors.Is(err, syscall.EXDEV) && !errors.Is(err, syscall.EPERM) {
 		return err
 	}
 	in, err := os.Open(from)

@@ -1,7 +1,8 @@
 // Package cluster starts a real cluster for Holdfast on this machine, called a world: etcd, kube-apiserver,
 // kube-controller-manager, Flux's source- and kustomize-controller, and a Git server. They run on loopback, with
 // certificates, RBAC and the audit webhook. They are built from the Go modules in kube/ and flux/, and kept in a cache
-// (package buildcache).
+// (package buildcache). If the folder in KUBEBUILDER_ASSETS has all programs of etcd and Kubernetes that a world runs,
+// the world takes those.
 //
 // A suite starts one world. Each story has its own namespace and repository:
 //

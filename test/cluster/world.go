@@ -46,6 +46,10 @@ type Options struct {
 	Keep         bool      // leave the folder after Stop; KEEP=1 in the environment does the same
 	Out          io.Writer // progress for a person; nil: standard error
 
+	// WithoutControllerManager leaves out kube-controller-manager, so that the three programs of envtest are enough. A
+	// Deployment then gets no ReplicaSet, no garbage is collected, and the deletion of a namespace never ends.
+	WithoutControllerManager bool
+
 	// Args are further arguments by component, after the usual ones; the last of two equal flags wins.
 	Args map[string][]string
 }
@@ -197,7 +201,10 @@ func (w *World) furnish(ctx context.Context) error {
 
 // runControllers starts the controllers side by side.
 func (w *World) runControllers(ctx context.Context) error {
-	controllers := []component{w.controllerManager()}
+	var controllers []component
+	if !w.options.WithoutControllerManager {
+		controllers = append(controllers, w.controllerManager())
+	}
 	switch {
 	case w.options.ForNode:
 		controllers = append(controllers, w.scheduler())

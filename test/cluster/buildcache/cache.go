@@ -36,20 +36,33 @@ func DefaultDir() (string, error) {
 // Get returns the path of the program p, and builds it if it is not in the cache. Several processes may call it at the
 // same time: the first one builds, and the others wait. The file is always complete, even if a process is killed.
 func (c Cache) Get(ctx context.Context, p Program) (string, error) {
-	tc, err := FindToolchain(ctx, p.Dir)
-	if err != nil {
-		return "", err
-	}
-	key, err := p.Key(tc)
+	key, err := p.currentKey(ctx)
 	if err != nil {
 		return "", err
 	}
 	return c.get(ctx, p.Name, key, func(ctx context.Context, out string) error { return c.compile(ctx, p, out) })
 }
 
+// Has reports whether Get would return p without building it.
+func (c Cache) Has(ctx context.Context, p Program) (bool, error) {
+	key, err := p.currentKey(ctx)
+	return err == nil && touch(c.path(p.Name, key)), err
+}
+
+// currentKey returns the key of p with the toolchain of this machine.
+func (p Program) currentKey(ctx context.Context) (string, error) {
+	tc, err := FindToolchain(ctx, p.Dir)
+	if err != nil {
+		return "", err
+	}
+	return p.Key(tc)
+}
+
+func (c Cache) path(name, key string) string { return filepath.Join(c.Dir, "bin", name+"-"+key) }
+
 // get is Get for a known key; build writes the program to the path it is given.
 func (c Cache) get(ctx context.Context, name, key string, build func(context.Context, string) error) (string, error) {
-	path := filepath.Join(c.Dir, "bin", name+"-"+key)
+	path := c.path(name, key)
 	if touch(path) {
 		c.say("%s: cached", name)
 		return path, nil
