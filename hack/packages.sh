@@ -16,6 +16,8 @@ need ip iproute2
 need nsenter util-linux
 need curl curl
 need redis-server redis-server
+need prometheus prometheus
+need promtool prometheus
 need systemd-analyze systemd
 need sshd openssh-server
 need ssh-keygen openssh-client

@@ -243,6 +243,23 @@ monitoring:
     interval: 30s
     # -- Labels of the PodMonitors, for the selector of your Prometheus.
     labels: {}
+  alerts:
+    # -- Create a PrometheusRule with the alerts of docs/alerts.md. The kinds of the Prometheus operator
+    # (`monitoring.coreos.com/v1`) must exist before, or Helm installs nothing.
+    enabled: false
+    # -- Labels of the PrometheusRule, for the selector of your Prometheus.
+    labels: {}
+    # -- Changes to single alerts, by their names. Each may have `enabled`, `for`, `labels` and `annotations`.
+    overrides: {}
+  dashboard:
+    # -- Create a ConfigMap with a Grafana dashboard, for the sidecar of Grafana's chart.
+    enabled: false
+    # -- Namespace of the ConfigMap. Default: that of the release.
+    namespace: ""
+    # -- Labels of the ConfigMap. It also has `grafana_dashboard: "1"`, unless you give that label another value.
+    labels: {}
+    # -- Annotations of the ConfigMap, such as the one that names a folder in Grafana.
+    annotations: {}
 
 networkPolicy:
   # -- Create NetworkPolicies for the injector, gitmirror and the uninstall.

@@ -98,6 +98,7 @@ var others = map[string]any{
 	"fence.users":                             []any{"other"},
 	"fence.groups":                            []any{"other"},
 	"monitoring.podMonitor.interval":          "99s",
+	"monitoring.alerts.overrides":             values{"HoldfastBehind": values{"for": "2h"}},
 	"networkPolicy.apiServer.ports":           []any{4711},
 	"networkPolicy.git.ports":                 []any{4711},
 	"uninstall.timeout":                       "99s",
@@ -131,7 +132,7 @@ func TestEveryValueIsUsed(t *testing.T) {
 		"argocd":        values{"enabled": true},
 		"fence":         values{"mode": "Deny"},
 		"kubeProvider":  values{"default": values{"enabled": true}},
-		"monitoring":    values{"podMonitor": values{"enabled": true}},
+		"monitoring":    values{"podMonitor": values{"enabled": true}, "alerts": values{"enabled": true}, "dashboard": values{"enabled": true}},
 		"networkPolicy": values{"enabled": true, "holder": true},
 	}
 	for _, l := range leaves(t) {
@@ -257,6 +258,9 @@ func TestWhatIsRefusedIsNamed(t *testing.T) {
 		{"a class without a claim", "gitmirror: {data: {storageClassName: fast}}", []string{"gitmirror.data.storageClassName", "set gitmirror.data.persistent=true"}},
 		{"an uninstall that ends before it has waited", "uninstall: {within: 90s, timeout: 2m}", []string{"uninstall.timeout=2m must be shorter than uninstall.within=90s"}},
 		{"one that ends as it has waited", "uninstall: {within: 2m, timeout: 120s}", []string{"uninstall.timeout=120s must be shorter than uninstall.within=2m"}},
+		{"an alert that does not exist", "monitoring: {alerts: {enabled: true, overrides: {Behind: {for: 1h}}}}", []string{"no alert Behind", "HoldfastBehind"}},
+		{"a wait that Prometheus cannot read", "monitoring: {alerts: {overrides: {HoldfastBehind: {for: 1.5h}}}}", []string{"/HoldfastBehind/for", "pattern"}},
+		{"a label that Prometheus refuses", "monitoring: {alerts: {overrides: {HoldfastBehind: {labels: {my-team: a}}}}}", []string{"my-team", "pattern"}},
 		{"a namespace of another form", "flux: {namespace: Flux_System}", []string{"/flux/namespace", "pattern"}},
 	} {
 		t.Run(row.says, func(t *testing.T) {

@@ -1,0 +1,53 @@
+# A rule file of Prometheus. The chart makes a PrometheusRule of it. docs/alerts.md has the runbooks.
+# No alert keeps a label that changes while its cause lasts, such as a pod or a commit: that would restart its `for`.
+groups:
+  - name: holdfast
+    rules:
+      - alert: HoldfastGitmirrorAway
+        expr: absent(holdfast_gitmirror_commits_total)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus gets no metrics from gitmirror.
+          description: While gitmirror does not run, no edit reaches Git and no commit is applied.
+          runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastgitmirroraway
+      - alert: HoldfastHolderAway
+        expr: count by (kind) (max by (kind, trigger) (holdfast_gitmirror_holder_missing) == 1)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Triggers have no holder.
+          description: "No commit is applied for them. {{ $labels.kind }}s without a holder: {{ $value }}."
+          runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastholderaway
+      - alert: HoldfastEditsWaiting
+        expr: max by (target) (holdfast_gitmirror_edits_stuck)
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: Edits cannot reach Git.
+          description: "An apply may undo them. Edits of GitTarget {{ $labels.target }} that wait: {{ $value }}."
+          runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfasteditswaiting
+      - alert: HoldfastBehind
+        expr: |-
+          max by (kind, trigger) (holdfast_gitmirror_behind_seconds) > 600
+            unless on (kind, trigger) holdfast_gitmirror_holder_missing == 1
+            unless on (trigger) holdfast_holder_blocked
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: A commit has not been applied for a long time.
+          description: "{{ $labels.kind }} {{ $labels.trigger }} has been behind its branch for {{ $value | humanizeDuration }}."
+          runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastbehind
+      - alert: HoldfastBlocked
+        expr: max by (trigger) (holdfast_holder_blocked)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The gate blocks a commit.
+          description: "Trigger {{ $labels.trigger }} applies nothing until a later commit or an approval opens the gate."
+          runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastblocked

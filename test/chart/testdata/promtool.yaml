@@ -1,0 +1,96 @@
+# Input of `promtool test rules`. A series has one sample a minute. `1x9` is ten samples of 1, and `_x5` five missing ones.
+rule_files: [alerts.yaml]
+tests:
+  - name: gitmirror restarts, and later stays away
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_gitmirror_commits_total{pod="a"}', values: 7x4 stale}
+      - {series: 'holdfast_gitmirror_commits_total{pod="b"}', values: _x8 0x11 stale}
+    alert_rule_test:
+      - {eval_time: 7m, alertname: HoldfastGitmirrorAway}
+      - {eval_time: 24m, alertname: HoldfastGitmirrorAway}
+      - eval_time: 25m
+        alertname: HoldfastGitmirrorAway
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: Prometheus gets no metrics from gitmirror.
+              description: While gitmirror does not run, no edit reaches Git and no commit is applied.
+              runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastgitmirroraway
+
+  - name: a missing holder is one alert for all its triggers, and a restart is none
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_gitmirror_holder_missing{kind="FluxTrigger",trigger="shop/web",pod="a"}', values: 1x9 0x5}
+      - {series: 'holdfast_gitmirror_holder_missing{kind="FluxTrigger",trigger="shop/web",pod="b"}', values: 1x9 0x5}
+      - {series: 'holdfast_gitmirror_holder_missing{kind="FluxTrigger",trigger="shop/db",pod="a"}', values: 1x9 0x5}
+      - {series: 'holdfast_gitmirror_holder_missing{kind="ArgoCDTrigger",trigger="blog/web",pod="a"}', values: 0 1 1 0x12}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: HoldfastHolderAway}
+      - eval_time: 6m
+        alertname: HoldfastHolderAway
+        exp_alerts:
+          - exp_labels: {severity: critical, kind: FluxTrigger}
+            exp_annotations:
+              summary: Triggers have no holder.
+              description: "No commit is applied for them. FluxTriggers without a holder: 2."
+              runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastholderaway
+      - {eval_time: 10m, alertname: HoldfastHolderAway}
+
+  - name: stuck edits fire although their reason changes, and steady edits do not
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_gitmirror_edits_stuck{target="shop/web",reason="PushFailed"}', values: 1 2 stale}
+      - {series: 'holdfast_gitmirror_edits_stuck{target="shop/web",reason="TargetSuspended"}', values: _x2 3x3 stale}
+      - {series: 'holdfast_gitmirror_edits_waiting{target="blog/web"}', values: 5x10}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: HoldfastEditsWaiting}
+      - eval_time: 3m
+        alertname: HoldfastEditsWaiting
+        exp_alerts:
+          - exp_labels: {severity: warning, target: shop/web}
+            exp_annotations:
+              summary: Edits cannot reach Git.
+              description: "An apply may undo them. Edits of GitTarget shop/web that wait: 3."
+              runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfasteditswaiting
+      - {eval_time: 6m, alertname: HoldfastEditsWaiting}
+
+  - name: a trigger is behind, unless another alert has the cause or each commit waits only briefly
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_gitmirror_behind_seconds{kind="FluxTrigger",trigger="shop/web"}', values: 0+60x35 0}
+      - {series: 'holdfast_gitmirror_holder_missing{kind="FluxTrigger",trigger="shop/web"}', values: 0x40}
+      - {series: 'holdfast_gitmirror_behind_seconds{kind="FluxTrigger",trigger="shop/busy"}', values: 290x40}
+      - {series: 'holdfast_gitmirror_behind_seconds{kind="FluxTrigger",trigger="shop/db"}', values: 0+60x40}
+      - {series: 'holdfast_holder_blocked{trigger="shop/db",commit="c1"}', values: 1x40}
+      - {series: 'holdfast_gitmirror_behind_seconds{kind="ArgoCDTrigger",trigger="blog/web"}', values: 0+60x40}
+      - {series: 'holdfast_gitmirror_holder_missing{kind="ArgoCDTrigger",trigger="blog/web"}', values: 1x40}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: HoldfastBehind}
+      - eval_time: 31m
+        alertname: HoldfastBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: FluxTrigger, trigger: shop/web}
+            exp_annotations:
+              summary: A commit has not been applied for a long time.
+              description: FluxTrigger shop/web has been behind its branch for 31m 0s.
+              runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastbehind
+      - {eval_time: 36m, alertname: HoldfastBehind}
+
+  - name: a blocked trigger is one alert, whatever commit is blocked and however many holders report it
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_holder_blocked{trigger="shop/db",commit="c1",pod="a"}', values: 1x2 stale}
+      - {series: 'holdfast_holder_blocked{trigger="shop/db",commit="c2",pod="a"}', values: _x3 1x4 stale}
+      - {series: 'holdfast_holder_blocked{trigger="shop/db",commit="c2",pod="b"}', values: _x3 1x4 stale}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: HoldfastBlocked}
+      - eval_time: 5m
+        alertname: HoldfastBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, trigger: shop/db}
+            exp_annotations:
+              summary: The gate blocks a commit.
+              description: Trigger shop/db applies nothing until a later commit or an approval opens the gate.
+              runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastblocked
+      - {eval_time: 8m, alertname: HoldfastBlocked}
