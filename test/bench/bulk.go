@@ -146,6 +146,6 @@ func takeTurn(ctx context.Context, what string, round int, took []stats.Sample, 
 		}
 		took[i], times[i] = append(took[i], d), ms(d)
 	}
-	say("bulk, %s, round %d: mirrored and git %q", what, round, times)
+	say("%s, round %d: %q", what, round, times)
 	return nil
 }

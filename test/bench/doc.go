@@ -69,6 +69,19 @@
 // What counts is the ratio of the 99th percentiles: a webhook is noticed by the few that wait for it. How many pods came
 // without a holder is printed too: a webhook that takes longer than its five seconds is passed over.
 //
+// # Status
+//
+// `holdfast status -A` and `kubectl get fluxtriggers -A`, from the start of the process to its end, in a world of their own. There are as many
+// triggers as -held says, each with a GitTarget. No program of Holdfast runs: bench writes the status of long use, with 20 operations, 50
+// edits and 100 files. kubectl has its cache of discovery from the first round.
+//
+// # Targets
+//
+// gitmirror with its default flags and 10 or 100 GitTargets, in a world of its own without audit. They share one GitProvider and have no
+// trigger. Each has a folder and a namespace with the same 100 ConfigMaps. The start runs from that of the process, through the first fetch,
+// until all objects are compared with Git and each GitTarget is Ready and lists its files. Memory is the most that was resident meanwhile,
+// read ten times a second. Each number is from one start.
+//
 // # Many
 //
 // Kustomizations held by one holder, as many as -held says, and a tenth of them before. They are made while no holder runs,
