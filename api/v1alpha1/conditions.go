@@ -94,6 +94,9 @@ const (
 	// none.
 	ReasonAuthenticationFailed Reason = "AuthenticationFailed"
 
+	// ReasonHostKeyUnknown: the SSH server shows a host key that known_hosts of spec.secretRef does not have.
+	ReasonHostKeyUnknown Reason = "HostKeyUnknown"
+
 	// ReasonRepositoryNotFound: the server has no repository at spec.url.
 	ReasonRepositoryNotFound Reason = "RepositoryNotFound"
 

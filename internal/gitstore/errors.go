@@ -16,6 +16,8 @@ import (
 var (
 	// ErrAuthentication: the server refuses the credentials, or requires some.
 	ErrAuthentication = errors.New("the Git server refuses the credentials")
+	// ErrHostKey: an SSH server shows a host key that the credentials do not have. No credential was sent.
+	ErrHostKey = errors.New("known_hosts does not have the server's host key")
 	// ErrRepositoryNotFound: the server knows no such repository, or hides it from these credentials.
 	ErrRepositoryNotFound = errors.New("the Git server has no such repository, or hides it from these credentials")
 	// ErrUnreachable: no answer, or one that is not Git's. Trying again later may help.
@@ -91,6 +93,9 @@ func (e *remoteError) Unwrap() []error {
 func classify(err error, c Credentials) error {
 	if err == nil {
 		return nil
+	}
+	if own, ok := errors.AsType[*remoteError](err); ok && errors.Is(own, ErrHostKey) {
+		return own
 	}
 	out := &remoteError{kind: ErrUnreachable, text: clean(err.Error(), c)}
 	switch {

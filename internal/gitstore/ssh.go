@@ -73,15 +73,13 @@ func (r *Repository) sshAuth(c Credentials, at *transport.Endpoint) (transport.A
 	auth.HostKeyAlgorithms = hosts.HostKeyAlgorithms(net.JoinHostPort(at.Host, fmt.Sprint(cmp.Or(at.Port, gitssh.DefaultPort))))
 	auth.HostKeyCallback = func(host string, remote net.Addr, key ssh.PublicKey) error {
 		if err := known(host, remote, key); err != nil {
-			return fmt.Errorf("%w: %s shows the host key %s %s", errHostKey, host, key.Type(), ssh.FingerprintSHA256(key))
+			return &remoteError{kind: ErrHostKey, text: clean(fmt.Sprintf("%s shows the host key %s %s", host, key.Type(), ssh.FingerprintSHA256(key)), c)}
 		}
 		return nil
 	}
 	at.Proxy.URL = sshDialer + "://"
 	return auth, nil
 }
-
-var errHostKey = errors.New("known_hosts does not have the server's host key; correct it if the server is the right one")
 
 // sshRefused reports whether an SSH server refused a key or a push. Servers say the latter in their own words.
 func sshRefused(err error) bool {
@@ -91,5 +89,5 @@ func sshRefused(err error) bool {
 			return true
 		}
 	}
-	return errors.Is(err, errHostKey)
+	return false
 }

@@ -74,8 +74,8 @@ func TestSSHErrorsNameTheRemedy(t *testing.T) {
 		{"a deploy key that may only read", s.SSH(true), gitstore.ErrAuthentication, "marked as read only"},
 		{"another host key than before", with(func(c *gitstoretest.SSH) {
 			c.KnownHosts = strings.Fields(c.KnownHosts)[0] + " " + strings.SplitN(other.KnownHosts, " ", 2)[1]
-		}), gitstore.ErrAuthentication, "known_hosts does not have the server's host key"},
-		{"a server that is not in known_hosts", with(func(c *gitstoretest.SSH) { c.KnownHosts = other.KnownHosts }), gitstore.ErrAuthentication, "shows the host key ssh-ed25519 SHA256:"},
+		}), gitstore.ErrHostKey, "known_hosts does not have the server's host key"},
+		{"a server that is not in known_hosts", with(func(c *gitstoretest.SSH) { c.KnownHosts = other.KnownHosts }), gitstore.ErrHostKey, "shows the host key ssh-ed25519 SHA256:"},
 		{"no key", with(func(c *gitstoretest.SSH) { c.Identity = "" }), gitstore.ErrAuthentication, "identity and known_hosts"},
 		{"a key that is none", with(func(c *gitstoretest.SSH) { c.Identity = "s3cret" }), gitstore.ErrAuthentication, "identity is not a private key"},
 		{"a missing repository", with(func(c *gitstoretest.SSH) { c.URL += "-gone" }), gitstore.ErrRepositoryNotFound, ""},
