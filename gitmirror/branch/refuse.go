@@ -21,6 +21,9 @@ func (t *target) refuse(now time.Time, w *pending) {
 	t.countDeletions(now, w)
 	t.refused = withoutWritten(t.refused, w)
 	for _, r := range w.refused {
+		if t.foundAgain(w, r) {
+			continue
+		}
 		kept := make([]Refused, 0, len(t.refused)+1) // readers of snapshots have the old one
 		whole := len(r.Changes) == 0                 // the edit is about the whole object, such as its deletion
 		for _, earlier := range t.refused {
@@ -39,6 +42,12 @@ func (t *target) refuse(now time.Time, w *pending) {
 		}
 		t.refused = kept[max(0, len(kept)-maxRefused):]
 	}
+}
+
+// foundAgain reports whether r only repeats a refusal, because a watch has started again and has found the object.
+func (t *target) foundAgain(w *pending, r writeback.Refusal) bool {
+	return slices.ContainsFunc(t.refused, func(earlier Refused) bool { return earlier.Object == r.Object && earlier.Code == r.Code }) &&
+		slices.ContainsFunc(w.edits, func(e windowEdit) bool { return e.Initial && e.Intent.Object == r.Object })
 }
 
 // withoutWritten returns refused without the changes that w has made again, this time with success.

@@ -29,12 +29,17 @@ func (m *Mirror) confirm(name types.NamespacedName) {
 		return !refused.Gone || !strings.Contains(refused.Reason, v1alpha1.ConfirmDeletionsAnnotation) || live[refused.Object] != nil
 	})
 	number, _, _ := strings.Cut(r.confirmed, "-")
-	if n, _ := strconv.Atoi(number); n < len(held) {
+	n, _ := strconv.Atoi(number)
+	if n < len(held) {
 		if r.confirmed != "" {
 			m.opts.Refused(r.ctx, name, Refusal{Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
 				"%d deletions wait, and %s confirms only %d; no document is removed", len(held), v1alpha1.ConfirmDeletionsAnnotation, n)})
 		}
 		return
+	}
+	if n > len(held) { // objects may have come back since the user read the number
+		m.opts.Refused(r.ctx, name, Refusal{Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
+			"%s confirms %d deletions, and only %d wait; no other document is removed, now or later", v1alpha1.ConfirmDeletionsAnnotation, n, len(held))})
 	}
 	for _, refused := range held {
 		now := time.Now()
