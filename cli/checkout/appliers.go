@@ -14,7 +14,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
@@ -203,21 +202,4 @@ func ofApplication(at place, app *argocd.Application) applier {
 		a.skipped = "its spec.source is not valid"
 	}
 	return a
-}
-
-// isHere reports whether an applier applies this checkout. A fork has another URL, so its folder decides. Each repository
-// has a root, so that counts only with the URL that most appliers of other folders have.
-func (d Disk) isHere(a applier, all []applier) bool {
-	if a.settings.From != "." || a.url == "" {
-		return d.has(a.settings.From)
-	}
-	uses, most := map[string]int{}, 0
-	for _, other := range all {
-		if key, _ := repourl.Key(other.url); other.settings.From != "." && d.has(other.settings.From) {
-			uses[key]++
-			most = max(most, uses[key])
-		}
-	}
-	key, _ := repourl.Key(a.url)
-	return uses[key] == most
 }

@@ -86,6 +86,9 @@ func (d Disk) checkAppliers(r *render.Renderer, declared []declaration, written 
 			judged := Applier{Name: a.settings.Applier, File: a.file, Folder: a.settings.From, Obstacle: a.obstacle}
 			if s == nil {
 				judged.Skipped = cmp.Or(a.skipped, "its folder is not in this checkout")
+				if a.skipped == "" && d.has(a.settings.From) {
+					judged.Skipped = "it reads another repository"
+				}
 				report(judged)
 				continue
 			}

@@ -75,8 +75,9 @@ func (r *Report) Add(a Applier) {
 
 func (a *Applier) judge(s *render.Snapshot) error {
 	findings, err := writeback.Check(s)
+	namespace := namespaceOf(s)
 	for _, f := range findings {
-		o := Object{Group: f.Group, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, File: f.File}
+		o := Object{Group: f.Group, Kind: f.Kind, Namespace: namespace(f.Object), Name: f.Name, File: f.File}
 		for _, r := range f.Except {
 			o.Except = append(o.Except, Cause{r.Code, r.File, r.Changes[0].Path.String(), r.Reason})
 		}
