@@ -88,24 +88,35 @@ func (g *gitops) suspendCommand() *cobra.Command {
 		Use:   "suspend [NAMESPACE/]SOURCE",
 		Short: "Stop all runs, also one that is under way, until you resume",
 		Args:  cobra.ExactArgs(1),
-		RunE: g.withSource(func(s *session) error {
-			user, err := username(s.ctx, s.Client)
-			if err != nil {
-				return err
-			}
-			note := fmt.Sprintf("by %s at %s", user, time.Now().UTC().Format(time.RFC3339))
-			if message != "" {
-				note += ": " + oneLine(message)
-			}
-			if err := pull.Suspend(s.ctx, s.Client, s.source, note); err != nil {
-				return err
-			}
-			fmt.Fprintf(s.out, "%s is suspended; a run that is under way stops within seconds\n", client.ObjectKeyFromObject(s.source))
-			return nil
-		}),
+		RunE:  g.withSource(func(s *session) error { return s.suspend(message) }),
 	}
 	cmd.Flags().StringVarP(&message, "message", "m", "", "the reason, which status and each skipped run show")
 	return cmd
+}
+
+// suspend stops the runs of the source. Without a message, it keeps the note of an earlier suspend.
+func (s *session) suspend(message string) error {
+	lock, err := pull.ReadLock(s.ctx, s.Client, s.source)
+	if err != nil {
+		return err
+	}
+	if lock.Suspended != "" && message == "" {
+		printLine(s.out, fmt.Sprintf("%s is suspended already, %s", client.ObjectKeyFromObject(s.source), lock.Suspended))
+		return nil
+	}
+	user, err := username(s.ctx, s.Client)
+	if err != nil {
+		return err
+	}
+	note := fmt.Sprintf("by %s at %s", user, time.Now().UTC().Format(time.RFC3339))
+	if message != "" {
+		note += ": " + oneLine(message)
+	}
+	if err := pull.Suspend(s.ctx, s.Client, s.source, note); err != nil {
+		return err
+	}
+	fmt.Fprintf(s.out, "%s is suspended; a run that is under way stops within seconds\n", client.ObjectKeyFromObject(s.source))
+	return nil
 }
 
 func (g *gitops) resumeCommand() *cobra.Command {
