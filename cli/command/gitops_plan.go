@@ -38,7 +38,11 @@ Exit codes: 0 nothing to do; 2 changes; 1 the commit is blocked, or any error.`,
 				Plan     *v1alpha1.Plan             `json:"plan"`
 				LeftOver []v1alpha1.ObjectReference `json:"leftOver,omitempty"`
 				Diffs    []pull.Diff                `json:"diffs,omitempty"`
-			}{p.Plan, p.LeftOver, diffs}, func() {
+				Rejected []string                   `json:"rejected,omitempty"`
+			}{p.Plan, p.LeftOver, diffs, p.Rejected}, func() {
+				for i := 0; len(p.Rejected) > 1 && i < len(p.Rejected); i++ { // the error names a single one
+					printLine(s.out, p.Rejected[i])
+				}
 				for _, d := range diffs {
 					fmt.Fprintln(s.out, d.Text)
 				}

@@ -39,7 +39,8 @@ type Planned struct {
 	Plan      *v1alpha1.Plan
 	Changes   []survey.Change
 	LeftOver  []v1alpha1.ObjectReference
-	inventory []string // before anything is pruned
+	Rejected  survey.Rejections // all of them, although the message of the Plan is cut
+	inventory []string          // before anything is pruned
 }
 
 // Changed reports whether an apply would write or delete an object.
@@ -101,6 +102,7 @@ func (p Puller) plan(ctx context.Context, s *v1alpha1.GitOpsSource, revision v1a
 	if revision.Problem == "" {
 		if found, err := p.observe(ctx, s, folder, files, request); err != nil {
 			plan.Message = err.Error()
+			planned.Rejected, _ = errors.AsType[survey.Rejections](err)
 		} else {
 			planned, plan = found, p.judge(ctx, s, found.Changes)
 		}

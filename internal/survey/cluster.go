@@ -82,10 +82,10 @@ func each[T, R any](items []T, observe func(T) (*R, error)) (all []R, _ error) {
 		})
 	}
 	_ = g.Wait() // errs has the errors
-	for i, o := range results {
-		if errs[i] != nil {
-			return nil, errs[i]
-		}
+	if err := firstOrRejections(errs); err != nil {
+		return nil, err
+	}
+	for _, o := range results {
 		if o != nil {
 			all = append(all, *o)
 		}

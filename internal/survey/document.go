@@ -55,7 +55,7 @@ func (d Document) Rejected(err error) error {
 		}
 		why += " (the message may have a secret, and is not shown)"
 	}
-	return fmt.Errorf("%s: %s is rejected: %s", d.File, gate.Name(Reference(d.Unstructured)), why)
+	return rejection(fmt.Sprintf("%s: %s is rejected: %s", d.File, gate.Name(Reference(d.Unstructured)), why))
 }
 
 // Change is an observation with the objects that it comes from.

@@ -90,12 +90,14 @@ func (p Pull) place(c cluster, labels map[string]string) (map[v1alpha1.ObjectRef
 		}
 	}
 	files := map[v1alpha1.ObjectReference]string{}
+	var unknown []error
 	for _, d := range p.Documents {
 		kind := d.GroupVersionKind().GroupKind()
 		if _, known := namespaced[kind]; !known {
 			is, err := c.IsObjectNamespaced(d.Unstructured)
 			if err != nil {
-				return nil, d.Rejected(err)
+				unknown = append(unknown, d.Rejected(err))
+				continue
 			}
 			namespaced[kind] = is
 		}
@@ -116,5 +118,5 @@ func (p Pull) place(c cluster, labels map[string]string) (map[v1alpha1.ObjectRef
 			return nil, err
 		}
 	}
-	return files, nil
+	return files, firstOrRejections(unknown)
 }

@@ -97,6 +97,8 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		secret := func(value string) string { return coreObject("Secret", "db", "stringData: {password: "+value+"}") }
 		s := m.site(ctx, "gitops-bad", "--allow Create,Update,Replace", map[string]string{"apps/web.yaml": service("80"), "apps/db.yaml": secret("hunter1")})
 		said := s.blocks(ctx, "Service gitops-bad/web is rejected", map[string]string{"apps/web.yaml": service("99999")})
+		s.push(ctx, map[string]string{"apps/a.yaml": coreObject("Service", "a", "spec: {ports: [{port: 0}]}")})
+		Expect(s.gitops(ctx, 1, "plan")).To(MatchRegexp(`(?m)^apps/a.yaml: Service gitops-bad/a is rejected.*\n^apps/web.yaml: Service gitops-bad/web is rejected`))
 		s.push(ctx, map[string]string{"apps/web.yaml": service("80")})
 		for why, text := range map[string]string{
 			"apps/a.yaml cannot be read":                   "{{",
