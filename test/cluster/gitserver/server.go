@@ -34,6 +34,8 @@ type Server struct {
 
 	mu   sync.Mutex
 	http *http.Server // nil: down
+
+	readers sync.Map // has "name.git user" for each user who may not push to a repository
 }
 
 // Start serves the repositories in dir (made when missing) on addr, "127.0.0.1:0" for any free port, to users, a
@@ -136,6 +138,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "repository not found", http.StatusNotFound)
 		return
 	}
+	if _, reads := s.readers.Load(name + " " + user); reads && strings.Contains(r.URL.RequestURI(), "git-receive-pack") {
+		http.Error(w, "this user may only read", http.StatusForbidden)
+		return
+	}
 	if err := knowLength(r); err != nil {
 		http.Error(w, err.Error(), http.StatusRequestEntityTooLarge)
 		return
@@ -148,6 +154,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	h.ServeHTTP(w, r)
 }
+
+// DenyPush lets a user only read a repository, as a deploy key does.
+func (s *Server) DenyPush(name, user string) { s.readers.Store(name+".git "+user, true) }
 
 func (s *Server) knows(user, password string) bool {
 	want, ok := s.users[user]
