@@ -7,3 +7,8 @@ import "embed"
 //
 //go:embed holdfast/files/crds/holdfast.dev_gitopssources.yaml holdfast/files/gate/*.yaml
 var GitOps embed.FS
+
+// Roles has the roles of gitmirror and of the holder, which holdfast doctor compares with their rights.
+//
+//go:embed holdfast/files/rbac/gitmirror.yaml holdfast/files/rbac/holder.yaml
+var Roles embed.FS

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"path"
-	"regexp"
 	"slices"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -182,9 +181,6 @@ func ofInstance(instance declaration) []applier {
 	return []applier{ofKustomization(instance.place, k, g)}
 }
 
-// pinned matches the revisions that are most likely a tag or a commit.
-var pinned = regexp.MustCompile(`^(refs/tags/.*|v?\d+\.\d+\.\d+.*|[0-9a-f]{40})$`)
-
 func ofApplication(at place, app *argocd.Application) applier {
 	a := applier{place: at, settings: render.Settings{Applier: "Application " + path.Join(app.Namespace, app.Name), Namespace: app.Spec.Destination.Namespace}}
 	if why := holdargocd.Unsupported(app); why != "" {
@@ -195,7 +191,7 @@ func ofApplication(at place, app *argocd.Application) applier {
 		a.skipped = "it applies no single folder"
 		return a
 	}
-	if pinned.MatchString(source.TargetRevision) {
+	if source.LooksPinned() {
 		a.obstacle = cmp.Or(a.obstacle, "its targetRevision looks like a tag or a commit; let it follow a branch")
 	}
 	if a.url, a.settings.From = source.RepoURL, path.Join(".", source.Path); a.settings.SetArgoCD(app) != nil {

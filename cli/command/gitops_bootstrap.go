@@ -1,11 +1,9 @@
 package command
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"time"
 
@@ -20,17 +18,17 @@ import (
 
 // bootstrapFlags are the flags of holdfast gitops bootstrap.
 type bootstrapFlags struct {
-	name, ref, path, secret, username string
-	interval                          time.Duration
-	allow                             []string
-	prune, selfHeal, wait             bool
-	files                             map[string]*string // by key of the Secret
-	trusted                           []string
-	timer                             timer.Options
+	name, ref, path, secret string
+	interval                time.Duration
+	allow                   []string
+	prune, selfHeal, wait   bool
+	credential              credentialFlags
+	trusted                 []string
+	timer                   timer.Options
 }
 
 func (g *gitops) bootstrapCommand() *cobra.Command {
-	f := bootstrapFlags{files: map[string]*string{}}
+	var f bootstrapFlags
 	cmd := &cobra.Command{
 		Use:   "bootstrap URL",
 		Short: "Create a source, with its kind and credential, and apply it",
@@ -70,11 +68,7 @@ With --timer, later runs start by themselves. If the source exists, it changes o
 	flags.BoolVar(&f.selfHeal, "self-heal", false, "undo live changes in each run")
 	flags.BoolVar(&f.wait, "wait", false, "wait until the objects are healthy")
 	flags.StringVar(&f.secret, "secret", "", "use the credential in this Secret, or store the given one there instead of in NAME-git")
-	flags.StringVar(&f.username, "username", "git", "user for HTTPS")
-	f.files["password"] = flags.String("password-file", "", "file with the token for HTTPS, or the passphrase of the private key")
-	f.files["identity"] = flags.String("private-key-file", "", "file with the private key for SSH")
-	f.files["known_hosts"] = flags.String("known-hosts-file", "", "file with the host's SSH keys")
-	f.files["ca.crt"] = flags.String("ca-file", "", "file with further certificate authorities for HTTPS")
+	f.credential.addTo(flags)
 	flags.StringArrayVar(&f.trusted, "trusted-keys-file", nil, "apply only commits that a public SSH or OpenPGP key of this file has signed; may be repeated")
 	addTimerFlags(cmd, &f.timer)
 	return cmd
@@ -106,23 +100,11 @@ func (g *gitops) bootstrap(cmd *cobra.Command, s *session, url string, f bootstr
 }
 
 func (f bootstrapFlags) secrets() (pull.Secrets, error) {
-	given := pull.Secrets{Credential: map[string][]byte{}, TrustedKeys: map[string][]byte{}}
-	var failed error
-	read := func(file string) []byte {
-		text, err := os.ReadFile(file)
-		failed = errors.Join(failed, err)
-		return bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\uFEFF")), []byte("\r\n"), []byte("\n"))
-	}
-	for key, file := range f.files {
-		if *file != "" {
-			given.Credential[key] = read(*file)
-		}
-	}
-	if _, has := given.Credential["password"]; has {
-		given.Credential["username"] = []byte(f.username)
-	}
+	credential, failed := f.credential.read()
+	given := pull.Secrets{Credential: credential, TrustedKeys: map[string][]byte{}}
 	for i, file := range f.trusted {
-		given.TrustedKeys[fmt.Sprint("keys-", i+1)] = read(file)
+		keys, err := readText(file)
+		given.TrustedKeys[fmt.Sprint("keys-", i+1)], failed = keys, errors.Join(failed, err)
 	}
 	return given, failed
 }

@@ -1,0 +1,163 @@
+package adopt
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
+	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
+	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
+)
+
+// The kinds of appliers, and of their parents.
+const (
+	Kustomization  = "Kustomization"
+	Application    = "Application"
+	ApplicationSet = "ApplicationSet"
+)
+
+// The labels by which Flux names the Kustomization that has applied an object.
+const (
+	fluxName      = "kustomize.toolkit.fluxcd.io/name"
+	fluxNamespace = "kustomize.toolkit.fluxcd.io/namespace"
+)
+
+// Applier is what a Kustomization or an Application says about itself.
+type Applier struct {
+	v1alpha1.ApplierReference
+	Labels  map[string]string
+	Source  binding.Source
+	Applied []AppliedKind
+	Parent  v1alpha1.ApplierReference // what applies or generates it; empty if nothing does
+
+	Obstacle      *install.Problem // why it cannot be held; nil if its own spec allows it
+	ParentDecides bool             // the parent writes the field by which the holder would hold it
+	Manual        bool             // it is an Application that only users sync
+	SignedOnly    bool             // its source takes only signed commits
+
+	controllerNamespace string                       // of Argo CD
+	project             string                       // of an Application
+	secret              v1alpha1.NamespacedReference // with the credential of a GitRepository
+}
+
+// AppliedKind is a kind of which an applier has objects in a namespace.
+type AppliedKind struct {
+	schema.GroupKind
+	Namespace string
+}
+
+func reference(kind, namespace, name string) v1alpha1.ApplierReference {
+	return v1alpha1.ApplierReference{Kind: kind, NamespacedReference: v1alpha1.NamespacedReference{Namespace: namespace, Name: name}}
+}
+
+func otherCluster() *install.Problem {
+	return install.Problemf("it applies to another cluster").Mend("install Holdfast in that cluster")
+}
+
+func notAppliedYet() *install.Problem {
+	return install.Problemf("it has applied nothing yet, so its namespaces and kinds are not known").Mend("let it apply once, and run this again")
+}
+
+// OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist.
+func OfKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) Applier {
+	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels}
+	if name := k.Labels[fluxName]; name != "" {
+		a.Parent = reference(Kustomization, k.Labels[fluxNamespace], name)
+	}
+	if g != nil {
+		a.Source = binding.Source{URL: g.Spec.URL, Path: holdflux.PathOf(k)}
+		a.Source.Branch, _ = holdflux.BranchOf(g)
+		a.SignedOnly = g.Spec.Verification != nil && g.Spec.Verification.VerifyHEAD()
+		if ref := g.Spec.SecretRef; ref != nil {
+			a.secret = v1alpha1.NamespacedReference{Namespace: g.Namespace, Name: ref.Name}
+		}
+	}
+	for _, entry := range cmp.Or(k.Status.Inventory, &kustomizev1.ResourceInventory{}).Entries {
+		// An id is namespace_name_group_kind, and the name can have underscores.
+		if id := strings.Split(entry.ID, "_"); len(id) >= 4 {
+			a.Applied = append(a.Applied, AppliedKind{schema.GroupKind{Group: id[len(id)-2], Kind: id[len(id)-1]}, id[0]})
+		}
+	}
+	manager := ownership.Applier(k)
+	switch refusal, part := holdflux.RefuseSource("it", k, g), holdflux.ManagedPart(k, "flux-system"); {
+	case k.Spec.KubeConfig != nil:
+		a.Obstacle = otherCluster()
+	case refusal != nil:
+		a.Obstacle = withoutTrigger(refusal.Message)
+	case part != "":
+		a.Obstacle = install.Problemf("it manages %s, which Flux or Holdfast needs to apply anything", part).
+			Mend("leave it to Flux, so that Git can always repair them; adopt its children", adoptChildren(a))
+	case manager == "kustomize-controller" && a.Parent.Name != "":
+		a.ParentDecides = true
+	case manager != "":
+		a.Obstacle = install.Problemf("field manager %s applies its spec.suspend", manager).Mend("remove the field from what that manager applies")
+	case k.Spec.Suspend && !ownership.Marked(k):
+		a.Obstacle = install.Problemf("it is suspended, and a hold would apply it again").
+			Mend("resume it first", "flux resume kustomization "+k.Name+" -n "+k.Namespace)
+	case len(a.Applied) == 0:
+		a.Obstacle = notAppliedYet()
+	}
+	return a
+}
+
+func adoptChildren(parent Applier) string {
+	return "holdfast adopt -A -l " + fluxName + "=" + parent.Name + "," + fluxNamespace + "=" + parent.Namespace
+}
+
+// withoutTrigger returns a refusal of the holder as the problem of an applier that has no trigger.
+func withoutTrigger(message string) *install.Problem {
+	return install.Problemf("%s", strings.TrimSuffix(message, ", or delete this trigger"))
+}
+
+// OfApplication returns the applier of an Application.
+func OfApplication(app *argocd.Application) Applier {
+	a := Applier{
+		ApplierReference: reference(Application, app.Namespace, app.Name), Labels: app.Labels, project: app.Spec.Project,
+		controllerNamespace: cmp.Or(app.Status.ControllerNamespace, app.Namespace),
+		Manual:              app.Spec.SyncPolicy == nil || app.Spec.SyncPolicy.Automated == nil,
+	}
+	tracked, _, _ := strings.Cut(app.Annotations["argocd.argoproj.io/tracking-id"], ":")
+	if owner := metav1.GetControllerOf(app); owner != nil && owner.Kind == ApplicationSet {
+		a.Parent = reference(ApplicationSet, app.Namespace, owner.Name)
+	} else if namespace, name, elsewhere := strings.Cut(tracked, "_"); elsewhere {
+		a.Parent = reference(Application, namespace, name)
+	} else if tracked != "" {
+		a.Parent = reference(Application, a.controllerNamespace, tracked)
+	}
+	for _, r := range app.Status.Resources {
+		if r.Status != "" && !r.RequiresPruning { // a hook has no status
+			a.Applied = append(a.Applied, AppliedKind{schema.GroupKind{Group: r.Group, Kind: r.Kind}, r.Namespace})
+		}
+	}
+	source := cmp.Or(app.Spec.Source, &argocd.Source{})
+	a.Source = binding.Source{
+		URL: source.RepoURL, Path: path.Join(".", source.Path),
+		Branch: cmp.Or(strings.TrimPrefix(source.TargetRevision, "refs/heads/"), binding.Head),
+	}
+	switch why := holdargocd.Unsupported(app); {
+	case !app.Spec.Destination.InCluster():
+		a.Obstacle = otherCluster()
+	case why != "":
+		a.Obstacle = withoutTrigger("it " + why)
+	case source.LooksPinned():
+		a.Obstacle = install.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
+	case app.Status.SourceType == "Helm", app.Status.SourceType == "Plugin":
+		a.Obstacle = install.Problemf("its source is of the type %s, so no edit can be written to its files", app.Status.SourceType).
+			Mend("leave it to Argo CD, or keep its manifests as plain YAML or with kustomize")
+	case len(a.Applied) == 0:
+		a.Obstacle = notAppliedYet()
+	default:
+		a.ParentDecides = app.Automates() && a.Parent.Name != ""
+	}
+	return a
+}

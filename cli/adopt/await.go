@@ -1,0 +1,93 @@
+package adopt
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// refusalLasts is how long a refusal must last to be final. The holder and gitmirror see new objects one at a time, and can
+// refuse in between.
+const refusalLasts = 3 * time.Second
+
+// awaitHeld waits until no adoption is Planned any more, or until ctx ends.
+func (h *holding) awaitHeld(ctx context.Context) {
+	refusedSince := map[*Adoption]time.Time{}
+	for {
+		seen := map[string]*Cluster{} // by namespace
+		for _, a := range planned(h.all) {
+			if seen[a.Namespace] == nil {
+				c := &Cluster{}
+				if err := h.readNamespace(ctx, a.Namespace, c); err != nil {
+					if ctx.Err() == nil || a.Problem == nil {
+						a.Problem = install.Problemf("%v", err)
+					}
+					continue
+				}
+				seen[a.Namespace] = c
+			}
+			switch outcome, problem := a.progress(*seen[a.Namespace]); {
+			case outcome != Failed:
+				a.end(outcome, problem)
+				delete(refusedSince, a)
+			case refusedSince[a].IsZero():
+				a.Problem, refusedSince[a] = problem, time.Now()
+			case time.Since(refusedSince[a]) > refusalLasts:
+				a.end(Failed, problem)
+			}
+		}
+		if len(planned(h.all)) == 0 {
+			return
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pollEvery):
+		}
+	}
+}
+
+// progress returns how far the holder and gitmirror have got with the objects of an adoption.
+func (a *Adoption) progress(c Cluster) (Outcome, *install.Problem) {
+	i := slices.IndexFunc(c.Triggers, func(t v1alpha1.Trigger) bool {
+		return t.GetName() == a.Name && t.Applier() == a.applier.ApplierReference
+	})
+	j := slices.IndexFunc(c.Targets, func(t v1alpha1.GitTarget) bool { return t.Name == a.Name })
+	if i < 0 || j < 0 {
+		return Failed, install.Problemf("its trigger or its GitTarget was deleted meanwhile")
+	}
+	ofTrigger, ofTarget := c.Triggers[i].Reported().Conditions, c.Targets[j].Status.Conditions
+	var waiting *install.Problem
+	for _, step := range []struct {
+		conditions []metav1.Condition
+		wanted     v1alpha1.ConditionType
+		by         string
+	}{
+		{ofTarget, v1alpha1.ConditionValidated, "gitmirror"},
+		{ofTarget, v1alpha1.ConditionStreamsRunning, "gitmirror"},
+		{ofTrigger, v1alpha1.ConditionConfigured, "the holder"},
+		{ofTrigger, v1alpha1.ConditionHeld, "the holder"},
+	} {
+		got, stalled := status.Get(step.conditions, step.wanted), status.Get(step.conditions, v1alpha1.ConditionStalled)
+		switch {
+		case got != nil && got.Status == metav1.ConditionTrue:
+		case got != nil && stalled != nil && stalled.Status == metav1.ConditionTrue && stalled.Reason == got.Reason:
+			return Failed, install.Problemf("%s: %s", got.Reason, got.Message)
+		case waiting != nil:
+		case got == nil:
+			waiting = install.Problemf("%s has not answered", step.by)
+		default:
+			waiting = install.Problemf("%s: %s", got.Reason, got.Message)
+		}
+	}
+	if waiting != nil {
+		return Planned, waiting.Mend("its objects stay, and the hold begins by itself once the cause is gone. To find the cause", "holdfast doctor")
+	}
+	return Held, nil
+}

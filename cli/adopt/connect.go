@@ -1,0 +1,110 @@
+package adopt
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// connect creates the GitProviders, and waits until gitmirror has found that each may push. It ends the adoptions of the others.
+func (h *holding) connect(ctx context.Context) {
+	var providers []*provider
+	for _, a := range planned(h.all) {
+		if !slices.Contains(providers, a.provider) {
+			providers = append(providers, a.provider)
+		}
+		if !a.provider.exists {
+			a.provider.allow(a.Branch)
+		}
+	}
+	problems := map[*provider]*install.Problem{}
+	for _, g := range providers {
+		if err := h.createProvider(ctx, g); err != nil {
+			problems[g] = install.Problemf("%v", err)
+		}
+	}
+	for _, g := range providers {
+		if problems[g] == nil {
+			problems[g] = h.awaitPush(ctx, g)
+		}
+	}
+	for _, a := range planned(h.all) {
+		problem := problems[a.provider]
+		if problem == nil {
+			problem = h.allowBranch(ctx, a)
+		}
+		if problem != nil {
+			a.end(Failed, problem)
+		}
+	}
+}
+
+func (h *holding) createProvider(ctx context.Context, g *provider) (err error) {
+	if g.exists {
+		return nil
+	}
+	secret := &corev1.Secret{ObjectMeta: marked(g.Namespace, g.Name), Data: h.Credential.Data}
+	if h.Credential.Copy {
+		if secret.Data, err = credentialOf(ctx, h.Client, g.first); err != nil {
+			return err
+		}
+	}
+	if len(secret.Data) > 0 {
+		data := secret.Data
+		if err := put(ctx, h, g, secret, func(old *corev1.Secret) bool { return adopted(old) }, func(old *corev1.Secret) { old.Data = data }); err != nil {
+			return err
+		}
+	}
+	return put(ctx, h, g, g.GitProvider, func(*v1alpha1.GitProvider) bool { return false }, nil)
+}
+
+// awaitPush returns why gitmirror may not push with a GitProvider, or nil.
+func (h *holding) awaitPush(ctx context.Context, g *provider) *install.Problem {
+	name := client.ObjectKeyFromObject(g)
+	err := wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) {
+		err := h.Client.Get(ctx, name, g.GitProvider)
+		return g.Status.ObservedGeneration == g.Generation, err
+	})
+	switch ready := status.Get(g.Status.Conditions, v1alpha1.ConditionReady); {
+	case err != nil || ready == nil:
+		return install.Problemf("gitmirror has not checked GitProvider %s: %v", name, err).Mend("find out why", "holdfast doctor")
+	case status.IsTrue(g.Status.Conditions, v1alpha1.ConditionReady):
+		return nil
+	case g.exists:
+		return install.Problemf("GitProvider %s is not ready: %s", name, ready.Message)
+	case ready.Reason == string(v1alpha1.ReasonAuthenticationFailed):
+		_, cause, _ := strings.Cut(ready.Message, ": ") // the advice before it is about a GitProvider that stays
+		return install.Problemf("the credential may not push to %s: %s", g.Spec.URL, cause).
+			Mend("give a credential that may push. The key of flux bootstrap is read-only, unless it was made with --read-write-key")
+	default:
+		return install.Problemf("gitmirror cannot push to %s: %s", g.Spec.URL, ready.Message).
+			Mend("correct that. To push by another protocol than the applier reads by, add --url")
+	}
+}
+
+// allowBranch finds the branch of an adoption that follows HEAD, and lets its GitProvider write the branch.
+func (h *holding) allowBranch(ctx context.Context, a *Adoption) *install.Problem {
+	g := a.provider
+	if a.Branch == binding.Head {
+		if g.Status.DefaultBranch == "" {
+			return install.Problemf("it follows HEAD, and the Git server does not say which branch that is").Mend("name the branch in its targetRevision")
+		}
+		a.Branch = g.Status.DefaultBranch
+	}
+	before := client.MergeFrom(g.DeepCopy())
+	if g.allow(a.Branch) {
+		if err := h.Client.Patch(ctx, g.GitProvider, before); err != nil {
+			return install.Problemf("allow branch %s in GitProvider %s: %v", a.Branch, g.Name, err)
+		}
+	}
+	return nil
+}

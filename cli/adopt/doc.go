@@ -1,0 +1,8 @@
+// Package adopt makes the objects that hold an applier, from what the applier itself says.
+//
+// Find reads the appliers. Plan decides, for each, which objects it needs or why it cannot be held. Adopter.Prepare adds what
+// only the cluster knows: missing rights, and the live objects that would get a file. Nothing is changed until Adopter.Hold,
+// which creates no trigger before gitmirror has found that it may push.
+//
+// The package never grants a right, never changes an applier, and never changes an object that it did not create.
+package adopt

@@ -1,0 +1,58 @@
+package adopt
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// Manifests returns the objects of the planned adoptions as YAML, and names the Secrets that their new GitProviders need.
+// It has no Secret, and no GitProvider that a user has made.
+func (r Adopter) Manifests(all []*Adoption) (manifests []byte, secrets []string, _ error) {
+	var objects []client.Object
+	for _, a := range planned(all) {
+		if g := a.provider; adopted(g) && !slices.Contains(objects, client.Object(g.GitProvider)) {
+			if objects = append(objects, g.GitProvider); !g.exists {
+				secrets = append(secrets, g.Namespace+"/"+g.Spec.SecretRef.Name)
+			}
+		}
+		a.provider.allow(a.Branch)
+		if objects = append(objects, a.trigger()); r.Gate {
+			objects = append(objects, a.gate())
+		}
+		for _, rule := range a.rules() {
+			objects = append(objects, rule)
+		}
+		objects = append(objects, a.target(r.Options))
+	}
+	var out bytes.Buffer
+	for _, o := range objects {
+		document, err := manifestOf(o)
+		if err != nil {
+			return nil, nil, fmt.Errorf("write %s as YAML: %w", describe(o), err)
+		}
+		out.WriteString("---\n")
+		out.Write(document)
+	}
+	return out.Bytes(), slices.Compact(secrets), nil
+}
+
+// manifestOf returns the name and the spec of an object. It lacks the label of this package, because Git is its source.
+func manifestOf(o client.Object) ([]byte, error) {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
+	if err != nil {
+		return nil, err
+	}
+	manifest := unstructured.Unstructured{Object: map[string]any{"spec": content["spec"]}}
+	manifest.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kindOf(o)))
+	manifest.SetNamespace(o.GetNamespace())
+	manifest.SetName(o.GetName())
+	return yaml.Marshal(manifest.Object)
+}

@@ -1,0 +1,161 @@
+package adopt
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
+)
+
+// Name is an argument such as kustomization/web. That of an ApplicationSet stands for its Applications.
+type Name struct{ Kind, Name string }
+
+// Selection says which appliers to adopt: those with one of the names, or else those that the selector matches.
+type Selection struct {
+	Namespace string // "": all
+	Names     []Name
+	Selector  labels.Selector
+}
+
+// Find returns the selected appliers, by namespace and name.
+func Find(ctx context.Context, c client.Client, s Selection) ([]Applier, error) {
+	flux, errFlux := kustomizations(ctx, c, s.Namespace)
+	argo, errArgo := applications(ctx, c, s.Namespace)
+	all := slices.Concat(flux, argo)
+	for _, err := range []error{errFlux, errArgo} {
+		if err != nil && (len(all) == 0 || !apierrors.IsForbidden(err)) { // a user of Flux may not read Applications
+			return nil, err
+		}
+	}
+	slices.SortFunc(all, func(a, b Applier) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	BlameParents(all)
+	return s.choose(all)
+}
+
+func (s Selection) choose(all []Applier) ([]Applier, error) {
+	where := "in any namespace"
+	if s.Namespace != "" {
+		where = "in namespace " + s.Namespace + "; name another with -n, or add -A"
+	}
+	for _, name := range s.Names {
+		var namespaces []string
+		for _, a := range all {
+			if name.selects(a) {
+				namespaces = append(namespaces, a.Namespace)
+			}
+		}
+		switch namespaces = slices.Compact(namespaces); {
+		case len(namespaces) == 0 && name.Kind == ApplicationSet:
+			return nil, fmt.Errorf("no ApplicationSet %s has an Application %s", name.Name, where)
+		case len(namespaces) == 0:
+			return nil, fmt.Errorf("there is no %s %s %s", name.Kind, name.Name, where)
+		case len(namespaces) > 1:
+			return nil, fmt.Errorf("%s %s exists in %s; choose one with -n", name.Kind, name.Name, strings.Join(namespaces, " and "))
+		}
+	}
+	all = slices.DeleteFunc(all, func(a Applier) bool {
+		if len(s.Names) == 0 {
+			return !s.Selector.Matches(labels.Set(a.Labels))
+		}
+		return !slices.ContainsFunc(s.Names, func(name Name) bool { return name.selects(a) })
+	})
+	if len(all) == 0 {
+		return nil, fmt.Errorf("no Kustomization or Application is selected %s", where)
+	}
+	return all, nil
+}
+
+func (n Name) selects(a Applier) bool {
+	if n.Kind == ApplicationSet {
+		return a.Parent.Kind == n.Kind && a.Parent.Name == n.Name
+	}
+	return a.Kind == n.Kind && a.Name == n.Name
+}
+
+// list is List, for a kind that the cluster may lack.
+func list(ctx context.Context, c client.Client, into client.ObjectList, namespace string) error {
+	if err := c.List(ctx, into, client.InNamespace(namespace)); !meta.IsNoMatchError(err) {
+		return err
+	}
+	return nil
+}
+
+func kustomizations(ctx context.Context, c client.Client, namespace string) (all []Applier, _ error) {
+	var listed kustomizev1.KustomizationList
+	if err := list(ctx, c, &listed, namespace); err != nil {
+		return nil, fmt.Errorf("list Kustomizations: %w", err)
+	}
+	sources := map[client.ObjectKey]*sourcev1.GitRepository{}
+	for _, k := range listed.Items {
+		var source *sourcev1.GitRepository
+		var err error
+		if name := holdflux.SourceOf(&k); k.Spec.SourceRef.Kind == sourcev1.GitRepositoryKind {
+			if source = sources[name]; source == nil {
+				source = &sourcev1.GitRepository{}
+				if err = c.Get(ctx, name, source); err != nil {
+					source = nil
+				}
+				sources[name] = source
+			}
+		}
+		a := OfKustomization(&k, source)
+		if client.IgnoreNotFound(err) != nil {
+			a.Obstacle = install.Problemf("its GitRepository cannot be read: %v", err)
+		}
+		if k.DeletionTimestamp.IsZero() {
+			all = append(all, a)
+		}
+	}
+	return all, nil
+}
+
+func applications(ctx context.Context, c client.Client, namespace string) (all []Applier, _ error) {
+	var listed argocd.ApplicationList
+	if err := list(ctx, c, &listed, namespace); err != nil {
+		return nil, fmt.Errorf("list Applications: %w", err)
+	}
+	sets := map[v1alpha1.ApplierReference]*install.Problem{}
+	for _, app := range listed.Items {
+		a := OfApplication(&app)
+		if a.Parent.Kind == ApplicationSet {
+			if _, known := sets[a.Parent]; !known {
+				sets[a.Parent] = rollingSync(ctx, c, a.Parent)
+			}
+			a.Obstacle = cmp.Or(a.Obstacle, sets[a.Parent])
+		}
+		if app.DeletionTimestamp.IsZero() {
+			all = append(all, a)
+		}
+	}
+	return all, nil
+}
+
+// rollingSync returns a problem if an ApplicationSet may sync its Applications itself, or nil.
+func rollingSync(ctx context.Context, c client.Client, name v1alpha1.ApplierReference) *install.Problem {
+	var set unstructured.Unstructured
+	set.SetAPIVersion("argoproj.io/v1alpha1")
+	set.SetKind(ApplicationSet)
+	if err := c.Get(ctx, client.ObjectKey(name.NamespacedReference), &set); err != nil {
+		return install.Problemf("%s cannot be read: %v", name, err)
+	}
+	if strategy, _, _ := unstructured.NestedString(set.Object, "spec", "strategy", "type"); strategy == "RollingSync" {
+		return install.Problemf("%s syncs it by the strategy RollingSync", name).Mend("leave it to Argo CD, or remove spec.strategy of the ApplicationSet")
+	}
+	return nil
+}

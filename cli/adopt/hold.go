@@ -1,0 +1,135 @@
+package adopt
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+)
+
+const (
+	pollEvery  = 250 * time.Millisecond
+	undoWithin = 30 * time.Second
+)
+
+// holding is one run of Hold.
+type holding struct {
+	Adopter
+	all     []*Adoption
+	created []creation
+}
+
+// creation is an object that this run has created.
+type creation struct {
+	client.Object
+	user user
+}
+
+// user is what an object was created for: an adoption, or a GitProvider.
+type user interface{ neededBy(all []*Adoption) bool }
+
+// neededBy reports whether the applier is held, or may still be.
+func (a *Adoption) neededBy([]*Adoption) bool { return a.Outcome != Failed }
+
+func (g *provider) neededBy(all []*Adoption) bool {
+	return slices.ContainsFunc(all, func(a *Adoption) bool { return a.provider == g && a.Outcome != Failed })
+}
+
+// Hold creates the objects of the planned adoptions, and waits until each is Held or Failed. It deletes what it has created for
+// the failed ones. If ctx ends before, an adoption stays Planned, with its objects and with the problem that it waits for.
+func (r Adopter) Hold(ctx context.Context, all []*Adoption) error {
+	h := &holding{Adopter: r, all: all}
+	h.connect(ctx)
+	for _, a := range planned(all) {
+		if err := h.create(ctx, a); err != nil {
+			a.end(Failed, install.Problemf("%v", err))
+		}
+	}
+	h.awaitHeld(ctx)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoWithin)
+	defer cancel()
+	for _, o := range slices.Backward(h.created) {
+		if o.user.neededBy(all) {
+			continue
+		}
+		if err := r.Client.Delete(ctx, o.Object); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("delete %s again: %w", describe(o.Object), err)
+		}
+	}
+	return nil
+}
+
+// create makes the objects of an adoption. The GitTarget is last, because the hold begins with it.
+func (h *holding) create(ctx context.Context, a *Adoption) error {
+	err := put(ctx, h, a, a.trigger(), func(old v1alpha1.Trigger) bool { return old.Applier() == a.applier.ApplierReference }, nil)
+	if err == nil && h.Gate {
+		err = put(ctx, h, a, a.gate(), func(old *v1alpha1.GitOpsSource) bool { return old.Gates(a.trigger()) }, nil)
+	}
+	if err != nil {
+		return err
+	}
+	for _, rule := range a.rules() {
+		fits := func(old *v1alpha1.WatchRule) bool {
+			return old.Spec.GitTargetRef == rule.Spec.GitTargetRef && old.Spec.SourceNamespace == rule.Spec.SourceNamespace
+		}
+		if err := put(ctx, h, a, rule, fits, func(old *v1alpha1.WatchRule) {
+			for _, wanted := range rule.Spec.Rules {
+				for _, resource := range wanted.Resources {
+					old.Spec.Rules = with(old.Spec.Rules, install.Scope{Group: wanted.APIGroups[0], Resource: resource})
+				}
+			}
+		}); err != nil {
+			return err
+		}
+	}
+	fits := func(old *v1alpha1.GitTarget) bool { return old.Spec.Branch == a.Branch && old.Spec.Path == a.Folder }
+	return put(ctx, h, a, a.target(h.Options), fits, func(old *v1alpha1.GitTarget) {
+		for _, editor := range h.Editors {
+			if listed := old.Spec.Editors; listed != nil && !slices.Contains(listed.ServiceAccounts, editor) {
+				listed.ServiceAccounts = append(listed.ServiceAccounts, editor)
+			}
+		}
+	})
+}
+
+// put creates an object. If one of its name exists, that must fit. extend may then add to it, if this package has created it.
+func put[T client.Object](ctx context.Context, h *holding, u user, o T, fits func(old T) bool, extend func(old T)) error {
+	err := h.Client.Create(ctx, o, client.FieldOwner(manager))
+	if err == nil {
+		h.created = append(h.created, creation{o, u})
+		return nil
+	}
+	if !apierrors.IsAlreadyExists(err) {
+		return fmt.Errorf("create %s: %w", describe(o), err)
+	}
+	old := reflect.New(reflect.TypeOf(o).Elem()).Interface().(T)
+	switch err := h.Client.Get(ctx, client.ObjectKeyFromObject(o), old); {
+	case err != nil:
+		return fmt.Errorf("read %s: %w", describe(o), err)
+	case old.GetDeletionTimestamp() != nil:
+		return fmt.Errorf("%s is being deleted; run this again when it is gone", describe(o))
+	case !fits(old):
+		return fmt.Errorf("%s exists for another purpose; delete it, or choose another namespace with --into", describe(o))
+	case extend == nil || !adopted(old):
+		return nil
+	}
+	before := client.MergeFrom(old.DeepCopyObject().(T))
+	extend(old)
+	if err := h.Client.Patch(ctx, old, before, client.FieldOwner(manager)); err != nil {
+		return fmt.Errorf("extend %s: %w", describe(o), err)
+	}
+	return nil
+}
+
+func kindOf(o client.Object) string { return reflect.TypeOf(o).Elem().Name() }
+
+func describe(o client.Object) string {
+	return kindOf(o) + " " + client.ObjectKeyFromObject(o).String()
+}

@@ -1,0 +1,89 @@
+package adopt
+
+import (
+	"cmp"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+)
+
+// The label on the objects that this package creates. It changes no others.
+const (
+	managedBy = "app.kubernetes.io/managed-by"
+	manager   = "holdfast-adopt"
+)
+
+// everywhere is the sourceNamespace of a WatchRule for cluster-scoped objects.
+const everywhere = "*"
+
+func marked(namespace, name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{managedBy: manager}}
+}
+
+func adopted(o metav1.Object) bool { return o.GetLabels()[managedBy] == manager }
+
+func (a *Adoption) triggerRef() v1alpha1.ApplyTriggerReference {
+	return v1alpha1.ApplyTriggerReference{Kind: v1alpha1.KindOf(a.trigger()), Name: a.Name}
+}
+
+func (a *Adoption) trigger() v1alpha1.Trigger {
+	common, ref := v1alpha1.TriggerSpec{DriftCorrection: v1alpha1.DriftCorrectionEnabled}, a.applier.NamespacedReference
+	if a.applier.Kind == Application {
+		return &v1alpha1.ArgoCDTrigger{ObjectMeta: marked(a.Namespace, a.Name),
+			Spec: v1alpha1.ArgoCDTriggerSpec{TriggerSpec: common, ApplicationRef: ref, AutomatedSync: v1alpha1.AutomatedSyncTurnOff}}
+	}
+	return &v1alpha1.FluxTrigger{ObjectMeta: marked(a.Namespace, a.Name), Spec: v1alpha1.FluxTriggerSpec{TriggerSpec: common, KustomizationRef: ref}}
+}
+
+func (a *Adoption) target(o Options) *v1alpha1.GitTarget {
+	editors := slices.Clone(o.Editors)
+	if a.applier.Kind == Application {
+		editors = append(editors, a.applier.controllerNamespace+"/argocd-server") // it makes the edits of Argo CD's UI
+	}
+	slices.Sort(editors)
+	return &v1alpha1.GitTarget{ObjectMeta: marked(a.Namespace, a.Name), Spec: v1alpha1.GitTargetSpec{
+		GitProviderRef: v1alpha1.LocalReference{Name: a.provider.Name}, Branch: a.Branch, Path: a.Folder,
+		ApplyTriggerRef: new(a.triggerRef()), Editors: &v1alpha1.Editors{ServiceAccounts: slices.Compact(editors)},
+	}}
+}
+
+func (a *Adoption) gate() *v1alpha1.GitOpsSource {
+	return &v1alpha1.GitOpsSource{ObjectMeta: marked(a.Namespace, a.Name), Spec: v1alpha1.GitOpsSourceSpec{ApplyTriggerRef: new(a.triggerRef())}}
+}
+
+// rules returns one WatchRule for each namespace.
+func (a *Adoption) rules() (all []*v1alpha1.WatchRule) {
+	for i, m := range a.Mirrored {
+		if i == 0 || m.Namespace != a.Mirrored[i-1].Namespace {
+			all = append(all, &v1alpha1.WatchRule{
+				ObjectMeta: marked(a.Namespace, a.Name+"."+cmp.Or(m.Namespace, "cluster-scoped")),
+				Spec:       v1alpha1.WatchRuleSpec{GitTargetRef: v1alpha1.LocalReference{Name: a.Name}, SourceNamespace: cmp.Or(m.Namespace, everywhere)},
+			})
+		}
+		rule := all[len(all)-1]
+		rule.Spec.Rules = with(rule.Spec.Rules, m.Scope)
+	}
+	return all
+}
+
+// names reports whether one of the rules names the resource of s.
+func names(rules []v1alpha1.ResourceRule, s install.Scope) bool {
+	return slices.ContainsFunc(rules, func(r v1alpha1.ResourceRule) bool {
+		return slices.Contains(r.APIGroups, s.Group) && slices.Contains(r.Resources, s.Resource)
+	})
+}
+
+// with returns rules that name the resource of s too.
+func with(rules []v1alpha1.ResourceRule, s install.Scope) []v1alpha1.ResourceRule {
+	switch i := slices.IndexFunc(rules, func(r v1alpha1.ResourceRule) bool { return slices.Equal(r.APIGroups, []string{s.Group}) }); {
+	case names(rules, s):
+	case i < 0:
+		rules = append(rules, v1alpha1.ResourceRule{APIGroups: []string{s.Group}, Resources: []string{s.Resource}})
+	default:
+		rules[i].Resources = append(rules[i].Resources, s.Resource)
+	}
+	return rules
+}

@@ -1,0 +1,244 @@
+package adopt
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// Options are the choices of the user.
+type Options struct {
+	Into          string   // namespace of the new objects; "": that of each applier
+	Branch        string   // what HEAD names, if no GitProvider can tell
+	Editors       []string // service accounts whose writes are edits
+	Except        []string // resources not to mirror
+	RBAC          bool     // mirror the kinds of RBAC
+	ClusterScoped bool     // mirror cluster-scoped kinds
+	Gate          bool     // add a GitOpsSource
+	Export        bool     // the objects are for Git
+	Named         bool     // the user has named each applier
+	Credential    Credential
+}
+
+// Cluster is what exists of Holdfast.
+type Cluster struct {
+	Mapper meta.RESTMapper
+
+	// KubeProvider is the default one. It is nil if it does not exist, or if the user may not read it.
+	KubeProvider      *v1alpha1.KubeProvider
+	LacksKubeProvider bool
+
+	Providers []v1alpha1.GitProvider
+	Targets   []v1alpha1.GitTarget
+	Rules     []v1alpha1.WatchRule
+	Triggers  []v1alpha1.Trigger
+}
+
+// Outcome says how far an adoption has got.
+type Outcome string
+
+// Values of Outcome.
+const (
+	Planned Outcome = "Planned" // nothing is known that prevents the hold
+	Held    Outcome = "Held"
+	Skipped Outcome = "Skipped" // the applier cannot be held as it is
+	Failed  Outcome = "Failed"  // the applier can be held, once the install or the credential allows it
+)
+
+// Adoption is what becomes of one applier.
+type Adoption struct {
+	Applier string           `json:"applier"`
+	Outcome Outcome          `json:"outcome"`
+	Problem *install.Problem `json:"problem,omitempty"`
+
+	// Namespace and Name are those of the trigger and the GitTarget.
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name,omitempty"`
+
+	Repository string     `json:"repository,omitempty"`
+	Branch     string     `json:"branch,omitempty"`
+	Folder     string     `json:"folder,omitempty"`
+	Mirrored   []Mirrored `json:"mirrored,omitempty"`
+	LeftOut    []string   `json:"leftOut,omitempty"`
+	NewFiles   []string   `json:"newFiles,omitempty"` // the live objects that get a file
+
+	applier  Applier
+	provider *provider
+}
+
+func (a *Adoption) end(outcome Outcome, p *install.Problem) { a.Outcome, a.Problem = outcome, p }
+
+// planner remembers what the appliers of one run share.
+type planner struct {
+	Cluster
+	Options
+	adoptions []*Adoption
+	providers []*provider
+}
+
+// Plan decides what becomes of each applier. It returns an error if a credential would reach more than the user can have meant.
+func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
+	p := &planner{Cluster: c, Options: o}
+	for _, applier := range appliers {
+		a := &Adoption{Applier: applier.String(), Outcome: Planned, applier: applier}
+		p.plan(a)
+		p.adoptions = append(p.adoptions, a)
+	}
+	return p.adoptions, p.checkReach()
+}
+
+func (p *planner) plan(a *Adoption) {
+	applier := a.applier
+	a.Namespace, a.Name = cmp.Or(p.Into, applier.Namespace), applier.Name
+	i := slices.IndexFunc(p.Triggers, func(t v1alpha1.Trigger) bool { return t.Applier() == applier.ApplierReference })
+	if i >= 0 {
+		t := p.Triggers[i]
+		a.Namespace, a.Name = t.GetNamespace(), t.GetName()
+		switch {
+		case adopted(t), p.Export && a.Name == applier.Name: // a second export must have what the first one had
+		case status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld) && !p.Export:
+			a.Outcome = Held
+			return
+		default:
+			a.end(Skipped, install.Problemf("it has the %s %s/%s, which this command did not create", v1alpha1.KindOf(t), a.Namespace, a.Name).
+				Mend("use that trigger, or delete it and run this again"))
+			return
+		}
+	}
+	a.Repository, _ = repourl.Key(applier.Source.URL)
+	a.Branch, a.Folder = applier.Source.Branch, applier.Source.Path
+	if a.Branch == binding.Head {
+		a.Branch = cmp.Or(p.Branch, a.Branch)
+	}
+	if applier.Obstacle == nil {
+		a.Mirrored, a.LeftOut = chooseKinds(applier.Applied, p.Mapper, p.Options)
+	}
+	if problem := p.obstacle(a, i >= 0); problem != nil {
+		a.end(Skipped, problem)
+		return
+	}
+	if problem := p.chooseProvider(a); problem != nil {
+		a.end(Failed, problem)
+		return
+	}
+	p.lacks(a, p.missingGrant(a))
+}
+
+// lacks notes what the install lacks for an adoption. An export goes on, because Git may bring the grant too.
+func (o Options) lacks(a *Adoption, problem *install.Problem) {
+	if problem == nil {
+		return
+	}
+	if a.Problem = problem; !o.Export {
+		a.Outcome = Failed
+	}
+}
+
+// obstacle returns why the applier cannot be held, or nil.
+func (p *planner) obstacle(a *Adoption, hasTrigger bool) *install.Problem {
+	switch applier := a.applier; {
+	case applier.Obstacle != nil:
+		return applier.Obstacle
+	case applier.Manual && !p.Named && !hasTrigger:
+		return install.Problemf("only users sync it, and a hold would sync each push").
+			Mend("if you want that, name it", "holdfast adopt -n "+applier.Namespace+" application/"+applier.Name)
+	case len(a.Mirrored) == 0:
+		problem := install.Problemf("none of its objects would be mirrored: %s", strings.Join(a.LeftOut, ", "))
+		if slices.ContainsFunc(applier.Applied, func(k AppliedKind) bool { return k.Kind == Kustomization }) && applier.Kind == Kustomization {
+			problem.Mend("a parent needs no hold; adopt its children", adoptChildren(applier))
+		}
+		return problem
+	}
+	return p.collision(a)
+}
+
+// collision returns which object is in the way of an adoption, or nil.
+func (p *planner) collision(a *Adoption) *install.Problem {
+	taken := func(what string) *install.Problem {
+		return install.Problemf("the name %s/%s is taken by %s", a.Namespace, a.Name, what).Mend("choose another namespace with --into")
+	}
+	for _, other := range p.adoptions {
+		if other.Outcome == Planned && other.Namespace == a.Namespace && other.Name == a.Name {
+			return taken("the objects for " + other.Applier)
+		}
+	}
+	for _, t := range p.Triggers {
+		if t.GetNamespace() == a.Namespace && t.GetName() == a.Name && t.Applier() != a.applier.ApplierReference {
+			return taken("the trigger of " + t.Applier().String())
+		}
+	}
+	for _, t := range p.Targets {
+		own, writesFolder := t.Namespace == a.Namespace && t.Name == a.Name, p.writesFolder(t, a)
+		switch ref := t.Spec.ApplyTriggerRef; {
+		case own && writesFolder && ref != nil && *ref == a.triggerRef():
+		case own && adopted(&t):
+			return install.Problemf("its GitTarget has another repository, branch, folder or trigger").
+				Mend("delete the GitTarget, and run this again", "kubectl -n "+t.Namespace+" delete gittarget "+t.Name)
+		case own:
+			return taken("another GitTarget")
+		case writesFolder && p.mirrorsAny(t, a.Mirrored):
+			return install.Problemf("GitTarget %s/%s mirrors its objects to its folder already", t.Namespace, t.Name).
+				Mend("delete that GitTarget, or give it a trigger yourself")
+		}
+	}
+	return nil
+}
+
+func (c Cluster) writesFolder(t v1alpha1.GitTarget, a *Adoption) bool {
+	provider := c.providerOf(t)
+	return t.Spec.Path == a.Folder && (t.Spec.Branch == a.Branch || a.Branch == binding.Head) &&
+		(provider == nil || repourl.Same(provider.Spec.URL, a.applier.Source.URL))
+}
+
+func (c Cluster) providerOf(t v1alpha1.GitTarget) *v1alpha1.GitProvider {
+	for i, p := range c.Providers {
+		if p.Namespace == t.Namespace && p.Name == t.Spec.GitProviderRef.Name {
+			return &c.Providers[i]
+		}
+	}
+	return nil
+}
+
+// mirrorsAny reports whether a GitTarget mirrors one of the resources in this cluster.
+func (c Cluster) mirrorsAny(t v1alpha1.GitTarget, resources []Mirrored) bool {
+	if cmp.Or(t.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider) != v1alpha1.DefaultKubeProvider {
+		return false
+	}
+	return slices.ContainsFunc(c.Rules, func(rule v1alpha1.WatchRule) bool {
+		from := cmp.Or(rule.Spec.SourceNamespace, rule.Namespace)
+		return rule.Namespace == t.Namespace && rule.Spec.GitTargetRef.Name == t.Name && slices.ContainsFunc(resources, func(m Mirrored) bool {
+			return (from == everywhere || from == m.Namespace) && names(rule.Spec.Rules, m.Scope)
+		})
+	})
+}
+
+// missingGrant returns what the KubeProvider must allow for an adoption, or nil.
+func (p *planner) missingGrant(a *Adoption) *install.Problem {
+	if p.LacksKubeProvider {
+		return install.NoKubeProvider(install.Release{})
+	}
+	if p.KubeProvider == nil {
+		return nil // the holder and gitmirror will say it
+	}
+	granted := p.KubeProvider.Spec.AllowCrossNamespace
+	if a.Namespace != a.applier.Namespace && !granted.Appliers {
+		return install.Problemf("a trigger in %s may not hold an applier in %s", a.Namespace, a.applier.Namespace).
+			Mend("an administrator allows that, for each namespace that may use Holdfast", install.Appliers.Grant(p.KubeProvider))
+	}
+	if granted.Sources || !slices.ContainsFunc(a.Mirrored, func(m Mirrored) bool { return m.Namespace != a.Namespace }) {
+		return nil
+	}
+	problem := install.Problemf("a GitTarget in %s may not mirror objects of other namespaces", a.Namespace)
+	if only := a.Mirrored[0].Namespace; granted.Appliers && only != "" && only == a.Mirrored[len(a.Mirrored)-1].Namespace {
+		problem.Message += "; with --into " + only + " it would not need to"
+	}
+	return problem.Mend("an administrator allows that, for each namespace that may use Holdfast", install.Sources.Grant(p.KubeProvider))
+}

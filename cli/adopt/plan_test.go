@@ -1,0 +1,212 @@
+package adopt
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	"github.com/fluxcd/pkg/apis/meta"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta/testrestmapper"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+)
+
+const fleet = "https://git.example/team/fleet.git"
+
+// setting is a cluster with one Kustomization, or with one Application instead, that can be adopted.
+type setting struct {
+	k    kustomizev1.Kustomization
+	g    sourcev1.GitRepository
+	app  *argocd.Application
+	more []Applier
+	Cluster
+	Options
+}
+
+func standard() *setting {
+	s := &setting{Options: Options{Credential: Credential{Data: map[string][]byte{"password": []byte("token")}}}}
+	s.Mapper = testrestmapper.TestOnlyStaticRESTMapper(scheme.Scheme)
+	s.KubeProvider = &v1alpha1.KubeProvider{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
+	s.KubeProvider.Spec.AllowCrossNamespace.Sources = true
+	s.k.Namespace, s.k.Name, s.k.Spec.Path, s.k.Spec.SourceRef.Kind = "flux-system", "web", "./apps/", "GitRepository"
+	s.g.Spec.URL, s.g.Spec.Reference = fleet, &sourcev1.GitRepositoryRef{Name: "refs/heads/prod"}
+	s.applies("shop_settings__ConfigMap")
+	return s
+}
+
+func (s *setting) applies(ids ...string) {
+	s.k.Status.Inventory = &kustomizev1.ResourceInventory{}
+	for _, id := range ids {
+		s.k.Status.Inventory.Entries = append(s.k.Status.Inventory.Entries, kustomizev1.ResourceRef{ID: id})
+	}
+}
+
+func (s *setting) argo() *argocd.Application {
+	s.app = &argocd.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "argocd", Name: "web"}, Spec: argocd.Spec{
+		Source: &argocd.Source{RepoURL: fleet, Path: "apps"}, Destination: argocd.Destination{Server: argocd.ThisCluster},
+		SyncPolicy: &argocd.SyncPolicy{Automated: &argocd.Automated{}},
+	}}
+	s.app.Status.Resources = []argocd.ResourceStatus{
+		{Resource: argocd.Resource{Kind: "ConfigMap", Namespace: "shop"}, Status: argocd.Synced},
+		{Resource: argocd.Resource{Group: "batch", Kind: "Job", Namespace: "shop"}}, // a hook
+	}
+	return s.app
+}
+
+// another adds a Kustomization that is planned first.
+func (s *setting) another(namespace, name, url string) {
+	a := OfKustomization(&s.k, &s.g)
+	a.Namespace, a.Name, a.Source.URL = namespace, name, url
+	s.more = append(s.more, a)
+}
+
+// ownProvider adds a GitProvider that a user has made, and leaves the credential out.
+func (s *setting) ownProvider(branch string) {
+	s.Credential = Credential{}
+	s.Providers = []v1alpha1.GitProvider{{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "mine"},
+		Spec: v1alpha1.GitProviderSpec{URL: "git@git.example:team/fleet", AllowedBranches: []string{branch}}}}
+}
+
+func (s *setting) ownTrigger(namespace, name, holds string, conditions ...metav1.Condition) {
+	t := &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	t.Spec.KustomizationRef, t.Status.Conditions = v1alpha1.NamespacedReference{Namespace: "flux-system", Name: holds}, conditions
+	s.Triggers = append(s.Triggers, t)
+}
+
+func (s *setting) ownTarget() {
+	at := metav1.ObjectMeta{Namespace: "shop", Name: "mine"}
+	s.Targets = []v1alpha1.GitTarget{{ObjectMeta: at, Spec: v1alpha1.GitTargetSpec{Branch: "prod", Path: "apps"}}}
+	s.Rules = []v1alpha1.WatchRule{{ObjectMeta: at, Spec: v1alpha1.WatchRuleSpec{
+		GitTargetRef: v1alpha1.LocalReference{Name: "mine"}, Rules: []v1alpha1.ResourceRule{{APIGroups: []string{""}, Resources: []string{"configmaps"}}},
+	}}}
+}
+
+// outcome describes what is planned for the last applier.
+func (s *setting) outcome() string {
+	applier := OfKustomization(&s.k, &s.g)
+	if s.app != nil {
+		applier = OfApplication(s.app)
+	}
+	all, err := Plan(append(s.more, applier), s.Cluster, s.Options)
+	if err != nil {
+		return "error: " + err.Error()
+	}
+	a := all[len(all)-1]
+	switch {
+	case a.Problem != nil:
+		return fmt.Sprintf("%s: %s => %s %s", a.Outcome, a.Problem.Message, a.Problem.Remedy, a.Problem.Lines)
+	case a.provider == nil:
+		return fmt.Sprintf("%s by %s/%s", a.Outcome, a.Namespace, a.Name)
+	}
+	return fmt.Sprintf("%s in %s: %s %s %s without %s by %s at %s", a.Outcome, a.Namespace, a.Branch, a.Folder, a.Mirrored, a.LeftOut, a.provider.Name, a.provider.Spec.URL)
+}
+
+func TestWhatBecomesOfAnApplier(t *testing.T) {
+	const role, clusterRole = "shop_a__b_rbac.authorization.k8s.io_Role", "_a_rbac.authorization.k8s.io_ClusterRole"
+	helm := map[string]string{"meta.helm.sh/release-name": "hf", "meta.helm.sh/release-namespace": "ops"}
+	for _, row := range []struct {
+		rule   string
+		change func(*setting)
+		want   []string
+	}{
+		{"reads a Kustomization", func(*setting) {}, []string{"Planned in flux-system: prod apps [configmaps in shop] without [] by fleet-"}},
+		{"reads an Application, without hooks", func(s *setting) { s.argo() }, []string{"Planned in argocd: HEAD apps [configmaps in shop] without []"}},
+		{"keeps a token in the URL out", func(s *setting) { s.g.Spec.URL = "https://token@git.example/team/fleet.git" }, []string{"at " + fleet}},
+		{"never mirrors Secrets", func(s *setting) { s.applies("shop_a__Secret") }, []string{"Skipped", "secrets (never)"}},
+		{"leaves RBAC out", func(s *setting) { s.applies(role) }, []string{"Skipped", "only with --rbac"}},
+		{"mirrors RBAC on request", func(s *setting) { s.applies(role, clusterRole); s.RBAC = true }, []string{"[roles.rbac.authorization.k8s.io in shop]", "only with --cluster-scoped"}},
+		{"a ClusterRole needs both flags", func(s *setting) { s.applies(clusterRole); s.ClusterScoped = true }, []string{"Skipped", "only with --rbac"}},
+		{"mirrors cluster-scoped kinds on request", func(s *setting) { s.applies("_a__Namespace"); s.ClusterScoped = true }, []string{"apps [namespaces]"}},
+		{"leaves out what the user names", func(s *setting) { s.Except = []string{"configmaps"} }, []string{"configmaps (--except)"}},
+		{"skips a Kustomization of another cluster", func(s *setting) { s.k.Spec.KubeConfig = &meta.KubeConfigReference{} }, []string{"Skipped", "another cluster"}},
+		{"skips an Application of another cluster", func(s *setting) { s.argo().Spec.Destination.Server = "https://spoke" }, []string{"Skipped", "another cluster"}},
+		{"skips a tag of Flux", func(s *setting) { s.g.Spec.Reference.Name = "refs/tags/v1" }, []string{"Skipped", "set ref.branch"}},
+		{"skips a tag of Argo CD", func(s *setting) { s.argo().Spec.Source.TargetRevision = "v1.2.3" }, []string{"Skipped", "follow a branch"}},
+		{"skips a chart", func(s *setting) { s.argo().Status.SourceType = "Helm" }, []string{"Skipped", "type Helm"}},
+		{"skips what manages Flux", func(s *setting) { s.applies("_flux-system__Namespace") }, []string{"Skipped", "adopt its children"}},
+		{"skips what a user has suspended", func(s *setting) { s.k.Spec.Suspend = true }, []string{"Skipped", "flux resume kustomization web"}},
+		{"skips what has never applied", func(s *setting) { s.applies() }, []string{"Skipped", "let it apply once"}},
+		{"skips what only users sync", func(s *setting) { s.argo().Spec.SyncPolicy = nil }, []string{"Skipped", "name it"}},
+		{"unless it is named", func(s *setting) { s.argo().Spec.SyncPolicy, s.Named = nil, true }, []string{"Planned"}},
+		{"leaves a user's hold alone", func(s *setting) { s.ownTrigger("shop", "mine", "web", metav1.Condition{Type: "Held", Status: "True"}) }, []string{"Held by shop/mine"}},
+		{"leaves a user's trigger alone", func(s *setting) { s.ownTrigger("shop", "mine", "web") }, []string{"Skipped", "FluxTrigger shop/mine"}},
+		{"takes no name of another trigger", func(s *setting) { s.ownTrigger("flux-system", "web", "other") }, []string{"Skipped", "is taken"}},
+		{"gives no name twice", func(s *setting) { s.another("b", "web", fleet); s.Into, s.KubeProvider = "c", nil }, []string{"Skipped", "taken by the objects for Kustomization b/web"}},
+		{"mirrors no object twice", (*setting).ownTarget, []string{"Skipped", "GitTarget shop/mine"}},
+		{"copies no credential unasked", func(s *setting) { s.Credential = Credential{} }, []string{"Failed", "--copy-credentials"}},
+		{"uses a GitProvider that exists", func(s *setting) { s.ownProvider("p*") }, []string{"Planned", "by mine"}},
+		{"does not widen a user's GitProvider", func(s *setting) { s.ownProvider("main") }, []string{"Failed", "may push to branch prod"}},
+		{"pushes no unsigned commit", func(s *setting) { s.g.Spec.Verification = &sourcev1.GitRepositoryVerification{Mode: "HEAD"} }, []string{"Failed", "signingKey"}},
+		{"sends a credential to one host", func(s *setting) { s.another("flux-system", "b", "https://other.example/b") }, []string{"error", "several hosts"}},
+		{"stores a credential in one namespace", func(s *setting) { s.another("tenant", "b", fleet) }, []string{"error", "several namespaces"}},
+		{"--url keeps it from other repositories", func(s *setting) { s.Credential.URL = "https://other.example/b" }, []string{"Failed", "another repository"}},
+		{"--url changes the protocol", func(s *setting) { s.g.Spec.URL, s.Credential.URL = "ssh://git@git.example/team/fleet", fleet }, []string{"at " + fleet}},
+		{"an export needs the branch of HEAD", func(s *setting) { s.argo(); s.Export = true }, []string{"Failed", "--branch"}},
+		{"prints a missing KubeProvider", func(s *setting) { s.LacksKubeProvider = true }, []string{"Failed", "--set kubeProvider.default.enabled=true"}},
+		{"exports without it", func(s *setting) { s.LacksKubeProvider, s.Export = true, true }, []string{"Planned: the KubeProvider"}},
+		{"prints the grant for appliers", func(s *setting) { s.Into = "shop" }, []string{"Failed", `kubectl patch kubeprovider default`, `{"appliers":true}`}},
+		{"prints it for Helm", func(s *setting) { s.Into, s.KubeProvider.Annotations = "shop", helm }, []string{"helm upgrade hf charts/holdfast --namespace ops", "appliers=true"}},
+		{"prints the grant for sources, and the way without", func(s *setting) {
+			s.KubeProvider.Spec.AllowCrossNamespace = v1alpha1.CrossNamespaceGrants{Appliers: true}
+		}, []string{"Failed", "with --into shop", `{"sources":true}`}},
+	} {
+		s := standard()
+		row.change(s)
+		got := s.outcome()
+		for _, want := range row.want {
+			if !strings.Contains(got, want) {
+				t.Errorf("%s: want %q in: %s", row.rule, want, got)
+			}
+		}
+	}
+}
+
+func TestAnExportHasOneGitProviderWithAllBranches(t *testing.T) {
+	s := standard()
+	s.Options = Options{Export: true}
+	s.another("flux-system", "stage", fleet)
+	s.more[0].Source.Branch = "stage"
+	all, err := Plan(append(s.more, OfKustomization(&s.k, &s.g)), s.Cluster, s.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, secrets, err := Adopter{Options: s.Options}.Manifests(all)
+	if err != nil || len(secrets) != 1 || strings.Count(string(text), "kind: GitProvider") != 1 || !strings.Contains(string(text), "allowedBranches:\n  - stage\n  - prod\n") {
+		t.Errorf("%v, %v:\n%s", err, secrets, text)
+	}
+}
+
+func TestANameMustStandForOneApplier(t *testing.T) {
+	for name, want := range map[string]string{"web": "exists in a and b; choose one with -n", "none": "there is no Kustomization none in any namespace"} {
+		all := []Applier{{ApplierReference: reference(Kustomization, "a", "web")}, {ApplierReference: reference(Kustomization, "b", "web")}}
+		if _, err := (Selection{Names: []Name{{Kustomization, name}}, Selector: labels.Everything()}).choose(all); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestTheCredentialOfAnApplicationIsTheMostSpecificOneOfItsProject(t *testing.T) {
+	secret := func(kind, url, project, password string) corev1.Secret {
+		return corev1.Secret{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{secretType: kind}},
+			Data: map[string][]byte{"url": []byte(url), "project": []byte(project), "password": []byte(password)}}
+	}
+	secrets := []corev1.Secret{
+		secret("repository", fleet, "other", "of another project"), secret("repository", fleet, "", ""),
+		secret("repo-creds", "https://git.example/team", "", "of the team"), secret("repo-creds", "https://git.example", "", "of the host"),
+		secret("repository", "https://git.example/team/fleet", "shop", "of the repository"),
+	}
+	a := Applier{project: "shop"}
+	a.Source.URL = fleet
+	for n, want := range map[int]string{2: "", 4: "of the team", 5: "of the repository"} {
+		if got := string(argoCDSecret(secrets[:n], a)["password"]); got != want {
+			t.Errorf("of %d Secrets: got %q, want %q", n, got, want)
+		}
+	}
+}

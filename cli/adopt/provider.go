@@ -1,0 +1,162 @@
+package adopt
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// Credential says how a new GitProvider may push. At most one of Secret, Data and Copy is set.
+type Credential struct {
+	Secret string            // names a Secret beside the new objects
+	Data   map[string][]byte // is for a new Secret
+	Copy   bool              // each applier's own credential goes into a new Secret
+	URL    string            // the only repository that the credential is for, and how to reach it; "": as the appliers do
+}
+
+// given reports whether the user has brought a credential.
+func (c Credential) given() bool { return c.Secret != "" || len(c.Data) > 0 }
+
+// provider is a GitProvider that exists or is planned.
+type provider struct {
+	*v1alpha1.GitProvider
+	exists bool
+	first  Applier // the first one that needs it
+}
+
+// chooseProvider gives an adoption a GitProvider that exists, or plans one. It returns what prevents both, or nil.
+func (p *planner) chooseProvider(a *Adoption) *install.Problem {
+	source := a.applier.Source
+	found := p.sharedProvider(a)
+	if found == nil {
+		found = p.newProvider(a)
+	}
+	if a.Branch == binding.Head {
+		a.Branch = cmp.Or(found.Status.DefaultBranch, a.Branch)
+	}
+	switch c := p.Credential; {
+	case a.applier.SignedOnly && found.Spec.Commit.SigningKey == nil:
+		return install.Problemf("its GitRepository takes only signed commits").
+			Mend("create a GitProvider with spec.commit.signingKey in " + a.Namespace + " (docs/git.md), and run this again")
+	case p.Export && a.Branch == binding.Head:
+		return install.Problemf("it follows HEAD, and no GitProvider tells which branch that is").Mend("name the branch with --branch")
+	case found.exists:
+	case c.URL != "" && !repourl.Same(c.URL, source.URL):
+		return install.Problemf("it applies %s, and --url names another repository", a.Repository).Mend("adopt it with a credential for its repository")
+	case !c.given() && !c.Copy && !p.Export:
+		return install.Problemf("no GitProvider in %s may push to branch %s of %s", a.Namespace, a.Branch, a.Repository).Mend(
+			"give a credential that may push: --username and --password-file, --private-key-file and --known-hosts-file, or --secret. " +
+				"--copy-credentials takes the applier's own, which is often read-only")
+	}
+	if a.provider = found; !slices.Contains(p.providers, found) {
+		p.providers = append(p.providers, found)
+	}
+	return nil
+}
+
+// sharedProvider returns a GitProvider that an adoption can use, or nil. That of its GitTarget comes first, then one that is Ready.
+func (p *planner) sharedProvider(a *Adoption) *provider {
+	fits := func(g *v1alpha1.GitProvider) bool {
+		branch := a.Branch
+		if branch == binding.Head {
+			branch = g.Status.DefaultBranch
+		}
+		return g.Namespace == a.Namespace && repourl.Same(g.Spec.URL, a.applier.Source.URL) && (adopted(g) || binding.AllowsBranch(g, branch))
+	}
+	for i, g := range p.Providers {
+		if p.Export && g.Name == providerName(a.Repository) { // an earlier export has it
+			p.Providers[i].ObjectMeta = marked(g.Namespace, g.Name)
+		}
+	}
+	var candidates []*v1alpha1.GitProvider
+	for _, t := range p.Targets {
+		if g := p.providerOf(t); g != nil && t.Namespace == a.Namespace && t.Name == a.Name {
+			candidates = append(candidates, g)
+		}
+	}
+	for _, ready := range []bool{true, false} {
+		for i, g := range p.Providers {
+			if fits(&g) && status.IsTrue(g.Status.Conditions, v1alpha1.ConditionReady) == ready {
+				candidates = append(candidates, &p.Providers[i])
+			}
+		}
+	}
+	for _, known := range p.providers {
+		if len(candidates) > 0 && known.GitProvider == candidates[0] || len(candidates) == 0 && fits(known.GitProvider) {
+			return known
+		}
+	}
+	if len(candidates) == 0 {
+		return nil
+	}
+	return &provider{GitProvider: candidates[0], exists: true}
+}
+
+var notInName = regexp.MustCompile(`[^a-z0-9]+`)
+
+// providerName returns the name for the GitProvider of a repository. The hash tells repositories of the same name apart.
+func providerName(repository string) string {
+	base := notInName.ReplaceAllString(strings.ToLower(path.Base(repository)), "-")
+	hash := sha256.Sum256([]byte(repository))
+	return strings.TrimLeft(fmt.Sprintf("%.40s-%x", base, hash[:3]), "-")
+}
+
+// newProvider returns a GitProvider for the repository of an adoption.
+func (p *planner) newProvider(a *Adoption) *provider {
+	name := providerName(a.Repository)
+	return &provider{first: a.applier, GitProvider: &v1alpha1.GitProvider{ObjectMeta: marked(a.Namespace, name), Spec: v1alpha1.GitProviderSpec{
+		URL:       withoutLogin(cmp.Or(p.Credential.URL, a.applier.Source.URL)),
+		SecretRef: &v1alpha1.LocalReference{Name: cmp.Or(p.Credential.Secret, name)},
+	}}}
+}
+
+// withoutLogin removes the user and the password from a URL for HTTP.
+func withoutLogin(raw string) string {
+	u, err := url.Parse(raw)
+	if err != nil || !strings.HasPrefix(u.Scheme, "http") {
+		return raw
+	}
+	u.User = nil
+	return u.String()
+}
+
+// checkReach returns an error if a credential of the user would be sent to several hosts, or stored in several namespaces.
+// Each team can create an applier with any URL in its own namespace, and --all would then give it the credential.
+func (p *planner) checkReach() error {
+	var hosts, namespaces []string
+	for _, g := range p.providers {
+		if key, _ := repourl.Key(g.Spec.URL); !g.exists {
+			host, _, _ := strings.Cut(key, "/")
+			hosts, namespaces = append(hosts, host), append(namespaces, g.Namespace)
+		}
+	}
+	slices.Sort(hosts)
+	slices.Sort(namespaces)
+	switch hosts, namespaces = slices.Compact(hosts), slices.Compact(namespaces); {
+	case len(hosts) > 1 && p.Credential.given():
+		return fmt.Errorf("the credential would be sent to several hosts (%s); name its repository with --url", strings.Join(hosts, ", "))
+	case len(namespaces) > 1 && len(p.Credential.Data) > 0:
+		return fmt.Errorf("the credential would be stored in several namespaces (%s); choose one with --into or --namespace", strings.Join(namespaces, ", "))
+	}
+	return nil
+}
+
+// allow adds a branch to those that a GitProvider of this command allows, and reports whether that is a change.
+func (g *provider) allow(branch string) bool {
+	if !adopted(g) || branch == binding.Head || slices.Contains(g.Spec.AllowedBranches, branch) {
+		return false
+	}
+	g.Spec.AllowedBranches = append(g.Spec.AllowedBranches, branch)
+	return true
+}

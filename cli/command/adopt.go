@@ -1,0 +1,238 @@
+package command
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+)
+
+// adoptFlags are the flags of holdfast adopt.
+type adoptFlags struct {
+	adopt.Options
+	credential       credentialFlags
+	selector         string
+	all, yes, dryRun bool
+	within           time.Duration
+	output           format
+}
+
+func adoptCommand(c *cluster) *cobra.Command {
+	var f adoptFlags
+	cmd := &cobra.Command{
+		Use:   "adopt (kustomization/NAME... | application/NAME... | applicationset/NAME... | -l SELECTOR | --all)",
+		Short: "Hold Kustomizations and Applications, with the objects that they need",
+		Long: `Reads repository, branch, folder, namespaces and kinds from each applier, and says which live objects would become new files.
+Then it checks the right to push, creates the objects beside the applier, and waits until it is held. You can run it again at any time.
+It skips what cannot be held, and prints a missing grant instead of giving it.
+Without -n, it looks in the namespace of the context; if that is default, in all namespaces.
+
+Exit codes: 0 all are held, or -l or --all has skipped some; 1 at least one is not held; 2 wrong arguments.`,
+		Example: `  holdfast adopt kustomization/web --username bot --password-file token
+  holdfast adopt --all --dry-run --secret git-push
+  holdfast adopt application/web --gate --export > holdfast.yaml`,
+		ValidArgsFunction: c.completeAppliers,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			selection, err := f.selection(args)
+			if err == nil {
+				err = f.complete(selection)
+			}
+			if err == nil {
+				selection.Namespace, err = c.applierScope()
+			}
+			if err != nil {
+				return err
+			}
+			return failed(f.run(cmd, c, selection))
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVarP(&f.selector, "selector", "l", "", "adopt the appliers with these labels")
+	flags.BoolVar(&f.all, "all", false, "adopt all appliers")
+	flags.StringVar(&f.Into, "into", "", "namespace for the new objects and the credential (default: that of the applier)")
+	flags.BoolVar(&f.Export, "export", false, "print the objects as YAML for Git, and create nothing")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
+	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask before several appliers are held, or before live objects become files")
+	flags.BoolVar(&f.Gate, "gate", false, "add a GitOpsSource, which lets a commit only create and update objects")
+	flags.BoolVar(&f.RBAC, "rbac", false, "also mirror roles and their bindings")
+	flags.BoolVar(&f.ClusterScoped, "cluster-scoped", false, "also mirror the applier's cluster-scoped kinds, with all their objects")
+	flags.StringSliceVar(&f.Except, "except", nil, "resources not to mirror, such as jobs.batch")
+	flags.StringSliceVar(&f.Editors, "editor", nil, "service accounts whose writes are edits, as NAMESPACE/NAME; people's always are")
+	flags.StringVar(&f.Branch, "branch", "", "with --export: the branch of Applications that follow HEAD")
+	flags.StringVar(&f.Credential.URL, "url", "", "the repository that the credential is for, by the protocol to push with (default: as each applier reads it)")
+	flags.StringVar(&f.Credential.Secret, "secret", "", "push with the credential in this Secret, in the namespace of the new objects")
+	flags.BoolVar(&f.Credential.Copy, "copy-credentials", false, "push with a copy of the credential that the applier reads with")
+	flags.DurationVar(&f.within, "timeout", 5*time.Minute, "how long to wait until all are held")
+	f.credential.addTo(flags)
+	f.output.addTo(cmd)
+	c.addAllNamespaces(cmd)
+	cmd.MarkFlagsMutuallyExclusive("export", "dry-run")
+	cmd.MarkFlagsMutuallyExclusive("export", "output")
+	return cmd
+}
+
+// applierKinds are the kinds that an argument may name, by the words that kubectl, flux and argocd have for them.
+var applierKinds = map[string]string{
+	"kustomization": adopt.Kustomization, "kustomizations": adopt.Kustomization, "ks": adopt.Kustomization,
+	"application": adopt.Application, "applications": adopt.Application, "app": adopt.Application,
+	"applicationset": adopt.ApplicationSet, "applicationsets": adopt.ApplicationSet, "appset": adopt.ApplicationSet,
+}
+
+func (f *adoptFlags) selection(args []string) (s adopt.Selection, err error) {
+	if count(len(args) > 0, f.selector != "", f.all) != 1 {
+		return s, errors.New("name appliers as kustomization/NAME or application/NAME, or use one of -l and --all")
+	}
+	for _, arg := range args {
+		resource, name, _ := strings.Cut(arg, "/")
+		word, _, _ := strings.Cut(strings.ToLower(resource), ".") // kubectl get -o name prints the group too
+		if applierKinds[word] == "" || name == "" || strings.Contains(name, "/") {
+			return s, fmt.Errorf("%q is not kustomization/NAME, application/NAME or applicationset/NAME", arg)
+		}
+		s.Names = append(s.Names, adopt.Name{Kind: applierKinds[word], Name: name})
+	}
+	if s.Selector, err = labels.Parse(f.selector); err != nil {
+		return s, fmt.Errorf("--selector: %w", err)
+	}
+	return s, nil
+}
+
+func count(conditions ...bool) int {
+	return len(slices.DeleteFunc(conditions, func(holds bool) bool { return !holds }))
+}
+
+// complete reads the credential into the options, and returns what is wrong with them.
+func (f *adoptFlags) complete(s adopt.Selection) (err error) {
+	f.Named = len(s.Names) > 0
+	c := &f.Credential
+	if c.Data, err = f.credential.read(); err != nil {
+		return failure{err}
+	}
+	switch _, isRepository := repourl.Key(c.URL); {
+	case count(len(c.Data) > 0, c.Secret != "", c.Copy) > 1:
+		return errors.New("--secret, --copy-credentials and the files of a credential exclude each other")
+	case f.Export && (len(c.Data) > 0 || c.Copy):
+		return errors.New("--export prints no credential; name a Secret with --secret, and create it yourself")
+	case f.Branch != "" && !f.Export:
+		return errors.New("--branch is only for --export; otherwise the Git server says which branch HEAD is")
+	case c.URL != "" && !isRepository:
+		return errors.New("--url names no repository")
+	case f.within <= 0:
+		return errors.New("--timeout must be longer than 0s")
+	}
+	return nil
+}
+
+// applierScope is scope, except that a context without a namespace of its own stands for all. Few appliers are in default.
+func (c *cluster) applierScope() (string, error) {
+	namespace, err := c.scope()
+	if namespace == metav1.NamespaceDefault && *c.flags.Namespace == "" {
+		namespace = ""
+	}
+	return namespace, err
+}
+
+func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) error {
+	reach, err := c.client()
+	if err != nil {
+		return err
+	}
+	appliers, err := adopt.Find(cmd.Context(), reach, s)
+	if err != nil {
+		return err
+	}
+	adopter := adopt.Adopter{Client: reach, Options: f.Options}
+	all, err := adopter.Prepare(cmd.Context(), appliers)
+	if err != nil {
+		return err
+	}
+	words := cmd.OutOrStdout()
+	if f.Export || f.output != "" {
+		words = cmd.ErrOrStderr()
+	}
+	printPlanned(words, all)
+	printHeld(words, all)
+	printAdoptionProblems(words, all)
+	switch planned := withOutcome(all, adopt.Planned); {
+	case f.Export:
+		err = export(cmd, adopter, all)
+	case !f.dryRun && len(planned) > 0:
+		if err := f.confirm(cmd, planned); err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(cmd.Context(), f.within)
+		defer cancel()
+		err = adopter.Hold(ctx, all)
+		printHeld(words, planned)
+		printAdoptionProblems(words, planned)
+	}
+	return errors.Join(err, f.output.show(cmd.OutOrStdout(), all, func() {}), f.verdict(all))
+}
+
+func export(cmd *cobra.Command, adopter adopt.Adopter, all []*adopt.Adoption) error {
+	manifests, secrets, err := adopter.Manifests(all)
+	if err != nil {
+		return err
+	}
+	for _, name := range secrets {
+		printLine(cmd.ErrOrStderr(), "Nothing is held until the Secret "+name+" has a credential that may push.")
+	}
+	_, err = cmd.OutOrStdout().Write(manifests)
+	return err
+}
+
+// confirm asks the user, unless one named applier is held and Git gets no file.
+func (f *adoptFlags) confirm(cmd *cobra.Command, planned []*adopt.Adoption) error {
+	if f.yes || f.Named && len(planned) == 1 && len(planned[0].NewFiles) == 0 {
+		return nil
+	}
+	in, isFile := cmd.InOrStdin().(*os.File)
+	if !isFile || !term.IsTerminal(int(in.Fd())) {
+		return errors.New("nothing was changed, because there is no terminal to ask for confirmation; add --yes")
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "Hold %d as printed? [y/N] ", len(planned))
+	if answer, err := bufio.NewReader(in).ReadString('\n'); err != nil || !yes(answer) {
+		return errors.New("nothing was changed")
+	}
+	return nil
+}
+
+// verdict returns an error unless the command has done what the user asked for. A selection may contain appliers that cannot be held.
+func (f *adoptFlags) verdict(all []*adopt.Adoption) error {
+	reached, skipped := len(withOutcome(all, adopt.Held)), len(withOutcome(all, adopt.Skipped))
+	if f.Export || f.dryRun {
+		reached += len(withOutcome(all, adopt.Planned))
+	}
+	if reached == len(all) || !f.Named && reached > 0 && reached+skipped == len(all) {
+		return nil
+	}
+	return fmt.Errorf("%d of %d appliers have a problem", len(all)-reached, len(all))
+}
+
+func (c *cluster) completeAppliers(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+	namespace, err := c.applierScope()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	argoCD := schema.GroupVersion{Group: "argoproj.io", Version: "v1alpha1"}
+	var names []string
+	for _, kind := range []schema.GroupVersionKind{
+		kustomizev1.GroupVersion.WithKind(adopt.Kustomization), argoCD.WithKind(adopt.Application), argoCD.WithKind(adopt.ApplicationSet),
+	} {
+		names = append(names, c.listNames(cmd.Context(), namespace, strings.ToLower(kind.Kind)+"/", kind)...)
+	}
+	return offer(names, typed, args)
+}

@@ -1,0 +1,46 @@
+package command
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
+)
+
+func TestWrongArgumentsOfAdoptAreNamed(t *testing.T) {
+	for args, want := range map[string]string{
+		"":                                    "use one of -l and --all",
+		"ks/web --all":                        "use one of -l and --all",
+		"team-a/web":                          "is not kustomization/NAME",
+		"-l a=(":                              "--selector",
+		"--all --secret a --copy-credentials": "exclude each other",
+		"--all --export --copy-credentials":   "prints no credential",
+		"--all --branch main":                 "only for --export",
+		"--all --url fleet":                   "names no repository",
+	} {
+		var out, errs strings.Builder
+		if code := Run(t.Context(), strings.Fields("adopt --kubeconfig=/none "+args), nil, &out, &errs); code != exitUsage || !strings.Contains(errs.String(), want) {
+			t.Errorf("adopt %s: exit code %d, %q", args, code, &errs)
+		}
+	}
+}
+
+func TestOnlyASelectionMaySkipAppliers(t *testing.T) {
+	for _, row := range []struct {
+		named, dryRun bool
+		first, second adopt.Outcome
+		succeeds      bool
+	}{
+		{false, false, adopt.Held, adopt.Skipped, true},
+		{true, false, adopt.Held, adopt.Skipped, false},
+		{false, false, adopt.Skipped, adopt.Skipped, false},
+		{false, false, adopt.Held, adopt.Failed, false},
+		{false, false, adopt.Held, adopt.Planned, false},
+		{true, true, adopt.Held, adopt.Planned, true},
+	} {
+		f := adoptFlags{Options: adopt.Options{Named: row.named}, dryRun: row.dryRun}
+		if err := f.verdict([]*adopt.Adoption{{Outcome: row.first}, {Outcome: row.second}}); (err == nil) != row.succeeds {
+			t.Errorf("%+v: %v", row, err)
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/discovery"
+
+	"github.com/holdfast-gitops/holdfast/cli/doctor"
+	"github.com/holdfast-gitops/holdfast/internal/program"
+)
+
+func doctorCommand(c *cluster) *cobra.Command {
+	var output format
+	cmd := &cobra.Command{
+		Use:   "doctor",
+		Short: "Check the install, and print the remedy for each failure",
+		Long: `Checks versions, kinds, programs, the label for injection, holders, rights, clusters, the source of authors, and access to Git.
+It changes nothing. Run it as an administrator, and follow the first remedy first.
+
+Exit codes: 0 no check has failed, 1 at least one has, 2 wrong arguments.`,
+		Args:              cobra.NoArgs,
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			facts, err := c.gather(cmd.Context())
+			if apierrors.IsForbidden(err) {
+				err = fmt.Errorf("%w; run this as an administrator", err)
+			}
+			if err != nil {
+				return failure{err}
+			}
+			checks, out := doctor.Examine(facts), cmd.OutOrStdout()
+			if err := output.show(out, checks, func() { printChecks(out, checks) }); err != nil {
+				return failure{err}
+			}
+			var names []string
+			for _, check := range checks {
+				if check.Verdict == doctor.Failed {
+					names = append(names, check.Name)
+				}
+			}
+			if len(names) > 0 {
+				return failure{fmt.Errorf("failed: %s", strings.Join(names, ", "))}
+			}
+			return nil
+		},
+	}
+	output.addTo(cmd)
+	return cmd
+}
+
+func (c *cluster) gather(ctx context.Context) (f doctor.Facts, _ error) {
+	config, err := c.config()
+	if err != nil {
+		return f, err
+	}
+	server, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return f, fmt.Errorf("reach the cluster: %w", err)
+	}
+	version, err := server.ServerVersion()
+	if err != nil {
+		return f, fmt.Errorf("reach the cluster: %w", err)
+	}
+	reach, err := clientFor(config)
+	if err != nil {
+		return f, err
+	}
+	f.Command, f.Kubernetes = program.Version(), version.GitVersion
+	err = doctor.Gather(ctx, reach, &f)
+	return f, err
+}
+
+func printChecks(out io.Writer, checks []doctor.Check) {
+	for _, check := range checks {
+		verdict := string(check.Verdict)
+		if check.Verdict == doctor.Failed {
+			verdict = strings.ToUpper(verdict)
+		}
+		printLine(out, strings.TrimSpace(fmt.Sprintf("%-8s %-9s %s", verdict, check.Name, check.Summary)))
+		printProblems(out, "  ", check.Problems)
+	}
+}

@@ -1,0 +1,177 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/injector/inject"
+)
+
+// Verdict is the result of a check.
+type Verdict string
+
+// Values of Verdict.
+const (
+	OK      Verdict = "ok"
+	Failed  Verdict = "failed"
+	Skipped Verdict = "skipped" // it cannot be judged, or there is nothing to judge
+)
+
+// Check is one part of the install.
+type Check struct {
+	Name     string            `json:"name"`
+	Verdict  Verdict           `json:"verdict"`
+	Summary  string            `json:"summary,omitempty"` // empty if it has failed
+	Problems []install.Problem `json:"problems,omitempty"`
+}
+
+func (c *Check) add(p *install.Problem) { c.Problems = append(c.Problems, *p) }
+
+func skipped(why string) Check { return Check{Verdict: Skipped, Summary: why} }
+
+// Examine returns all checks. Each rests on those before it, so the first remedy is the one to follow first.
+func Examine(f Facts) []Check {
+	var all []Check
+	for _, one := range []struct {
+		name  string
+		check func() Check
+	}{
+		{"versions", f.versions}, {"kinds", f.kinds}, {"programs", f.programs}, {"label", f.label}, {"holder", f.holder},
+		{"rights", f.rights}, {"clusters", f.clusters}, {"authors", f.authors}, {"git", f.git},
+	} {
+		c := one.check()
+		if c.Name, c.Verdict = one.name, cmp.Or(c.Verdict, OK); len(c.Problems) > 0 {
+			c.Verdict, c.Summary = Failed, ""
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// The oldest versions that Holdfast supports. kustomize-controller 1.7 belongs to Flux 2.7.
+var (
+	oldestKubernetes = version.MajorMinor(1, 30)
+	oldestController = map[inject.Flavour]*version.Version{inject.Flux: version.MajorMinor(1, 7), inject.ArgoCD: version.MajorMinor(3, 1)}
+	upgradeTo        = map[inject.Flavour]string{inject.Flux: "upgrade to Flux 2.7 or later", inject.ArgoCD: "upgrade to Argo CD 3.1 or later"}
+)
+
+// upstreamTag finds the version in the image of a controller. The images of vendors can have other numbers.
+var upstreamTag = regexp.MustCompile(`(?:^|/)(?:kustomize-controller|argocd):(v\d+\.\d+[^@]*)`)
+
+func (f Facts) versions() (c Check) {
+	found := []string{"Kubernetes " + f.Kubernetes}
+	if older(f.Kubernetes, oldestKubernetes) {
+		c.add(install.Problemf("Kubernetes is %s", f.Kubernetes).Mend("upgrade to Kubernetes " + oldestKubernetes.String() + " or later"))
+	}
+	for _, controller := range f.holding() {
+		for _, container := range controller.Template.Spec.Containers {
+			tag := upstreamTag.FindStringSubmatch(container.Image)
+			if tag == nil {
+				continue
+			}
+			if found = append(found, string(controller.Flavour)+" "+tag[1]); older(tag[1], oldestController[controller.Flavour]) {
+				c.add(install.Problemf("%s is %s", controller, tag[1]).Mend(upgradeTo[controller.Flavour]))
+			}
+		}
+		for _, pod := range controller.Pods {
+			if holder := holderOf(pod); holder != nil && f.Policy != nil && nameAndTag(holder.Image) != nameAndTag(f.Policy.Image) {
+				c.add(install.Problemf("the holder in pod %s/%s runs %s, and the chart has %s", pod.Namespace, pod.Name, holder.Image, f.Policy.Image).
+					Mend("a holder is upgraded with its pod", controller.restart()...))
+			}
+		}
+	}
+	if f.Gitmirror != nil {
+		found = append(found, "chart "+cmp.Or(f.Gitmirror.Labels[versionLabel], "unknown"))
+	}
+	c.Summary = strings.Join(slices.Compact(append(found, "command "+f.Command)), ", ")
+	return c
+}
+
+// nameAndTag returns the last part of an image. A policy of the cluster may put a mirror in the place of the registry.
+func nameAndTag(image string) string { return image[strings.LastIndex(image, "/")+1:] }
+
+func older(found string, than *version.Version) bool {
+	v, err := version.ParseGeneric(found)
+	return err == nil && v.LessThan(than)
+}
+
+func (f Facts) kinds() Check {
+	c := Check{Summary: fmt.Sprintf("all %d are installed", len(f.Kinds))}
+	var missing, stale []string
+	for _, k := range f.Kinds {
+		switch {
+		case !k.Served:
+			missing = append(missing, k.Name)
+		case f.Gitmirror != nil && k.Version != "" && k.Version != f.Gitmirror.Labels[versionLabel]:
+			stale = append(stale, k.Name+" "+k.Version)
+		}
+	}
+	if len(missing) > 0 {
+		c.add(f.putBack(install.Problemf("the cluster lacks %s", strings.Join(missing, ", ")), "crds.enabled=true"))
+	}
+	if len(stale) > 0 {
+		c.add(f.putBack(install.Problemf("gitmirror is %s, and the cluster has %s", f.Gitmirror.Labels[versionLabel], strings.Join(stale, ", ")), "crds.enabled=true"))
+	}
+	return c
+}
+
+// putBack gives a problem the remedy for a missing object of the chart.
+func (f Facts) putBack(p *install.Problem, values ...string) *install.Problem {
+	if f.Gitmirror == nil && f.Injector == nil {
+		return p.Mend("install the chart, as docs/adopt.md shows")
+	}
+	return p.Mend("let Helm put back the objects of the chart", f.release().Upgrade(values...))
+}
+
+func (f Facts) programs() Check {
+	c := Check{Summary: "gitmirror and the injector run"}
+	for i, p := range []*Program{f.Gitmirror, f.Injector} {
+		name := []string{"gitmirror", "injector"}[i]
+		if p == nil {
+			c.add(f.putBack(install.Problemf("the Deployment of the %s does not exist", name)))
+			continue
+		}
+		kubectl, deployment := "kubectl -n "+p.Namespace, "deployment/"+p.Name
+		switch {
+		case p.runs():
+		case p.Spec.Replicas != nil && *p.Spec.Replicas == 0:
+			replicas := []string{"1", "2"}[i] // as in the chart, so that Helm finds no conflict
+			c.add(install.Problemf("%s is scaled to 0", deployment).
+				Mend("start it", kubectl+" scale "+deployment+" --replicas="+replicas, kubectl+" rollout status "+deployment))
+		case p == f.Gitmirror && f.LacksAuditSecret != "":
+			c.add(f.withoutAudit(install.Problemf("gitmirror cannot start without the Secret %s/%s for audit events", p.Namespace, f.LacksAuditSecret)))
+		default:
+			c.add(install.Problemf("%s has no pod that is ready%s", deployment, whyNotReady(p.Pods, name)).Mend(
+				"correct what its Events or its log name",
+				kubectl+" describe pods -l app.kubernetes.io/component="+name, kubectl+" logs "+deployment))
+		}
+	}
+	if f.Injector.runs() && !f.Webhook {
+		c.add(f.putBack(install.Problemf("the MutatingWebhookConfiguration holdfast-injector is missing or has no certificate, so new pods get no holder")))
+	}
+	return c
+}
+
+// whyNotReady returns what the kubelet or the scheduler says about a container of the pods, after a colon; or "".
+func whyNotReady(pods []corev1.Pod, container string) string {
+	for _, pod := range pods {
+		for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+			if waiting := s.State.Waiting; s.Name == container && waiting != nil {
+				return strings.TrimSuffix(": "+waiting.Reason+": "+waiting.Message, ": ")
+			}
+		}
+		for _, condition := range pod.Status.Conditions {
+			if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
+				return ": " + condition.Message
+			}
+		}
+	}
+	return ""
+}

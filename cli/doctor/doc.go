@@ -1,0 +1,6 @@
+// Package doctor finds what is wrong with an install of the chart, and words the remedy.
+//
+// Gather reads the cluster, and Examine judges what it has read. Nothing is changed: the only writes are reviews of rights, and
+// a dry run that makes the API server call the admission webhook. Access to Git is judged by what gitmirror reports, because
+// only its network and credentials count.
+package doctor

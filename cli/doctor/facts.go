@@ -1,0 +1,137 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/injector/inject"
+)
+
+// Facts are what Gather has read.
+type Facts struct {
+	Command    string // version of this program
+	Kubernetes string // version of the API server
+	Kinds      []Kind
+
+	Gitmirror, Injector *Program       // nil if its Deployment does not exist
+	Policy              *inject.Policy // of the injector; nil if it cannot be read
+	Webhook             bool           // the injector's webhook is configured, with a certificate authority
+	LacksAuditSecret    string         // the Secret for audit events, if gitmirror needs it and it does not exist
+	AdmissionProbed     bool           // the API server had a reason to call the admission webhook
+	Controllers         []Controller
+
+	Lacking    []Lacking
+	Unreadable []install.Scope // that WatchRules name, and gitmirror may not read
+
+	KubeProviders []v1alpha1.KubeProvider
+	GitProviders  []v1alpha1.GitProvider
+	Targets       []v1alpha1.GitTarget
+	Rules         []v1alpha1.WatchRule
+	Triggered     map[inject.Flavour]bool // a trigger for this controller exists
+}
+
+// Kind is one of Holdfast's kinds.
+type Kind struct {
+	Name    string
+	Served  bool
+	Version string // of the chart that has installed it; "": not known
+}
+
+// Program is a Deployment of the chart.
+type Program struct {
+	appsv1.Deployment
+	Pods []corev1.Pod
+}
+
+// Controller is a Deployment or a StatefulSet of kustomize-controller or of Argo CD's application-controller.
+type Controller struct {
+	Flavour   inject.Flavour
+	Namespace string
+	Workload  string // as kubectl names it, such as deployment/kustomize-controller
+	Labelled  bool   // its namespace has the label for injection
+	Template  corev1.Pod
+	Pods      []corev1.Pod // without those that have ended or are being deleted
+}
+
+// Lacking are the rights of a role that a program does not have.
+type Lacking struct {
+	Program, User string
+	Rights        []install.Right
+}
+
+// versionLabel has the version of the chart on its objects.
+const versionLabel = "app.kubernetes.io/version"
+
+// release returns the release of the chart.
+func (f Facts) release() install.Release {
+	for _, p := range []*Program{f.Gitmirror, f.Injector} {
+		if p != nil {
+			return install.ReleaseOf(p)
+		}
+	}
+	return install.Release{}
+}
+
+// flag returns the last value of a flag of the program.
+func (p *Program) flag(name string) (value string) {
+	for _, arg := range p.Spec.Template.Spec.Containers[0].Args {
+		if rest, is := strings.CutPrefix(arg, "--"+name+"="); is {
+			value = rest
+		}
+	}
+	return value
+}
+
+func (p *Program) receivesAudit() bool { return p.flag("audit-bind-address") != "0" }
+
+func (p *Program) receivesAdmission() bool {
+	return !slices.Contains([]string{"", "0"}, p.flag("admission-bind-address"))
+}
+
+func (p *Program) user() string {
+	return install.UserOf(p.Namespace, p.Spec.Template.Spec.ServiceAccountName)
+}
+
+func (p *Program) runs() bool { return p != nil && p.Status.AvailableReplicas > 0 }
+
+// served returns the controllers that should have a holder: those that the chart or a trigger asks for. Without any, all should.
+func (f Facts) served() []Controller {
+	wanted := slices.DeleteFunc(slices.Clone(f.Controllers), func(c Controller) bool { return !f.Triggered[c.Flavour] && !f.injects(c.Flavour) })
+	if len(wanted) == 0 {
+		return f.Controllers
+	}
+	return wanted
+}
+
+func (f Facts) injects(flavour inject.Flavour) bool {
+	return f.Policy != nil && (flavour == inject.Flux && f.Policy.Flux.Enabled || flavour == inject.ArgoCD && f.Policy.ArgoCD.Enabled)
+}
+
+// holding returns the served controllers, without further instances whose namespace is not labelled. Those are left alone on purpose.
+func (f Facts) holding() []Controller {
+	served := f.served()
+	return slices.DeleteFunc(slices.Clone(served), func(c Controller) bool {
+		return !c.Labelled && slices.ContainsFunc(served, func(other Controller) bool { return other.Flavour == c.Flavour && other.Labelled })
+	})
+}
+
+func (c Controller) String() string { return c.Workload + " in " + c.Namespace }
+
+// restart returns the commands that replace the pods of the controller.
+func (c Controller) restart() []string {
+	kubectl := "kubectl -n " + c.Namespace + " rollout "
+	return []string{kubectl + "restart " + c.Workload, kubectl + "status " + c.Workload}
+}
+
+// values returns the part of the chart's values that is about the controller.
+func (c Controller) values() string {
+	if c.Flavour == inject.ArgoCD {
+		return "argocd"
+	}
+	return "flux"
+}

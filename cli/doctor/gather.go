@@ -1,0 +1,209 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/injector/inject"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// probeWithin is how long gitmirror may take to report a call of its admission webhook.
+const probeWithin = 5 * time.Second
+
+// gatherer fills Facts.
+type gatherer struct {
+	client client.Client
+	*Facts
+}
+
+// Gather adds to f all but the versions of the command and of Kubernetes. It needs the rights of an administrator.
+func Gather(ctx context.Context, c client.Client, f *Facts) error {
+	g := gatherer{c, f}
+	for _, step := range []func(context.Context) error{g.readKinds, g.readObjects, g.readWorkloads, g.readInjection, g.readAuditSecret, g.reviewRights} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	g.probeAdmission(ctx)
+	return nil
+}
+
+func (g gatherer) readKinds(ctx context.Context) error {
+	known := g.client.Scheme().KnownTypes(v1alpha1.GroupVersion)
+	for _, name := range slices.Sorted(maps.Keys(known)) {
+		if known[name+"List"] == nil {
+			continue
+		}
+		resource, _ := meta.UnsafeGuessKindToResource(v1alpha1.GroupVersion.WithKind(name))
+		crd := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition"}}
+		err := g.client.Get(ctx, client.ObjectKey{Name: resource.GroupResource().String()}, crd)
+		if client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("read the kind %s: %w", name, err)
+		}
+		g.Kinds = append(g.Kinds, Kind{Name: name, Served: err == nil && crd.DeletionTimestamp == nil, Version: crd.Labels[versionLabel]})
+	}
+	return nil
+}
+
+func (g gatherer) readObjects(ctx context.Context) error {
+	var (
+		clusters  v1alpha1.KubeProviderList
+		providers v1alpha1.GitProviderList
+		targets   v1alpha1.GitTargetList
+		rules     v1alpha1.WatchRuleList
+		ofFlux    v1alpha1.FluxTriggerList
+		ofArgoCD  v1alpha1.ArgoCDTriggerList
+	)
+	for _, list := range []client.ObjectList{&clusters, &providers, &targets, &rules, &ofFlux, &ofArgoCD} {
+		if err := g.client.List(ctx, list); client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
+			return fmt.Errorf("list the objects of Holdfast: %w", err)
+		}
+	}
+	g.KubeProviders, g.GitProviders, g.Targets, g.Rules = clusters.Items, providers.Items, targets.Items, rules.Items
+	g.Triggered = map[inject.Flavour]bool{}
+	for flavour, triggers := range map[inject.Flavour][]v1alpha1.Trigger{inject.Flux: ofFlux.Triggers(), inject.ArgoCD: ofArgoCD.Triggers()} {
+		if slices.ContainsFunc(triggers, func(t v1alpha1.Trigger) bool { return t.Common().Cluster() == v1alpha1.DefaultKubeProvider }) {
+			g.Triggered[flavour] = true
+		}
+	}
+	return nil
+}
+
+func (g gatherer) readWorkloads(ctx context.Context) error {
+	var deployments appsv1.DeploymentList
+	var sets appsv1.StatefulSetList
+	for _, list := range []client.ObjectList{&deployments, &sets} {
+		if err := g.client.List(ctx, list); err != nil {
+			return fmt.Errorf("list the workloads: %w", err)
+		}
+	}
+	for _, d := range deployments.Items {
+		err := g.addController(ctx, d.Namespace, "deployment/"+d.Name, d.Spec.Template, d.Spec.Selector)
+		program := map[string]**Program{"holdfast-gitmirror": &g.Gitmirror, "holdfast-injector": &g.Injector}[d.Name]
+		if err == nil && program != nil && d.Labels["app.kubernetes.io/name"] == "holdfast" {
+			*program = &Program{Deployment: d}
+			(*program).Pods, err = g.pods(ctx, d.Namespace, d.Spec.Selector)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, s := range sets.Items {
+		if err := g.addController(ctx, s.Namespace, "statefulset/"+s.Name, s.Spec.Template, s.Spec.Selector); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addController adds a workload if it runs a controller that can have a holder.
+func (g gatherer) addController(ctx context.Context, namespace, workload string, template corev1.PodTemplateSpec, selector *metav1.LabelSelector) (err error) {
+	c := Controller{Namespace: namespace, Workload: workload, Template: corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}}
+	if c.Flavour = inject.Recognise(&c.Template); c.Flavour == "" {
+		return nil
+	}
+	var ns corev1.Namespace
+	if err := g.client.Get(ctx, client.ObjectKey{Name: namespace}, &ns); err != nil {
+		return fmt.Errorf("read namespace %s: %w", namespace, err)
+	}
+	c.Labelled = ns.Labels[v1alpha1.InjectLabel] == v1alpha1.InjectEnabled
+	c.Pods, err = g.pods(ctx, namespace, selector)
+	g.Controllers = append(g.Controllers, c)
+	return err
+}
+
+func (g gatherer) pods(ctx context.Context, namespace string, selector *metav1.LabelSelector) ([]corev1.Pod, error) {
+	var pods corev1.PodList
+	matching, err := metav1.LabelSelectorAsSelector(selector)
+	if err == nil {
+		err = g.client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: matching})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("list the pods in %s: %w", namespace, err)
+	}
+	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool {
+		return p.DeletionTimestamp != nil || p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
+	}), nil
+}
+
+func (g gatherer) readInjection(ctx context.Context) error {
+	if g.Injector == nil {
+		return nil
+	}
+	var config corev1.ConfigMap
+	if err := g.client.Get(ctx, client.ObjectKeyFromObject(g.Injector), &config); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read the policy of the injector: %w", err)
+	}
+	if policy, err := inject.ParsePolicy([]byte(config.Data["policy.yaml"])); err == nil {
+		g.Policy = &policy
+	}
+	var hooks admissionv1.MutatingWebhookConfiguration
+	if err := g.client.Get(ctx, client.ObjectKey{Name: g.Injector.Name}, &hooks); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read the webhook of the injector: %w", err)
+	}
+	g.Webhook = len(hooks.Webhooks) > 0 && len(hooks.Webhooks[0].ClientConfig.CABundle) > 0
+	return nil
+}
+
+// readAuditSecret asks only for the metadata of the Secret.
+func (g gatherer) readAuditSecret(ctx context.Context) error {
+	if g.Gitmirror == nil {
+		return nil
+	}
+	for _, volume := range g.Gitmirror.Spec.Template.Spec.Volumes {
+		if volume.Secret == nil || !strings.HasPrefix(volume.Name, "audit") {
+			continue
+		}
+		secret := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+		switch err := g.client.Get(ctx, client.ObjectKey{Namespace: g.Gitmirror.Namespace, Name: volume.Secret.SecretName}, secret); {
+		case apierrors.IsNotFound(err):
+			g.LacksAuditSecret = volume.Secret.SecretName
+		case err != nil && !apierrors.IsForbidden(err):
+			return fmt.Errorf("look for the Secret %s: %w", volume.Secret.SecretName, err)
+		}
+	}
+	return nil
+}
+
+// probeAdmission makes the API server call the webhook, if it has not yet. The webhook is for CommitRequests too, once something is watched.
+func (g gatherer) probeAdmission(ctx context.Context) {
+	home := g.homeCluster()
+	called := func() bool { return status.IsTrue(home.Status.Conditions, v1alpha1.ConditionAdmissionCallsReceived) }
+	watching := slices.IndexFunc(g.Targets, func(t v1alpha1.GitTarget) bool {
+		return inHomeCluster(t) && status.IsTrue(t.Status.Conditions, v1alpha1.ConditionStreamsRunning)
+	})
+	if home == nil || !g.Gitmirror.runs() || !g.Gitmirror.receivesAdmission() || called() || watching < 0 {
+		return
+	}
+	namespace, _, _ := strings.Cut(g.Gitmirror.flag("admission-namespaces"), ",")
+	if namespace == "" {
+		namespace = g.Gitmirror.Namespace
+	}
+	_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, probeWithin, true, func(ctx context.Context) (bool, error) { // the condition tells the result
+		request := &v1alpha1.CommitRequest{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "doctor-"},
+			Spec:       v1alpha1.CommitRequestSpec{GitTargetRef: v1alpha1.GitTargetReference{Name: g.Targets[watching].Name}},
+		}
+		if err := g.client.Create(ctx, request, client.DryRunAll); err != nil {
+			return false, err
+		}
+		g.AdmissionProbed = true
+		err := g.client.Get(ctx, client.ObjectKeyFromObject(home), home)
+		return called(), err
+	})
+}

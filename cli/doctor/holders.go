@@ -1,0 +1,138 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/injector/inject"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+const noController = "neither kustomize-controller nor Argo CD's application-controller is installed"
+
+func (f Facts) label() (c Check) {
+	if len(f.Controllers) == 0 {
+		return skipped(noController)
+	}
+	const label = v1alpha1.InjectLabel + "=" + v1alpha1.InjectEnabled
+	var namespaces []string
+	for _, controller := range f.holding() {
+		if slices.Contains(namespaces, controller.Namespace) {
+			continue
+		}
+		if namespaces = append(namespaces, controller.Namespace); !controller.Labelled {
+			c.add(install.Problemf("namespace %s lacks the label %s, so new pods get no holder", controller.Namespace, label).Mend(
+				"set it, also in Git or in the FluxInstance if the namespace comes from there",
+				"kubectl label --overwrite namespace "+controller.Namespace+" "+label))
+		}
+	}
+	c.Summary = label + " is on " + strings.Join(namespaces, ", ")
+	return c
+}
+
+func (f Facts) holder() (c Check) {
+	switch {
+	case len(f.Controllers) == 0 && len(f.Triggered) > 0:
+		c.add(install.Problemf("there are triggers, and %s", noController).Mend("install it, or delete the triggers", "holdfast release --all"))
+		return c
+	case len(f.Controllers) == 0:
+		return skipped(noController)
+	case f.Policy == nil && f.Injector == nil:
+		return skipped("the injector is not installed")
+	case f.Policy == nil:
+		c.add(f.putBack(install.Problemf("the ConfigMap holdfast-injector is missing, or has no valid policy")))
+		return c
+	}
+	var names []string
+	for _, controller := range f.holding() {
+		names = append(names, controller.String())
+		if problem := f.withoutHolder(controller); problem != nil {
+			c.add(problem)
+		}
+	}
+	c.Summary = "ready in " + strings.Join(names, ", ")
+	return c
+}
+
+// withoutHolder returns why a pod of the controller has no holder that is ready, or nil.
+func (f Facts) withoutHolder(c Controller) *install.Problem {
+	kubectl, values := "kubectl -n "+c.Namespace, c.values()
+	switch look := inject.Look(&c.Template, *f.Policy); look.Skip {
+	case inject.SkipFlavourOff, inject.SkipServiceAccount:
+		account := cmp.Or(c.Template.Spec.ServiceAccountName, "default")
+		upgrade := f.release().Upgrade(values+".enabled=true", values+".namespace="+c.Namespace, values+".serviceAccount="+status.ShellWord(account))
+		return install.Problemf("the chart's values do not cover %s, with its ServiceAccount %s", c, account).
+			Mend("set them, and replace its pods", append([]string{upgrade}, c.restart()...)...)
+	case inject.SkipOptedOut:
+		return install.Problemf("the pods of %s have the annotation %s: %s", c, v1alpha1.InjectLabel, v1alpha1.InjectDisabled).Mend("remove it",
+			fmt.Sprintf(`%s patch %s --type=merge -p '{"spec":{"template":{"metadata":{"annotations":{%q:null}}}}}'`, kubectl, c.Workload, v1alpha1.InjectLabel))
+	}
+	if len(c.Pods) == 0 {
+		return install.Problemf("%s has no pod", c).Mend("scale it up, or correct what its Events name. A quota must have room for holder.resources of the chart",
+			kubectl+" get events --field-selector type=Warning")
+	}
+	for _, pod := range c.Pods {
+		ready := func(s corev1.ContainerStatus) bool { return s.Name == v1alpha1.HolderContainer && s.Ready }
+		switch {
+		case holderOf(pod) == nil:
+			return install.Problemf("pod %s/%s has no holder", pod.Namespace, pod.Name).Mend("only a new pod gets one", c.restart()...)
+		case !slices.ContainsFunc(pod.Status.InitContainerStatuses, ready):
+			return install.Problemf("the holder in pod %s/%s is not ready%s", pod.Namespace, pod.Name, whyNotReady([]corev1.Pod{pod}, v1alpha1.HolderContainer)).
+				Mend("give it its rights, let the nodes pull its image, or correct what its log names", kubectl+" logs "+pod.Name+" -c "+v1alpha1.HolderContainer)
+		}
+	}
+	return nil
+}
+
+// holderOf returns the holder of a pod, or nil.
+func holderOf(pod corev1.Pod) *corev1.Container {
+	i := slices.IndexFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == v1alpha1.HolderContainer })
+	if i < 0 {
+		return nil
+	}
+	return &pod.Spec.InitContainers[i]
+}
+
+// shownRights is how many lacking rights a message names.
+const shownRights = 3
+
+func (f Facts) rights() Check {
+	if f.Gitmirror == nil {
+		return skipped("gitmirror is not installed")
+	}
+	c := Check{Summary: "gitmirror and the holders have their roles, and gitmirror may read what is mirrored"}
+	for _, l := range f.Lacking {
+		var names []string
+		for _, r := range l.Rights[:min(len(l.Rights), shownRights)] {
+			names = append(names, r.String())
+		}
+		if more := len(l.Rights) - shownRights; more > 0 {
+			names = append(names, fmt.Sprintf("and %d more", more))
+		}
+		c.add(f.putBack(install.Problemf("%s, as %s, may not %s", l.Program, l.User, strings.Join(names, ", ")), f.valuesFor(l.User)...))
+	}
+	if len(f.Unreadable) > 0 {
+		c.add(install.CannotRead(f.Gitmirror.user(), f.Unreadable))
+	}
+	return c
+}
+
+func (c Controller) user() string {
+	return install.UserOf(c.Namespace, cmp.Or(c.Template.Spec.ServiceAccountName, "default"))
+}
+
+// valuesFor returns the values that make the chart bind the holder's roles in the namespace of a user, if that is a controller.
+func (f Facts) valuesFor(user string) []string {
+	for _, c := range f.Controllers {
+		if c.user() == user {
+			return []string{c.values() + ".namespace=" + c.Namespace}
+		}
+	}
+	return nil
+}

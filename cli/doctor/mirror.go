@@ -1,0 +1,147 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// onlyGitmirrorKnows is why a check is skipped whose conditions may be old.
+const onlyGitmirrorKnows = "gitmirror does not run"
+
+// homeCluster returns the default KubeProvider, or nil.
+func (f Facts) homeCluster() *v1alpha1.KubeProvider {
+	i := slices.IndexFunc(f.KubeProviders, func(p v1alpha1.KubeProvider) bool { return p.Name == v1alpha1.DefaultKubeProvider })
+	if i < 0 {
+		return nil
+	}
+	return &f.KubeProviders[i]
+}
+
+func (f Facts) clusters() (c Check) {
+	if !f.Gitmirror.runs() {
+		return skipped(onlyGitmirrorKnows)
+	}
+	if f.homeCluster() == nil && (len(f.KubeProviders) == 0 || slices.ContainsFunc(f.Targets, inHomeCluster)) {
+		c.add(install.NoKubeProvider(f.release()))
+	}
+	var names []string
+	for _, p := range f.KubeProviders {
+		names = append(names, p.Name)
+		if why := unready(p.Status.Conditions); why != "" {
+			c.add(install.Problemf("KubeProvider %s is not ready: %s", p.Name, why).Mend("correct what the message names"))
+		}
+	}
+	c.Summary = "ready: " + strings.Join(names, ", ")
+	return c
+}
+
+func inHomeCluster(t v1alpha1.GitTarget) bool {
+	return cmp.Or(t.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider) == v1alpha1.DefaultKubeProvider
+}
+
+// unready returns the message of a Ready condition that is not True, or "".
+func unready(conditions []metav1.Condition) string {
+	switch ready := status.Get(conditions, v1alpha1.ConditionReady); {
+	case ready == nil:
+		return "gitmirror has not checked it yet"
+	case ready.Status != metav1.ConditionTrue:
+		return cmp.Or(ready.Message, ready.Reason)
+	}
+	return ""
+}
+
+// withoutAudit gives a problem of audit events its remedy.
+func (f Facts) withoutAudit(p *install.Problem) *install.Problem {
+	return p.Mend("set up audit events as docs/audit.md explains, or let the admission webhook name the authors", f.release().Upgrade("gitmirror.authors=admission"))
+}
+
+func (f Facts) authors() (c Check) {
+	home := f.homeCluster()
+	switch {
+	case !f.Gitmirror.runs():
+		return skipped(onlyGitmirrorKnows)
+	case !f.Gitmirror.receivesAudit() && !f.Gitmirror.receivesAdmission():
+		c.add(f.withoutAudit(install.Problemf("audit events and admission are both off, so no commit names its author")))
+		return c
+	case home == nil:
+		return skipped("the default KubeProvider does not exist")
+	}
+	var sources []string
+	switch arrived := status.IsTrue(home.Status.Conditions, v1alpha1.ConditionAuditFactsReceived); {
+	case !f.Gitmirror.receivesAudit():
+	case arrived:
+		sources = append(sources, "audit events have arrived")
+	default:
+		c.add(f.withoutAudit(install.Problemf("no audit event has ever arrived")))
+	}
+	switch called := cmp.Or(status.Get(home.Status.Conditions, v1alpha1.ConditionAdmissionCallsReceived), &metav1.Condition{}); {
+	case !f.Gitmirror.receivesAdmission():
+	case called.Status == metav1.ConditionFalse:
+		c.add(f.putBack(install.Problemf("%s", called.Message)))
+	case called.Status == metav1.ConditionTrue:
+		sources = append(sources, "the API server calls the admission webhook")
+	case f.AdmissionProbed:
+		c.add(install.Problemf("the API server does not reach the admission webhook").
+			Mend("let firewalls and NetworkPolicies admit it to port 10250 of gitmirror's pod. If the Service holdfast-authors is missing, Helm puts it back",
+				f.release().Upgrade()))
+	default:
+		sources = append(sources, "admission is on; it can be tested once something is mirrored")
+	}
+	c.Summary = strings.Join(sources, ", and ")
+	return c
+}
+
+// gitRemedies say what to do, by the reason of a GitProvider or of the condition Pushed of a GitTarget.
+var gitRemedies = map[v1alpha1.Reason]string{
+	v1alpha1.ReasonSecretNotFound:       "create the Secret, with the keys that the message names",
+	v1alpha1.ReasonAuthenticationFailed: "put a credential that may push into the Secret of spec.secretRef",
+	v1alpha1.ReasonRepositoryNotFound:   "correct spec.url, or give the credential access to the repository",
+	v1alpha1.ReasonUnreachable:          "let gitmirror's pod reach the Git host; docs/git.md explains proxies and certificates",
+	v1alpha1.ReasonPushFailed:           "let the credential push to the branch directly; docs/git.md explains protected branches",
+	v1alpha1.ReasonFetchFailed:          "create the branch, or let the credential read it",
+	v1alpha1.ReasonSigningKeyMissing:    "give the GitProvider a key to sign with; docs/git.md explains how",
+}
+
+func (f Facts) git() (c Check) {
+	switch {
+	case !f.Gitmirror.runs():
+		return skipped(onlyGitmirrorKnows)
+	case len(f.GitProviders) == 0:
+		return skipped("there is no GitProvider yet; holdfast adopt creates one")
+	}
+	broken := map[v1alpha1.NamespacedReference]bool{}
+	for _, p := range f.GitProviders {
+		why := unready(p.Status.Conditions)
+		if why == "" {
+			continue
+		}
+		broken[v1alpha1.NamespacedReference{Namespace: p.Namespace, Name: p.Name}] = true
+		reason := v1alpha1.Reason(cmp.Or(status.Get(p.Status.Conditions, v1alpha1.ConditionReady), &metav1.Condition{}).Reason)
+		problem := install.Problemf("GitProvider %s/%s: %s", p.Namespace, p.Name, why).Mend(cmp.Or(gitRemedies[reason], "run this again in a minute"))
+		if ref := p.Spec.SecretRef; ref != nil && reason == v1alpha1.ReasonAuthenticationFailed && strings.HasPrefix(p.Spec.URL, "http") {
+			problem.Mend("set GIT_USER and GIT_PASSWORD to a credential that may push, and store it. gitmirror tries it within a minute",
+				fmt.Sprintf(`printf %%s "$GIT_PASSWORD" | kubectl -n %s create secret generic %s --from-literal=username="$GIT_USER" --from-file=password=/dev/stdin`+
+					` --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -`, p.Namespace, status.ShellWord(ref.Name)))
+		}
+		c.add(problem)
+	}
+	for _, t := range f.Targets {
+		pushed := status.Get(t.Status.Conditions, v1alpha1.ConditionPushed)
+		if pushed == nil || broken[v1alpha1.NamespacedReference{Namespace: t.Namespace, Name: t.Spec.GitProviderRef.Name}] {
+			continue
+		}
+		if remedy := gitRemedies[v1alpha1.Reason(pushed.Reason)]; remedy != "" {
+			c.add(install.Problemf("GitTarget %s/%s: %s", t.Namespace, t.Name, pushed.Message).Mend(remedy))
+		}
+	}
+	c.Summary = fmt.Sprintf("%d of %[1]d GitProviders may push", len(f.GitProviders))
+	return c
+}

@@ -1,0 +1,77 @@
+package install
+
+import (
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// Problem is something that a user must change.
+type Problem struct {
+	// Message says what is wrong.
+	Message string `json:"message"`
+
+	// Remedy says what to do. It is empty if the message says so.
+	Remedy string `json:"remedy,omitempty"`
+
+	// Lines follow the remedy: commands for a shell, or YAML to add.
+	Lines []string `json:"lines,omitempty"`
+}
+
+// Problemf returns a problem without a remedy.
+func Problemf(format string, args ...any) *Problem {
+	return &Problem{Message: fmt.Sprintf(format, args...)}
+}
+
+// Mend sets the remedy, and returns p.
+func (p *Problem) Mend(remedy string, lines ...string) *Problem {
+	p.Remedy, p.Lines = remedy, lines
+	return p
+}
+
+// Release is a release of the Helm chart. The zero Release stands for objects that Helm does not manage.
+type Release struct{ Name, Namespace string }
+
+// ReleaseOf returns the release that manages o.
+func ReleaseOf(o metav1.Object) Release {
+	return Release{Name: o.GetAnnotations()["meta.helm.sh/release-name"], Namespace: o.GetAnnotations()["meta.helm.sh/release-namespace"]}
+}
+
+// Upgrade returns the command that puts back the objects of the release, and sets values, each given as name=value.
+func (r Release) Upgrade(values ...string) string {
+	if r == (Release{}) {
+		r = Release{Name: "holdfast", Namespace: "holdfast-system"}
+	}
+	words := []string{"helm upgrade", status.ShellWord(r.Name), "charts/holdfast --namespace", status.ShellWord(r.Namespace), "--reset-then-reuse-values --wait"}
+	for _, value := range values {
+		words = append(words, "--set", value)
+	}
+	return strings.Join(words, " ")
+}
+
+// NoKubeProvider returns the problem that the default KubeProvider does not exist.
+func NoKubeProvider(r Release) *Problem {
+	return Problemf("the KubeProvider %s does not exist, so no namespace may use this cluster", v1alpha1.DefaultKubeProvider).
+		Mend("let the chart create it", r.Upgrade("kubeProvider.default.enabled=true"))
+}
+
+// CrossNamespace is a field of spec.allowCrossNamespace of a KubeProvider.
+type CrossNamespace string
+
+// The grants of a KubeProvider.
+const (
+	Appliers CrossNamespace = "appliers"
+	Sources  CrossNamespace = "sources"
+)
+
+// Grant returns the command that sets g in the default KubeProvider. Helm would undo a patch of its own object.
+func (g CrossNamespace) Grant(p *v1alpha1.KubeProvider) string {
+	if r := ReleaseOf(p); r != (Release{}) {
+		return r.Upgrade("kubeProvider.default.allowCrossNamespace." + string(g) + "=true")
+	}
+	return fmt.Sprintf(`kubectl patch kubeprovider %s --type=merge -p '{"spec":{"allowCrossNamespace":{"%s":true}}}'`, p.Name, g)
+}
