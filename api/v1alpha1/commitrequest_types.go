@@ -36,7 +36,7 @@ type CommitRequestSpec struct {
 // GitTargetReference names a GitTarget.
 type GitTargetReference struct {
 	// Namespace of the GitTarget. Default: that of the CommitRequest. Another one needs spec.allowedCommitRequests of the
-	// GitTarget.
+	// GitTarget. Required in another cluster than that of Holdfast.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	Namespace string `json:"namespace,omitempty"`
@@ -112,6 +112,14 @@ type CommitRequestStatus struct {
 	// GitTargetUID is the uid of the GitTarget that has admitted the request.
 	// +optional
 	GitTargetUID string `json:"gitTargetUID,omitempty"`
+
+	// KubeProvider through which gitmirror has taken the request. It is absent in the cluster of Holdfast.
+	// +optional
+	KubeProvider string `json:"kubeProvider,omitempty"`
+
+	// RetentionSet reports whether gitmirror has set the annotation holdfast.dev/delete-after. It does not set it again.
+	// +optional
+	RetentionSet bool `json:"retentionSet,omitempty"`
 
 	// Commit has the edits. It is a full hash.
 	// +optional

@@ -28,6 +28,10 @@ const (
 	// since gitmirror started. It is absent if that webhook is off.
 	ConditionAdmissionCallsReceived ConditionType = "AdmissionCallsReceived"
 
+	// ConditionCommitRequestsServed on a KubeProvider is True while gitmirror watches the CommitRequests of its cluster. It is
+	// absent unless spec.commitRequests asks for that.
+	ConditionCommitRequestsServed ConditionType = "CommitRequestsServed"
+
 	// ConditionValidated on a GitTarget is True when its references are valid and its branch and path can be written.
 	ConditionValidated ConditionType = "Validated"
 
@@ -83,6 +87,15 @@ const (
 
 	// ReasonNoAdmissionCalls means that the API server has not called the admission webhook yet, or cannot be told to.
 	ReasonNoAdmissionCalls Reason = "NoAdmissionCalls"
+
+	// ReasonInvalidKubeConfig means that the Secret has no kubeconfig, or one with a field that is refused.
+	ReasonInvalidKubeConfig Reason = "InvalidKubeConfig"
+
+	// ReasonClusterChanged means that the kubeconfig leads to another cluster than at first. Make a new KubeProvider for that one.
+	ReasonClusterChanged Reason = "ClusterChanged"
+
+	// ReasonKubeProviderNotReady on a GitTarget or WatchRule means that gitmirror cannot reach the cluster. The KubeProvider says why.
+	ReasonKubeProviderNotReady Reason = "KubeProviderNotReady"
 )
 
 // Reasons of a GitProvider.
@@ -144,6 +157,9 @@ const (
 const (
 	// ReasonSaving: the author is known, and the request is about to be taken.
 	ReasonSaving Reason = "Saving"
+
+	// ReasonWaitingForWorker: the GitTarget is not mirrored yet, so no branch worker can take the request.
+	ReasonWaitingForWorker Reason = "WaitingForWorker"
 
 	// ReasonWaitingForWindow: the request waits for an edit of its author.
 	ReasonWaitingForWindow Reason = "WaitingForWindow"

@@ -32,6 +32,13 @@ const (
 	// value counts once. Any text may follow the number, after a dash.
 	ConfirmDeletionsAnnotation = "holdfast.dev/confirm-deletions"
 
+	// DeleteAfterAnnotation on a finished CommitRequest is when gitmirror deletes it, as in RFC 3339. gitmirror sets it once, and
+	// replaces no value. Remove it to keep the request.
+	DeleteAfterAnnotation = "holdfast.dev/delete-after"
+
+	// AuditTokenKey in the Secret of a KubeProvider has the bearer token of that cluster's audit webhook.
+	AuditTokenKey = "auditToken"
+
 	// HolderLabel is on the Lease of every running holder, with the value "true".
 	HolderLabel = "holdfast.dev/holder"
 

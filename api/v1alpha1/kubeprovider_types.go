@@ -3,28 +3,143 @@ package v1alpha1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // KubeProviderSpec says which cluster to use, and what its users may reach.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.inCluster) != has(self.kubeConfig)",message="set either inCluster or kubeConfig"
+// +kubebuilder:validation:XValidation:rule="has(self.kubeConfig) == has(oldSelf.kubeConfig)",message="a KubeProvider cannot change between inCluster and kubeConfig; make a new one"
+// +kubebuilder:validation:XValidation:rule="!has(self.kubeConfig) || has(self.accessFrom)",message="kubeConfig needs accessFrom, which says who may use that cluster; namespaceSelectors: [{}] admits every namespace"
+// +kubebuilder:validation:XValidation:rule="has(self.kubeConfig) || !has(self.commitRequests)",message="commitRequests is for a cluster with kubeConfig; those of this cluster are always served"
 type KubeProviderSpec struct {
-	// InCluster selects the cluster that Holdfast runs in. It is the only choice so far.
+	// InCluster selects the cluster that Holdfast runs in. Set either this or kubeConfig.
 	// +kubebuilder:validation:XValidation:rule="self",message="inCluster must be true"
-	InCluster bool `json:"inCluster"`
+	// +optional
+	InCluster bool `json:"inCluster,omitempty"`
+
+	// KubeConfig selects another cluster.
+	// +optional
+	KubeConfig *KubeConfig `json:"kubeConfig,omitempty"`
+
+	// Aliases are what appliers call this cluster, if that is not status.server: other addresses of its API server, and its
+	// name in Argo CD.
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=512
+	// +listType=set
+	// +optional
+	Aliases []string `json:"aliases,omitempty"`
+
+	// ApplierUsers are the usernames with which Flux or Argo CD signs in to this cluster from another one, unless they are
+	// service accounts. Admission cannot tell a prune from a user's deletion in another way.
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=512
+	// +listType=set
+	// +optional
+	ApplierUsers []string `json:"applierUsers,omitempty"`
 
 	// AccessFrom says which namespaces may use this cluster in GitTargets and triggers. Without it, every namespace
-	// may.
+	// may. Required with kubeConfig. A namespace that is admitted may use the one of the same name in that cluster.
+	// +kubebuilder:validation:XValidation:rule="has(self.namespaceSelectors) && !has(self.sourceNamespaces)",message="accessFrom needs namespaceSelectors, and has no sourceNamespaces"
 	// +optional
 	AccessFrom *AccessFrom `json:"accessFrom,omitempty"`
 
 	// AllowCrossNamespace lets every namespace reach objects of other namespaces. By default, no namespace may.
 	// +optional
 	AllowCrossNamespace CrossNamespaceGrants `json:"allowCrossNamespace,omitzero"`
+
+	// AllowedGitTargets lend namespaces of this cluster to GitTargets. Their WatchRules may mirror these namespaces, and
+	// CommitRequests are served there.
+	// +kubebuilder:validation:MaxItems=256
+	// +listType=atomic
+	// +optional
+	AllowedGitTargets []AllowedGitTarget `json:"allowedGitTargets,omitempty"`
+
+	// CommitRequests says what gitmirror does with the CommitRequests in the lent namespaces of another cluster. Default: Ignore.
+	// +optional
+	CommitRequests CommitRequestPolicy `json:"commitRequests,omitempty"`
 }
 
-// AccessFrom admits namespaces by their labels. It has the shape of Flux's acl.AccessFrom.
+// KubeConfig says how to reach another cluster.
+type KubeConfig struct {
+	// SecretRef names a Secret in Holdfast's namespace that has a kubeconfig. That must have its credential in itself: exec
+	// plugins and references to files are refused. With the key auditToken, the Secret also opens a route for the cluster's
+	// audit events.
+	SecretRef KubeConfigReference `json:"secretRef"`
+}
+
+// KubeConfigReference names a key of a Secret.
+type KubeConfigReference struct {
+	// Name of the Secret.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`
+	Name string `json:"name"`
+
+	// Key that has the kubeconfig. Default: value, or else value.yaml.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Key string `json:"key,omitempty"`
+}
+
+// AllowedGitTarget lends namespaces to GitTargets.
+type AllowedGitTarget struct {
+	// Namespace of the GitTargets, in the cluster of Holdfast.
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	Namespace string `json:"namespace"`
+
+	// Name of the GitTarget. Default: each of that namespace.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Name string `json:"name,omitempty"`
+
+	// SourceNamespaces are the lent namespaces, or "*" for all.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:items:Pattern=`^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$`
+	// +listType=set
+	SourceNamespaces []string `json:"sourceNamespaces"`
+}
+
+// CommitRequestPolicy says what gitmirror does with the CommitRequests of another cluster.
+// +kubebuilder:validation:Enum=Ignore;Reconcile;ReconcileAndDeleteFinished
+type CommitRequestPolicy string
+
+const (
+	// CommitRequestsIgnore: they are not read.
+	CommitRequestsIgnore CommitRequestPolicy = "Ignore"
+
+	// CommitRequestsReconcile: they are served, and stay.
+	CommitRequestsReconcile CommitRequestPolicy = "Reconcile"
+
+	// CommitRequestsReconcileAndDelete: they are served, and deleted some time after their end.
+	CommitRequestsReconcileAndDelete CommitRequestPolicy = "ReconcileAndDeleteFinished"
+)
+
+// Remote reports whether the provider reaches its cluster by a kubeconfig. p may be nil.
+func (p *KubeProvider) Remote() bool { return p != nil && p.Spec.KubeConfig != nil }
+
+// ServesCommitRequests reports whether gitmirror watches the CommitRequests of the provider's cluster. p may be nil.
+func (p *KubeProvider) ServesCommitRequests() bool {
+	return p.Remote() && p.Spec.CommitRequests != "" && p.Spec.CommitRequests != CommitRequestsIgnore
+}
+
+// AccessFrom admits namespaces by their labels. Its namespaceSelectors have the shape of Flux's acl.AccessFrom.
 type AccessFrom struct {
 	// NamespaceSelectors admit a namespace if at least one of them matches its labels. An empty list admits no
 	// namespace.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic
+	// +optional
 	NamespaceSelectors []NamespaceSelector `json:"namespaceSelectors"`
+
+	// SourceNamespaces, only in allowedCommitRequests of a GitTarget, admit the CommitRequests of namespaces in another cluster,
+	// by name or by "*". The KubeProvider must also lend the namespace to the GitTarget.
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:items:Pattern=`^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$`
+	// +listType=set
+	// +optional
+	SourceNamespaces []string `json:"sourceNamespaces,omitempty"`
 }
 
 // NamespaceSelector selects namespaces by their labels.
@@ -57,7 +172,16 @@ type KubeProviderStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// Conditions: Ready, AuditFactsReceived.
+	// ClusterUID is the uid of the namespace kube-system, from the first contact. Providers with the same one are one cluster.
+	// A kubeconfig that leads to another cluster later is refused.
+	// +optional
+	ClusterUID string `json:"clusterUID,omitempty"`
+
+	// Server is the address of the API server in the kubeconfig.
+	// +optional
+	Server string `json:"server,omitempty"`
+
+	// Conditions: Ready, AuditFactsReceived, AdmissionCallsReceived, CommitRequestsServed.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
@@ -73,6 +197,7 @@ type KubeProviderStatus struct {
 // +kubebuilder:printcolumn:name="Audit",type=string,JSONPath=`.status.conditions[?(@.type=="AuditFactsReceived")].status`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Admission",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="AdmissionCallsReceived")].status`
+// +kubebuilder:printcolumn:name="Server",type=string,priority=1,JSONPath=`.status.server`
 type KubeProvider struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

@@ -7,7 +7,7 @@ import (
 
 // TriggerSpec is the part of the spec that every kind of trigger has.
 type TriggerSpec struct {
-	// KubeProviderRef names the cluster of the applier. Default: default.
+	// KubeProviderRef names the cluster in which the applier is, which may apply to another one. Default: default.
 	// +kubebuilder:default={name: "default"}
 	// +optional
 	KubeProviderRef KubeProviderReference `json:"kubeProviderRef,omitzero"`
@@ -99,4 +99,9 @@ func triggersOf[T any, P interface {
 		all[i] = P(&items[i])
 	}
 	return all
+}
+
+// AppliesAfar reports whether the applier is in another cluster than the trigger, or names a cluster to apply to.
+func (s *TriggerStatus) AppliesAfar() bool {
+	return s.ApplierCluster != "" || s.Source != nil && s.Source.Destination != ""
 }

@@ -394,6 +394,10 @@ type TriggerSource struct {
 	// +optional
 	Path string `json:"path,omitempty"`
 
+	// Destination is the address or name of the cluster that the applier applies to. Absent if that is the applier's own cluster.
+	// +optional
+	Destination string `json:"destination,omitempty"`
+
 	// Namespace of documents that name none. Absent if the applier does not say it.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
@@ -532,6 +536,10 @@ type TriggerStatus struct {
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Holder string `json:"holder,omitempty"`
+
+	// ApplierCluster is the uid of kube-system in the cluster of the applier. Absent if that is the cluster of this trigger.
+	// +optional
+	ApplierCluster string `json:"applierCluster,omitempty"`
 
 	// History is the last 20 operations that changed something or failed, newest first.
 	// +kubebuilder:validation:MaxItems=20

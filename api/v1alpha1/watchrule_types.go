@@ -8,7 +8,7 @@ type WatchRuleSpec struct {
 	GitTargetRef LocalReference `json:"gitTargetRef"`
 
 	// SourceNamespace is the namespace of the objects, or "*" for all namespaces and cluster-scoped objects. Default: this namespace. Another one needs
-	// spec.allowCrossNamespace.sources of the KubeProvider.
+	// spec.allowCrossNamespace.sources of the KubeProvider, or an entry in its spec.allowedGitTargets.
 	// +kubebuilder:validation:Pattern=`^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$`
 	// +kubebuilder:validation:MaxLength=63
 	// +optional

@@ -34,6 +34,7 @@ spec:
   # The namespaces whose CommitRequests may commit to this GitTarget. Default: its own.
   #allowedCommitRequests:
   #  namespaceSelectors: [{matchLabels: {kubernetes.io/metadata.name: team-a}}]
+  #  sourceNamespaces: [shop]    # in another cluster; its KubeProvider must lend them too
   # What to do with the document of an object that a user deletes. Mirror (default): remove it. Keep: leave it, so that
   # the next apply creates the object again.
   deletions: Mirror

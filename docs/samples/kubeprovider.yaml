@@ -5,6 +5,16 @@ metadata:
   name: default
 spec:
   inCluster: true
+  # Instead of inCluster: another cluster, by a kubeconfig in a Secret of Holdfast's namespace. See docs/clusters.md.
+  #kubeConfig:
+  #  secretRef: {name: spoke, key: value}
+  # Only with kubeConfig: Ignore (default), Reconcile or ReconcileAndDeleteFinished.
+  #commitRequests: Reconcile
+  # What appliers in another cluster call this one, and their users, unless these are service accounts.
+  #aliases: [prod, "https://10.0.0.1:6443"]
+  #applierUsers: [hub-flux]
+  # Namespaces of this cluster that GitTargets may mirror, and in which their CommitRequests are served.
+  #allowedGitTargets: [{namespace: team-a, name: fleet, sourceNamespaces: [shop]}]
   # The namespaces that may use this cluster: those that match a selector. Without accessFrom, every namespace may.
   accessFrom:
     namespaceSelectors:

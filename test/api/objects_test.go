@@ -19,8 +19,12 @@ spec:
   inCluster: true
   accessFrom: {namespaceSelectors: [{matchLabels: {team: a}}]}
   allowCrossNamespace: {appliers: true, sources: true}
+  aliases: [prod]
+  applierUsers: [hub]
+  allowedGitTargets: [{namespace: team-a, name: web, sourceNamespaces: [shop]}]
 status:
   observedGeneration: 1
+  clusterUID: c1
   conditions:
     - {type: Ready, status: "True", reason: Succeeded, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
     - {type: AuditFactsReceived, status: "False", reason: NoAuditFacts, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}

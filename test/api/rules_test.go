@@ -114,6 +114,34 @@ func pulled(more ...any) map[string]any {
 	return spec
 }
 
+// spoke returns the spec of a KubeProvider with a kubeconfig, with more fields and their values. A nil value removes its field.
+func spoke(more ...any) map[string]any {
+	spec := map[string]any{"kubeConfig": map[string]any{"secretRef": map[string]any{"name": "a"}}, "accessFrom": map[string]any{"namespaceSelectors": []any{}}}
+	for pair := range slices.Chunk(more, 2) {
+		if spec[pair[0].(string)] = pair[1]; pair[1] == nil {
+			delete(spec, pair[0].(string))
+		}
+	}
+	return spec
+}
+
+// sourceNamespaces are the rows of a list of namespaces in another cluster.
+func sourceNamespaces(kind, field string) []row {
+	return []row{
+		{kind, field, "maxItems", list(64, "n%d"), list(65, "n%d"), "must have at most 64 items"},
+		{kind, field, "set", []any{"a", "b"}, []any{"a", "a"}, duplicate},
+		{kind, field + "[]", "maxLength", letters(63), letters(64), tooLong + "63"},
+		{kind, field + "[]", "pattern", "*", "team-*", "should match"},
+	}
+}
+
+// words are the rows of a set of up to 16 names.
+func words(kind, field string) []row {
+	return append(named(kind, field+"[]", 512),
+		row{kind, field, "maxItems", list(16, "n%d"), list(17, "n%d"), "must have at most 16 items"},
+		row{kind, field, "set", []any{"a", "b"}, []any{"a", "a"}, duplicate})
+}
+
 func rule(apiGroups, resources []any) map[string]any {
 	return map[string]any{"apiGroups": apiGroups, "resources": resources}
 }
@@ -182,6 +210,9 @@ func judgeOf(t *testing.T, kind, field string) func(value any) error {
 	o := read(t, kind, "judged", full[kind])
 	if strings.HasPrefix(field, "spec.sync.") { // it excludes the trigger
 		o.Object["spec"] = pulled("sync", map[string]any{})
+	}
+	if strings.HasPrefix(field, "spec.kubeConfig") || field == "spec.commitRequests" { // they exclude inCluster
+		o.Object["spec"] = spoke()
 	}
 	return func(value any) error {
 		changed := o.DeepCopy()

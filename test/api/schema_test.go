@@ -33,6 +33,9 @@ func fields(t *testing.T) []field {
 	var all []field
 	var walk func(kind, path string, s apiextensionsv1.JSONSchemaProps)
 	walk = func(kind, path string, s apiextensionsv1.JSONSchemaProps) {
+		if path == "spec.accessFrom.sourceNamespaces" { // a rule of accessFrom refuses it; it is for the GitTarget, which has the same type
+			return
+		}
 		all = append(all, field{kind, path, s})
 		if path == "status.conditions" {
 			return

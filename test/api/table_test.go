@@ -3,7 +3,7 @@ package api
 import "slices"
 
 // rules and immutable have a row for every rule of every field of every kind; TestEveryRuleHasARow sees to that.
-var rules = slices.Concat(clusterRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules)
+var rules = slices.Concat(clusterRules, spokeRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules)
 
 var clusterRules = []row{
 	{"KubeProvider", "spec.inCluster", "inCluster must be true", true, false, "inCluster must be true"},
@@ -12,6 +12,34 @@ var clusterRules = []row{
 	{"KubeProvider", "spec.accessFrom.namespaceSelectors[].matchLabels", aLabel, map[string]any{letters(317): "v"}, map[string]any{letters(318): "v"}, aLabel},
 	{"KubeProvider", "spec.accessFrom.namespaceSelectors[].matchLabels", aLabel, map[string]any{"k": letters(63)}, map[string]any{"k": letters(64)}, aLabel},
 }
+
+const (
+	oneCluster = "set either inCluster or kubeConfig"
+	whoMay     = "kubeConfig needs accessFrom, which says who may use that cluster; namespaceSelectors: [{}] admits every namespace"
+	servedHere = "commitRequests is for a cluster with kubeConfig; those of this cluster are always served"
+	selectors  = "accessFrom needs namespaceSelectors, and has no sourceNamespaces"
+)
+
+var aLoan = map[string]any{"namespace": "a", "sourceNamespaces": []any{"a"}}
+
+var spokeRules = slices.Concat([]row{
+	{"KubeProvider", "spec", oneCluster, spoke(), spoke("inCluster", true), oneCluster},
+	{"KubeProvider", "spec", oneCluster, spoke(), spoke("kubeConfig", nil), oneCluster},
+	{"KubeProvider", "spec", whoMay, spoke(), spoke("accessFrom", nil), whoMay},
+	{"KubeProvider", "spec", servedHere, spoke("commitRequests", "Reconcile"), map[string]any{"inCluster": true, "commitRequests": "Reconcile"}, servedHere},
+	{"KubeProvider", "spec.accessFrom", selectors, map[string]any{"namespaceSelectors": []any{}}, map[string]any{}, selectors},
+	{"KubeProvider", "spec.accessFrom", selectors, map[string]any{"namespaceSelectors": []any{}}, map[string]any{"namespaceSelectors": []any{}, "sourceNamespaces": []any{"a"}}, selectors},
+	{"KubeProvider", "spec.commitRequests", "enum", "ReconcileAndDeleteFinished", "Serve", unknown},
+	{"KubeProvider", "spec.kubeConfig.secretRef.name", "maxLength", letters(253), letters(254), tooLong + "253"},
+	{"KubeProvider", "spec.kubeConfig.secretRef.name", "pattern", "a.b", "other/a", aName},
+	{"KubeProvider", "spec.kubeConfig.secretRef.key", "maxLength", letters(253), letters(254), tooLong + "253"},
+	{"KubeProvider", "spec.allowedGitTargets", "maxItems", same(256, aLoan), same(257, aLoan), "must have at most 256 items"},
+	{"KubeProvider", "spec.allowedGitTargets[].namespace", "maxLength", letters(63), letters(64), tooLong + "63"},
+	{"KubeProvider", "spec.allowedGitTargets[].namespace", "pattern", "a", "*", aNamespace},
+	{"KubeProvider", "spec.allowedGitTargets[].name", "maxLength", letters(253), letters(254), tooLong + "253"},
+	{"KubeProvider", "spec.allowedGitTargets[].sourceNamespaces", "minItems", []any{"a"}, []any{}, "should have at least 1 items"},
+}, words("KubeProvider", "spec.aliases"), words("KubeProvider", "spec.applierUsers"),
+	sourceNamespaces("KubeProvider", "spec.allowedGitTargets[].sourceNamespaces"), sourceNamespaces("GitTarget", "spec.allowedCommitRequests.sourceNamespaces"))
 
 var providerRules = slices.Concat([]row{
 	{"GitProvider", "spec.url", aURL, "https://git.example.org/a", "https://user:word@git.example.org/a", aURL},
@@ -240,6 +268,7 @@ var requestRules = slices.Concat([]row{
 )
 
 var immutable = []frozen{
+	{"KubeProvider", "spec", "a KubeProvider cannot change between inCluster and kubeConfig; make a new one", spoke()},
 	{"GitOpsSource", "spec.applyTriggerRef", "applyTriggerRef cannot be added or removed; create another source", nil},
 	{"CommitRequest", "spec.message", "a CommitRequest cannot be changed; create another one", "other"},
 	{"GitTarget", "spec.gitProviderRef.name", sameTarget, "other"},

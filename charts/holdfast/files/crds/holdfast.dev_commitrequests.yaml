@@ -74,7 +74,7 @@ spec:
                   namespace:
                     description: |-
                       Namespace of the GitTarget. Default: that of the CommitRequest. Another one needs spec.allowedCommitRequests of the
-                      GitTarget.
+                      GitTarget. Required in another cluster than that of Holdfast.
                     maxLength: 63
                     type: string
                 required:
@@ -227,11 +227,19 @@ spec:
                 description: Impersonator is the user who created the CommitRequest
                   in the name of Author. It is absent without impersonation.
                 type: string
+              kubeProvider:
+                description: KubeProvider through which gitmirror has taken the request.
+                  It is absent in the cluster of Holdfast.
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that
                   the conditions describe.
                 format: int64
                 type: integer
+              retentionSet:
+                description: RetentionSet reports whether gitmirror has set the annotation
+                  holdfast.dev/delete-after. It does not set it again.
+                type: boolean
             type: object
         required:
         - spec

@@ -56,6 +56,10 @@ spec:
       name: Plan
       priority: 1
       type: string
+    - jsonPath: .status.repairPending
+      name: RepairPending
+      priority: 1
+      type: boolean
     - jsonPath: .status.conditions[?(@.type=="Ready")].message
       name: Message
       priority: 1
@@ -101,8 +105,8 @@ spec:
               kubeProviderRef:
                 default:
                   name: default
-                description: 'KubeProviderRef names the cluster of the applier. Default:
-                  default.'
+                description: 'KubeProviderRef names the cluster in which the applier
+                  is, which may apply to another one. Default: default.'
                 properties:
                   name:
                     default: default
@@ -187,6 +191,10 @@ spec:
               TriggerStatus is the status of every kind of trigger. gitmirror and the holder talk to each other through it: gitmirror
               writes request, repairPending, prefetch, clearance and the condition HolderAvailable; the holder writes the rest.
             properties:
+              applierCluster:
+                description: ApplierCluster is the uid of kube-system in the cluster
+                  of the applier. Absent if that is the cluster of this trigger.
+                type: string
               atRest:
                 description: |-
                   AtRest is the Kustomization's status when it was last found held. If that status changes while the Kustomization
@@ -1123,6 +1131,11 @@ spec:
                   branch:
                     description: Branch that the applier follows.
                     maxLength: 255
+                    type: string
+                  destination:
+                    description: Destination is the address or name of the cluster
+                      that the applier applies to. Absent if that is the applier's
+                      own cluster.
                     type: string
                   gitRepository:
                     description: GitRepository that the Kustomization names. Absent

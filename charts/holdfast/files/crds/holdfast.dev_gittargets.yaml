@@ -109,8 +109,17 @@ spec:
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
-                required:
-                - namespaceSelectors
+                  sourceNamespaces:
+                    description: |-
+                      SourceNamespaces, only in allowedCommitRequests of a GitTarget, admit the CommitRequests of namespaces in another cluster,
+                      by name or by "*". The KubeProvider must also lend the namespace to the GitTarget.
+                    items:
+                      maxLength: 63
+                      pattern: ^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
                 type: object
               applyTriggerRef:
                 description: |-

@@ -30,6 +30,10 @@ spec:
       name: Admission
       priority: 1
       type: string
+    - jsonPath: .status.server
+      name: Server
+      priority: 1
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -60,7 +64,7 @@ spec:
               accessFrom:
                 description: |-
                   AccessFrom says which namespaces may use this cluster in GitTargets and triggers. Without it, every namespace
-                  may.
+                  may. Required with kubeConfig. A namespace that is admitted may use the one of the same name in that cluster.
                 properties:
                   namespaceSelectors:
                     description: |-
@@ -85,9 +89,32 @@ spec:
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
-                required:
-                - namespaceSelectors
+                  sourceNamespaces:
+                    description: |-
+                      SourceNamespaces, only in allowedCommitRequests of a GitTarget, admit the CommitRequests of namespaces in another cluster,
+                      by name or by "*". The KubeProvider must also lend the namespace to the GitTarget.
+                    items:
+                      maxLength: 63
+                      pattern: ^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
                 type: object
+                x-kubernetes-validations:
+                - message: accessFrom needs namespaceSelectors, and has no sourceNamespaces
+                  rule: has(self.namespaceSelectors) && !has(self.sourceNamespaces)
+              aliases:
+                description: |-
+                  Aliases are what appliers call this cluster, if that is not status.server: other addresses of its API server, and its
+                  name in Argo CD.
+                items:
+                  maxLength: 512
+                  minLength: 1
+                  type: string
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: set
               allowCrossNamespace:
                 description: AllowCrossNamespace lets every namespace reach objects
                   of other namespaces. By default, no namespace may.
@@ -103,21 +130,116 @@ spec:
                       namespaces. So each team can read them in its repository.
                     type: boolean
                 type: object
+              allowedGitTargets:
+                description: |-
+                  AllowedGitTargets lend namespaces of this cluster to GitTargets. Their WatchRules may mirror these namespaces, and
+                  CommitRequests are served there.
+                items:
+                  description: AllowedGitTarget lends namespaces to GitTargets.
+                  properties:
+                    name:
+                      description: 'Name of the GitTarget. Default: each of that namespace.'
+                      maxLength: 253
+                      type: string
+                    namespace:
+                      description: Namespace of the GitTargets, in the cluster of
+                        Holdfast.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    sourceNamespaces:
+                      description: SourceNamespaces are the lent namespaces, or "*"
+                        for all.
+                      items:
+                        maxLength: 63
+                        pattern: ^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: set
+                  required:
+                  - namespace
+                  - sourceNamespaces
+                  type: object
+                maxItems: 256
+                type: array
+                x-kubernetes-list-type: atomic
+              applierUsers:
+                description: |-
+                  ApplierUsers are the usernames with which Flux or Argo CD signs in to this cluster from another one, unless they are
+                  service accounts. Admission cannot tell a prune from a user's deletion in another way.
+                items:
+                  maxLength: 512
+                  minLength: 1
+                  type: string
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: set
+              commitRequests:
+                description: 'CommitRequests says what gitmirror does with the CommitRequests
+                  in the lent namespaces of another cluster. Default: Ignore.'
+                enum:
+                - Ignore
+                - Reconcile
+                - ReconcileAndDeleteFinished
+                type: string
               inCluster:
                 description: InCluster selects the cluster that Holdfast runs in.
-                  It is the only choice so far.
+                  Set either this or kubeConfig.
                 type: boolean
                 x-kubernetes-validations:
                 - message: inCluster must be true
                   rule: self
-            required:
-            - inCluster
+              kubeConfig:
+                description: KubeConfig selects another cluster.
+                properties:
+                  secretRef:
+                    description: |-
+                      SecretRef names a Secret in Holdfast's namespace that has a kubeconfig. That must have its credential in itself: exec
+                      plugins and references to files are refused. With the key auditToken, the Secret also opens a route for the cluster's
+                      audit events.
+                    properties:
+                      key:
+                        description: 'Key that has the kubeconfig. Default: value,
+                          or else value.yaml.'
+                        maxLength: 253
+                        type: string
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                required:
+                - secretRef
+                type: object
             type: object
+            x-kubernetes-validations:
+            - message: set either inCluster or kubeConfig
+              rule: has(self.inCluster) != has(self.kubeConfig)
+            - message: a KubeProvider cannot change between inCluster and kubeConfig;
+                make a new one
+              rule: has(self.kubeConfig) == has(oldSelf.kubeConfig)
+            - message: 'kubeConfig needs accessFrom, which says who may use that cluster;
+                namespaceSelectors: [{}] admits every namespace'
+              rule: '!has(self.kubeConfig) || has(self.accessFrom)'
+            - message: commitRequests is for a cluster with kubeConfig; those of this
+                cluster are always served
+              rule: has(self.kubeConfig) || !has(self.commitRequests)
           status:
             description: KubeProviderStatus is what gitmirror reports about the cluster.
             properties:
+              clusterUID:
+                description: |-
+                  ClusterUID is the uid of the namespace kube-system, from the first contact. Providers with the same one are one cluster.
+                  A kubeconfig that leads to another cluster later is refused.
+                type: string
               conditions:
-                description: 'Conditions: Ready, AuditFactsReceived.'
+                description: 'Conditions: Ready, AuditFactsReceived, AdmissionCallsReceived,
+                  CommitRequestsServed.'
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -181,6 +303,9 @@ spec:
                   the conditions describe.
                 format: int64
                 type: integer
+              server:
+                description: Server is the address of the API server in the kubeconfig.
+                type: string
             type: object
         required:
         - spec

@@ -109,7 +109,7 @@ spec:
               sourceNamespace:
                 description: |-
                   SourceNamespace is the namespace of the objects, or "*" for all namespaces and cluster-scoped objects. Default: this namespace. Another one needs
-                  spec.allowCrossNamespace.sources of the KubeProvider.
+                  spec.allowCrossNamespace.sources of the KubeProvider, or an entry in its spec.allowedGitTargets.
                 maxLength: 63
                 pattern: ^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
                 type: string
