@@ -3,10 +3,13 @@ package main
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 )
 
 func TestAReceiverNeedsItsFilesAndNoReceiverNone(t *testing.T) {
@@ -21,7 +24,7 @@ func TestAReceiverNeedsItsFilesAndNoReceiverNone(t *testing.T) {
 		{"a receiver with all files", audit.ServerOptions{Address: ":9443", CertFile: "c", KeyFile: "k", ClientCAFile: "a"}, ""},
 		{"none", audit.ServerOptions{Address: "0"}, ""},
 	} {
-		err := settings{audit: row.audit}.check()
+		_, err := checkAuthorFlags(authors.Options{Audit: row.audit})
 		if row.want == "" && err != nil || row.want != "" && (err == nil || !strings.Contains(err.Error(), row.want)) {
 			t.Errorf("%s: %v, want %q", row.says, err, row.want)
 		}
@@ -29,11 +32,24 @@ func TestAReceiverNeedsItsFilesAndNoReceiverNone(t *testing.T) {
 }
 
 func TestWhatIsReceivedNowhereOpensNoPort(t *testing.T) {
-	by, err := listenForAuthors(settings{audit: audit.ServerOptions{Address: "0"}, admission: admissionSettings{address: "0"}}, nil, logr.Discard())
-	if err != nil || by.audit != nil || by.admission != nil || by.facts == nil || by.facts.Expected() {
-		t.Fatalf("%+v: %v", by, err)
+	o := authors.Options{Audit: audit.ServerOptions{Address: "0"}, RemoteAudit: "0"}
+	o.Admission.Address = "0"
+	o, _ = checkAuthorFlags(o)
+	by, err := authors.Listen(o, prometheus.NewRegistry(), logr.Discard())
+	if err != nil {
+		t.Fatal(err)
 	}
-	if first, _ := by.facts.Received(); !first.IsZero() {
-		t.Errorf("a fact arrived at %s", first)
+	for _, s := range []*authors.Source{by.Own, by.Remote("spoke")} {
+		if s.Admission != nil || s.Audit.Expected() || s.Audited() {
+			t.Errorf("%+v waits for authors", s)
+		}
+	}
+}
+
+func TestTheWaitForAnAuthorIsBounded(t *testing.T) {
+	for wait, valid := range map[time.Duration]bool{-time.Second: false, 0: true, 30 * time.Second: true, 31 * time.Second: false} {
+		if _, err := checkAuthorFlags(authors.Options{Wait: wait}); (err == nil) != valid {
+			t.Errorf("%s: %v", wait, err)
+		}
 	}
 }

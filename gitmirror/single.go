@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,6 +18,12 @@ import (
 
 // namespaceFile has the namespace of the pod. Outside a cluster it does not exist.
 const namespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
+
+// podNamespace returns the namespace of the pod, or the usual one outside a cluster.
+func podNamespace() string {
+	namespace, _ := os.ReadFile(namespaceFile) // workAlone reports an error
+	return cmp.Or(string(namespace), "holdfast-system")
+}
 
 // These outlast a short outage of the API server. A gitmirror that cannot renew its Lease ends.
 const (

@@ -1,12 +1,14 @@
 package admission
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/subtle"
 	"io"
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -38,7 +40,7 @@ const (
 	refused   outcome = "Refused" // the caller lacks the secret path
 )
 
-// Receiver takes the calls of the API server, and names the authors of changes. It is safe for concurrent use. A nil Receiver
+// Receiver takes the calls of one cluster's API server, and names the authors of changes. It is safe for concurrent use. A nil Receiver
 // knows no author.
 type Receiver struct {
 	Bounds Bounds
@@ -48,6 +50,8 @@ type Receiver struct {
 	slots  chan struct{}
 	called chan struct{} // is closed by the first call
 	first  sync.Once
+
+	problem atomic.Pointer[string] // why the API server cannot be told to call
 
 	mu     sync.Mutex
 	ledger *ledger
@@ -61,7 +65,7 @@ func NewReceiver(bounds Bounds) *Receiver {
 
 // ServeHTTP records a request, and then allows it.
 func (r *Receiver) ServeHTTP(w http.ResponseWriter, call *http.Request) {
-	if subtle.ConstantTimeCompare([]byte(call.URL.Path), []byte(r.path)) != 1 {
+	if !r.isAt(call) {
 		r.Calls.WithLabelValues(string(refused)).Inc()
 		http.NotFound(w, call)
 		return
@@ -84,6 +88,20 @@ func (r *Receiver) ServeHTTP(w http.ResponseWriter, call *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(admissionv1.AdmissionReview{TypeMeta: review.TypeMeta, // if it fails, the API server goes on without an answer
 		Response: &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}})
+}
+
+func (r *Receiver) isAt(call *http.Request) bool {
+	return subtle.ConstantTimeCompare([]byte(call.URL.Path), []byte(r.path)) == 1
+}
+
+// State returns whether the API server has called since the start, and why its configuration cannot be written, or "".
+func (r *Receiver) State() (called bool, problem string) {
+	select {
+	case <-r.called:
+		called = true
+	default:
+	}
+	return called, *cmp.Or(r.problem.Load(), new(""))
 }
 
 func (r *Receiver) record(call *admissionv1.AdmissionRequest, now time.Time) outcome {
@@ -178,5 +196,9 @@ func factOf(made request) *fact.Fact {
 
 // Covers reports whether the API server should call for the CommitRequests of a namespace.
 func (r *Receiver) Covers(namespace string) bool {
-	return r != nil && r.Bounds.admitNamespace(namespace)
+	if r == nil {
+		return false
+	}
+	_, problem := r.State()
+	return problem == "" && r.Bounds.admitNamespace(namespace)
 }

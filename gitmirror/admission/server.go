@@ -9,51 +9,65 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
 	registration "k8s.io/api/admissionregistration/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/client-go/util/cert"
-	"k8s.io/client-go/util/retry"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
-
-	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
 
-// ConfigurationName is the ValidatingWebhookConfiguration that a Server fills. The chart creates it empty.
-const ConfigurationName = "holdfast-authors"
-
+// The ValidatingWebhookConfigurations that gitmirror fills. They must exist, so that it needs no right to create one.
 const (
-	recheckEvery = time.Minute // another client may have changed the configuration
-	retryAfter   = 5 * time.Second
+	ConfigurationName       = "holdfast-authors"     // in its own cluster
+	RemoteConfigurationName = "holdfast-hub-authors" // in other clusters, which may have a gitmirror of their own too
 )
 
-// Server serves a Receiver with a certificate that it makes at its start, and tells the API server what to call it for.
-type Server struct {
-	*Receiver
-	Client  client.Client         // without a cache
-	Watched func() []watch.Scope  // all that is mirrored
-	Turned  func(context.Context) // is called when State may have changed
-
-	log     logr.Logger
-	http    *manager.Server
-	to      registration.WebhookClientConfig
-	wake    chan struct{}
-	problem atomic.Pointer[string]
+// ServerOptions say where a Server listens, and how API servers reach it.
+type ServerOptions struct {
+	Address   string
+	URL       string // for gitmirror's own cluster; a host NAME.NAMESPACE.svc is a Service
+	RemoteURL string // for other clusters; "": they do not call
+	Bounds    Bounds
 }
 
-// Listen opens address. The API server reaches it at rawURL; a host NAME.NAMESPACE.svc there is a Service.
-func Listen(address, rawURL string, bounds Bounds, log logr.Logger) (*Server, error) {
-	u, err := url.Parse(rawURL)
-	if err != nil || u.Scheme != "https" || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" {
-		return nil, fmt.Errorf("--admission-url is %q, and must be https://HOST or https://HOST:PORT", rawURL)
+// Server serves the Receivers of all clusters, with a certificate that it makes at its start.
+type Server struct {
+	// Own is the Receiver of gitmirror's cluster.
+	Own *Receiver
+
+	log         logr.Logger
+	http        *manager.Server
+	authority   []byte
+	own, remote *url.URL // remote is nil if other clusters do not call
+
+	mu     sync.Mutex
+	others []*Receiver
+}
+
+// Listen opens the address.
+func Listen(o ServerOptions, log logr.Logger) (_ *Server, err error) {
+	s := &Server{Own: NewReceiver(o.Bounds), log: log}
+	if s.own, err = parseURL("--admission-url", o.URL); err != nil {
+		return nil, err
 	}
-	chain, key, err := cert.GenerateSelfSignedCertKeyWithOptions(cert.SelfSignedCertKeyOptions{Host: u.Hostname(), MaxAge: 10 * 365 * 24 * time.Hour})
+	names := cert.SelfSignedCertKeyOptions{Host: s.own.Hostname(), MaxAge: 10 * 365 * 24 * time.Hour}
+	if o.RemoteURL != "" {
+		if s.remote, err = parseURL("--admission-remote-url", o.RemoteURL); err != nil {
+			return nil, err
+		}
+		if ip := net.ParseIP(s.remote.Hostname()); ip != nil {
+			names.AlternateIPs = []net.IP{ip}
+		} else {
+			names.AlternateDNS = []string{s.remote.Hostname()}
+		}
+	}
+	chain, key, err := cert.GenerateSelfSignedCertKeyWithOptions(names)
 	if err != nil {
 		return nil, fmt.Errorf("make the certificate for admission: %w", err)
 	}
@@ -61,95 +75,68 @@ func Listen(address, rawURL string, bounds Bounds, log logr.Logger) (*Server, er
 	if err != nil {
 		return nil, fmt.Errorf("make the certificate for admission: %w", err)
 	}
-	listener, err := net.Listen("tcp", address)
+	listener, err := net.Listen("tcp", o.Address)
 	if err != nil {
 		return nil, fmt.Errorf("listen for admission calls: %w", err)
 	}
-	s := &Server{Receiver: NewReceiver(bounds), log: log, wake: make(chan struct{}, 1), to: registration.WebhookClientConfig{CABundle: chain}}
-	if parts := strings.Split(u.Hostname(), "."); len(parts) == 3 && parts[2] == "svc" {
-		port, _ := strconv.ParseInt(cmp.Or(u.Port(), "443"), 10, 32) // the API server refuses one that is too large
-		s.to.Service = &registration.ServiceReference{Name: parts[0], Namespace: parts[1], Port: new(int32(port)), Path: &s.path}
-	} else {
-		s.to.URL = new("https://" + u.Host + s.path)
-	}
+	s.authority = chain
 	s.http = &manager.Server{Name: "admission", ShutdownTimeout: new(time.Second),
 		Listener: tls.NewListener(listener, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2", "http/1.1"}}),
-		Server: &http.Server{Handler: s.Receiver, ReadTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10,
+		Server: &http.Server{Handler: s, ReadTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10,
 			ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug)}}
 	return s, nil
 }
 
-// Start serves and keeps the configuration until ctx ends. The configuration then stays, and its calls fail at once.
-func (s *Server) Start(ctx context.Context) error {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	go s.configure(ctx)
-	return s.http.Start(ctx)
+func parseURL(flag, text string) (*url.URL, error) {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "https" || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" {
+		return nil, fmt.Errorf("%s is %q, and must be https://HOST or https://HOST:PORT", flag, text)
+	}
+	return u, nil
 }
 
-// Wake says that Watched may have changed. It does not block, and s may be nil.
-func (s *Server) Wake() {
-	if s == nil {
-		return
+// Start serves until ctx ends. The configurations then stay, and their calls fail at once.
+func (s *Server) Start(ctx context.Context) error { return s.http.Start(ctx) }
+
+// Calls counts the calls of all clusters.
+func (s *Server) Calls() prometheus.Collector { return s.Own.Calls }
+
+// Add returns a Receiver for another cluster, with a secret path of its own. It returns nil if other clusters do not call.
+func (s *Server) Add() *Receiver {
+	if s.remote == nil {
+		return nil
 	}
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	r := NewReceiver(s.Own.Bounds)
+	r.Calls = s.Own.Calls
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.others = append(s.others, r)
+	return r
 }
 
-// State returns whether the API server has called since the start, and why the configuration cannot be written, or "".
-func (s *Server) State() (called bool, problem string) {
-	select {
-	case <-s.called:
-		called = true
-	default:
+// ServeHTTP passes a call to the Receiver whose path it has.
+func (s *Server) ServeHTTP(w http.ResponseWriter, call *http.Request) {
+	to := s.Own // it refuses all other paths
+	s.mu.Lock()
+	if i := slices.IndexFunc(s.others, func(r *Receiver) bool { return r.isAt(call) }); i >= 0 {
+		to = s.others[i]
 	}
-	return called, *cmp.Or(s.problem.Load(), new(""))
+	s.mu.Unlock()
+	to.ServeHTTP(w, call)
 }
 
-func (s *Server) configure(ctx context.Context) {
-	var wanted []registration.ValidatingWebhook
-	due, called := time.NewTimer(0), s.called
-	defer due.Stop()
-	for {
-		recheck := false
-		select {
-		case <-ctx.Done():
-			return
-		case <-called:
-			called = nil
-			s.Turned(ctx)
-		case <-s.wake:
-		case <-due.C:
-			recheck = true
-		}
-		next := webhooks(s.Watched(), s.Bounds, s.to)
-		if !recheck && equality.Semantic.DeepEqual(next, wanted) {
-			continue
-		}
-		problem := ""
-		wanted = next
-		due.Reset(recheckEvery)
-		if err := s.write(ctx, wanted); err != nil && ctx.Err() == nil {
-			problem = strings.ReplaceAll(err.Error(), s.path, "/…")
-			due.Reset(retryAfter)
-		}
-		if _, before := s.State(); before != problem {
-			s.log.Info("the state of the webhook configuration has changed", "name", ConfigurationName, "problem", problem)
-			s.problem.Store(&problem)
-			s.Turned(ctx)
-		}
+// route returns the name of the configuration in the cluster of r, and how its API server calls r.
+func (s *Server) route(r *Receiver) (string, registration.WebhookClientConfig) {
+	to := registration.WebhookClientConfig{CABundle: s.authority}
+	if r != s.Own {
+		to.URL = new("https://" + s.remote.Host + r.path)
+		return RemoteConfigurationName, to
 	}
-}
-
-func (s *Server) write(ctx context.Context, wanted []registration.ValidatingWebhook) error {
-	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		var c registration.ValidatingWebhookConfiguration
-		if err := s.Client.Get(ctx, client.ObjectKey{Name: ConfigurationName}, &c); err != nil || equality.Semantic.DeepEqual(c.Webhooks, wanted) {
-			return err
-		}
-		c.Webhooks = wanted
-		return s.Client.Update(ctx, &c)
-	})
+	if parts := strings.Split(s.own.Hostname(), "."); len(parts) == 3 && parts[2] == "svc" {
+		port, _ := strconv.ParseInt(cmp.Or(s.own.Port(), "443"), 10, 32) // the API server refuses one that is too large
+		to.Service = &registration.ServiceReference{Name: parts[0], Namespace: parts[1], Port: new(int32(port)), Path: &r.path}
+	} else {
+		to.URL = new("https://" + s.own.Host + r.path)
+	}
+	return ConfigurationName, to
 }

@@ -117,11 +117,11 @@ func TestIndexNamesWhoCreatedAnObjectAlsoIfItHasChangedSince(t *testing.T) {
 
 func TestAnEventIsAwaitedUntilTheAPIServerSendsItAgain(t *testing.T) {
 	for after, want := range map[time.Duration]time.Duration{0: 10, 9: 10, 11: 25, 40: 47, 60: 81} {
-		if got := Awaited(noon, noon.Add(after*time.Second)).Sub(noon) - Grace; got.Truncate(time.Second) != want*time.Second {
+		if got := Awaited(noon, noon.Add(after*time.Second), Grace).Sub(noon) - Grace; got.Truncate(time.Second) != want*time.Second {
 			t.Errorf("an event from %ds before the start is awaited until %s after it was made, want %ds", after, got, want)
 		}
 	}
-	if start := noon.Add(2 * time.Minute); !Awaited(noon, start).Equal(start) {
+	if start := noon.Add(2 * time.Minute); !Awaited(noon, start, Grace).Equal(start) {
 		t.Error("an event is awaited that the API server has dropped")
 	}
 }

@@ -7,19 +7,19 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 )
 
-// Grace is how long a change waits for its fact. If no facts are expected, changes do not wait.
+// Grace is how long a change waits for its fact by default. If no facts are expected, changes do not wait.
 const Grace = 3 * time.Second
 
-// Longest is how long to wait after a start for the event of any request that the API server still sends again.
-const Longest = 34*time.Second + Grace
+// Longest is how long after a start the API server still sends the event of any earlier request again.
+const Longest = 34 * time.Second
 
 // Awaited returns until when to wait for the event of a request that was made before gitmirror started. The API server sends such an event
 // again 10, 25, 47.5 and 81 seconds after the request, with its default backoff. Then it drops the event.
-func Awaited(made, start time.Time) time.Time {
+func Awaited(made, start time.Time, grace time.Duration) time.Time {
 	try := made
 	for wait := 10 * time.Second; wait < 35*time.Second; wait += wait / 2 {
 		if try = try.Add(wait); try.After(start) {
-			return try.Add(Grace)
+			return try.Add(grace)
 		}
 	}
 	return start
@@ -39,6 +39,7 @@ type Facts interface {
 // Joiner lets each change wait for its fact, and then passes it on with or without one.
 type Joiner[P any] struct {
 	facts    Facts
+	grace    time.Duration
 	in       chan observed[P]
 	out      chan Attributed[P]
 	finished chan struct{}
@@ -51,9 +52,9 @@ type observed[P any] struct {
 }
 
 // NewJoiner returns a Joiner that uses the facts of one cluster. It accepts changes while Start runs.
-func NewJoiner[P any](facts Facts) *Joiner[P] {
+func NewJoiner[P any](facts Facts, grace time.Duration) *Joiner[P] {
 	return &Joiner[P]{
-		facts: facts, in: make(chan observed[P]), out: make(chan Attributed[P]), finished: make(chan struct{}),
+		facts: facts, grace: grace, in: make(chan observed[P]), out: make(chan Attributed[P]), finished: make(chan struct{}),
 	}
 }
 
@@ -83,7 +84,7 @@ func (j *Joiner[P]) take(ctx context.Context, o observed[P]) error {
 func (j *Joiner[P]) Out() <-chan Attributed[P] { return j.out }
 
 // Finish says that no more changes will come. Start then returns after all waiting changes have gone on, which takes at
-// most Grace if Out is read. Call it once.
+// most the grace if Out is read. Call it once.
 func (j *Joiner[P]) Finish() { close(j.finished) }
 
 // Start runs until ctx is done, or until all changes have gone on after Finish. It returns nil in both cases. Changes
@@ -145,7 +146,7 @@ func (j *Joiner[P]) observe(line *waitingLine[P], o observed[P]) []Attributed[P]
 		return line.observe(now, o.key, o.payload, &f, 0)
 	}
 	if j.facts.Expected() {
-		return line.observe(now, o.key, o.payload, nil, Grace)
+		return line.observe(now, o.key, o.payload, nil, j.grace)
 	}
 	return line.observe(now, o.key, o.payload, nil, 0)
 }

@@ -52,7 +52,7 @@ func (b *book) hear(k fact.Key, who string) {
 func runs(t *testing.T, b func() *book, test func(t *testing.T, b *book, j *Joiner[string])) {
 	synctest.Test(t, func(t *testing.T) {
 		book := b()
-		j := NewJoiner[string](book)
+		j := NewJoiner[string](book, Grace)
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() { _ = j.Start(ctx) })
@@ -187,7 +187,7 @@ func TestJoinerThatIsFinishedLetsWhatItHasGoOnAndEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBook()
 		b.hear(version("other", 1), "bob")
-		j := NewJoiner[string](b)
+		j := NewJoiner[string](b, Grace)
 		ended := make(chan error, 1)
 		go func() { ended <- j.Start(t.Context()) }()
 		began := time.Now()

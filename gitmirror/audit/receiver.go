@@ -38,7 +38,7 @@ type Receiver struct {
 	Index *Index
 
 	// TokenFile is a file with the bearer token that requests must have. It is read for each request, so it can be
-	// replaced. If it is empty, the client certificate is enough.
+	// replaced. If it is empty, the server or the Routes have checked the caller.
 	TokenFile string
 
 	// Metrics counts batches and events. Required.
@@ -101,11 +101,15 @@ func (r *Receiver) authorize(req *http.Request) error {
 	if err != nil {
 		return err
 	}
-	got, ok := strings.CutPrefix(req.Header.Get("Authorization"), "Bearer ")
-	if !ok || subtle.ConstantTimeCompare([]byte(got), want) != 1 {
+	if !bears(req, want) {
 		return errors.New("the request does not carry the bearer token of the audit receiver")
 	}
 	return nil
+}
+
+func bears(req *http.Request, token []byte) bool {
+	got, ok := strings.CutPrefix(req.Header.Get("Authorization"), "Bearer ")
+	return ok && subtle.ConstantTimeCompare([]byte(got), token) == 1
 }
 
 // readToken returns the token in a file, without surrounding space. An empty token is an error, because it would admit

@@ -26,6 +26,9 @@ type ServerOptions struct {
 	// purpose only. The files are read for each connection. While they cannot be read, the last valid ones are used.
 	CertFile, KeyFile, ClientCAFile string
 
+	// Tokens reports whether Handler checks a token of each caller. The server then asks for no certificate, and reads no ClientCAFile.
+	Tokens bool
+
 	// Handler answers the requests. Required.
 	Handler http.Handler
 
@@ -111,6 +114,10 @@ func loadTLS(o ServerOptions) (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load the audit server's certificate: %w", err)
 	}
+	config := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}, Certificates: []tls.Certificate{pair}}
+	if o.Tokens {
+		return config, nil
+	}
 	pem, err := os.ReadFile(o.ClientCAFile)
 	if err != nil {
 		return nil, fmt.Errorf("load the audit server's client authorities: %w", err)
@@ -119,11 +126,6 @@ func loadTLS(o ServerOptions) (*tls.Config, error) {
 	if !authorities.AppendCertsFromPEM(pem) {
 		return nil, errors.New("load the audit server's client authorities: " + o.ClientCAFile + " holds no PEM certificate")
 	}
-	return &tls.Config{
-		MinVersion:   tls.VersionTLS13,
-		NextProtos:   []string{"h2", "http/1.1"},
-		Certificates: []tls.Certificate{pair},
-		ClientAuth:   tls.RequireAndVerifyClientCert,
-		ClientCAs:    authorities,
-	}, nil
+	config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, authorities
+	return config, nil
 }

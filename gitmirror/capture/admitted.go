@@ -40,7 +40,7 @@ func Admitted(c Candidate, f *fact.Fact, applierAccount string) *fact.Fact {
 func (e Editors) mayBeApplier(f *fact.Fact) string {
 	switch account := AccountOf(f.Username); {
 	case f.Admitted && fromApplier(f):
-		return f.Username + " deleted it, and has also written as an applier"
+		return f.Username + " deleted it, and may be an applier's user: it has written as one, or an apply was running"
 	case f.Admitted && account != "" && (e.Listed == nil || !slices.Contains(e.Listed.ServiceAccounts, account)):
 		return "the service account " + account + " deleted it, and may be an applier's; name it without a pattern in spec.editors.serviceAccounts if it is not"
 	}

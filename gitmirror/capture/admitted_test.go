@@ -34,3 +34,33 @@ func TestByAdmissionADocumentGoesOnlyIfNoApplierCanHaveDeletedTheObject(t *testi
 		}
 	}
 }
+
+func TestAnApplierOfAnotherClusterNeedsNoServiceAccount(t *testing.T) {
+	deleted, _ := Consider(Seen{Resource: "deployments", Old: parsed(t, web)})
+	listed, applying := &Spoke{Users: []string{"hub"}}, &Spoke{Applying: true}
+	for _, row := range []struct {
+		says  string
+		spoke *Spoke
+		by    fact.Fact
+		want  string
+	}{
+		{"a user deletes", listed, fact.Fact{Username: "alice", Admitted: true}, "goes"},
+		{"a listed user prunes", listed, fact.Fact{Username: "hub", Admitted: true}, "applier"},
+		{"an unlisted one may replace during an apply", applying, fact.Fact{Username: "hub", Admitted: true}, "kept"},
+		{"an unlisted one has applied before", &Spoke{}, fact.Fact{Username: "hub", UserAgent: "kustomize-controller", Admitted: true}, "kept"},
+		{"audit has the user agent of a prune", &Spoke{}, fact.Fact{Username: "hub", UserAgent: "kustomize-controller/v1"}, "applier"},
+		{"in gitmirror's own cluster, a person stays a person", nil, fact.Fact{Username: "hub", UserAgent: "kustomize-controller/v1"}, "goes"},
+	} {
+		f := &row.by
+		if f.Admitted {
+			f = row.spoke.Doubt(deleted, f)
+		}
+		edit, skip := Decide(deleted, row.spoke.Mark(f, true))
+		if skip == "" {
+			edit, skip = Editors{}.Admit(edit, deleted, f)
+		}
+		if got := map[bool]string{true: "goes", false: "kept"}[edit.Intent.Kept == ""]; skip == "" && got != row.want || skip != "" && row.want != "applier" {
+			t.Errorf("%s: skip %q, kept %q", row.says, skip, edit.Intent.Kept)
+		}
+	}
+}

@@ -81,6 +81,9 @@ func (c Candidate) Manager() string {
 	return c.writers[0]
 }
 
+// Gone reports whether the change is a deletion.
+func (c Candidate) Gone() bool { return c.intent.Gone }
+
 // Applied reports whether the field managers show only appliers as writers.
 func (c Candidate) Applied() bool { return c.writers.onlyAppliers() }
 

@@ -57,7 +57,7 @@ func Deletion(in writeback.Intent, f *fact.Fact) (Edit, Skip) {
 	case f == nil:
 		in.Kept = "no audit event or admission call says who deleted it"
 		return Edit{Intent: in}, ""
-	case strings.HasPrefix(f.Username, "system:serviceaccount:") && fromApplier(f), f.UserAgent == v1alpha1.GitOpsFieldManager && !f.Admitted: // a person can run that one
+	case mayApply(f) && fromApplier(f), f.UserAgent == v1alpha1.GitOpsFieldManager && !f.Admitted: // a person can run that one
 		return Edit{}, WrittenByApplier
 	case slices.ContainsFunc(controlPlane, func(prefix string) bool { return strings.HasPrefix(f.Username, prefix) }):
 		in.Kept = f.Username + " deleted it, and no user"
@@ -71,10 +71,15 @@ var controlPlane = []string{"system:serviceaccount:kube-system:", "system:kube-"
 // byApplier reports whether only appliers made the change. A person who uses the field manager of an applier stays a person.
 // The user agent belongs to the last request, so it proves nothing about a replayed change.
 func (c Candidate) byApplier(f *fact.Fact) bool {
-	if f != nil && !strings.HasPrefix(f.Username, "system:serviceaccount:") {
+	if f != nil && !mayApply(f) {
 		return false
 	}
 	return c.writers.onlyAppliers() || !c.replayed && f != nil && fromApplier(f)
+}
+
+// mayApply reports whether an applier can have the user of a request.
+func mayApply(f *fact.Fact) bool {
+	return f.Afar || strings.HasPrefix(f.Username, "system:serviceaccount:")
 }
 
 // mixed reports whether other requests than that of f have a part in the change. This is certain of a replayed change if

@@ -193,7 +193,7 @@ func TestTargetWithoutATriggerHasNoConditionForOne(t *testing.T) {
 }
 
 func TestKubeProviderWithoutAuditIsReadyAndSaysWhatIsMissing(t *testing.T) {
-	got := KubeProvider(&v1alpha1.KubeProvider{}, false, noon)
+	got := KubeProvider(ClusterSeen{Provider: &v1alpha1.KubeProvider{}, Now: noon})
 	if !status.IsTrue(got.Conditions, v1alpha1.ConditionReady) {
 		t.Error("not Ready")
 	}
@@ -201,31 +201,12 @@ func TestKubeProviderWithoutAuditIsReadyAndSaysWhatIsMissing(t *testing.T) {
 	if audit.Status != metav1.ConditionFalse || !strings.Contains(audit.Message, "--audit-webhook-config-file") {
 		t.Errorf("AuditFactsReceived is %s: %q", audit.Status, audit.Message)
 	}
-	if got = KubeProvider(&v1alpha1.KubeProvider{}, true, noon); !status.IsTrue(got.Conditions, v1alpha1.ConditionAuditFactsReceived) {
+	if got = KubeProvider(ClusterSeen{Provider: &v1alpha1.KubeProvider{}, Audited: true, Now: noon}); !status.IsTrue(got.Conditions, v1alpha1.ConditionAuditFactsReceived) {
 		t.Error("AuditFactsReceived is not True with facts")
 	}
-	got = KubeProvider(&v1alpha1.KubeProvider{Status: got}, false, noon)
+	got = KubeProvider(ClusterSeen{Provider: &v1alpha1.KubeProvider{Status: got}, Now: noon})
 	if audit = status.Get(got.Conditions, v1alpha1.ConditionAuditFactsReceived); audit.Status != metav1.ConditionTrue || !strings.Contains(audit.Message, "none has since") {
 		t.Errorf("after a restart AuditFactsReceived is %s: %q", audit.Status, audit.Message)
-	}
-}
-
-func TestFactsAreExpectedOnceAnyClusterHasSentOne(t *testing.T) {
-	sent := v1alpha1.KubeProviderStatus{Conditions: conds(v1alpha1.ConditionAuditFactsReceived, metav1.ConditionTrue, v1alpha1.ReasonSucceeded, "")}
-	silent := v1alpha1.KubeProviderStatus{Conditions: conds(v1alpha1.ConditionAuditFactsReceived, metav1.ConditionFalse, v1alpha1.ReasonNoAuditEvents, "")}
-	for _, row := range []struct {
-		says string
-		all  []v1alpha1.KubeProvider
-		next v1alpha1.KubeProviderStatus
-		want bool
-	}{
-		{"no cluster has", []v1alpha1.KubeProvider{{Status: silent}}, silent, false},
-		{"this one has now", []v1alpha1.KubeProvider{{Status: silent}}, sent, true},
-		{"another one has", []v1alpha1.KubeProvider{{Status: silent}, {Status: sent}}, silent, true},
-	} {
-		if got := ExpectFacts(row.all, row.next); got != row.want {
-			t.Errorf("%s: %t, want %t", row.says, got, row.want)
-		}
 	}
 }
 

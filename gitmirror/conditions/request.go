@@ -13,21 +13,23 @@ import (
 
 // RequestSeen is the input of Request.
 type RequestSeen struct {
-	Now      time.Time
-	Start    time.Time // of gitmirror
-	Request  *v1alpha1.CommitRequest
-	Labels   map[string]string   // of the request's namespace
-	Target   *v1alpha1.GitTarget // nil: it does not exist
-	Trigger  v1alpha1.Trigger    // of the GitTarget; nil: there is none
-	Author   string              // who created the request; "": no audit event says it
-	As       string              // who created it in the name of Author; "": the author
-	Awaited  bool                // the audit event may still arrive
-	Audited  bool                // audit events or admission calls arrive from the cluster
-	Mirrored bool                // the GitTarget is mirrored
-	Phase    v1alpha1.Reason     // how far the branch worker has come; "": it does not know the request
-	Result   v1alpha1.Reason     // how it ended there; "": it has not
-	Commit   string
-	Text     string // why it ended so
+	Now          time.Time
+	Start        time.Time // of gitmirror
+	Request      *v1alpha1.CommitRequest
+	Labels       map[string]string      // of the request's namespace
+	Target       *v1alpha1.GitTarget    // nil: it does not exist
+	KubeProvider *v1alpha1.KubeProvider // of the GitTarget; nil: it does not exist
+	Through      *v1alpha1.KubeProvider // whose watch has brought the request; nil in gitmirror's own cluster
+	Trigger      v1alpha1.Trigger       // of the GitTarget; nil: there is none
+	Author       string                 // who created the request; "": no audit event says it
+	As           string                 // who created it in the name of Author; "": the author
+	Awaited      bool                   // the audit event may still arrive
+	Audited      bool                   // audit events or admission calls arrive from the cluster
+	Mirrored     bool                   // the GitTarget is mirrored
+	Phase        v1alpha1.Reason        // how far the branch worker has come; "": it does not know the request
+	Result       v1alpha1.Reason        // how it ended there; "": it has not
+	Commit       string
+	Text         string // why it ended so
 }
 
 // Finished reports whether a CommitRequest has its result.
@@ -46,24 +48,25 @@ func AwaitsApply(r *v1alpha1.CommitRequest) bool {
 	return r.Spec.CatchUp != "" && r.Status.Commit != "" && (applied == nil || applied.Status == metav1.ConditionUnknown)
 }
 
-// Request returns the whole status of a CommitRequest. If the request is not finished, wait is when to look again.
+// Request returns the whole status of a CommitRequest that the path Owns. The first status is the claim, with the author, or a result.
+// If the request is not finished, wait is when to look again.
 func Request(s RequestSeen) (st v1alpha1.CommitRequestStatus, wait time.Duration) {
 	st = *s.Request.Status.DeepCopy()
-	st.ObservedGeneration = s.Request.Generation
 	if Finished(st) {
 		st.Conditions = s.applied(st)
 		return st, 0
 	}
 	l := on(st.Conditions, s.Request.Generation, s.Now)
 	found, passes := s.judge()
+	if found.Reason == v1alpha1.ReasonProgressing { // an edit may be committed without the request meanwhile
+		return st, 100 * time.Millisecond
+	}
+	st.ObservedGeneration = s.Request.Generation
 	if passes {
 		l.set(v1alpha1.ConditionPushed, Fault{Reason: found.Reason, Message: found.Message, Unknown: true}, "")
 		st.Conditions = l.ready(found, "")
-		if s.Target != nil && s.admitted() && !s.Awaited && !Claimed(st) {
-			st.Author, st.Impersonator, st.GitTargetUID = s.Author, s.As, string(s.Target.UID)
-		}
-		if found.Reason == v1alpha1.ReasonProgressing { // an edit may be committed without the request meanwhile
-			return st, 100 * time.Millisecond
+		if !Claimed(st) {
+			st.Author, st.Impersonator, st.GitTargetUID, st.KubeProvider = s.Author, s.As, string(s.Target.UID), s.path()
 		}
 		return st, time.Second
 	}
@@ -122,20 +125,21 @@ func (s RequestSeen) judge() (f Fault, passes bool) {
 	patient := s.Now.Before(s.Request.CreationTimestamp.Add(s.Request.Spec.Window.AttachTimeout.Duration))
 	switch {
 	case s.Target == nil && patient:
-		return going(v1alpha1.ReasonProgressing, fmt.Sprintf("GitTarget %q does not exist", ref.Name))
+		return going(v1alpha1.ReasonProgressing, "")
 	case s.Target == nil:
 		return Fault{Reason: v1alpha1.ReasonGitTargetNotFound, Message: fmt.Sprintf("spec.gitTargetRef names GitTarget %q, which does not exist", ref.Name)}, false
-	case (!Claimed(s.Request.Status) || s.replaced()) && !s.admitted():
-		return Fault{Reason: v1alpha1.ReasonNotAllowed, Message: fmt.Sprintf(
-			"GitTarget %s does not admit requests of the namespace %s; its spec.allowedCommitRequests would have to", s.Target.Name, s.Request.Namespace)}, false
+	case (!Claimed(s.Request.Status) || s.replaced()) && s.barred() != "":
+		return Fault{Reason: v1alpha1.ReasonNotAllowed, Message: s.barred()}, false
 	case !Claimed(s.Request.Status) && s.Awaited:
-		return going(v1alpha1.ReasonProgressing, "waiting for the audit event that names the author")
+		return going(v1alpha1.ReasonProgressing, "")
 	case !Claimed(s.Request.Status) && s.Author == "" && s.Audited:
 		return Fault{Reason: v1alpha1.ReasonAuthorUnresolved, Message: "no audit event or admission call names the user who created this request, so no edit is committed; create it again"}, false
 	case !Claimed(s.Request.Status):
 		return going(v1alpha1.ReasonSaving, "the author is known")
 	case !s.Mirrored && !patient && s.Now.Sub(s.Start) > startup:
 		return Fault{Reason: v1alpha1.ReasonFinalizeFailed, Message: fmt.Sprintf("GitTarget %s is not mirrored; its status says why", s.Target.Name)}, false
+	case !s.Mirrored:
+		return going(v1alpha1.ReasonWaitingForWorker, fmt.Sprintf("GitTarget %s is not mirrored yet", s.Target.Name))
 	case s.Result == v1alpha1.ReasonCommitted:
 		message := "the branch " + s.Target.Spec.Branch + " has the commit"
 		if s.Text != "" {
@@ -170,13 +174,24 @@ func (s RequestSeen) replaced() bool {
 	return uid != "" && uid != string(s.Target.UID)
 }
 
-// admitted reports whether the GitTarget takes the request.
-func (s RequestSeen) admitted() bool {
-	grants := s.Target.Spec.AllowedCommitRequests
-	if grants == nil {
-		return s.Request.Namespace == s.Target.Namespace
+// barred returns why the GitTarget does not take the request, or "".
+func (s RequestSeen) barred() string {
+	target, namespace, grants := s.Target, s.Request.Namespace, s.Target.Spec.AllowedCommitRequests
+	denies := fmt.Sprintf("GitTarget %s does not admit requests of the namespace %s; its spec.allowedCommitRequests", target.Name, namespace)
+	switch {
+	case s.Through == nil && s.KubeProvider.Remote():
+		return fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s; create the request there. That needs spec.commitRequests of the KubeProvider",
+			target.Name, s.KubeProvider.Name)
+	case s.Through == nil && (grants == nil && namespace == target.Namespace || grants != nil && binding.Selects(*grants, namespace, s.Labels)):
+		return ""
+	case s.Through == nil:
+		return denies + " would have to"
+	case grants == nil || !binding.Lists(grants.SourceNamespaces, namespace):
+		return denies + ".sourceNamespaces would have to"
+	case !binding.Lends(s.Through, v1alpha1.NamespacedReference{Namespace: target.Namespace, Name: target.Name}, namespace):
+		return fmt.Sprintf("KubeProvider %s does not lend the namespace %s to GitTarget %s; its spec.allowedGitTargets would have to", s.Through.Name, namespace, target.Name)
 	}
-	return binding.Selects(*grants, s.Request.Namespace, s.Labels)
+	return ""
 }
 
 // applied returns the conditions of a finished request with Applied, if the request wants that.

@@ -62,18 +62,16 @@ func TestACommitRequestSaysHowFarItIs(t *testing.T) {
 		reason v1alpha1.Reason
 		names  string // the message must hold it
 	}{
-		{"its GitTarget may come soon", requested(func(s *RequestSeen) { s.Target = nil }), "Unknown", v1alpha1.ReasonProgressing, "fleet"},
 		{"its GitTarget does not come", requested(later, func(s *RequestSeen) { s.Target = nil }), "False", v1alpha1.ReasonGitTargetNotFound, "spec.gitTargetRef"},
 		{"another namespace needs a grant", requested(func(s *RequestSeen) { s.Request.Namespace = "team-b" }), "False", v1alpha1.ReasonNotAllowed, "spec.allowedCommitRequests"},
 		{"another namespace has a grant", requested(grant("a")), "Unknown", v1alpha1.ReasonSaving, ""},
 		{"the grant is for others", requested(grant("c")), "False", v1alpha1.ReasonNotAllowed, "team-b"},
-		{"the audit event may still come", requested(func(s *RequestSeen) { s.Author, s.Awaited = "", true }), "Unknown", v1alpha1.ReasonProgressing, "audit event"},
 		{"the audit event does not come", requested(func(s *RequestSeen) { s.Author = "" }), "True", v1alpha1.ReasonAuthorUnresolved, "create it again"},
 		{"the cluster sends no audit events", requested(func(s *RequestSeen) { s.Author, s.Audited = "", false }), "Unknown", v1alpha1.ReasonSaving, ""},
 		{"its GitTarget is not mirrored", requested(claimed, later, func(s *RequestSeen) { s.Mirrored = false }), "False", v1alpha1.ReasonFinalizeFailed, "its status says why"},
 		{"its GitTarget was replaced by one without the grant", requested(claimed, grant("c"), func(s *RequestSeen) { s.Target.UID = "t2" }), "False", v1alpha1.ReasonNotAllowed, "team-b"},
 		{"a grant that ends later does not stop it", requested(claimed, grant("c")), "Unknown", v1alpha1.ReasonSaving, ""},
-		{"its GitTarget is not mirrored yet after a start", requested(claimed, later, func(s *RequestSeen) { s.Mirrored, s.Start = false, noon }), "Unknown", v1alpha1.ReasonSaving, ""},
+		{"its GitTarget is not mirrored yet after a start", requested(claimed, later, func(s *RequestSeen) { s.Mirrored, s.Start = false, noon }), "Unknown", v1alpha1.ReasonWaitingForWorker, "fleet"},
 		{"it collects", requested(claimed, func(s *RequestSeen) { s.Phase = v1alpha1.ReasonCollectingWindow }), "Unknown", v1alpha1.ReasonCollectingWindow, "collecting"},
 		{"the push does not succeed", requested(claimed, func(s *RequestSeen) {
 			s.Phase = v1alpha1.ReasonWaitingForPush

@@ -27,9 +27,11 @@ type TargetSeen struct {
 	Target       *v1alpha1.GitTarget
 	Provider     *v1alpha1.GitProvider
 	KubeProvider *v1alpha1.KubeProvider
-	Labels       map[string]string // of the target's namespace
-	Trigger      v1alpha1.Trigger  // that spec.applyTriggerRef names
-	Rules        int               // WatchRules that name the target and are not refused
+	ApplierIn    *v1alpha1.KubeProvider // of the trigger
+	Unreachable  error                  // why the cluster does not answer
+	Labels       map[string]string      // of the target's namespace
+	Trigger      v1alpha1.Trigger       // that spec.applyTriggerRef names
+	Rules        int                    // WatchRules that name the target and are not refused
 	Streams      []Stream
 	Pending      int    // how many edits wait for a commit or a push
 	PushErr      string // why the repository does not take commits; "" while it does
@@ -69,7 +71,7 @@ func Validate(s TargetSeen) Fault {
 // Target returns the whole status of a GitTarget.
 func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 	l := on(s.Target.Status.Conditions, s.Target.Generation, s.Now)
-	validated := first(Validate(s), pathFault(s), providerFault(s))
+	validated := first(Validate(s), clusterFault(s), pathFault(s), providerFault(s))
 	l.set(v1alpha1.ConditionValidated, validated, "the branch and the folder can be written")
 	streams := streamFault(s)
 	l.set(v1alpha1.ConditionStreamsRunning, streams, "every resource is watched")
@@ -138,6 +140,13 @@ func unless(not bool, f Fault) Fault {
 	return f
 }
 
+func clusterFault(s TargetSeen) Fault {
+	if s.Unreachable == nil {
+		return Fault{}
+	}
+	return Unreachable(s.KubeProvider.Name, s.Unreachable)
+}
+
 func pathFault(s TargetSeen) Fault {
 	if s.PathErr == "" {
 		return Fault{}
@@ -159,6 +168,9 @@ func providerFault(s TargetSeen) Fault {
 }
 
 func streamFault(s TargetSeen) Fault {
+	if s.Unreachable != nil {
+		return clusterFault(s)
+	}
 	if s.Rules == 0 {
 		return Fault{Reason: v1alpha1.ReasonNoWatchRule, Message: fmt.Sprintf(
 			"no valid WatchRule in this namespace names GitTarget %q; create one, or see the status of the one that does", s.Target.Name)}
@@ -248,12 +260,12 @@ func editsCondition(l *list, s TargetSeen) Fault {
 
 // Binds returns whether the target makes the trigger act, as far as the trigger's status tells what its applier
 // applies. provider is nil if it does not exist.
-func Binds(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider) binding.Verdict {
+func Binds(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider, clusters binding.Providers) binding.Verdict {
 	var source *binding.Source
 	if src := trigger.Reported().Source; src != nil {
-		source = &binding.Source{URL: src.URL, Branch: src.Branch, Path: src.Path}
+		source = &binding.Source{URL: src.URL, Branch: src.Branch, Path: src.Path, Destination: src.Destination}
 	}
-	return binding.Judge(trigger, source, []binding.Candidate{{Target: *target, Provider: provider}})
+	return binding.Judge(trigger, source, []binding.Candidate{{Target: *target, Provider: provider, Providers: clusters}})
 }
 
 func triggerFault(s TargetSeen) Fault {
@@ -267,12 +279,15 @@ func triggerFault(s TargetSeen) Fault {
 	if ready == nil || v1alpha1.Reason(ready.Reason) == v1alpha1.ReasonNotReferenced {
 		f := Fault{Reason: v1alpha1.ReasonNotReferenced, Passing: true, Unknown: true,
 			Message: fmt.Sprintf("%s %q has not noticed this GitTarget yet; for that, a holder must run beside its controller", ref.Kind, ref.Name)}
+		if s.ApplierIn.Remote() {
+			f.Message = fmt.Sprintf("%s %q has not noticed this GitTarget yet; for that, a holder must run for KubeProvider %s (clusters.holders of the chart)", ref.Kind, ref.Name, s.ApplierIn.Name)
+		}
 		if missing != nil {
 			f.Message += ": " + missing.Message
 		}
 		return f
 	}
-	if bound := Binds(s.Trigger, s.Target, s.Provider); bound.Reason == v1alpha1.ReasonSourceMismatch {
+	if bound := Binds(s.Trigger, s.Target, s.Provider, binding.Providers{Mirrored: s.KubeProvider, Applier: s.ApplierIn}); bound.Reason == v1alpha1.ReasonSourceMismatch {
 		return Fault{Reason: bound.Reason, Message: fmt.Sprintf("%s %q: %s", ref.Kind, ref.Name, bound.Message)}
 	}
 	if missing != nil {

@@ -20,6 +20,7 @@ const specLasts = 10 * time.Second
 // read the same spec again.
 type recentSpecs struct {
 	client.Reader
+	cluster string          // that Reader reads
 	known   *cache.Expiring // nil: nothing is kept
 	trigger v1alpha1.TriggerStatus
 }
@@ -35,7 +36,7 @@ func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.
 	case *kustomizev1.Kustomization:
 		return recent(r.known, op.ApplierUID+op.SpecDigest, &obj.Spec, read)
 	case *sourcev1.GitRepository:
-		return recent(r.known, key.String(), &obj.Spec, read)
+		return recent(r.known, r.cluster+"/"+key.String(), &obj.Spec, read)
 	}
 	return read()
 }

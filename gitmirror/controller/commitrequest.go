@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -13,12 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/admission"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Saver commits the edits of users on request; a mirror.Mirror does.
@@ -28,70 +26,100 @@ type Saver interface {
 	ForgetSave(target types.NamespacedName, id string)
 }
 
-// Facts says who created a CommitRequest; an audit.Index does.
-type Facts interface {
-	Lookup(key fact.Key) (fact.Fact, bool)
-	Expected() bool
-}
-
-// CommitRequestReconciler has the edits of a user committed, and deletes the request some time after that.
+// CommitRequestReconciler has the edits of a user committed, and deletes the request some time after that. It serves the requests of
+// gitmirror's cluster, and those that SourceRequests brings from others.
 type CommitRequestReconciler struct {
 	client.Client
-	Mirror Saver
-	Facts  Facts
-	// Admission names authors that Facts does not. It may be nil.
-	Admission *admission.Receiver
-	Clock     clock.PassiveClock
-	Start     time.Time     // of this process
-	Keep      time.Duration // how long a finished request stays
+	Mirror   Saver
+	Clusters Clusters
+	Clock    clock.PassiveClock
+	Start    time.Time     // of this process
+	Keep     time.Duration // how long a finished request stays
 
 	mu    sync.Mutex
-	taken map[types.NamespacedName]branch.Save // those that the mirror knows
+	taken map[requestKey]branch.Save // those that the mirror knows
 }
 
-// +kubebuilder:rbac:groups=holdfast.dev,resources=commitrequests,verbs=get;list;watch;delete
+// requestKey names a CommitRequest, and the KubeProvider that has brought it. That is empty in gitmirror's own cluster.
+type requestKey struct {
+	provider string
+	types.NamespacedName
+}
+
+// requestPath is how a request is read and written, and who knows its author.
+type requestPath struct {
+	client   client.Client
+	authors  *authors.Source
+	provider *v1alpha1.KubeProvider // nil in gitmirror's own cluster
+}
+
+// +kubebuilder:rbac:groups=holdfast.dev,resources=commitrequests,verbs=get;list;watch;patch;delete
 // +kubebuilder:rbac:groups=holdfast.dev,resources=commitrequests/status,verbs=get;patch
 
-// Reconcile takes a request to its next state.
+// Reconcile takes a request in gitmirror's own cluster to its next state.
 func (r *CommitRequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	var c v1alpha1.CommitRequest
-	if err := r.Get(ctx, req.NamespacedName, &c); err != nil {
-		if client.IgnoreNotFound(err) == nil {
-			r.forget(req.NamespacedName)
+	own, _ := r.Clusters.Of(nil)
+	return r.serve(ctx, requestKey{NamespacedName: req.NamespacedName}, requestPath{client: r.Client, authors: own.Authors})
+}
+
+// serve takes a request to its next state. Each write fails if the request has changed since it was read.
+func (r *CommitRequestReconciler) serve(ctx context.Context, key requestKey, by requestPath) (ctrl.Result, error) {
+	c, err := get(ctx, by.client, key.Namespace, key.Name, &v1alpha1.CommitRequest{})
+	if c == nil {
+		if err == nil {
+			r.forget(key)
 		}
-		return ctrl.Result{}, client.IgnoreNotFound(err)
+		return ctrl.Result{}, err
 	}
-	seen, err := r.observe(ctx, &c)
+	seen, err := r.observe(ctx, c, by)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	if !seen.Owns() {
+		r.forget(key)
+		return ctrl.Result{RequeueAfter: recheck}, nil // its GitTarget or the provider of that may change
+	}
 	if conditions.Claimed(c.Status) && seen.Target != nil {
-		r.save(&c, &seen)
+		r.save(key, &seen)
 	}
 	next, wait := conditions.Request(seen)
-	if res, err := again(writeStatus(ctx, r.Client, "CommitRequest", &c, c.Status, next)); err != nil || !res.IsZero() {
+	var retention conditions.Retention
+	if conditions.Finished(c.Status) {
+		retention = seen.Retain(r.Keep)
+		next.RetentionSet = next.RetentionSet || retention.Record
+	}
+	switch {
+	case retention.Stamp != "":
+		stamped := c.DeepCopy()
+		metav1.SetMetaDataAnnotation(&stamped.ObjectMeta, v1alpha1.DeleteAfterAnnotation, retention.Stamp)
+		patch := client.MergeFromWithOptions(c, client.MergeFromWithOptimisticLock{})
+		return again(by.client.Patch(ctx, stamped, patch, client.FieldOwner(v1alpha1.MirrorFieldManager)))
+	case retention.Delete:
+		return again(by.client.Delete(ctx, c, client.Preconditions{UID: &c.UID, ResourceVersion: &c.ResourceVersion}))
+	}
+	if res, err := again(writeStatus(ctx, by.client, "CommitRequest", c, c.Status, next)); err != nil || !res.IsZero() {
 		return res, err
 	}
-	if !conditions.Finished(next) {
-		return ctrl.Result{RequeueAfter: wait}, nil
+	if conditions.Finished(next) {
+		r.forget(key)
+		wait = cmp.Or(retention.Wait, recheck)
 	}
-	r.forget(req.NamespacedName)
-	if c.Status = next; conditions.AwaitsApply(&c) {
-		return ctrl.Result{RequeueAfter: recheck}, nil
-	}
-	ended := status.Get(next.Conditions, v1alpha1.ConditionReady).LastTransitionTime
-	if left := ended.Add(r.Keep).Sub(r.Clock.Now()); left > 0 {
-		return ctrl.Result{RequeueAfter: left}, nil
-	}
-	return again(r.Delete(ctx, &c, client.Preconditions{UID: &c.UID, ResourceVersion: &c.ResourceVersion}))
+	return ctrl.Result{RequeueAfter: wait}, nil
+}
+
+// targetOf names the GitTarget of a request.
+func targetOf(c *v1alpha1.CommitRequest) types.NamespacedName {
+	return types.NamespacedName{Namespace: cmp.Or(c.Spec.GitTargetRef.Namespace, c.Namespace), Name: c.Spec.GitTargetRef.Name}
 }
 
 // observe reads what decides about the request.
-func (r *CommitRequestReconciler) observe(ctx context.Context, c *v1alpha1.CommitRequest) (conditions.RequestSeen, error) {
-	seen := conditions.RequestSeen{Now: r.Clock.Now().UTC(), Start: r.Start, Request: c}
-	ref := c.Spec.GitTargetRef
+func (r *CommitRequestReconciler) observe(ctx context.Context, c *v1alpha1.CommitRequest, by requestPath) (conditions.RequestSeen, error) {
+	seen := conditions.RequestSeen{Now: r.Clock.Now().UTC(), Start: r.Start, Request: c, Through: by.provider}
 	var err error
-	if seen.Target, err = get(ctx, r, cmp.Or(ref.Namespace, c.Namespace), ref.Name, &v1alpha1.GitTarget{}); err != nil || seen.Target == nil {
+	if seen.Target, err = get(ctx, r, targetOf(c).Namespace, targetOf(c).Name, &v1alpha1.GitTarget{}); err != nil || seen.Target == nil {
+		return seen, err
+	}
+	if seen.KubeProvider, err = get(ctx, r, "", seen.Target.Spec.KubeProviderRef.Name, &v1alpha1.KubeProvider{}); err != nil {
 		return seen, err
 	}
 	namespace, err := get(ctx, r, "", c.Namespace, namespaceMetadata())
@@ -106,34 +134,29 @@ func (r *CommitRequestReconciler) observe(ctx context.Context, c *v1alpha1.Commi
 			return seen, err
 		}
 	}
-	by, known := r.Facts.Lookup(fact.CreationOf(c.UID))
-	seen.Author, seen.As, seen.Audited = by.Username, by.Impersonator, r.Facts.Expected()
-	until := c.CreationTimestamp.Add(time.Second + audit.Grace) // the creation time has whole seconds
-	if c.CreationTimestamp.Time.Before(r.Start) {
-		until = audit.Awaited(c.CreationTimestamp.Time, r.Start)
+	creator := by.authors.Creator(c.UID, c.CreationTimestamp.Time, r.Start, seen.Now)
+	if creator.By != nil {
+		seen.Author, seen.As = creator.By.Username, creator.By.Impersonator
 	}
-	seen.Awaited = !known && seen.Audited && seen.Now.Before(until)
-	if admitted := r.Admission.Creator(c.UID); admitted != nil && !known {
-		seen.Author = admitted.Username
-	}
-	seen.Audited = seen.Audited || r.Admission.Covers(c.Namespace)
+	seen.Awaited, seen.Audited = !creator.Until.IsZero(), by.authors.Covers(c.Namespace)
 	return seen, nil
 }
 
 // save passes the request to the mirror, and adds to seen what has become of it there.
-func (r *CommitRequestReconciler) save(c *v1alpha1.CommitRequest, seen *conditions.RequestSeen) {
+func (r *CommitRequestReconciler) save(key requestKey, seen *conditions.RequestSeen) {
+	c := seen.Request
 	window, target := c.Spec.Window, client.ObjectKeyFromObject(seen.Target)
 	s := branch.Save{
 		ID: string(c.UID), Target: target, Author: branch.AuthorOf(c.Status.Author), Impersonator: c.Status.Impersonator, Message: c.Spec.Message,
 		Next: window.Attach == v1alpha1.AttachNext, Attach: window.AttachTimeout.Duration, Idle: window.IdleTimeout.Duration, Max: window.MaxDuration.Duration,
 		Empty: c.Spec.WhenNothingToCommit == v1alpha1.CommitEmpty,
-		Again: status.Get(c.Status.Conditions, v1alpha1.ConditionReady).LastTransitionTime.Time.Before(r.Start.Truncate(time.Second)),
+		Again: conditions.ClaimedBefore(c, r.Start),
 	}
 	r.mu.Lock()
 	if r.taken == nil {
-		r.taken = map[types.NamespacedName]branch.Save{}
+		r.taken = map[requestKey]branch.Save{}
 	}
-	r.taken[client.ObjectKeyFromObject(c)] = s
+	r.taken[key] = s
 	r.mu.Unlock()
 	seen.Mirrored = r.Mirror.Save(s)
 	if saved, known := r.Mirror.Saved(target, s.ID); known {
@@ -142,12 +165,12 @@ func (r *CommitRequestReconciler) save(c *v1alpha1.CommitRequest, seen *conditio
 }
 
 // forget tells the mirror that a request is over, or deleted.
-func (r *CommitRequestReconciler) forget(name types.NamespacedName) {
+func (r *CommitRequestReconciler) forget(key requestKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if s, ok := r.taken[name]; ok {
+	if s, ok := r.taken[key]; ok {
 		r.Mirror.ForgetSave(s.Target, s.ID)
-		delete(r.taken, name)
+		delete(r.taken, key)
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -31,15 +30,6 @@ func (s *saver) Saved(types.NamespacedName, string) (branch.Saved, bool) { retur
 
 func (s *saver) ForgetSave(_ types.NamespacedName, id string) { s.forgot = append(s.forgot, id) }
 
-// byAlice says that alice created each CommitRequest.
-type byAlice struct{}
-
-func (byAlice) Lookup(k fact.Key) (fact.Fact, bool) {
-	return fact.Fact{Username: "alice"}, k == fact.CreationOf("r1")
-}
-
-func (byAlice) Expected() bool { return true }
-
 func TestACommitRequestIsSavedByItsAuthorAndDeletedSomeTimeAfterItsEnd(t *testing.T) {
 	second := &metav1.Duration{Duration: time.Second}
 	request := &v1alpha1.CommitRequest{
@@ -51,8 +41,10 @@ func TestACommitRequestIsSavedByItsAuthorAndDeletedSomeTimeAfterItsEnd(t *testin
 	fleet.UID = "t1"
 	c := holding(t, request, fleet, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}})
 	clock, m := testclock.NewFakePassiveClock(noon), &saver{}
+	clusters := clusterOf(served())
+	clusters.hear("alice", "r1")
 	start := func() *CommitRequestReconciler {
-		return &CommitRequestReconciler{Client: c, Mirror: m, Facts: byAlice{}, Clock: clock, Start: clock.Now(), Keep: time.Hour}
+		return &CommitRequestReconciler{Client: c, Mirror: m, Clusters: clusters, Clock: clock, Start: clock.Now(), Keep: time.Hour}
 	}
 	r, key := start(), client.ObjectKeyFromObject(request)
 	pass := func() ctrl.Result {
@@ -77,6 +69,9 @@ func TestACommitRequestIsSavedByItsAuthorAndDeletedSomeTimeAfterItsEnd(t *testin
 	}
 
 	m.ended = branch.Saved{Phase: branch.SavePushing, Result: branch.SaveCommitted, Commit: "c1"}
+	for range 3 { // the result, the annotation, and that it was set
+		pass()
+	}
 	if res := pass(); res.RequeueAfter != time.Hour || len(m.forgot) != 1 {
 		t.Errorf("it looks again after %s, and %v are forgotten", res.RequeueAfter, m.forgot)
 	}

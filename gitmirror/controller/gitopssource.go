@@ -74,7 +74,7 @@ func (r *GitOpsSourceReconciler) Reconcile(ctx context.Context, req ctrl.Request
 	if trigger != nil && trigger.Reported().Source != nil {
 		err = r.resolve(ctx, s, trigger, &next)
 	}
-	reason, message := conditions.SourceReady(s, trigger, err, r.kinds(s))
+	reason, message := conditions.SourceReady(s, trigger, err, r.kinds(s, trigger))
 	ready := metav1.ConditionFalse
 	if reason == v1alpha1.ReasonSucceeded {
 		ready = metav1.ConditionTrue
@@ -86,9 +86,10 @@ func (r *GitOpsSourceReconciler) Reconcile(ctx context.Context, req ctrl.Request
 	return ctrl.Result{RequeueAfter: s.Interval()}, nil
 }
 
-// kinds returns the kinds of the cluster, if the source protects some. They are asked for again while one is missing.
-func (r *GitOpsSourceReconciler) kinds(s *v1alpha1.GitOpsSource) (kinds []string) {
-	if len(s.Spec.Safety.ProtectedResources) == 0 {
+// kinds returns the kinds of the cluster, if the source protects some and its applier applies here. They are asked for again
+// while one is missing.
+func (r *GitOpsSourceReconciler) kinds(s *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger) (kinds []string) {
+	if len(s.Spec.Safety.ProtectedResources) == 0 || trigger != nil && trigger.Reported().AppliesAfar() {
 		return nil
 	}
 	lists, _ := r.discovery.ServerPreferredResources() // it has the groups that answer

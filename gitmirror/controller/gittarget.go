@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"time"
 
@@ -18,26 +17,26 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/status"
-	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // rereadAfter is when a GitTarget tries again to read its applier, or the resources of the cluster.
 const rereadAfter = 2 * time.Second
+
+// targetWorkers is how many GitTargets and WatchRules are reconciled at once, so that a slow cluster delays no other.
+const targetWorkers = 4
 
 // Mirror is what the reconcilers need of package mirror.
 type Mirror interface {
@@ -65,12 +64,12 @@ type Mirror interface {
 // GitTargetReconciler mirrors each GitTarget as its spec and its WatchRules say, and writes its status.
 type GitTargetReconciler struct {
 	client.Client
-	Live   client.Reader // without a cache, for appliers
-	Mapper *Mapper
-	Mirror Mirror
-	Clock  clock.PassiveClock
+	Clusters Clusters
+	Mirror   Mirror
+	Clock    clock.PassiveClock
 
 	specs *cache.Expiring // see recentSpecs
+	rules resolvedRules
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gittargets,verbs=get;list;watch
@@ -93,19 +92,26 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		r.Mirror.Remove(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
-	seen, resources, err := r.observe(ctx, &t)
+	seen, err := r.observe(ctx, &t)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	in, unreachable := r.Clusters.Of(seen.KubeProvider)
+	seen.Unreachable = unreachable
+	resources, unresolved := r.resources(ctx, in, &seen)
+	if unresolved != nil && unreachable == nil {
+		return ctrl.Result{}, unresolved
+	}
 	var retry ctrl.Result
 	switch fault := conditions.Validate(seen); {
+	case fault.None() && (unresolved != nil || in == nil): // it stays as it is; it is woken when the cluster answers
 	case fault.None():
-		target := mirrored(seen, resources)
+		target := mirrored(seen, in, resources)
 		if err := r.appliedElsewhere(ctx, seen, &target); err != nil {
 			return ctrl.Result{}, err
 		}
 		if seen.Trigger != nil && seen.Trigger.Reported().Source != nil {
-			if err := readAs(ctx, recentSpecs{r.Live, r.specs, *seen.Trigger.Reported()}, seen.Trigger, &target); err != nil {
+			if err := r.readApplier(ctx, seen, &target); err != nil {
 				// Its settings decide where an edit may go, so the edits wait.
 				seen.PathErr = fmt.Sprintf("cannot read how %s applies it: %v", seen.Trigger.Applier(), err)
 				target.Suspended, target.Unheld, retry.RequeueAfter = true, true, rereadAfter
@@ -125,8 +131,8 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		}
 		seen.Pending, seen.Pushed, seen.Trail = state.Pending, state.Pushed, state.Trail
 		seen.PushErr, seen.PathErr, seen.Refused = state.PushErr, cmp.Or(seen.PathErr, state.PathErr), state.Refused
-		if seen.FetchErr = state.FetchErr; state.Unserved {
-			r.Mapper.forget(seen.Now)
+		if seen.FetchErr = state.FetchErr; state.Unserved && in != nil {
+			in.Mapper.Forget(seen.Now)
 			retry.RequeueAfter = rereadAfter
 		}
 		seen.Overridden, seen.LeftOut, seen.Withheld = state.Overridden, state.LeftOut, state.Withheld
@@ -142,36 +148,61 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	return result, err
 }
 
-// observe reads the objects that the target refers to, and the resources that its WatchRules name.
-func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget) (conditions.TargetSeen, []mirror.Resource, error) {
+// readApplier adds to a target what its applier says, in whichever cluster that is.
+func (r *GitTargetReconciler) readApplier(ctx context.Context, s conditions.TargetSeen, target *mirror.Target) error {
+	in, err := applierCluster(r.Clusters, s.Trigger, s.ApplierIn)
+	if err != nil {
+		return err
+	}
+	err = readAs(ctx, recentSpecs{in.Client, in.UID, r.specs, *s.Trigger.Reported()}, s.Trigger, target)
+	if target.Fetcher != (mirror.Fetcher{}) {
+		target.Fetcher.Cluster = in
+	}
+	return err
+}
+
+// observe reads the objects that the target refers to.
+func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget) (conditions.TargetSeen, error) {
 	seen := conditions.TargetSeen{Now: r.Clock.Now().UTC(), Target: t, LeftOut: t.Status.LeftOut, Withheld: t.Status.Withheld, Refused: t.Status.Refused}
 	seen.Trail.Committed = t.Status.Committed
 	var err error
 	if seen.Provider, err = get(ctx, r, t.Namespace, t.Spec.GitProviderRef.Name, &v1alpha1.GitProvider{}); err != nil {
-		return seen, nil, err
+		return seen, err
 	}
 	if seen.KubeProvider, err = get(ctx, r, "", t.Spec.KubeProviderRef.Name, &v1alpha1.KubeProvider{}); err != nil {
-		return seen, nil, err
+		return seen, err
 	}
 	namespace, err := get(ctx, r, "", t.Namespace, namespaceMetadata())
 	if err != nil {
-		return seen, nil, err
+		return seen, err
 	}
 	if namespace != nil {
 		seen.Labels = namespace.Labels
 	}
 	if ref := t.Spec.ApplyTriggerRef; ref != nil {
 		if seen.Trigger, err = triggerOf(ctx, r, t.Namespace, *ref); err != nil {
-			return seen, nil, err
+			return seen, err
 		}
 	}
+	if seen.Trigger != nil {
+		seen.ApplierIn, err = get(ctx, r, "", seen.Trigger.Common().Cluster(), &v1alpha1.KubeProvider{})
+	}
+	return seen, err
+}
+
+// resources returns the resources that the target's WatchRules name in a cluster, which may be nil. It counts the rules in seen.
+func (r *GitTargetReconciler) resources(ctx context.Context, in *cluster.Cluster, seen *conditions.TargetSeen) ([]mirror.Resource, error) {
+	if in == nil {
+		return nil, nil
+	}
+	t := seen.Target
 	var rules v1alpha1.WatchRuleList
 	if err := r.List(ctx, &rules, client.InNamespace(t.Namespace)); err != nil {
-		return seen, nil, fmt.Errorf("list WatchRules: %w", err)
+		return nil, fmt.Errorf("list WatchRules: %w", err)
 	}
-	mapper, err := r.Mapper.get(seen.Now)
+	mapper, err := in.Mapper.Get(seen.Now)
 	if err != nil {
-		return seen, nil, err
+		return nil, err
 	}
 	var resources []mirror.Resource
 	for i := range rules.Items {
@@ -179,9 +210,9 @@ func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget
 		if rule.Spec.GitTargetRef.Name != t.Name || !rule.DeletionTimestamp.IsZero() {
 			continue
 		}
-		named, fault := r.Mapper.toWatch(mapper, rule)
+		named, fault := r.rules.toWatch(in.UID, mapper, rule)
 		if fault.Passing { // keep mirroring as before
-			return seen, nil, fmt.Errorf("resolve WatchRule %s: %s", rule.Name, fault.Message)
+			return nil, fmt.Errorf("resolve WatchRule %s: %s", rule.Name, fault.Message)
 		}
 		if !fault.None() || !sourceFault(rule, seen.KubeProvider).None() {
 			continue
@@ -200,7 +231,7 @@ func (r *GitTargetReconciler) observe(ctx context.Context, t *v1alpha1.GitTarget
 		everywhere.Namespace = ""
 		return res.Namespace != "" && slices.Contains(all, everywhere)
 	})
-	return seen, resources, nil
+	return resources, nil
 }
 
 // namespaceMetadata selects what is read and cached of a namespace: its metadata, for the labels.
@@ -223,93 +254,6 @@ func get[T client.Object](ctx context.Context, c client.Reader, namespace, name 
 	return into, nil
 }
 
-// mirrored returns the target as package mirror needs it.
-func mirrored(s conditions.TargetSeen, resources []mirror.Resource) mirror.Target {
-	spec := s.Target.Spec
-	var applier v1alpha1.ApplierReference
-	if s.Trigger != nil {
-		applier = s.Trigger.Applier()
-	}
-	t := mirror.Target{
-		Name:      client.ObjectKeyFromObject(s.Target),
-		Created:   s.Target.CreationTimestamp.Time,
-		Provider:  client.ObjectKeyFromObject(s.Provider),
-		URL:       s.Provider.Spec.URL,
-		Branch:    spec.Branch,
-		Folder:    spec.Path,
-		Style:     style(s),
-		Idle:      spec.Commit.IdleTimeout.Duration,
-		Max:       spec.Commit.MaxDuration.Duration,
-		Resources: resources,
-		Triggered: spec.ApplyTriggerRef != nil,
-
-		Withheld:    s.Target.Status.Withheld,
-		Suspended:   spec.Suspend || !conditions.Unsigned(s).None(),
-		KeepDeleted: spec.Deletions == v1alpha1.DeletionKeep,
-
-		Editors: capture.Editors{Listed: spec.Editors, LeftOut: s.Target.Status.LeftOut},
-		Applier: applier,
-		Reading: reading(s),
-		Ignored: ignored(s.Trigger),
-	}
-	t.Confirmed, t.Refused = s.Target.Annotations[v1alpha1.ConfirmDeletionsAnnotation], s.Target.Status.Refused
-	t.Trail = s.Target.Status.EditTrail
-	if spec.ApplyTriggerRef == nil || s.Target.Status.Commit == "" { // else the applier would apply the other content of a branch made anew
-		t.Parent = spec.ParentBranch
-	}
-	t.Unheld = s.Trigger == nil
-	if s.Trigger != nil {
-		lastApply(*s.Trigger.Reported(), &t)
-	}
-	return t
-}
-
-// style returns how the target's commits look.
-func style(s conditions.TargetSeen) branch.Style {
-	commit := s.Provider.Spec.Commit
-	out := branch.Style{Committer: branch.Author{Name: commit.Committer.Name, Email: commit.Committer.Email}, Message: s.Target.Spec.Commit.Message.LiveTemplate}
-	out.Request = s.Target.Spec.Commit.Message.RequestTemplate
-	if commit.SigningKey != nil {
-		out.Key = commit.SigningKey.SecretRef.Name
-	}
-	for _, a := range commit.Authors {
-		out.Authors = append(out.Authors, branch.Person(a))
-	}
-	return out
-}
-
-// lastApply adds to a target whether the trigger holds its applier, and what its last operation has applied.
-func lastApply(st v1alpha1.TriggerStatus, t *mirror.Target) {
-	op, held := st.Operation, status.IsTrue(st.Conditions, v1alpha1.ConditionHeld)
-	// Flux has corrected older edits before a hold, and Argo CD may have left them.
-	t.Unheld = t.Applier.Kind == "Application" && !apply.InFlight(op) && !held
-	switch {
-	case apply.InFlight(op):
-		t.Compare = true
-	case op != nil && op.AppliedRevision != "" && held:
-		t.Compare, t.AppliedAt = true, op.RequestedAt.Time
-		t.Applied, _ = applied(op)
-		untouched := op.Result == v1alpha1.ReasonWouldPruneAll || op.Result == v1alpha1.ReasonBlockedByWindow
-		if op.Phase == v1alpha1.OperationFailed && !untouched {
-			t.Tried = op.Commit
-		}
-	}
-}
-
-// ignored returns the fields that the trigger's applier does not compare with Git. The trigger may be nil.
-func ignored(trigger v1alpha1.Trigger) []capture.Ignored {
-	if trigger == nil || trigger.Reported().Source == nil {
-		return nil
-	}
-	var all []capture.Ignored
-	for _, i := range trigger.Reported().Source.Ignored {
-		all = append(all, capture.Ignored{
-			Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name, Pointers: i.JSONPointers, Managers: i.ManagedFieldsManagers,
-		})
-	}
-	return all
-}
-
 // appliedElsewhere is for a target without a trigger. If the applier of another GitTarget's trigger applies this
 // target's folder, it adds that to target. Otherwise gitmirror would take what that applier undoes for a user's
 // edit.
@@ -322,7 +266,7 @@ func (r *GitTargetReconciler) appliedElsewhere(ctx context.Context, s conditions
 		return err
 	}
 	for _, trigger := range all {
-		if overlaps(trigger, s.Target, s.Provider) {
+		if overlaps(ctx, r, trigger, s.Target, s.Provider) {
 			source := trigger.Reported().Source
 			target.Triggered, target.Reading.Substitution, target.Ignored = true, source.Substitution, ignored(trigger)
 			if source.Substitution != "" && !binding.Within(target.Folder, source.Path) {
@@ -334,21 +278,6 @@ func (r *GitTargetReconciler) appliedElsewhere(ctx context.Context, s conditions
 	return nil
 }
 
-// reading returns how the applier reads the target's folder. Until the trigger's status says so, Flux may replace variables.
-func reading(s conditions.TargetSeen) writeback.Reading {
-	own := writeback.Reading{Settings: render.Settings{Namespace: s.Target.Namespace}, NewFile: s.Target.Spec.NewFilePath}
-	if s.Target.Spec.ApplyTriggerRef == nil {
-		return own
-	}
-	if s.Trigger == nil || s.Trigger.Reported().Source == nil {
-		own.Substitution = v1alpha1.SubstitutionMaybe
-		return own
-	}
-	source := s.Trigger.Reported().Source
-	own.Substitution, own.Namespace, own.From = source.Substitution, cmp.Or(source.Namespace, own.Namespace), path.Clean(source.Path)
-	return own
-}
-
 // SetupWithManager registers the reconciler. moved wakes a target whose streams or branch have changed.
 func (r *GitTargetReconciler) SetupWithManager(mgr ctrl.Manager, moved Wakes) error {
 	c := mgr.GetClient()
@@ -356,6 +285,7 @@ func (r *GitTargetReconciler) SetupWithManager(mgr ctrl.Manager, moved Wakes) er
 	ofTrigger := mapTo(c, targetsWhere(func(t *v1alpha1.GitTarget, obj client.Object) bool { return names(t, obj.(v1alpha1.Trigger)) }))
 	return ctrl.NewControllerManagedBy(mgr).Named("gittarget").
 		For(&v1alpha1.GitTarget{}).
+		WithOptions(controller.Options{MaxConcurrentReconciles: targetWorkers}).
 		Watches(&v1alpha1.GitProvider{}, mapTo(c, targetsWhere(func(t *v1alpha1.GitTarget, obj client.Object) bool {
 			return t.Spec.GitProviderRef.Name == obj.GetName()
 		}))).

@@ -11,6 +11,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -25,6 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
@@ -114,7 +116,7 @@ func TestAServerThatDoesNotAnswerFaultsNoRuleAndStopsNothing(t *testing.T) {
 		t.Errorf("fault %+v", fault)
 	}
 	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: holding(t, target("web", "repo"), rule("", "services")), Mapper: mapperOf(down{}), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	r := GitTargetReconciler{Client: holding(t, target("web", "repo"), rule("", "services")), Clusters: clusterOf(down{}), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err == nil {
 		t.Error("not tried again")
 	}
@@ -140,7 +142,7 @@ func complete() (*v1alpha1.GitTarget, []client.Object) {
 func TestATargetIsMirroredAsItAndWhatItRefersToSay(t *testing.T) {
 	_, objs := complete()
 	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	r := GitTargetReconciler{Client: holding(t, objs...), Clusters: clusterOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +152,7 @@ func TestATargetIsMirroredAsItAndWhatItRefersToSay(t *testing.T) {
 		Resources: []mirror.Resource{{GroupVersionResource: schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"}, Kind: "Deployment", Namespace: "shop", Served: "v1 v1beta1"}},
 	}}
 	want[0].Style.Committer.Name, want[0].Style.Committer.Email = "Holdfast", "holdfast@holdfast.invalid"
-	if diff := cmp.Diff(want, m.set); diff != "" || len(m.removed) != 0 {
+	if diff := cmp.Diff(want, m.set, cmpopts.IgnoreFields(mirror.Target{}, "Cluster")); diff != "" || len(m.removed) != 0 {
 		t.Errorf("removed %v, set (-want +got)\n%s", m.removed, diff)
 	}
 }
@@ -166,7 +168,7 @@ func TestATargetWithoutATriggerIsMirroredAsItsFolderIsApplied(t *testing.T) {
 			Source: &v1alpha1.TriggerSource{URL: "https://git.example/shop.git", Branch: "main", Path: folder, Substitution: v1alpha1.SubstitutionAlways},
 		}})
 		m := &fakeMirror{}
-		r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+		r := GitTargetReconciler{Client: holding(t, objs...), Clusters: clusterOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 			t.Fatal(err)
 		}
@@ -220,7 +222,7 @@ func TestARuleMirrorsOtherNamespacesWithTheGrant(t *testing.T) {
 		objs[2].(*v1alpha1.KubeProvider).Spec.AllowCrossNamespace.Sources = row.granted
 		m := &fakeMirror{}
 		c := holding(t, append(objs, other)...)
-		r := GitTargetReconciler{Client: c, Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+		r := GitTargetReconciler{Client: c, Clusters: clusterOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 			t.Fatal(err)
 		}
@@ -234,7 +236,7 @@ func TestARuleMirrorsOtherNamespacesWithTheGrant(t *testing.T) {
 			t.Errorf("%s: watches %q, want %q", row.says, watched, row.want)
 		}
 
-		rules := WatchRuleReconciler{Client: c, Mapper: mapperOf(served()), Clock: testclock.NewFakePassiveClock(noon)}
+		rules := WatchRuleReconciler{Client: c, Clusters: clusterOf(served()), Clock: testclock.NewFakePassiveClock(noon)}
 		if _, err := rules.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(other)}); err != nil {
 			t.Fatal(err)
 		}
@@ -266,7 +268,7 @@ func TestATargetThatMayNotWriteOrIsGoneIsNotMirrored(t *testing.T) {
 			spec, objs := complete()
 			change(spec, objs)
 			m := &fakeMirror{}
-			r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+			r := GitTargetReconciler{Client: holding(t, objs...), Clusters: clusterOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 			if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 				t.Fatal(err)
 			}
@@ -284,7 +286,7 @@ func TestALabelOnTheNamespaceHealsATargetThatWasNotAdmitted(t *testing.T) {
 	}}
 	c := holding(t, append(objs, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop", Labels: map[string]string{"team": "shop"}}})...)
 	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: c, Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	r := GitTargetReconciler{Client: c, Clusters: clusterOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 		t.Fatal(err)
 	}
@@ -429,7 +431,12 @@ func TestFactsAreExpectedOfAClusterThatEverSentOne(t *testing.T) {
 	c := holding(t, provider("web"), provider("fresh"))
 	received, expected := false, true
 	pass := func(name string) {
-		r := KubeProviderReconciler{Client: c, Clock: testclock.NewFakePassiveClock(noon), FactsReceived: func() bool { return received }, ExpectFacts: func(e bool) { expected = e }}
+		clusters := clusterOf(served())
+		if received {
+			clusters.hear("alice", "r1")
+		}
+		defer func() { expected = clusters.expected }()
+		r := KubeProviderReconciler{Client: c, Clock: testclock.NewFakePassiveClock(noon), Clusters: clusters, Requests: &SourceRequests{}}
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Name: name}}); err != nil {
 			t.Fatal(err)
 		}
@@ -485,15 +492,11 @@ func TestAnObjectThatIsGoneByTheTimeOfTheWriteNeedsNone(t *testing.T) {
 	}
 }
 
-func mapperOf(m meta.RESTMapper) *Mapper {
-	return &Mapper{New: func() (meta.RESTMapper, error) { return m, nil }}
-}
-
 func TestATargetKeepsItsEditsWhileItsProviderIsMissing(t *testing.T) {
 	spec, objs := complete()
 	spec.Spec.GitProviderRef.Name = "none"
 	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: holding(t, objs...), Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	r := GitTargetReconciler{Client: holding(t, objs...), Clusters: clusterOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
 		t.Fatal(err)
 	}
@@ -518,7 +521,7 @@ func TestTheVersionsOfAResourceAreReadAgain(t *testing.T) {
 		reads, now := 0, testclock.NewFakePassiveClock(noon)
 		r := GitTargetReconciler{
 			Client: holding(t, objs...), Clock: now, Mirror: &fakeMirror{states: map[string]mirror.State{"web": {Unserved: row.unserved}}},
-			Mapper: &Mapper{New: func() (meta.RESTMapper, error) { reads++; return served(), nil }},
+			Clusters: &fakeClusters{own: &cluster.Cluster{Mapper: &cluster.Mapper{New: func() (meta.RESTMapper, error) { reads++; return served(), nil }}}},
 		}
 		for range 3 {
 			if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop}); err != nil {
@@ -533,7 +536,7 @@ func TestTheVersionsOfAResourceAreReadAgain(t *testing.T) {
 }
 
 // unreadable is an API server that does not answer.
-type unreadable struct{ client.Reader }
+type unreadable struct{ client.Client }
 
 func (unreadable) Get(context.Context, client.ObjectKey, client.Object, ...client.GetOption) error {
 	return context.DeadlineExceeded
@@ -544,8 +547,9 @@ func TestEditsWaitWhileTheApplierCannotBeRead(t *testing.T) {
 	objs = append(objs, &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Status: v1alpha1.TriggerStatus{
 		Source: &v1alpha1.TriggerSource{URL: "https://git.example/shop.git", Branch: "main", Path: "apps"},
 	}})
-	m := &fakeMirror{}
-	r := GitTargetReconciler{Client: holding(t, objs...), Live: unreadable{}, Mapper: mapperOf(served()), Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
+	m, down := &fakeMirror{}, clusterOf(served())
+	down.own.Client = unreadable{}
+	r := GitTargetReconciler{Client: holding(t, objs...), Clusters: down, Mirror: m, Clock: testclock.NewFakePassiveClock(noon)}
 	result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: shop})
 	if err != nil || result.RequeueAfter == 0 || len(m.set) != 1 || !m.set[0].Suspended || !m.set[0].Unheld {
 		t.Errorf("set %+v, %+v, %v", m.set, result, err)
@@ -553,14 +557,14 @@ func TestEditsWaitWhileTheApplierCannotBeRead(t *testing.T) {
 }
 
 func TestARuleKeepsItsWatchesIfTheClusterLosesAResource(t *testing.T) {
-	m, r, empty := &Mapper{}, rule("apps", "deployments"), meta.NewDefaultRESTMapper(nil)
+	m, r, empty := &resolvedRules{}, rule("apps", "deployments"), meta.NewDefaultRESTMapper(nil)
 	for _, cluster := range []meta.RESTMapper{served(), empty, down{}} {
-		if got, fault := m.toWatch(cluster, r); len(got) != 1 || !fault.None() {
+		if got, fault := m.toWatch("own", cluster, r); len(got) != 1 || !fault.None() {
 			t.Errorf("%T: %v, %+v", cluster, got, fault)
 		}
 	}
 	r.Generation++
-	if _, fault := m.toWatch(empty, r); fault.Reason != v1alpha1.ReasonResourceNotFound {
+	if _, fault := m.toWatch("own", empty, r); fault.Reason != v1alpha1.ReasonResourceNotFound {
 		t.Errorf("a changed rule: %+v", fault)
 	}
 }

@@ -2,79 +2,160 @@ package controller
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/remote"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// KubeProviderReconciler writes on each KubeProvider whether audit events arrive.
+// providerWorkers is how many clusters are asked at once. One that is down keeps its worker for seconds.
+const providerWorkers = 32
+
+// Connections is what the KubeProviders need of a cluster.Set.
+type Connections interface {
+	Clusters
+	Connect(ctx context.Context, p *v1alpha1.KubeProvider, with cluster.Credential) (server string, err error)
+	Lead(provider string, leads bool, auditToken []byte)
+	Expect(c *cluster.Cluster, events bool)
+	Remove(provider string)
+}
+
+// KubeProviderReconciler keeps the connection to the cluster of each KubeProvider, and writes its status.
 type KubeProviderReconciler struct {
 	client.Client
-	Clock clock.PassiveClock
-	// FactsReceived reports whether an audit event has arrived since gitmirror started.
-	FactsReceived func() bool
-	// ExpectFacts receives whether audit events are expected, because a cluster has sent some before.
-	ExpectFacts func(bool)
-	// Admission returns the state of the admission webhook. Nil: it is off.
-	Admission func() (called bool, problem string)
+	Clock     clock.PassiveClock
+	Clusters  Connections
+	Requests  *SourceRequests
+	Secrets   client.Reader // without a cache
+	Namespace string        // of the Secrets with kubeconfigs
+
+	// Turned is called when a cluster has become reachable or unreachable, with its GitTargets. It may block.
+	Turned func(context.Context, []types.NamespacedName)
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=kubeproviders,verbs=get;list;watch
 // +kubebuilder:rbac:groups=holdfast.dev,resources=kubeproviders/status,verbs=get;patch
 
-// Reconcile writes the provider's status.
+// Reconcile checks the provider's kubeconfig, if it has one, and writes its status.
 func (r *KubeProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	var p v1alpha1.KubeProvider
-	if err := r.Get(ctx, req.NamespacedName, &p); err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
+	p, err := get(ctx, r, "", req.Name, &v1alpha1.KubeProvider{})
+	if err != nil {
+		return ctrl.Result{}, err
 	}
-	next := conditions.KubeProvider(&p, r.FactsReceived(), r.Clock.Now().UTC())
-	if r.Admission != nil {
-		called, problem := r.Admission()
-		next.Conditions = conditions.Admission(next, called, problem, r.Clock.Now().UTC())
-	} else {
-		status.Clear(&next.Conditions, v1alpha1.ConditionAdmissionCallsReceived)
+	if !p.Remote() {
+		r.Requests.Stop(req.Name)
+		r.Clusters.Remove(req.Name)
+	}
+	if p == nil {
+		return ctrl.Result{}, nil
+	}
+	seen := conditions.ClusterSeen{Provider: p}
+	var with cluster.Credential
+	if p.Remote() {
+		with = r.credential(ctx, p.Spec.KubeConfig.SecretRef)
+		_, before := r.Clusters.Of(p)
+		if seen.Server, err = r.Clusters.Connect(ctx, p, with); (err == nil) != (before == nil) {
+			r.Turned(ctx, targetsWhere(func(t *v1alpha1.GitTarget, _ client.Object) bool { return t.Spec.KubeProviderRef.Name == p.Name })(ctx, r.Client, p))
+		}
+		seen.Unreachable = r.fault(p, err)
 	}
 	var all v1alpha1.KubeProviderList
-	if err := r.List(ctx, &all); err != nil {
+	if err := r.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return ctrl.Result{}, fmt.Errorf("list KubeProviders: %w", err)
 	}
-	r.ExpectFacts(conditions.ExpectFacts(all.Items, next))
-	return again(writeStatus(ctx, r.Client, "KubeProvider", &p, p.Status, next))
+	seen.Now, seen.All = r.Clock.Now().UTC(), all.Items
+	if c, _ := r.Clusters.Of(p); c != nil {
+		own, _ := r.Clusters.Of(nil)
+		seen.UID, seen.Own, seen.Audited = c.UID, c.UID == own.UID, c.Authors.Audited()
+		if admission := c.Authors.Admission; admission != nil {
+			seen.Admission = &conditions.AdmissionSeen{}
+			seen.Admission.Called, seen.Admission.Problem = admission.State()
+		}
+		r.Clusters.Expect(c, seen.ExpectsFacts())
+		r.Clusters.Lead(p.Name, seen.Leader() == p.Name, with.AuditToken)
+		seen.Requests = r.Requests.Serve(p, c)
+	}
+	result, err := again(writeStatus(ctx, r.Client, "KubeProvider", p, p.Status, conditions.KubeProvider(seen)))
+	if err == nil && result.IsZero() && p.Remote() {
+		result.RequeueAfter = nextCheck(seen)
+	}
+	return result, err
 }
 
-// SetupWithManager registers the reconciler. firstFact wakes all KubeProviders.
-func (r *KubeProviderReconciler) SetupWithManager(mgr ctrl.Manager, firstFact Wakes) error {
+func nextCheck(seen conditions.ClusterSeen) time.Duration {
+	if seen.Unreachable.None() && !seen.Requests.Passing {
+		return remote.CheckEvery
+	}
+	return remote.RetryAfter
+}
+
+// errNoSecret means that the Secret of a KubeProvider does not exist.
+var errNoSecret = errors.New("its Secret does not exist")
+
+// credential reads the Secret of a provider. gitmirror may not watch Secrets, so each check reads it.
+func (r *KubeProviderReconciler) credential(ctx context.Context, ref v1alpha1.KubeConfigReference) (with cluster.Credential) {
+	var secret corev1.Secret
+	switch err := r.Secrets.Get(ctx, types.NamespacedName{Namespace: r.Namespace, Name: ref.Name}, &secret); {
+	case apierrors.IsNotFound(err):
+		with.Err = errNoSecret
+	case err != nil:
+		with.Err = fmt.Errorf("read its Secret: %w", err)
+	default:
+		with.AuditToken = secret.Data[v1alpha1.AuditTokenKey]
+		with.Kubeconfig, with.Err = remote.Kubeconfig(secret.Data, ref.Key)
+	}
+	return with
+}
+
+// fault says what to do about an error of Connect.
+func (r *KubeProviderReconciler) fault(p *v1alpha1.KubeProvider, err error) conditions.Fault {
+	if err == nil {
+		return conditions.Fault{}
+	}
+	secret := "Secret " + r.Namespace + "/" + p.Spec.KubeConfig.SecretRef.Name
+	f := conditions.Fault{Reason: v1alpha1.ReasonUnreachable, Passing: true, Message: "the cluster does not answer"}
+	switch {
+	case errors.Is(err, errNoSecret):
+		return conditions.Fault{Reason: v1alpha1.ReasonSecretNotFound, Message: "spec.kubeConfig names " + secret + ", which does not exist; create it in that namespace"}
+	case errors.Is(err, remote.ErrKubeconfig):
+		f = conditions.Fault{Reason: v1alpha1.ReasonInvalidKubeConfig, Message: "correct " + secret}
+	case errors.Is(err, remote.ErrOtherCluster):
+		f = conditions.Fault{Reason: v1alpha1.ReasonClusterChanged, Message: "correct " + secret + ", or delete this KubeProvider and create it again"}
+	case apierrors.IsUnauthorized(err):
+		f = conditions.Fault{Reason: v1alpha1.ReasonAuthenticationFailed, Message: "the cluster does not accept the credential in " + secret}
+	case apierrors.IsForbidden(err):
+		f = conditions.Fault{Reason: v1alpha1.ReasonForbidden, Message: "let the user in " + secret + " get the namespace kube-system"}
+	}
+	f.Message = status.Message("%s: %v", f.Message, err)
+	return f
+}
+
+// SetupWithManager registers the reconciler. authorsTurned wakes all KubeProviders.
+func (r *KubeProviderReconciler) SetupWithManager(mgr ctrl.Manager, authorsTurned Wakes) error {
+	all := mapTo(mgr.GetClient(), listKubeProviders)
 	return ctrl.NewControllerManagedBy(mgr).Named("kubeprovider").
 		For(&v1alpha1.KubeProvider{}).
-		WatchesRawSource(source.Channel(firstFact, mapTo(mgr.GetClient(), listKubeProviders))).
+		Watches(&v1alpha1.KubeProvider{}, all, builder.WithPredicates(predicate.Funcs{CreateFunc: never[event.CreateEvent], UpdateFunc: never[event.UpdateEvent]})). // another one may lead now
+		WatchesRawSource(source.Channel(authorsTurned, all)).
+		WithOptions(controller.Options{MaxConcurrentReconciles: providerWorkers}).
 		Complete(r)
 }
 
-// WakeOnFirstFact returns a function that wakes the KubeProviders once, when the first audit event has arrived.
-func WakeOnFirstFact(facts *audit.Index, firstFact Wakes) func(context.Context) error {
-	return func(ctx context.Context) error {
-		added, stop := facts.Listen()
-		defer stop()
-		for {
-			if first, _ := facts.Received(); !first.IsZero() {
-				firstFact.Wake(ctx, types.NamespacedName{})
-				return nil
-			}
-			select {
-			case <-added:
-			case <-ctx.Done():
-				return nil
-			}
-		}
-	}
-}
+func never[E any](E) bool { return false }

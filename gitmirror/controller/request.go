@@ -32,7 +32,9 @@ type RequestReconciler struct {
 	// New returns an empty trigger of the kind.
 	New    func() v1alpha1.Trigger
 	Mirror Mirror
-	Clock  clock.PassiveClock
+	// Sources has the CommitRequests of other clusters.
+	Sources *SourceRequests
+	Clock   clock.PassiveClock
 	// Lease returns what is known of the holder's Lease of that name, or nil if there is none.
 	Lease func(name string) *apply.Lease
 	NewID func() string
@@ -230,7 +232,7 @@ func (r *RequestReconciler) SetupWithManager(mgr ctrl.Manager, moved, turned Wak
 		}
 		var found []types.NamespacedName
 		for _, trigger := range all {
-			if v1alpha1.KindOf(trigger) == kind && (names(&t, trigger) || overlaps(trigger, &t, provider)) {
+			if v1alpha1.KindOf(trigger) == kind && (names(&t, trigger) || overlaps(ctx, c, trigger, &t, provider)) {
 				found = append(found, client.ObjectKeyFromObject(trigger))
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -57,10 +58,14 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 		if err != nil {
 			return found, err
 		}
+		clusters, err := providersOf(ctx, r, t, target)
+		if err != nil {
+			return found, err
+		}
 		into := &found.others
-		if conditions.Binds(t, target, provider).Bound {
+		if conditions.Binds(t, target, provider, clusters).Bound {
 			into = &found.bound
-		} else if !overlaps(t, target, provider) {
+		} else if !overlaps(ctx, r, t, target, provider) {
 			continue
 		}
 		name := client.ObjectKeyFromObject(target)
@@ -83,8 +88,12 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 			}
 		}
 		*into = append(*into, one)
-		for _, c := range saves.Items {
-			if into == &found.bound && c.Spec.GitTargetRef.Name == target.Name && cmp.Or(c.Spec.GitTargetRef.Namespace, c.Namespace) == target.Namespace {
+		requests := saves.Items
+		if clusters.Mirrored.Remote() {
+			requests = slices.DeleteFunc(r.Sources.Of(clusters.Mirrored.Name), func(c v1alpha1.CommitRequest) bool { return c.Spec.GitTargetRef.Namespace == "" })
+		}
+		for _, c := range requests {
+			if into == &found.bound && targetOf(&c) == name {
 				found.hurry = found.hurry || conditions.AwaitsApply(&c)
 				found.saving = found.saving || !conditions.Finished(c.Status)
 			}
@@ -165,14 +174,19 @@ func (r *RequestReconciler) warn(ctx context.Context, kind string, obj client.Ob
 	}
 }
 
-// overlaps reports whether the target writes files that the trigger's applier applies, so that an apply could
+// overlaps reports whether the target writes files that the trigger's applier applies to the target's cluster, so that an apply could
 // undo its edits. provider is the target's GitProvider, or nil if it does not exist. A target whose credentials were
 // never accepted does not count, because otherwise any team could delay the applies of all others.
-func overlaps(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider) bool {
-	return sharesFolder(trigger, target) && provider != nil && binding.Accepted(provider) && repourl.Same(provider.Spec.URL, trigger.Reported().Source.URL)
+func overlaps(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider) bool {
+	source := trigger.Reported().Source
+	if !sharesFolder(trigger, target) || provider == nil || !binding.Accepted(provider) || !repourl.Same(provider.Spec.URL, source.URL) {
+		return false
+	}
+	clusters, _ := providersOf(ctx, c, trigger, target) // it fails only while the cache stops
+	return clusters.Reaches(trigger, target, source.Destination)
 }
 
-// sharesFolder is overlaps, if both have the same repository.
+// sharesFolder is overlaps, if both have the same repository and cluster.
 func sharesFolder(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget) bool {
 	source, folder := trigger.Reported().Source, target.Spec.Path
 	return source != nil && target.Spec.Branch == source.Branch && (binding.Within(folder, source.Path) || binding.Within(source.Path, folder))

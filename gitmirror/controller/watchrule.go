@@ -13,18 +13,22 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 // WatchRuleReconciler writes on each WatchRule whether its resources can be mirrored.
 type WatchRuleReconciler struct {
 	client.Client
-	Mapper *Mapper
-	Clock  clock.PassiveClock
+	Clusters Clusters
+	Clock    clock.PassiveClock
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=watchrules,verbs=get;list;watch
@@ -44,40 +48,49 @@ func (r *WatchRuleReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	res, err := again(writeStatus(ctx, r.Client, "WatchRule", &rule, rule.Status, next))
 	if err == nil && res.IsZero() {
 		res.RequeueAfter = recheck // a resource may come or go
+		if found.Passing {
+			res.RequeueAfter = rereadAfter
+		}
 	}
 	return res, err
 }
 
 func (r *WatchRuleReconciler) ask(ctx context.Context, rule *v1alpha1.WatchRule) (conditions.Fault, error) {
-	mapper, err := r.Mapper.get(r.Clock.Now())
+	t, err := get(ctx, r, rule.Namespace, rule.Spec.GitTargetRef.Name, &v1alpha1.GitTarget{})
+	var provider *v1alpha1.KubeProvider
+	if t != nil {
+		provider, err = get(ctx, r, "", t.Spec.KubeProviderRef.Name, &v1alpha1.KubeProvider{})
+	}
 	if err != nil {
 		return conditions.Fault{}, err
 	}
-	_, found := Resolve(mapper, rule)
-	if !found.None() {
+	in, err := r.Clusters.Of(provider)
+	if err != nil {
+		return conditions.Unreachable(provider.Name, err), nil
+	}
+	mapper, err := in.Mapper.Get(r.Clock.Now())
+	if err != nil {
+		return conditions.Fault{}, err
+	}
+	if _, found := Resolve(mapper, rule); !found.None() {
 		return found, nil
 	}
-	var t v1alpha1.GitTarget
-	err = r.Get(ctx, types.NamespacedName{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}, &t)
-	if client.IgnoreNotFound(err) != nil {
-		return conditions.Fault{}, fmt.Errorf("read GitTarget %q: %w", rule.Spec.GitTargetRef.Name, err)
-	}
-	if err != nil {
+	if t == nil {
 		return conditions.Fault{Reason: v1alpha1.ReasonGitTargetNotFound, Message: fmt.Sprintf(
 			"spec.gitTargetRef names GitTarget %q, which does not exist in this namespace; create it or name another", rule.Spec.GitTargetRef.Name)}, nil
 	}
-	provider, err := get(ctx, r, "", t.Spec.KubeProviderRef.Name, &v1alpha1.KubeProvider{})
-	return sourceFault(rule, provider), err
+	return sourceFault(rule, provider), nil
 }
 
 // sourceFault returns why a rule may not mirror its namespace. provider is nil if there is none.
 func sourceFault(rule *v1alpha1.WatchRule, provider *v1alpha1.KubeProvider) conditions.Fault {
 	from := rule.Spec.SourceNamespace
-	if from == "" || from == rule.Namespace || provider == nil || provider.Spec.AllowCrossNamespace.Sources {
+	if from == "" || from == rule.Namespace || provider == nil || provider.Spec.AllowCrossNamespace.Sources ||
+		binding.Lends(provider, v1alpha1.NamespacedReference{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}, from) {
 		return conditions.Fault{}
 	}
 	return conditions.Fault{Reason: v1alpha1.ReasonSourceNamespaceNotAllowed, Message: fmt.Sprintf(
-		"spec.sourceNamespace is %q; an administrator must set spec.allowCrossNamespace.sources of KubeProvider %s, or the rule must be about its own namespace", from, provider.Name)}
+		"spec.sourceNamespace is %q; an administrator must set spec.allowCrossNamespace.sources of KubeProvider %s or lend that namespace in its spec.allowedGitTargets, or the rule must be about its own namespace", from, provider.Name)}
 }
 
 // Resolve returns the resources that a rule names, each once and in the version that the API server prefers. As in a Role, only one of the
@@ -168,10 +181,17 @@ func mappingOf(mapper meta.RESTMapper, gr schema.GroupResource) (*meta.RESTMappi
 	return nil, none
 }
 
-// SetupWithManager registers the reconciler. A GitTarget that is created or deleted wakes the rules that name it.
+// SetupWithManager registers the reconciler. A GitTarget that is created or deleted wakes the rules that name it, and a
+// KubeProvider with other grants wakes all.
 func (r *WatchRuleReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewControllerManagedBy(mgr).Named("watchrule").
 		For(&v1alpha1.WatchRule{}).
+		WithOptions(controller.Options{MaxConcurrentReconciles: targetWorkers}).
+		Watches(&v1alpha1.KubeProvider{}, mapTo(mgr.GetClient(), func(ctx context.Context, c client.Client, _ client.Object) []types.NamespacedName {
+			var all v1alpha1.WatchRuleList
+			_ = c.List(ctx, &all, client.UnsafeDisableDeepCopy) // it fails only while the cache stops
+			return namesOf(all.Items, func(*v1alpha1.WatchRule) bool { return true })
+		}), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&v1alpha1.GitTarget{}, mapTo(mgr.GetClient(), func(ctx context.Context, c client.Client, obj client.Object) []types.NamespacedName {
 			var all v1alpha1.WatchRuleList
 			if err := c.List(ctx, &all, client.InNamespace(obj.GetNamespace())); err != nil {

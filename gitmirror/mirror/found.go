@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
@@ -24,7 +23,7 @@ import (
 type foundEdits struct {
 	object  *unstructured.Unstructured // nil: it does not exist
 	intent  writeback.Intent
-	awaited time.Time // until when to wait for the names of their authors
+	written time.Time // when the object was written last
 }
 
 // compare finds the edits that users made while gitmirror did not run, and submits them, once for each target. Until then, the target
@@ -128,17 +127,15 @@ func (r *running) find(repo *gitstore.Repository, t Target, tip string, live map
 		if len(edits) > 0 {
 			found = append(found, foundEdits{
 				object: live[id], intent: writeback.Intent{Object: id, Resource: resources[id].Resource, Changes: edits},
-				awaited: audit.Awaited(capture.WrittenAt(live[id], start), start),
+				written: capture.WrittenAt(live[id], start),
 			})
 		}
 	}
 	return append(found, r.findDeleted(repo, t, commit, tip, live)...), nil
 }
 
-// findDeleted returns the deletions of objects that Git had at gitmirror's newest commit, and that the next apply would create. Nothing says
-// when they were made, so any event is awaited that can still come.
+// findDeleted returns the deletions of objects that Git had at gitmirror's newest commit, and that the next apply would create.
 func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip string, live map[object.Identity]*unstructured.Unstructured) []foundEdits {
-	until := time.Now().Add(audit.Longest)
 	ids, err := r.mirror.objects(repo, commit, t.settings())
 	own, errOwn := r.mirror.documents(repo, commit, t.settings(), ids)
 	newest, errTip := r.mirror.documents(repo, tip, t.settings(), ids)
@@ -156,7 +153,7 @@ func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip s
 		id.Version = t.Resources[i].Version // as in live
 		if live[id] == nil {
 			found = append(found, foundEdits{
-				intent: writeback.Intent{Object: id, Resource: t.Resources[i].Resource, Whole: doc, Gone: true}, awaited: until,
+				intent: writeback.Intent{Object: id, Resource: t.Resources[i].Resource, Whole: doc, Gone: true},
 			})
 		}
 	}
@@ -166,49 +163,33 @@ func (r *running) findDeleted(repo *gitstore.Repository, t Target, commit, tip s
 // submitFound submits found edits as soon as the names of their authors are known, or cannot arrive any more. It returns false if the mirror
 // stops before. The next start then finds the edits again.
 func (r *running) submitFound(found []foundEdits) bool {
-	facts, seen := r.mirror.opts.Facts, time.Now()
-	added, stop := facts.Listen()
-	defer stop()
-	for {
-		var next time.Time
+	seen := time.Now()
+	return r.cluster.Authors.Await(r.waits, func(now time.Time) (next time.Time) {
 		found = slices.DeleteFunc(found, func(f foundEdits) bool {
-			submit, named := r.authored(f, seen)
-			if !named && facts.Expected() && time.Now().Before(f.awaited) {
-				if next.IsZero() || f.awaited.Before(next) {
-					next = f.awaited
-				}
-				return false
+			submit, until := r.authored(f, seen, now)
+			if until.IsZero() {
+				submit()
+			} else if next.IsZero() || until.Before(next) {
+				next = until
 			}
-			submit()
-			return true
+			return until.IsZero()
 		})
-		if len(found) == 0 {
-			return true
-		}
-		select {
-		case <-added:
-		case <-time.After(time.Until(next)):
-		case <-r.mirror.watching.Done():
-			return false
-		case <-r.ctx.Done():
-			return false
-		}
-	}
+		return next
+	})
 }
 
-// authored returns how to submit found edits, and whether the authors of all of them are known. A deletion without an author is not submitted,
-// because the object may never have existed.
-func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named bool) {
-	facts := r.mirror.opts.Facts
+// authored returns how to submit found edits, and until when to wait for a missing author; zero if there is no need. A deletion without
+// an author is not submitted, because the object may never have existed.
+func (r *running) authored(f foundEdits, seen, now time.Time) (submit func(), until time.Time) {
 	if f.object == nil {
 		id := f.intent.Object
-		by, named := facts.Deletion(fact.Ref{Group: id.Group, Resource: f.intent.Resource, Namespace: id.Namespace, Name: id.Name})
+		answer := r.cluster.Authors.Deleter(fact.Ref{Group: id.Group, Resource: f.intent.Resource, Namespace: id.Namespace, Name: id.Name}, seen, now)
 		return func() {
 			switch {
 			case r.changedSince(id, object.Change{}):
-			case named:
-				edit, skip := capture.Deletion(f.intent, &by)
-				if skip == "" && edit.Intent.Kept == "" && r.leaveOut(id, &by, "") {
+			case answer.By != nil:
+				edit, skip := capture.Deletion(f.intent, r.target.Load().Spoke.Mark(answer.By, true))
+				if skip == "" && edit.Intent.Kept == "" && r.leaveOut(id, answer.By, "") {
 					return
 				}
 				r.submitDecided(edit, skip, seen, false)
@@ -216,14 +197,18 @@ func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named b
 				r.mirror.opts.Refused(r.ctx, r.name, Refusal{Object: id, Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
 					"%s is in Git and was not there when gitmirror started, and no audit event says that a user has deleted it. The next apply creates it; to keep it away, delete its document", id)})
 			}
-		}, named
+		}, answer.Until
 	}
-	all := capture.Authors(capture.Separate(f.intent.Changes, f.object), facts.Patches(f.object.GetUID()))
+	patches, until := r.cluster.Authors.Patches(f.object.GetUID(), f.written, seen, now)
+	all := capture.Authors(capture.Separate(f.intent.Changes, f.object), patches)
 	var skip capture.Skip
 	if i := slices.IndexFunc(all, func(a capture.Authored) bool { return a.By == nil }); i >= 0 {
 		all[i].Changes, skip = r.writers.editors().ByManagers(all[i].Changes, f.object)
 	}
 	unnamed := slices.ContainsFunc(all, func(a capture.Authored) bool { return a.By == nil && len(a.Changes) > 0 })
+	if !unnamed && skip != capture.EditorUnproven {
+		until = time.Time{}
+	}
 	return func() {
 		if skip == capture.EditorUnproven {
 			r.reportUnproven(f.intent.Object, false)
@@ -233,7 +218,7 @@ func (r *running) authored(f foundEdits, seen time.Time) (submit func(), named b
 				r.submitEdits(f.intent, a, seen)
 			}
 		}
-	}, !unnamed && skip != capture.EditorUnproven
+	}, until
 }
 
 // changedSince reports whether a user has changed the same value again since the start.

@@ -80,7 +80,7 @@ func (r *running) reportLeftovers(res Resource, live *unstructured.Unstructured,
 	}
 	id := capture.IdentityOf(live)
 	// The watch may not have brought the apply yet.
-	live, err := r.mirror.opts.Client.Resource(res.GroupVersionResource).Namespace(id.Namespace).Get(r.ctx, id.Name, metav1.GetOptions{})
+	live, err := r.cluster.Objects.Resource(res.GroupVersionResource).Namespace(id.Namespace).Get(r.ctx, id.Name, metav1.GetOptions{})
 	if err != nil {
 		return err
 	}

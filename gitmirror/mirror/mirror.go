@@ -10,11 +10,8 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/dynamic"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
@@ -30,19 +27,14 @@ const (
 	handOver = audit.Grace + time.Second
 )
 
-// Options configure a Mirror. All fields but Admission are required.
+// Options configure a Mirror. All fields are required.
 type Options struct {
-	Client  dynamic.Interface // of the mirrored cluster
-	Facts   Facts
 	Build   render.Build
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
 
 	Pace          time.Duration // the least time between two pushes of a branch; may be 0
 	MaxFetchBytes int64         // 0: the default of gitstore
-
-	// Admission names authors that Facts does not. It may be nil.
-	Admission *admission.Receiver
 
 	// Credentials returns the credentials of a GitProvider. It is called each time they are needed.
 	Credentials func(ctx context.Context, provider types.NamespacedName) (gitstore.Credentials, error)
@@ -54,15 +46,10 @@ type Options struct {
 	Refused func(ctx context.Context, target types.NamespacedName, r Refusal)
 	// EndApplies is called at a stop, when no apply is asked for any more and edits are still seen. It returns when no apply runs.
 	EndApplies func(ctx context.Context)
+	// EndWatches is called after EndApplies. It returns when the watches of all clusters have ended.
+	EndWatches func()
 	Metrics    *Metrics
 	Log        logr.Logger
-}
-
-// Facts is what a Mirror needs of an audit.Index.
-type Facts interface {
-	audit.Facts
-	Patches(uid types.UID) []fact.Reading
-	Deletion(object fact.Ref) (fact.Fact, bool)
 }
 
 // Mirror mirrors targets. Make it with New and call Start once. Set, Remove and State are safe for concurrent use.
@@ -71,14 +58,11 @@ type Mirror struct {
 	index   writeback.Planner
 	history *branch.History
 	news    *news
-	streams *watch.Streams
 	// A stop ends the parts in the order of the data: the streams, then the lines, then the branch workers.
-	watching   context.Context // of the streams
-	endStreams context.CancelFunc
-	ctx        context.Context // of the lines and the workers
-	cancel     context.CancelFunc
-	lines      sync.WaitGroup // one for each target, from its streams to its branch worker
-	workers    sync.WaitGroup
+	ctx     context.Context // of the lines and the workers
+	cancel  context.CancelFunc
+	lines   sync.WaitGroup // one for each target, from its streams to its branch worker
+	workers sync.WaitGroup
 
 	mu       sync.Mutex
 	stopping bool
@@ -92,18 +76,18 @@ var errStopping = errors.New("gitmirror is stopping")
 
 // New returns a Mirror without targets.
 func New(o Options) *Mirror {
-	watching, endStreams := context.WithCancel(context.Background())
 	ctx, cancel := context.WithCancel(context.Background())
-	m := &Mirror{
-		opts: o, index: writeback.NewPlanner(indexedFiles, o.Build), news: newNews(), watching: watching, endStreams: endStreams, ctx: ctx, cancel: cancel,
+	return &Mirror{
+		opts: o, index: writeback.NewPlanner(indexedFiles, o.Build), news: newNews(), ctx: ctx, cancel: cancel,
 		history:  branch.NewHistory(),
 		targets:  map[types.NamespacedName]*running{},
 		branches: map[branchKey]*owned{},
 		repos:    map[repoKey]*gitstore.Repository{},
 	}
-	m.streams = watch.NewStreams(watching, o.Client, func(watch.Scope) { m.news.addAll() })
-	return m
 }
+
+// Recheck says that the status of a watch has changed. It does not block.
+func (m *Mirror) Recheck() { m.news.addAll() }
 
 // Start calls Changed and Refused until ctx is done. Then it lets applies end, ends the streams, lets the last changes get their
 // authors, pushes them, and returns when all parts have ended.
@@ -152,11 +136,11 @@ func (m *Mirror) tell(ctx context.Context, names map[types.NamespacedName]struct
 func (m *Mirror) stop() {
 	m.mu.Lock()
 	for _, r := range m.targets {
+		r.endWaits()
 		m.lines.Go(r.finish)
 	}
 	m.mu.Unlock()
-	m.endStreams()
-	m.streams.Wait()
+	m.opts.EndWatches()
 	ended := make(chan struct{})
 	go func() {
 		m.lines.Wait()
@@ -180,7 +164,7 @@ func (m *Mirror) Set(t Target) error {
 	}
 	key := branchKey{t.Provider, t.Branch}
 	r := m.targets[t.Name]
-	if r != nil && r.key != key {
+	if r != nil && (r.key != key || r.cluster != t.Cluster) {
 		m.remove(t.Name, r)
 		r = nil
 	}
@@ -263,11 +247,14 @@ func (m *Mirror) ForgetSave(target types.NamespacedName, id string) {
 	}
 }
 
-// Watched returns what the targets watch.
-func (m *Mirror) Watched() (all []watch.Scope) {
+// Watched returns what the targets watch in the cluster with that uid.
+func (m *Mirror) Watched(cluster string) (all []watch.Scope) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, r := range m.targets {
+		if r.cluster.UID != cluster {
+			continue
+		}
 		for res := range r.subs {
 			all = append(all, watch.Scope{Resource: res.GroupVersionResource, Namespace: res.Namespace})
 		}

@@ -56,7 +56,7 @@ func (m *Mirror) folders(own *Target, in writeback.Intent) (folders []string) {
 	return folders
 }
 
-// neighbours returns the other targets of the namespace that mirror the object of an intent.
+// neighbours returns the other targets of the namespace that mirror the object of an intent, in the same cluster.
 func (m *Mirror) neighbours(own *Target, in writeback.Intent) (others []neighbour) {
 	if own.Applier.Name == "" {
 		return nil
@@ -65,7 +65,7 @@ func (m *Mirror) neighbours(own *Target, in writeback.Intent) (others []neighbou
 	defer m.mu.Unlock()
 	for name, r := range m.targets {
 		t := r.target.Load()
-		if name.Namespace == own.Name.Namespace && t.Applier.Name != "" && name != own.Name && t.mirrors(in) {
+		if name.Namespace == own.Name.Namespace && t.Cluster.UID == own.Cluster.UID && t.Applier.Name != "" && name != own.Name && t.mirrors(in) {
 			others = append(others, neighbour{t, m.repos[repoKey{t.Provider, t.URL}], r.worker.Snapshot().Tip})
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
 
@@ -19,6 +20,7 @@ var (
 
 // Fetcher is the object whose status says which commit Flux or Argo CD has seen.
 type Fetcher struct {
+	Cluster  *cluster.Cluster // of the applier
 	Resource schema.GroupVersionResource
 	types.NamespacedName
 }
@@ -60,7 +62,7 @@ func (r *running) follow(f Fetcher) {
 	}
 	var ctx context.Context
 	ctx, r.unfollow = context.WithCancel(r.ctx)
-	sub := r.mirror.streams.Subscribe(watch.Scope{Resource: f.Resource, Namespace: f.Namespace})
+	sub := f.Cluster.Streams.Subscribe(watch.Scope{Resource: f.Resource, Namespace: f.Namespace})
 	r.mirror.lines.Go(func() {
 		defer sub.Close()
 		for ev, err := sub.Next(ctx); err == nil; ev, err = sub.Next(ctx) {

@@ -1,7 +1,6 @@
 package mirror
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -12,27 +11,32 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// running is a mirrored target. Each target has its own subscriptions and its own joiner, so that targets do not wait
+// running is a mirrored target. Each target has its own subscriptions and its own queue, so that targets do not wait
 // for each other.
 type running struct {
-	name   types.NamespacedName
-	key    branchKey
-	mirror *Mirror
-	worker *branch.Worker
-	joiner *audit.Joiner[change]
-	ctx    context.Context
-	cancel context.CancelFunc
+	name    types.NamespacedName
+	key     branchKey
+	mirror  *Mirror
+	worker  *branch.Worker
+	cluster *cluster.Cluster
+	queue   *authors.Queue[change]
+	ctx     context.Context
+	cancel  context.CancelFunc
+
+	waits    context.Context // of the waits for authors of edits from before the start; a stop ends it first
+	endWaits context.CancelFunc
 
 	target   atomic.Pointer[Target]
-	sources  sync.WaitGroup                   // the goroutines that feed the joiner
+	sources  sync.WaitGroup                   // the goroutines that feed the queue
 	inHand   atomic.Int64                     // number of changes between their stream and the branch worker
 	subs     map[Resource]*watch.Subscription // under the mirror's lock
 	reported uint64                           // newest refusal that was reported; only tell uses it
@@ -70,8 +74,7 @@ type running struct {
 // change is a candidate that waits for its author.
 type change struct {
 	capture.Candidate
-	admitted *fact.Fact // counts if no audit event names the author
-	inHand   bool       // it counts in running.inHand. A busy operator's changes do not, or no apply would find the branch quiet
+	inHand bool // it counts in running.inHand. A busy operator's changes do not, or no apply would find the branch quiet
 }
 
 // keepLater is how long changes are kept for a comparison. Older ones are in Git, or on their way there.
@@ -81,21 +84,15 @@ const keepLater = time.Minute
 func (m *Mirror) newRunning(t Target, key branchKey, w *branch.Worker) *running {
 	ctx, cancel := context.WithCancel(m.ctx)
 	r := &running{
-		name: t.Name, key: key, mirror: m, worker: w, joiner: audit.NewJoiner[change](m.opts.Facts),
+		name: t.Name, key: key, mirror: m, worker: w, cluster: t.Cluster, queue: authors.NewQueue[change](t.Cluster.Authors),
 		ctx: ctx, cancel: cancel, subs: map[Resource]*watch.Subscription{}, substitutes: newSubstitutes(),
 		writers: writers{known: t.Editors}, withheldBefore: slices.Clone(t.Withheld),
 		refusedBefore: afterRestart(t.Refused), started: time.Now().Truncate(time.Second), confirmed: t.Confirmed,
 	}
 	r.trail.EditTrail = t.Trail
 	r.target.Store(&t)
-	m.lines.Go(func() {
-		joined := make(chan struct{})
-		go func() {
-			defer close(joined)
-			_ = r.joiner.Start(ctx) // it ends only with ctx or after Finish
-		}()
-		r.submit(joined)
-	})
+	r.waits, r.endWaits = context.WithCancel(ctx)
+	m.lines.Go(func() { r.queue.Run(ctx, r.submit) })
 	return r
 }
 
@@ -114,7 +111,7 @@ func (r *running) set(t Target) {
 		res = res.watched()
 		wanted[res] = true
 		if r.subs[res] == nil {
-			sub := r.mirror.streams.Subscribe(watch.Scope{Resource: res.GroupVersionResource, Namespace: res.Namespace})
+			sub := r.cluster.Streams.Subscribe(watch.Scope{Resource: res.GroupVersionResource, Namespace: res.Namespace})
 			r.subs[res] = sub
 			r.sources.Go(func() { r.consider(sub, res) })
 		}
@@ -145,10 +142,10 @@ func (r *running) liveObjects() (map[object.Identity]*unstructured.Unstructured,
 // finish waits for the end of the streams, and lets the last changes go on to the branch worker.
 func (r *running) finish() {
 	r.sources.Wait()
-	r.joiner.Finish()
+	r.queue.Finish()
 }
 
-// consider passes the events of a stream to the joiner. Objects that existed before the stream need no author, so they
+// consider passes the events of a stream to the queue. Objects that existed before the stream need no author, so they
 // do not wait.
 func (r *running) consider(sub *watch.Subscription, res Resource) {
 	defer sub.Close()
@@ -165,7 +162,8 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 		c.Seen = time.Now()
 		var admitted *fact.Fact
 		if ev.Type != watch.Initial && !ev.Replayed { // else the state before it is not known
-			admitted = capture.Admitted(c, r.mirror.opts.Admission.Saw(ev.Old, ev.New), t.ApplierAccount)
+			admitted = capture.Admitted(c, r.cluster.Authors.Saw(ev.Old, ev.New), t.ApplierAccount)
+			admitted = t.Spoke.Doubt(c, admitted)
 		}
 		if skip != "" {
 			r.mirror.opts.Metrics.skipped(skip)
@@ -189,19 +187,19 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 		}
 		r.editsLock.Unlock()
 		r.remember(c)
-		waiting := change{c, admitted, c.Initial || !r.writers.editors().Unlikely(c)}
+		waiting := change{c, c.Initial || !r.writers.editors().Unlikely(c)}
 		if waiting.inHand && r.inHand.Add(1) == 1 {
 			r.mirror.news.add(&r.name) // a request that waits must be taken back
 		}
-		hand := r.joiner.Observe
-		if c.Initial {
-			hand = r.joiner.Pass
-			if until := audit.Awaited(ev.New.GetCreationTimestamp().Time, c.Seen); until.After(c.Seen) && r.mirror.opts.Facts.Expected() {
-				r.sources.Go(func() { r.awaitCreator(sub, c, until) })
-				continue
-			}
+		switch {
+		case !c.Initial:
+			err = r.queue.Add(r.ctx, c.Key, admitted, waiting)
+		case r.cluster.Authors.Recent(ev.New.GetCreationTimestamp().Time, c.Seen):
+			r.sources.Go(func() { r.awaitCreator(sub, c, ev.New.GetCreationTimestamp().Time) })
+		default:
+			err = r.queue.AddUnnamed(r.ctx, c.Key, waiting)
 		}
-		if hand(r.ctx, c.Key, waiting) != nil {
+		if err != nil {
 			return // the target ended
 		}
 	}
@@ -209,35 +207,20 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 
 // awaitCreator submits an object that was created shortly before the start, as soon as the name of its user is known, unless the object was
 // deleted meanwhile. If the mirror stops before, the next start finds the object again.
-func (r *running) awaitCreator(sub *watch.Subscription, c capture.Candidate, until time.Time) {
-	defer func() {
-		if r.inHand.Add(-1) == 0 {
-			r.mirror.news.add(&r.name)
+func (r *running) awaitCreator(sub *watch.Subscription, c capture.Candidate, created time.Time) {
+	var answer authors.Answer
+	final := r.cluster.Authors.Await(r.waits, func(now time.Time) time.Time {
+		answer = r.cluster.Authors.Creator(c.Key.UID, created, c.Seen, now)
+		return answer.Until
+	})
+	if by := answer.By; final && sub.Has(c.Key.UID) {
+		if by != nil && by.Admitted {
+			by = capture.Admitted(c, by, r.target.Load().ApplierAccount)
 		}
-	}()
-	submit := func(by *fact.Fact) {
-		if sub.Has(c.Key.UID) {
-			r.decide(c, by)
-		}
+		r.decide(c, by)
 	}
-	added, stop := r.mirror.opts.Facts.Listen()
-	defer stop()
-	for {
-		by, known := r.mirror.opts.Facts.Lookup(fact.CreationOf(c.Key.UID))
-		if known {
-			submit(&by)
-			return
-		}
-		select {
-		case <-added:
-		case <-time.After(time.Until(until)):
-			submit(nil)
-			return
-		case <-r.mirror.watching.Done():
-			return
-		case <-r.ctx.Done():
-			return
-		}
+	if r.inHand.Add(-1) == 0 {
+		r.mirror.news.add(&r.name)
 	}
 }
 
@@ -254,24 +237,17 @@ func (r *running) remember(c capture.Candidate) {
 	}
 }
 
-// submit passes changes from the joiner to the branch worker, until the joiner has ended.
-func (r *running) submit(joined <-chan struct{}) {
-	for {
-		select {
-		case a := <-r.joiner.Out():
-			r.decide(a.Payload.Candidate, cmp.Or(a.Fact, a.Payload.admitted))
-			if a.Payload.inHand && r.inHand.Add(-1) == 0 || len(r.target.Load().Refused) > 0 { // an apply may have undone one
-				r.mirror.news.add(&r.name)
-			}
-		case <-joined:
-			return
-		}
+// submit passes a change from the queue to the branch worker.
+func (r *running) submit(c change, by *fact.Fact) {
+	r.decide(c.Candidate, by)
+	if c.inHand && r.inHand.Add(-1) == 0 || len(r.target.Load().Refused) > 0 { // an apply may have undone one
+		r.mirror.news.add(&r.name)
 	}
 }
 
 // decide submits a change if it is an edit.
 func (r *running) decide(c capture.Candidate, f *fact.Fact) {
-	edit, skip := capture.Decide(c, f)
+	edit, skip := capture.Decide(c, r.target.Load().Spoke.Mark(f, c.Gone()))
 	if skip == "" {
 		edit, skip = r.admit(edit, c, f)
 	}

@@ -21,8 +21,12 @@ import (
 	"k8s.io/client-go/dynamic/fake"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
@@ -38,6 +42,8 @@ var (
 
 // facts are what audit says, when a test says so.
 type facts struct {
+	authors.Audit // the mirror calls no other method
+
 	mu    sync.Mutex
 	known map[fact.Key]fact.Fact
 	sent  []fact.Reading
@@ -99,13 +105,14 @@ func (f *facts) say(object, version, user string, patch ...byte) {
 // stage is a running mirror between a fake API server and a real Git server.
 type stage struct {
 	*testing.T
-	server *gitstoretest.Server
-	client *fake.FakeDynamicClient
-	facts  *facts
-	mirror *Mirror
-	change chan struct{} // gets a value when something may have changed
-	stop   context.CancelFunc
-	ended  chan error
+	server  *gitstoretest.Server
+	client  *fake.FakeDynamicClient
+	facts   *facts
+	cluster *cluster.Cluster
+	mirror  *Mirror
+	change  chan struct{} // gets a value when something may have changed
+	stop    context.CancelFunc
+	ended   chan error
 
 	mu   sync.Mutex
 	told []string // messages of refusals
@@ -120,8 +127,13 @@ func begin(t *testing.T, change ...func(*Options)) *stage {
 		facts:  &facts{known: map[fact.Key]fact.Fact{}, added: map[chan struct{}]bool{}},
 	}
 	s.server.Push("main", "bob", "start", map[string]string{"apps/web.yaml": manifestOf("web", "1")})
+	watching, endWatches := context.WithCancel(context.Background())
+	s.cluster = &cluster.Cluster{
+		Objects: s.client, Authors: &authors.Source{Audit: s.facts, Wait: audit.Grace},
+		Streams: watch.NewStreams(watching, s.client, func(watch.Scope) { s.mirror.Recheck() }),
+	}
 	opts := Options{
-		Client: s.client, Facts: s.facts, Build: kustomize.Build, DataDir: t.TempDir(), Poll: 50 * time.Millisecond, Metrics: NewMetrics(), Log: logr.Discard(),
+		Build: kustomize.Build, DataDir: t.TempDir(), Poll: 50 * time.Millisecond, Metrics: NewMetrics(), Log: logr.Discard(),
 		Credentials: func(context.Context, types.NamespacedName) (gitstore.Credentials, error) {
 			return gitstore.Credentials{Username: gitstoretest.Username, Password: gitstoretest.Password}, nil
 		},
@@ -137,6 +149,7 @@ func begin(t *testing.T, change ...func(*Options)) *stage {
 			s.told = append(s.told, r.Message)
 		},
 		EndApplies: func(context.Context) {},
+		EndWatches: func() { endWatches(); s.cluster.Streams.Wait() },
 	}
 	for _, f := range change {
 		f(&opts)
@@ -172,7 +185,7 @@ func (s *stage) ends() {
 // target is a target on the stage's repository that mirrors ConfigMaps.
 func (s *stage) target() Target {
 	return Target{
-		Name: apps, Provider: types.NamespacedName{Namespace: "shop", Name: "repo"}, URL: s.server.URL, Branch: "main", Folder: "apps",
+		Name: apps, Cluster: s.cluster, Provider: types.NamespacedName{Namespace: "shop", Name: "repo"}, URL: s.server.URL, Branch: "main", Folder: "apps",
 		Style: branch.Style{Committer: branch.Author{Name: "Holdfast", Email: "holdfast@holdfast.invalid"}}, Resources: []Resource{configMaps}, Triggered: true,
 	}
 }

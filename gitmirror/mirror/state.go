@@ -79,7 +79,7 @@ func (m *Mirror) State(name types.NamespacedName) (State, bool) {
 		s.Blind = s.Blind || !stream.Synced
 		s.Streams = append(s.Streams, stream)
 	}
-	s.Blind = s.Blind || m.stopping || r.target.Load().Compare && !r.compared.Load()
+	s.Blind = s.Blind || r.cluster.Err() != nil || m.stopping || r.target.Load().Compare && !r.compared.Load()
 	s.Withheld = r.withheldObjects(own.Refused, s.Blind)
 	s.Trail = r.trail.report(own)
 	r.endOldRefusals(snap.ForeignMoves > 0)

@@ -63,6 +63,16 @@ func TestAWatchGoesOnWhileOtherVersionsComeAndGo(t *testing.T) {
 	}
 }
 
+func TestAnObjectFromBeforeTheWatchIsCommittedAsTheCommitter(t *testing.T) {
+	s := begin(t)
+	s.put("db", "1", "1")
+	s.set(s.target())
+	s.until("the commit", func(st State) bool { return st.Pushed != "" })
+	if got := s.server.Git("log", "-1", "--format=%an <%ae>", "main"); got != "Holdfast <holdfast@holdfast.invalid>" {
+		t.Errorf("its author is %s", got)
+	}
+}
+
 func TestAFailedReadDoesNotEndTheSearchForEditsFromBeforeTheStart(t *testing.T) {
 	s := begin(t)
 	applied, folder := s.server.Tip("main"), s.server.Git("rev-parse", "main:apps")

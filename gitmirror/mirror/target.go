@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -24,6 +25,7 @@ type Resource struct {
 // Target is a GitTarget with the values from the objects that it refers to.
 type Target struct {
 	Name      types.NamespacedName
+	Cluster   *cluster.Cluster     // that is mirrored
 	Created   time.Time            // when the GitTarget was created
 	Provider  types.NamespacedName // GitProvider with the credentials
 	URL       string
@@ -49,6 +51,8 @@ type Target struct {
 	Applier v1alpha1.ApplierReference // of the folder; empty if it is not known
 	// ApplierAccount is the service account that it impersonates, as namespace/name; or "".
 	ApplierAccount string
+
+	Spoke *capture.Spoke // nil unless appliers of another cluster may apply to this one
 
 	Fetcher Fetcher // of the applier; zero if it is not known
 

@@ -57,7 +57,10 @@ type Status struct {
 	// Err is why the stream does not run at this moment, as the API server reports it. It is nil if the stream runs or
 	// is starting. The stream tries again after at most 20 s.
 	Err error
+
+	// Behind is true from a failure until the stream has brought the changes that were made meanwhile.
+	Behind bool
 }
 
 // Running reports whether all changes arrive.
-func (s Status) Running() bool { return s.Synced && s.Err == nil }
+func (s Status) Running() bool { return s.Synced && s.Err == nil && !s.Behind }

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -24,10 +25,11 @@ type stream struct {
 	scope   Scope
 	changed func(Scope)
 
-	mu     sync.Mutex
-	states states
-	err    error
-	subs   []*Subscription
+	mu      sync.Mutex
+	states  states
+	err     error
+	subs    []*Subscription
+	backlog backlog
 }
 
 var _ cache.ReflectorStore = (*stream)(nil)
@@ -49,7 +51,7 @@ func (s *stream) run(client dynamic.Interface) {
 			return list, nil
 		},
 		WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (apiwatch.Interface, error) {
-			w, err := resource.Watch(ctx, o)
+			w, err := s.watch(ctx, resource, o)
 			if ctx.Err() != nil {
 				return apiwatch.NewFake(), nil // do not log the end of a stream as an error
 			}
@@ -64,6 +66,23 @@ func (s *stream) run(client dynamic.Interface) {
 	}).RunWithContext(s.ctx)
 }
 
+// watch starts a watch. If it goes on after a failure, a list says which changes it still has to bring.
+func (s *stream) watch(ctx context.Context, resource dynamic.ResourceInterface, o metav1.ListOptions) (apiwatch.Interface, error) {
+	s.mu.Lock()
+	resumes := s.backlog.unknown && o.SendInitialEvents == nil
+	s.mu.Unlock()
+	if resumes {
+		list, err := resource.List(ctx, metav1.ListOptions{})
+		if err != nil {
+			return nil, err
+		}
+		s.mu.Lock()
+		s.backlog = backlogOf(s.states.known, list.Items)
+		s.mu.Unlock()
+	}
+	return resource.Watch(ctx, o)
+}
+
 // report records the result of a request. Only a successful watch clears an error, because the account may list and not
 // watch.
 func (s *stream) report(verb string, err error) {
@@ -75,7 +94,7 @@ func (s *stream) report(verb string, err error) {
 	}
 	s.mu.Lock()
 	news := (s.err == nil) != (err == nil) || err != nil && s.err.Error() != err.Error()
-	s.err = err
+	s.err, s.backlog.unknown = err, s.backlog.unknown || err != nil
 	s.mu.Unlock()
 	if news {
 		s.changed(s.scope)
@@ -85,7 +104,7 @@ func (s *stream) report(verb string, err error) {
 func (s *stream) status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return Status{Synced: s.states.synced, Err: s.err}
+	return Status{Synced: s.states.synced, Err: cmp.Or(s.err, context.Cause(s.ctx)), Behind: s.backlog.any()}
 }
 
 // Add implements cache.ReflectorStore.
@@ -99,7 +118,7 @@ func (s *stream) Update(v any) error {
 		s.report("watch", err)
 		return nil
 	}
-	s.fold(func() []Event { return some(s.states.set(obj)) })
+	s.fold(func() []Event { s.backlog.saw(obj); return some(s.states.set(obj)) })
 	return nil
 }
 
@@ -110,7 +129,7 @@ func (s *stream) Delete(v any) error {
 		s.report("watch", err)
 		return nil
 	}
-	s.fold(func() []Event { return some(s.states.remove(obj.GetUID())) })
+	s.fold(func() []Event { delete(s.backlog.awaited, obj.GetUID()); return some(s.states.remove(obj.GetUID())) })
 	return nil
 }
 
@@ -126,7 +145,7 @@ func (s *stream) Replace(list []any, _ string) error {
 		}
 		objects = append(objects, obj)
 	}
-	s.fold(func() []Event { return s.states.replace(objects) })
+	s.fold(func() []Event { s.backlog = backlog{}; return s.states.replace(objects) })
 	return nil
 }
 
@@ -137,9 +156,12 @@ func (s *stream) Resync() error { return nil }
 // snapshot. Sending blocks the reflector, which in turn slows down the API server's watch.
 func (s *stream) fold(change func() []Event) {
 	s.mu.Lock()
-	synced := s.states.synced
+	synced, behind := s.states.synced, s.backlog.any()
 	events := change()
 	news := synced != s.states.synced
+	if behind && !s.backlog.any() {
+		defer s.changed(s.scope) // after the events
+	}
 	subs := slices.Clone(s.subs)
 	s.mu.Unlock()
 	if news {

@@ -74,6 +74,7 @@ var Holdfast = Rules{
 		"gitmirror/branch/window.go",
 		"gitmirror/capture",
 		"gitmirror/conditions",
+		"gitmirror/watch/backlog.go",
 		"injector/inject",
 		"internal/argocd",
 		"internal/binding",

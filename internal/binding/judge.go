@@ -1,7 +1,6 @@
 package binding
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -19,12 +18,17 @@ type Source struct {
 	URL    string
 	Branch string
 	Path   string // folder from the root of the repository; "." or empty is the root
+
+	Destination string // Address or name of the cluster that it applies to; "": its own
 }
 
 // Candidate is a GitTarget and what it refers to.
 type Candidate struct {
 	Target   v1alpha1.GitTarget
 	Provider *v1alpha1.GitProvider // nil if it does not exist
+
+	Providers Providers
+	Barred    bool // its KubeProvider does not admit its namespace
 }
 
 // Verdict says whether a trigger may act. The zero Verdict says that it may not, for an unknown reason.
@@ -116,10 +120,12 @@ const (
 // judge returns the fate of a GitTarget, and why it does not fit.
 func judge(c Candidate, trigger v1alpha1.Trigger, source *Source) (fate, string) {
 	name, spec, applier := c.Target.Name, c.Target.Spec, trigger.Applier().Kind
-	mirrored, held := cmp.Or(spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider), trigger.Common().Cluster()
+	if source != nil {
+		if fate, why := judgeCluster(c, trigger, source.Destination); fate != fits {
+			return fate, why
+		}
+	}
 	switch {
-	case mirrored != held:
-		return refused, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s is in that of %s", name, mirrored, applier, held)
 	case c.Provider == nil:
 		return undecided, fmt.Sprintf("GitTarget %s names GitProvider %s (spec.gitProviderRef), which does not exist; create it", name, spec.GitProviderRef.Name)
 	case !AllowsBranch(c.Provider, spec.Branch):

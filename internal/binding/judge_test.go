@@ -79,7 +79,7 @@ func TestJudge(t *testing.T) {
 		{"another repository", source, []Candidate{target("a", otherRepo)}, v1alpha1.ReasonSourceMismatch, true, []string{"spec.url", "git.example/team/other"}},
 		{"another folder", apps, []Candidate{target("a", in("staging"))}, v1alpha1.ReasonSourceMismatch, true, []string{"spec.path", "folder staging", "applies folder apps"}},
 		{"another cluster", source, []Candidate{target("a", otherCluster)}, v1alpha1.ReasonNotBound, true, []string{"spec.kubeProviderRef", "edge"}},
-		{"another cluster, while the source is not known", nil, []Candidate{target("a", otherCluster)}, v1alpha1.ReasonNotBound, true, []string{"edge"}},
+		{"another cluster, while the source is not known", nil, []Candidate{target("a", otherCluster)}, v1alpha1.ReasonNotBound, false, []string{"not known yet"}}, // the applier may apply there
 		{"a branch its GitProvider does not allow", source, []Candidate{target("a", notAllowed)}, v1alpha1.ReasonNotBound, true, []string{"wild", "spec.allowedBranches"}},
 		{"refused for several reasons", source, []Candidate{target("b", otherRepo), target("a", otherCluster)}, v1alpha1.ReasonNotBound, true, []string{"GitTarget a", "GitTarget b"}},
 		{"refused by the source alone", source, []Candidate{target("b", otherRepo), target("a", otherBranch)}, v1alpha1.ReasonSourceMismatch, true, []string{"GitTarget a", "GitTarget b"}},

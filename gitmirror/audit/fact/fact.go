@@ -35,6 +35,9 @@ type Fact struct {
 	// Admitted reports whether the fact comes from the admission webhook, and not from an audit event.
 	Admitted bool
 
+	// Afar reports whether an applier of another cluster may have this username, although it is no service account.
+	Afar bool
+
 	// Verb is create, update, patch or delete.
 	Verb string
 

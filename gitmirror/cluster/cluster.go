@@ -1,0 +1,64 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/internal/remote"
+)
+
+// Cluster is a cluster, as one credential reaches it.
+type Cluster struct {
+	UID     string        // of its namespace kube-system
+	Client  client.Client // without a cache
+	Objects dynamic.Interface
+	Mapper  *Mapper
+	Streams *watch.Streams
+	Authors *authors.Source
+
+	connection *remote.Connection // nil for the cluster of gitmirror
+	end        context.CancelFunc
+}
+
+// newCluster returns a Cluster without watches, and sends no request. changed is called when the status of a watch has changed.
+func newCluster(config *rest.Config, scheme *runtime.Scheme, uid string, by *authors.Source, changed func()) (*Cluster, error) {
+	http, err := rest.HTTPClientFor(config)
+	if err != nil {
+		return nil, fmt.Errorf("make a client: %w", err)
+	}
+	objects, errObjects := dynamic.NewForConfigAndClient(config, http)
+	typed, errTyped := client.New(config, client.Options{Scheme: scheme, HTTPClient: http})
+	if err := errors.Join(errObjects, errTyped); err != nil {
+		return nil, fmt.Errorf("make a client: %w", err)
+	}
+	ctx, end := context.WithCancel(context.Background())
+	return &Cluster{
+		UID: uid, Client: typed, Objects: objects, Authors: by, end: end,
+		Mapper:  &Mapper{New: func() (meta.RESTMapper, error) { return apiutil.NewDynamicRESTMapper(config, http) }},
+		Streams: watch.NewStreams(ctx, objects, func(watch.Scope) { changed() }),
+	}, nil
+}
+
+// Err returns why the cluster cannot be reached, or nil.
+func (c *Cluster) Err() error {
+	if c.connection == nil {
+		return nil
+	}
+	return c.connection.Err()
+}
+
+// endWatches ends the watches for good, and waits for their end.
+func (c *Cluster) endWatches() {
+	c.end()
+	c.Streams.Wait()
+}

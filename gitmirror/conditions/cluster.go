@@ -1,0 +1,119 @@
+package conditions
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// ClusterSeen is the input of KubeProvider.
+type ClusterSeen struct {
+	Now      time.Time
+	Provider *v1alpha1.KubeProvider
+	All      []v1alpha1.KubeProvider
+
+	UID, Server string // "" if they are not known now
+	Own         bool   // it is the cluster of gitmirror
+	Unreachable Fault
+
+	Audited   bool           // an audit event has arrived since gitmirror started
+	Admission *AdmissionSeen // nil: the webhook is off for this cluster
+	Requests  Fault          // why CommitRequests are not served, although they should be
+}
+
+// AdmissionSeen is the state of a cluster's admission webhook.
+type AdmissionSeen struct {
+	Called  bool
+	Problem string // why its configuration cannot be written, or ""
+}
+
+// KubeProvider returns the whole status of a KubeProvider. A cluster that sends no audit events is mirrored too, so Ready stays
+// True and AuditFactsReceived says what is missing. Once AuditFactsReceived is True it stays True: a cluster that has sent events is
+// expected to send more.
+func KubeProvider(s ClusterSeen) v1alpha1.KubeProviderStatus {
+	p := s.Provider
+	l := on(p.Status.Conditions, p.Generation, s.Now)
+	route := "gitmirror's audit address"
+	if p.Remote() && !s.Own {
+		route = "the route /clusters/" + s.Leader() + " of gitmirror's audit address for other clusters"
+	}
+	switch {
+	case s.Audited:
+		l.set(v1alpha1.ConditionAuditFactsReceived, Fault{}, "audit events arrive")
+	case status.IsTrue(p.Status.Conditions, v1alpha1.ConditionAuditFactsReceived):
+		l.set(v1alpha1.ConditionAuditFactsReceived, Fault{}, "audit events have arrived before; none has since gitmirror was started last")
+	default:
+		status.Set(&l.conds, v1alpha1.ConditionAuditFactsReceived, metav1.ConditionFalse, v1alpha1.ReasonNoAuditEvents, p.Generation, s.Now,
+			"no audit event has ever arrived; until one does, commits name no author, unless admission is on. "+
+				"Point the API server's --audit-webhook-config-file at %s", route)
+	}
+	if s.Admission != nil {
+		l.set(v1alpha1.ConditionAdmissionCallsReceived, s.Admission.fault(), "the API server calls the admission webhook")
+	} else {
+		status.Clear(&l.conds, v1alpha1.ConditionAdmissionCallsReceived)
+	}
+	if p.ServesCommitRequests() {
+		l.set(v1alpha1.ConditionCommitRequestsServed, first(s.Unreachable, s.Requests), "the CommitRequests of the lent namespaces are served")
+	} else {
+		status.Clear(&l.conds, v1alpha1.ConditionCommitRequestsServed)
+	}
+	ready := "the cluster is mirrored"
+	switch {
+	case p.Remote() && s.Own:
+		ready += "; it is the cluster of Holdfast"
+	case p.Remote() && s.Leader() != p.Name:
+		ready += "; it is that of KubeProvider " + s.Leader() + ", by which its authors come"
+	}
+	return v1alpha1.KubeProviderStatus{
+		ObservedGeneration: p.Generation,
+		ClusterUID:         cmp.Or(s.UID, p.Status.ClusterUID),
+		Server:             cmp.Or(s.Server, p.Status.Server),
+		Conditions:         l.ready(s.Unreachable, ready),
+	}
+}
+
+func (a AdmissionSeen) fault() Fault {
+	switch {
+	case a.Problem != "":
+		return Fault{Reason: v1alpha1.ReasonNoAdmissionCalls, Message: "gitmirror cannot write its ValidatingWebhookConfiguration: " + a.Problem}
+	case !a.Called:
+		return Fault{Reason: v1alpha1.ReasonNoAdmissionCalls, Unknown: true, Message: "the API server has not called since gitmirror started. " +
+			"If a mirrored object was written meanwhile, let the API server reach gitmirror's port for admission"}
+	}
+	return Fault{}
+}
+
+// siblings returns the providers of the cluster, with this one.
+func (s ClusterSeen) siblings() []v1alpha1.KubeProvider {
+	own := *s.Provider
+	own.Status.ClusterUID = cmp.Or(s.UID, own.Status.ClusterUID)
+	others := slices.DeleteFunc(slices.Clone(s.All), func(p v1alpha1.KubeProvider) bool { return p.Name == own.Name || !binding.SameCluster(&p, &own) })
+	return append(others, own)
+}
+
+// Leader returns the provider by which the authors of the cluster come. It is the oldest, so a cluster that only claims the uid of
+// another one gets no route to its authors.
+func (s ClusterSeen) Leader() string {
+	return slices.MinFunc(s.siblings(), func(a, b v1alpha1.KubeProvider) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	}).Name
+}
+
+// ExpectsFacts reports whether audit events are expected, which is so once the cluster has sent any.
+func (s ClusterSeen) ExpectsFacts() bool {
+	return s.Audited || slices.ContainsFunc(s.siblings(), func(p v1alpha1.KubeProvider) bool {
+		return status.IsTrue(p.Status.Conditions, v1alpha1.ConditionAuditFactsReceived)
+	})
+}
+
+// Unreachable returns the fault of a GitTarget or WatchRule whose cluster does not answer.
+func Unreachable(provider string, why error) Fault {
+	return Fault{Reason: v1alpha1.ReasonKubeProviderNotReady, Passing: true, Message: status.Message(
+		"KubeProvider %q is not ready: %v. gitmirror asks for no apply until it has seen the edits that are made meanwhile", provider, why)}
+}

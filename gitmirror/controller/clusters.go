@@ -1,0 +1,35 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+)
+
+// Clusters finds the cluster of a KubeProvider; a cluster.Set does.
+type Clusters interface {
+	// Of returns the cluster, or nil if it has never answered, and why it cannot be reached now. A nil provider stands for
+	// gitmirror's own cluster.
+	Of(p *v1alpha1.KubeProvider) (*cluster.Cluster, error)
+}
+
+// providersOf reads the KubeProviders of a trigger and of a GitTarget.
+func providersOf(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger, target *v1alpha1.GitTarget) (binding.Providers, error) {
+	mirrored, errMirrored := get(ctx, c, "", target.Spec.KubeProviderRef.Name, &v1alpha1.KubeProvider{})
+	applier, errApplier := get(ctx, c, "", trigger.Common().Cluster(), &v1alpha1.KubeProvider{})
+	return binding.Providers{Mirrored: mirrored, Applier: applier}, errors.Join(errMirrored, errApplier)
+}
+
+// applierCluster returns the cluster in which a trigger's applier is. provider is that of the trigger, or nil.
+func applierCluster(clusters Clusters, trigger v1alpha1.Trigger, provider *v1alpha1.KubeProvider) (*cluster.Cluster, error) {
+	if provider == nil && trigger.Reported().ApplierCluster != "" {
+		return nil, fmt.Errorf("its KubeProvider %s does not exist", trigger.Common().Cluster())
+	}
+	return clusters.Of(provider)
+}

@@ -1,0 +1,135 @@
+package controller
+
+import (
+	"cmp"
+	"path"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// mirrored returns the target as package mirror needs it.
+func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []mirror.Resource) mirror.Target {
+	spec := s.Target.Spec
+	var applier v1alpha1.ApplierReference
+	if s.Trigger != nil {
+		applier = s.Trigger.Applier()
+	}
+	t := mirror.Target{
+		Name:      client.ObjectKeyFromObject(s.Target),
+		Cluster:   in,
+		Created:   s.Target.CreationTimestamp.Time,
+		Provider:  client.ObjectKeyFromObject(s.Provider),
+		URL:       s.Provider.Spec.URL,
+		Branch:    spec.Branch,
+		Folder:    spec.Path,
+		Style:     style(s),
+		Idle:      spec.Commit.IdleTimeout.Duration,
+		Max:       spec.Commit.MaxDuration.Duration,
+		Resources: resources,
+		Triggered: spec.ApplyTriggerRef != nil,
+
+		Withheld:    s.Target.Status.Withheld,
+		Suspended:   spec.Suspend || !conditions.Unsigned(s).None(),
+		KeepDeleted: spec.Deletions == v1alpha1.DeletionKeep,
+
+		Editors: capture.Editors{Listed: spec.Editors, LeftOut: s.Target.Status.LeftOut},
+		Applier: applier,
+		Reading: reading(s),
+		Ignored: ignored(s.Trigger),
+	}
+	t.Confirmed, t.Refused = s.Target.Annotations[v1alpha1.ConfirmDeletionsAnnotation], s.Target.Status.Refused
+	t.Trail = s.Target.Status.EditTrail
+	if spec.ApplyTriggerRef == nil || s.Target.Status.Commit == "" { // else the applier would apply the other content of a branch made anew
+		t.Parent = spec.ParentBranch
+	}
+	t.Unheld = s.Trigger == nil
+	if s.Trigger != nil {
+		lastApply(*s.Trigger.Reported(), &t)
+	}
+	t.Spoke = spoke(s)
+	return t
+}
+
+// spoke returns what is known about appliers in other clusters, or nil if none is expected to apply to the target's.
+func spoke(s conditions.TargetSeen) *capture.Spoke {
+	var st v1alpha1.TriggerStatus
+	if s.Trigger != nil {
+		st = *s.Trigger.Reported()
+	}
+	if users := s.KubeProvider.Spec.ApplierUsers; s.KubeProvider.Remote() || len(users) > 0 || st.AppliesAfar() {
+		return &capture.Spoke{Users: users, Applying: apply.InFlight(st.Operation)}
+	}
+	return nil
+}
+
+// style returns how the target's commits look.
+func style(s conditions.TargetSeen) branch.Style {
+	commit := s.Provider.Spec.Commit
+	out := branch.Style{Committer: branch.Author{Name: commit.Committer.Name, Email: commit.Committer.Email}, Message: s.Target.Spec.Commit.Message.LiveTemplate}
+	out.Request = s.Target.Spec.Commit.Message.RequestTemplate
+	if commit.SigningKey != nil {
+		out.Key = commit.SigningKey.SecretRef.Name
+	}
+	for _, a := range commit.Authors {
+		out.Authors = append(out.Authors, branch.Person(a))
+	}
+	return out
+}
+
+// lastApply adds to a target whether the trigger holds its applier, and what its last operation has applied.
+func lastApply(st v1alpha1.TriggerStatus, t *mirror.Target) {
+	op, held := st.Operation, status.IsTrue(st.Conditions, v1alpha1.ConditionHeld)
+	// Flux has corrected older edits before a hold, and Argo CD may have left them.
+	t.Unheld = t.Applier.Kind == "Application" && !apply.InFlight(op) && !held
+	switch {
+	case apply.InFlight(op):
+		t.Compare = true
+	case op != nil && op.AppliedRevision != "" && held:
+		t.Compare, t.AppliedAt = true, op.RequestedAt.Time
+		t.Applied, _ = applied(op)
+		untouched := op.Result == v1alpha1.ReasonWouldPruneAll || op.Result == v1alpha1.ReasonBlockedByWindow
+		if op.Phase == v1alpha1.OperationFailed && !untouched {
+			t.Tried = op.Commit
+		}
+	}
+}
+
+// ignored returns the fields that the trigger's applier does not compare with Git. The trigger may be nil.
+func ignored(trigger v1alpha1.Trigger) []capture.Ignored {
+	if trigger == nil || trigger.Reported().Source == nil {
+		return nil
+	}
+	var all []capture.Ignored
+	for _, i := range trigger.Reported().Source.Ignored {
+		all = append(all, capture.Ignored{
+			Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name, Pointers: i.JSONPointers, Managers: i.ManagedFieldsManagers,
+		})
+	}
+	return all
+}
+
+// reading returns how the applier reads the target's folder. Until the trigger's status says so, Flux may replace variables.
+func reading(s conditions.TargetSeen) writeback.Reading {
+	own := writeback.Reading{Settings: render.Settings{Namespace: s.Target.Namespace}, NewFile: s.Target.Spec.NewFilePath}
+	if s.Target.Spec.ApplyTriggerRef == nil {
+		return own
+	}
+	if s.Trigger == nil || s.Trigger.Reported().Source == nil {
+		own.Substitution = v1alpha1.SubstitutionMaybe
+		return own
+	}
+	source := s.Trigger.Reported().Source
+	own.Substitution, own.Namespace, own.From = source.Substitution, cmp.Or(source.Namespace, own.Namespace), path.Clean(source.Path)
+	return own
+}

@@ -1,0 +1,36 @@
+package watch
+
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+func TestAStreamIsBehindUntilItHasBroughtWhatItMissed(t *testing.T) {
+	at := func(uid types.UID, version string) *unstructured.Unstructured {
+		o := &unstructured.Unstructured{}
+		o.SetUID(uid)
+		o.SetResourceVersion(version)
+		return o
+	}
+	s := newStream(t.Context(), Scope{}, func(Scope) {})
+	if err := s.Replace([]any{at("same", "1"), at("edited", "2"), at("deleted", "3")}, ""); err != nil || !s.status().Running() {
+		t.Fatalf("%+v, %v", s.status(), err)
+	}
+	s.backlog = backlogOf(s.states.known, []unstructured.Unstructured{*at("same", "1"), *at("edited", "10"), *at("new", "11")})
+	for i, bring := range []func() error{
+		func() error { return s.Update(at("edited", "9")) },
+		func() error { return s.Add(at("new", "11")) },
+		func() error { return s.Update(at("deleted", "12")) },
+		func() error { return s.Delete(at("deleted", "13")) },
+		func() error { return s.Update(at("edited", "14")) },
+	} {
+		if s.status().Running() || bring() != nil {
+			t.Errorf("it runs before event %d", i)
+		}
+	}
+	if !s.status().Running() {
+		t.Errorf("in the end it is %+v", s.status())
+	}
+}

@@ -1,0 +1,129 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/go-logr/logr"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/controller"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/gitmirror/notice"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+)
+
+// wire creates the parts and connects them.
+func wire(ctx context.Context, mgr ctrl.Manager, s settings, ports *authors.Ports, log logr.Logger) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	now := clock.RealClock{}
+	targetMoved, savesMoved, authorsTurned := make(controller.Wakes), make(controller.Wakes), make(controller.Wakes)
+	sourcesMoved := make(controller.Wakes)
+	branchMoved, holderTurned := map[string]controller.Wakes{}, map[string]controller.Wakes{}
+	kinds := []func() v1alpha1.Trigger{
+		func() v1alpha1.Trigger { return &v1alpha1.FluxTrigger{} },
+		func() v1alpha1.Trigger { return &v1alpha1.ArgoCDTrigger{} },
+	}
+	for _, kind := range kinds {
+		name := v1alpha1.KindOf(kind())
+		branchMoved[name], holderTurned[name] = make(controller.Wakes), make(controller.Wakes)
+	}
+	wakeTriggers := func(ctx context.Context, target types.NamespacedName) {
+		for _, moved := range branchMoved {
+			moved.Wake(ctx, target)
+		}
+	}
+	holders := &controller.Holders{Client: mgr.GetClient(), Clock: now, Turned: holderTurned}
+	counts, requests := mirror.NewMetrics(), controller.NewRequestCounter()
+	var clusters *cluster.Set
+	m := mirror.New(mirror.Options{
+		DataDir: s.dataDir, Poll: s.poll, Pace: s.pace, MaxFetchBytes: s.dataSize.Value() / 2,
+		Build: kustomize.Isolated(context.Background(), self), Log: log.WithName("mirror"),
+		Credentials: func(ctx context.Context, provider types.NamespacedName) (gitstore.Credentials, error) {
+			return controller.CredentialsOf(ctx, mgr.GetClient(), mgr.GetAPIReader(), provider)
+		},
+		Signer: func(ctx context.Context, secret types.NamespacedName) (gitstore.Signer, error) {
+			return controller.Signer(ctx, mgr.GetAPIReader(), secret)
+		},
+		Changed: func(ctx context.Context, target types.NamespacedName) {
+			ports.Wake()
+			sourcesMoved.Wake(ctx, target)
+			targetMoved.Wake(ctx, target)
+			savesMoved.Wake(ctx, target)
+			wakeTriggers(ctx, target)
+		},
+		Refused: controller.TellRefused(mgr.GetClient(), rand.Text, log.WithName("mirror")),
+		EndApplies: func(ctx context.Context) {
+			if err := controller.EndApplies(ctx, mgr.GetAPIReader(), mgr.GetClient()); err != nil {
+				log.Error(err, "an apply may undo edits that are made until gitmirror runs again")
+			}
+		},
+		EndWatches: func() { clusters.EndWatches() },
+		Metrics:    counts,
+	})
+	gauges := controller.Gauges{Cached: mgr.GetClient(), Mirror: m, Clock: now}
+	if err := errors.Join(metrics.Registry.Register(counts), metrics.Registry.Register(requests), metrics.Registry.Register(gauges)); err != nil {
+		return fmt.Errorf("register metrics: %w", err)
+	}
+	clusters, err = cluster.NewSet(ctx, mgr.GetConfig(), cluster.Options{
+		Scheme: mgr.GetScheme(), Ports: ports, Watched: m.Watched, WatchTurned: m.Recheck,
+		AuthorsTurned: func(ctx context.Context) { authorsTurned.Wake(ctx, types.NamespacedName{}) },
+	})
+	if err != nil {
+		return err
+	}
+	if s.notices != nowhere {
+		receiver := notice.NewReceiver(m.Notice, func(ctx context.Context, provider types.NamespacedName) ([]byte, error) {
+			return controller.NoticeToken(ctx, mgr.GetClient(), mgr.GetAPIReader(), provider)
+		})
+		if err := errors.Join(metrics.Registry.Register(receiver.Calls), mgr.Add(receiver.Server(s.notices))); err != nil {
+			return err
+		}
+	}
+	saves := &controller.CommitRequestReconciler{Client: mgr.GetClient(), Mirror: m, Clusters: clusters, Clock: now, Start: now.Now(), Keep: s.keep}
+	remoteSaves := &controller.SourceRequests{Core: saves, Changed: wakeTriggers}
+	for _, kind := range kinds {
+		name := v1alpha1.KindOf(kind())
+		asks := &controller.RequestReconciler{
+			Client: mgr.GetClient(), New: kind, Mirror: m, Sources: remoteSaves, Clock: now, Lease: holders.Lease, NewID: rand.Text, Requests: requests,
+		}
+		if err := asks.SetupWithManager(mgr, branchMoved[name], holderTurned[name]); err != nil {
+			return err
+		}
+	}
+	providers := &controller.KubeProviderReconciler{
+		Client: mgr.GetClient(), Clock: now, Clusters: clusters, Requests: remoteSaves, Secrets: mgr.GetAPIReader(), Namespace: s.namespace,
+		Turned: func(ctx context.Context, targets []types.NamespacedName) {
+			m.Recheck()
+			for _, target := range targets {
+				targetMoved.Wake(ctx, target)
+			}
+		},
+	}
+	return errors.Join(
+		mgr.Add(ports.Around(m)),
+		mgr.Add(clusters),
+		providers.SetupWithManager(mgr, authorsTurned),
+		(&controller.GitProviderReconciler{Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Clock: now, Probe: m.Probe}).SetupWithManager(mgr),
+		(&controller.WatchRuleReconciler{Client: mgr.GetClient(), Clusters: clusters, Clock: now}).SetupWithManager(mgr),
+		(&controller.GitTargetReconciler{Client: mgr.GetClient(), Clusters: clusters, Mirror: m, Clock: now}).SetupWithManager(mgr, targetMoved),
+		saves.SetupWithManager(mgr, savesMoved),
+		remoteSaves.SetupWithManager(mgr),
+		(&controller.GitOpsSourceReconciler{Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Mirror: m, Clock: now, DataDir: filepath.Join(s.dataDir, "sources")}).SetupWithManager(mgr, sourcesMoved),
+		holders.SetupWithManager(mgr),
+	)
+}

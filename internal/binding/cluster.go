@@ -1,0 +1,86 @@
+package binding
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// ownCluster is the address by which a pod reaches the API server of its own cluster.
+const ownCluster = "https://kubernetes.default.svc"
+
+// Providers are the KubeProviders of a GitTarget and of its trigger. One that does not exist is nil.
+type Providers struct {
+	Mirrored *v1alpha1.KubeProvider
+	Applier  *v1alpha1.KubeProvider
+}
+
+// SameCluster reports whether two KubeProviders are known to be one cluster.
+func SameCluster(a, b *v1alpha1.KubeProvider) bool {
+	if a == nil || b == nil {
+		return false
+	}
+	return a.Name == b.Name || !a.Remote() && !b.Remote() || a.Status.ClusterUID != "" && a.Status.ClusterUID == b.Status.ClusterUID
+}
+
+// Address returns the address of an API server in one spelling, or "" for the applier's own cluster. A name stays as it is.
+func Address(server string) string {
+	rest, isURL := strings.CutPrefix(server, "https://")
+	if !isURL {
+		return server
+	}
+	host, path, _ := strings.Cut(rest, "/")
+	host = strings.ToLower(host[strings.LastIndex(host, "@")+1:])
+	address := strings.TrimRight("https://"+strings.TrimSuffix(host, ":443")+"/"+path, "/")
+	if address == ownCluster || address == ownCluster+".cluster.local" {
+		return ""
+	}
+	return address
+}
+
+// Reaches reports whether the trigger's applier applies to the cluster that the target mirrors. destination is the Address or the
+// name that the applier has for its cluster.
+func (p Providers) Reaches(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, destination string) bool {
+	if destination == "" {
+		return mirroredBy(target) == trigger.Common().Cluster() || SameCluster(p.Applier, p.Mirrored)
+	}
+	return p.Mirrored != nil && slices.ContainsFunc(append([]string{p.Mirrored.Status.Server}, p.Mirrored.Spec.Aliases...),
+		func(known string) bool { return Address(known) == destination })
+}
+
+func mirroredBy(target *v1alpha1.GitTarget) string {
+	return cmp.Or(target.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider)
+}
+
+// judgeCluster returns the fate of a GitTarget by its cluster alone, and why it does not fit.
+func judgeCluster(c Candidate, trigger v1alpha1.Trigger, destination string) (fate, string) {
+	name, mirrored, applier := c.Target.Name, mirroredBy(&c.Target), trigger.Applier().Kind
+	switch p := c.Providers.Mirrored; {
+	case c.Barred:
+		return refused, fmt.Sprintf("GitTarget %s names KubeProvider %s, which does not admit this namespace (spec.accessFrom)", name, mirrored)
+	case c.Providers.Reaches(trigger, &c.Target, destination):
+		return fits, ""
+	case p != nil && p.Remote() && p.Status.ClusterUID == "":
+		return undecided, fmt.Sprintf("GitTarget %s waits until gitmirror has reached the cluster of KubeProvider %s; see its status", name, mirrored)
+	case destination == "":
+		return refused, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s is in that of %s",
+			name, mirrored, applier, trigger.Common().Cluster())
+	}
+	return mismatched, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s applies to %q; "+
+		"make a GitTarget for that cluster, or add this name to spec.aliases of the KubeProvider if it is that cluster", name, mirrored, applier, destination)
+}
+
+// Lends reports whether p lends a namespace of its cluster to a GitTarget. "*" as namespace is all of them. p may be nil.
+func Lends(p *v1alpha1.KubeProvider, target v1alpha1.NamespacedReference, namespace string) bool {
+	return p != nil && slices.ContainsFunc(p.Spec.AllowedGitTargets, func(loan v1alpha1.AllowedGitTarget) bool {
+		return loan.Namespace == target.Namespace && (loan.Name == "" || loan.Name == target.Name) && Lists(loan.SourceNamespaces, namespace)
+	})
+}
+
+// Lists reports whether a list has a namespace, by its name or by "*".
+func Lists(list []string, namespace string) bool {
+	return slices.Contains(list, namespace) || slices.Contains(list, "*")
+}
