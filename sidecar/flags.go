@@ -52,6 +52,10 @@ type settings struct {
 	allNamespaces bool
 
 	applicationNamespaces string
+
+	provider         string // "": the controller is in this pod
+	remoteKubeconfig string
+	ownNamespace     string
 }
 
 // bind defines the flags; controller-runtime adds --kubeconfig.
@@ -78,7 +82,18 @@ func (s *settings) bind(fs *flag.FlagSet) {
 		s.gates = append(s.gates, gates)
 		return nil
 	})
+	fs.StringVar(&s.provider, "kube-provider", "", "hold the appliers in the cluster of this KubeProvider; the flags about the controller then describe the one there")
+	fs.StringVar(&s.remoteKubeconfig, "remote-kubeconfig", "", "file with the kubeconfig of that cluster; required with --kube-provider, and read again every few seconds")
+	fs.StringVar(&s.ownNamespace, "namespace", "holdfast-system", "with --kube-provider: where the holder's own Leases are made")
 	s.bindDeprecated(fs)
+}
+
+// leaseNamespace returns the namespace of the holder's own Leases.
+func (s settings) leaseNamespace() string {
+	if s.provider != "" {
+		return s.ownNamespace
+	}
+	return s.namespace
 }
 
 // resolved is what settings mean.
@@ -110,6 +125,9 @@ func (s settings) resolve() (resolved, error) {
 	r.cancelsHealthChecks, r.cachesSources = gates[cancelsGate], !gates[directGate]
 	if s.namespace == "" {
 		errs = append(errs, errors.New("--controller-namespace is empty: say where the controller beside this holder runs"))
+	}
+	if (s.provider == "") != (s.remoteKubeconfig == "") {
+		errs = append(errs, errors.New("--kube-provider and --remote-kubeconfig need each other"))
 	}
 	if s.identity == "" {
 		errs = append(errs, errors.New("--identity is empty: give the name of this pod"))

@@ -19,11 +19,11 @@ import (
 const renderedFiles = 10_000
 
 // newSurveys returns the surveys of the gate. One build runs at a time, because all count against the container's memory.
-func newSurveys(ctx context.Context, config *rest.Config) (*controller.Surveys, error) {
+func newSurveys(ctx context.Context, config *rest.Config, remote bool) (*controller.Surveys, error) {
 	self, err := os.Executable()
 	var building sync.Mutex
 	build := kustomize.Isolated(ctx, self)
-	by := &survey.Flux{Config: config, Renderer: render.New(renderedFiles, func(folder string, files map[string][]byte) ([]json.RawMessage, error) {
+	by := &survey.Flux{Config: config, Remote: remote, Renderer: render.New(renderedFiles, func(folder string, files map[string][]byte) ([]json.RawMessage, error) {
 		building.Lock()
 		defer building.Unlock()
 		return build(folder, files)

@@ -71,7 +71,9 @@ func (r *releaser) leftApplications(ctx context.Context, triggers []v1alpha1.Arg
 	for _, a := range all.Items {
 		ref := v1alpha1.NamespacedReference{Namespace: a.Namespace, Name: a.Name}
 		_, off := a.Annotations[v1alpha1.AutomatedSyncAnnotation]
-		if off && !slices.ContainsFunc(triggers, func(t v1alpha1.ArgoCDTrigger) bool { return t.Spec.ApplicationRef == ref }) {
+		if off && !slices.ContainsFunc(triggers, func(t v1alpha1.ArgoCDTrigger) bool {
+			return t.Spec.ApplicationRef == ref && t.Status.ApplierCluster == ""
+		}) {
 			left = append(left, held{application: &v1alpha1.ArgoCDTrigger{Spec: v1alpha1.ArgoCDTriggerSpec{ApplicationRef: ref}}})
 		}
 	}

@@ -31,7 +31,7 @@ func TestCheckFindsTheAppliersOfARepository(t *testing.T) {
 			"---\n{apiVersion: source.toolkit.fluxcd.io/v1, kind: GitRepository, metadata: {name: tenant}, spec: {url: 'https://git.example/tenant'}}",
 		"set.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: ApplicationSet, metadata: {name: set}, spec: {
   generators: [{git: {directories: [{path: apps/*}, {path: apps/a, exclude: true}]}}],
-  template: {metadata: {name: '{{path.basename}}'}, spec: {source: {path: '{{ .path.path }}'}, destination: {name: in-cluster}}}}}`,
+  template: {metadata: {name: '{{path.basename}}'}, spec: {source: {path: '{{ .path.path }}'}, destination: {name: in-cluster}, revisionHistoryLimit: 0}}}}`,
 	})
 	var out, errs bytes.Buffer
 	var report checkout.Report

@@ -118,6 +118,9 @@ func (r *releaser) everything(ctx context.Context) ([]held, error) {
 	for i := range listed.Items {
 		h := held{trigger: &listed.Items[i], appliedBy: appliedBy(&listed.Items[i])}
 		work = append(work, h)
+		if h.afar() != nil {
+			continue
+		}
 		named[h.kustomization()], known[string(h.trigger.UID)] = true, true
 		if op := h.trigger.Status.Operation; op != nil && op.FreezeToken != "" {
 			used[op.SourceRef] = true

@@ -40,6 +40,7 @@ const (
 type releaser struct {
 	client  client.Client
 	applier applier.Applier
+	other   *otherCluster // nil without --applier-context
 	timeout time.Duration
 	now     func() time.Time
 }
@@ -115,6 +116,14 @@ func (r *releaser) handBack(ctx context.Context, h held) (string, error) {
 	if h.err != nil {
 		return "", h.err
 	}
+	if t := h.afar(); t != nil {
+		return r.handBackAfar(ctx, h, t)
+	}
+	return r.handBackHere(ctx, h)
+}
+
+// handBackHere is handBack for what r's client reaches.
+func (r *releaser) handBackHere(ctx context.Context, h held) (string, error) {
 	if h.application != nil {
 		return r.handBackApplication(ctx, h)
 	}

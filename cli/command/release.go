@@ -24,6 +24,7 @@ type releaseFlags struct {
 	dryRun  bool
 	timeout time.Duration
 	within  time.Duration
+	other   string
 }
 
 func releaseCommand(c *cluster) *cobra.Command {
@@ -62,6 +63,7 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "how long a running holder may take for one Kustomization, before this command does it")
 	cmd.Flags().DurationVar(&f.within, "within", 0, "how long the whole command may take; it then names what is not handed back (default: no limit)")
+	cmd.Flags().StringVar(&f.other, "applier-context", "", "context of another cluster with held appliers; needed only if no holder runs for it")
 	return cmd
 }
 
@@ -103,6 +105,11 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, args []string) error {
 		defer cancel()
 	}
 	r := &releaser{client: reach, applier: flux.New(reach), timeout: f.timeout, now: time.Now}
+	if f.other != "" {
+		if r.other, err = c.other(ctx, f.other); err != nil {
+			return err
+		}
+	}
 	var work []held
 	if f.all {
 		work, err = r.everything(ctx)

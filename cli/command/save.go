@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 // saveFlags are the flags of holdfast save.
 type saveFlags struct {
 	message string
+	from    string
 	apply   bool
 	empty   bool
 	within  time.Duration
@@ -47,8 +49,8 @@ Exit codes: 0 the edits are in Git, or there were none; 1 they could not be comm
 			reach, err := c.client()
 			if err == nil {
 				request := &v1alpha1.CommitRequest{
-					ObjectMeta: metav1.ObjectMeta{Namespace: target.Namespace, GenerateName: target.Name + "-"},
-					Spec:       v1alpha1.CommitRequestSpec{GitTargetRef: v1alpha1.GitTargetReference{Name: target.Name}, Message: f.message},
+					ObjectMeta: metav1.ObjectMeta{Namespace: cmp.Or(f.from, target.Namespace), GenerateName: target.Name + "-"},
+					Spec:       v1alpha1.CommitRequestSpec{GitTargetRef: v1alpha1.GitTargetReference{Namespace: target.Namespace, Name: target.Name}, Message: f.message},
 				}
 				if f.apply {
 					request.Spec.CatchUp = v1alpha1.CatchUpAfterPush
@@ -67,6 +69,7 @@ Exit codes: 0 the edits are in Git, or there were none; 1 they could not be comm
 		},
 	}
 	cmd.Flags().StringVarP(&f.message, "message", "m", "", "message of the commit (default: as for other edits)")
+	cmd.Flags().StringVar(&f.from, "from", "", "namespace for the request, which the GitTarget must admit (default: that of the GitTarget)")
 	cmd.Flags().BoolVar(&f.apply, "apply", false, "have the commit applied at once, and wait for that")
 	cmd.Flags().BoolVar(&f.empty, "allow-empty", false, "make a commit even if there is no edit")
 	cmd.Flags().DurationVar(&f.within, "timeout", 2*time.Minute, "how long to wait")
@@ -110,6 +113,9 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		}
 		select {
 		case <-ctx.Done():
+			if ready == nil {
+				return fmt.Errorf("%w: gitmirror has not taken request %s. If the GitTarget mirrors another cluster, see docs/clusters.md", context.Cause(ctx), r.Name)
+			}
 			return fmt.Errorf("%w; the save goes on, and kubectl -n %s get commitrequest %s shows its end", context.Cause(ctx), r.Namespace, r.Name)
 		case <-time.After(pollEvery):
 		}

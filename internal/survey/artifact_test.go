@@ -55,11 +55,11 @@ func TestTheDefaultAccountIsImpersonatedAndMustBeKnown(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { users <- r.Header.Get("Impersonate-User") }))
 	defer server.Close()
 	f, k := &Flux{Config: &rest.Config{Host: server.URL}}, &kustomizev1.Kustomization{}
-	if _, err := f.connectAs(k); err == nil {
+	if _, err := f.connectAs(t.Context(), k); err == nil {
 		t.Error("it plans as an unknown identity")
 	}
 	k.Namespace, f.DefaultAccount = "shop", new("tenant")
-	c, err := f.connectAs(k)
+	c, err := f.connectAs(t.Context(), k)
 	if err != nil {
 		t.Fatal(err)
 	}

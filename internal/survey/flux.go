@@ -34,6 +34,7 @@ import (
 // Flux observes Kustomizations. It is safe for use by several goroutines.
 type Flux struct {
 	Config   *rest.Config // has the identity of kustomize-controller
+	Remote   bool         // the controller is in another cluster, whose artifacts cannot be read
 	Renderer *render.Renderer
 
 	// DefaultAccount is the controller's --default-service-account. Nil: it is not known.
@@ -45,7 +46,7 @@ type Flux struct {
 
 // Observe returns what a run of k with an artifact would do. If k is being deleted, it returns what that would prune.
 func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifact *meta.Artifact, mirrored []v1alpha1.MirroredKind) ([]gate.Observed, error) {
-	c, err := f.connectAs(k)
+	c, err := f.connectAs(ctx, k)
 	if err != nil {
 		return nil, err
 	}
@@ -78,17 +79,21 @@ func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifa
 	return append(all, pruned...), err
 }
 
-func (f *Flux) connectAs(k *kustomizev1.Kustomization) (cluster, error) {
+func (f *Flux) connectAs(ctx context.Context, k *kustomizev1.Kustomization) (cluster, error) {
+	config, err := f.destination(ctx, k)
+	if err != nil {
+		return cluster{}, err
+	}
 	account := k.Spec.ServiceAccountName
 	switch {
 	case account == "" && f.DefaultAccount == nil:
 		return cluster{}, fmt.Errorf("the holder does not know as whom Flux applies; restart kustomize-controller, or set spec.serviceAccountName of %s", nameOf(k))
 	case account == "" && *f.DefaultAccount == "":
-		return connect(f.Config, "")
+		return connect(config, "")
 	case account == "":
 		account = *f.DefaultAccount
 	}
-	return connect(f.Config, "system:serviceaccount:"+k.Namespace+":"+account)
+	return connect(config, "system:serviceaccount:"+k.Namespace+":"+account)
 }
 
 func nameOf(k *kustomizev1.Kustomization) string {

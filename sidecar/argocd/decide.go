@@ -166,3 +166,6 @@ func (s State) giveUp(why string) hold.Action {
 			s.Applier.Name, s.HandBackWithin, why, ref.Namespace, ref.Name, `{"spec":{"syncPolicy":{"automated":{"enabled":true}}}}`),
 	}
 }
+
+// GiveUp lets a trigger go whose Application cannot be read.
+func GiveUp(seen Seen, why string) hold.Action { return Observe(seen).giveUp(why) }

@@ -160,7 +160,11 @@ func TestDecide(t *testing.T) {
 		{"after automated sync was on, the hold begins anew", seen(says(t, seen(held, automates(nil)))), hold.Suspend, "Suspending", ""},
 
 		{"several sources are refused", seen(func(s *Seen) { s.Application.Spec.Sources = make([]argocd.Source, 2) }), hold.Wait, "NotConfigured", "several sources"},
-		{"another cluster is refused", seen(func(s *Seen) { s.Application.Spec.Destination.Server = "https://other.example" }), hold.Wait, "NotConfigured", "another cluster"},
+		{"a GitTarget of another cluster than its destination is refused", seen(func(s *Seen) {
+			s.Application.Spec.Destination = argocd.Destination{Name: "prod"}
+			target := v1alpha1.GitTarget{ObjectMeta: s.Trigger.ObjectMeta, Spec: v1alpha1.GitTargetSpec{ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "ArgoCDTrigger", Name: s.Trigger.Name}}}
+			s.Binding = binding.Judge(s.Trigger, BoundSource(s.Application), []binding.Candidate{{Target: target}})
+		}), hold.Wait, "NotConfigured", "spec.aliases"},
 		{"the status names the branch that HEAD stands for", seen(func(s *Seen) { s.Application.Spec.Source.TargetRevision, s.Binding.Branch = "HEAD", "trunk" }), hold.Suspend, "Suspending", `"branch":"trunk"`},
 		{"a Helm repository is refused", seen(func(s *Seen) { s.Application.Spec.Source.Chart = "web" }), hold.Wait, "NotConfigured", "applies no Git repository"},
 		{"an Application that does not exist is named", seen(func(s *Seen) { s.Application = nil }), hold.Wait, "NotConfigured", "which does not exist"},

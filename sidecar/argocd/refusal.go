@@ -39,8 +39,6 @@ func Unsupported(a *argocd.Application) string {
 		return "has several sources (spec.sources), which Holdfast does not support yet; use spec.source"
 	case a.Spec.SourceHydrator != nil:
 		return "has a source hydrator (spec.sourceHydrator), which Holdfast does not support yet; use spec.source"
-	case !a.Spec.Destination.InCluster():
-		return "deploys to another cluster, which Holdfast does not support yet; for this cluster, set spec.destination.server to " + argocd.ThisCluster
 	case a.Spec.RevisionHistoryLimit != nil && *a.Spec.RevisionHistoryLimit == 0:
 		return "keeps no history, which shows whether a sync was complete; set spec.revisionHistoryLimit to 1 or more"
 	case from == nil, from.Chart != "":

@@ -241,7 +241,7 @@ func sourceOf(a *argocd.Application, branch string) *v1alpha1.TriggerSource {
 	if source == nil {
 		return nil
 	}
-	published := &v1alpha1.TriggerSource{URL: status.Redact(source.URL), Branch: branch, Path: source.Path, Namespace: a.Spec.Destination.Namespace}
+	published := &v1alpha1.TriggerSource{URL: status.Redact(source.URL), Branch: branch, Path: source.Path, Destination: source.Destination, Namespace: a.Spec.Destination.Namespace}
 	for _, i := range a.Spec.IgnoreDifferences[:min(len(a.Spec.IgnoreDifferences), maxIgnored)] {
 		published.Ignored = append(published.Ignored, v1alpha1.IgnoredFields{
 			Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name, JSONPointers: i.JSONPointers, ManagedFieldsManagers: i.ManagedFieldsManagers,
@@ -259,7 +259,15 @@ func BoundSource(a *argocd.Application) *binding.Source {
 	if from.Chart != "" {
 		return nil
 	}
-	return &binding.Source{URL: from.RepoURL, Branch: strings.TrimPrefix(cmp.Or(from.TargetRevision, binding.Head), "refs/heads/"), Path: cmp.Or(from.Path, ".")}
+	source := &binding.Source{URL: from.RepoURL, Branch: strings.TrimPrefix(cmp.Or(from.TargetRevision, binding.Head), "refs/heads/"), Path: cmp.Or(from.Path, ".")}
+	switch to := a.Spec.Destination; {
+	case to.InCluster():
+	case to.Server != "":
+		source.Destination = binding.Address(to.Server)
+	default:
+		source.Destination = cmp.Or(to.Name, "no cluster")
+	}
+	return source
 }
 
 // specDigest identifies what a's spec applies. It leaves out what only decides when a syncs on its own.

@@ -9,6 +9,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -33,8 +34,8 @@ func (ArgoCD) empty() v1alpha1.Trigger    { return &v1alpha1.ArgoCDTrigger{} }
 func (ArgoCD) List() v1alpha1.TriggerList { return &v1alpha1.ArgoCDTriggerList{} }
 
 // watch watches Applications.
-func (ArgoCD) watch(_ context.Context, r *Reconciler, _ ctrl.Manager, b *builder.Builder) error {
-	b.Watches(&application.Application{}, handler.EnqueueRequestsFromMapFunc(r.ofApplier))
+func (ArgoCD) watch(_ context.Context, r *Reconciler, _ ctrl.Manager, appliers cluster.Cluster, b *builder.Builder) error {
+	b.WatchesRawSource(in(appliers, &application.Application{}, handler.EnqueueRequestsFromMapFunc(r.ofApplier)))
 	return nil
 }
 

@@ -57,8 +57,9 @@ type Flux struct {
 	// WakeTrigger and WakeSource have Reconcile and ReconcileSource called. SetupWithManager sets them.
 	WakeTrigger, WakeSource Wake
 
-	rounds rounds
-	inputs inputs
+	rounds       rounds
+	inputs       inputs
+	destinations destinations
 }
 
 // Leader says which kustomize-controller leads.
@@ -172,6 +173,7 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 		}
 		s.InputVersions = f.inputs.versions(ctx, r, flux.Inputs(k), live && !inFlight(trigger))
 	}
+	s.Destination = f.destinations.of(ctx, r.Live, s.Kustomization, live && !inFlight(trigger))
 	if op := trigger.Status.Operation; op != nil && op.FreezeToken != "" && !op.Phase.Final() {
 		if s.Frozen, err = get(ctx, read, nameOf(op.SourceRef), &sourcev1.GitRepository{}); err != nil {
 			return s, err
@@ -202,7 +204,7 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 func mayHold(ctx context.Context, r *Reconciler, s flux.Seen, candidates []binding.Candidate) (flux.Seen, error) {
 	var err error
 	s.KubeProvider, s.Admitted, err = r.provider(ctx, s.Trigger)
-	s.Binding = binding.Judge(s.Trigger, applied(s.Kustomization, s.GitRepository), candidates)
+	s.Binding = binding.Judge(s.Trigger, applied(s), candidates)
 	return s, err
 }
 
@@ -227,7 +229,8 @@ func (f *Flux) controller(r *Reconciler, k *kustomizev1.Kustomization) flux.Cont
 }
 
 // applied returns the source that the Kustomization applies, or nil if its GitRepository is missing or follows no branch.
-func applied(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) *binding.Source {
+func applied(s flux.Seen) *binding.Source {
+	k, g := s.Kustomization, s.GitRepository
 	if g == nil {
 		return nil
 	}
@@ -235,7 +238,7 @@ func applied(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) *binding.S
 	if !ok {
 		return nil
 	}
-	return &binding.Source{URL: g.Spec.URL, Branch: branch, Path: flux.PathOf(k)}
+	return &binding.Source{URL: g.Spec.URL, Branch: branch, Path: flux.PathOf(k), Destination: s.AppliesTo()}
 }
 
 // nameOf parses a reference of the form namespace/name.

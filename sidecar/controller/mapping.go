@@ -80,11 +80,6 @@ func (r *Reconciler) ofGitProvider(ctx context.Context, o client.Object) []recon
 	return all
 }
 
-// ofKubeProvider returns the triggers of a cluster.
-func (r *Reconciler) ofKubeProvider(ctx context.Context, o client.Object) []reconcile.Request {
-	return r.triggers(ctx, client.MatchingFields{triggersByProvider: o.GetName()})
-}
-
 // ofNamespace returns the triggers in a namespace.
 func (r *Reconciler) ofNamespace(ctx context.Context, o client.Object) []reconcile.Request {
 	return r.triggers(ctx, client.InNamespace(o.GetName()))

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -59,7 +60,7 @@ func (r *Reconciler) others(ctx context.Context, trigger v1alpha1.Trigger) ([]v1
 	return all, nil
 }
 
-// candidates returns the GitTargets that name trigger, each with its GitProvider.
+// candidates returns the GitTargets that name trigger, each with its providers.
 func (r *Reconciler) candidates(ctx context.Context, trigger v1alpha1.Trigger) ([]binding.Candidate, error) {
 	var targets v1alpha1.GitTargetList
 	err := r.Client.List(ctx, &targets, client.InNamespace(trigger.GetNamespace()), client.MatchingFields{targetsByTrigger: trigger.GetName()})
@@ -73,9 +74,26 @@ func (r *Reconciler) candidates(ctx context.Context, trigger v1alpha1.Trigger) (
 		if c.Provider, err = get(ctx, r.Client, key, &v1alpha1.GitProvider{}); err != nil {
 			return nil, err
 		}
+		if err := r.addClusters(ctx, trigger, &c); err != nil {
+			return nil, err
+		}
 		candidates = append(candidates, c)
 	}
 	return candidates, nil
+}
+
+// addClusters adds the KubeProviders to a candidate. If the trigger has the same one, the trigger's own refusal says who is admitted.
+func (r *Reconciler) addClusters(ctx context.Context, trigger v1alpha1.Trigger, c *binding.Candidate) (err error) {
+	name := cmp.Or(c.Target.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider)
+	if c.Providers.Mirrored, err = get(ctx, r.Client, types.NamespacedName{Name: name}, &v1alpha1.KubeProvider{}); err != nil || c.Providers.Mirrored == nil || name == trigger.Common().Cluster() {
+		return err
+	}
+	if c.Providers.Applier, _, err = r.provider(ctx, trigger); err != nil {
+		return err
+	}
+	admitted, err := r.admitted(ctx, c.Providers.Mirrored, trigger.GetNamespace())
+	c.Barred = !admitted
+	return err
 }
 
 // get reads one object into into. It returns nil without an error if the object does not exist, also if its name is not

@@ -11,6 +11,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/cluster"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
@@ -44,6 +45,9 @@ type Reconciler struct {
 	// ClusterUID is the uid of the namespace kube-system, which tells clusters apart.
 	ClusterUID string
 
+	// ApplierCluster is the uid of the appliers' cluster. It is empty if that has the triggers too.
+	ApplierCluster string
+
 	// Now returns the time.
 	Now func() time.Time
 
@@ -73,7 +77,10 @@ type Kind interface {
 	observe(ctx context.Context, r *Reconciler, trigger types.NamespacedName, live bool) (seen, error)
 
 	// watch registers the indexes and watches for the applier.
-	watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, b *builder.Builder) error
+	watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, appliers cluster.Cluster, b *builder.Builder) error
+
+	// giveUp returns how to let a trigger go whose applier could not be read for so long.
+	giveUp(r *Reconciler, t v1alpha1.Trigger, after time.Duration, why string) (seen, hold.Action)
 }
 
 // seen is what was read for one decision.
@@ -114,7 +121,7 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		if s, err = r.Kind.observe(ctx, r, req.NamespacedName, live); err != nil {
 			return ctrl.Result{}, err
 		}
-		act = s.decide()
+		act = r.located(s.decide())
 		if act.Survey != "" && live {
 			r.beginSurvey(ctx, s, act.Survey)
 		}
@@ -150,6 +157,14 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{}, errors.Join(err, r.denied(ctx, s, act, err)) // so that a hand-back ends even if the API server never accepts the write
 }
 
+// located adds the cluster of the applier to the status of an action.
+func (r *Reconciler) located(a hold.Action) hold.Action {
+	if a.Status != nil {
+		a.Status.ApplierCluster = r.ApplierCluster
+	}
+	return a
+}
+
 // follow notes that this process follows the operation in flight. Reconcile calls it after Decide, because Decide must see
 // whether the operation was followed before.
 func (r *Reconciler) follow(s seen, a hold.Action) {
@@ -164,7 +179,7 @@ func (r *Reconciler) denied(ctx context.Context, s seen, a hold.Action, why erro
 	var err error
 	for range 2 {
 		refused := apierrors.IsForbidden(why) || apierrors.IsInvalid(why) // by the role, or by an admission policy
-		a = s.denied(a, why.Error(), refused)
+		a = r.located(s.denied(a, why.Error(), refused))
 		if !writes(s, a) {
 			return err
 		}

@@ -20,7 +20,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -43,11 +45,10 @@ import (
 
 // Names of the cache's indexes.
 const (
-	triggersByApplier  = "applier"              // namespace/name
-	targetsByTrigger   = "spec.applyTriggerRef" // name, in the same namespace
-	targetsByProvider  = "spec.gitProviderRef"  // name, in the same namespace
-	appliersBySource   = "spec.sourceRef"       // namespace/name of a GitRepository
-	triggersByProvider = "spec.kubeProviderRef" // name
+	triggersByApplier = "applier"              // namespace/name
+	targetsByTrigger  = "spec.applyTriggerRef" // name, in the same namespace
+	targetsByProvider = "spec.gitProviderRef"  // name, in the same namespace
+	appliersBySource  = "spec.sourceRef"       // namespace/name of a GitRepository
 )
 
 // workers is how many triggers are reconciled at the same time.
@@ -68,18 +69,9 @@ func NewToken() string {
 	return "holdfast-" + time.Now().UTC().Format(time.RFC3339Nano) + "-" + rand.Text()[:8]
 }
 
-// ClusterUID returns the uid of the namespace kube-system, which identifies this cluster.
-func ClusterUID(ctx context.Context, live client.Reader) (string, error) {
-	var ns corev1.Namespace
-	if err := live.Get(ctx, types.NamespacedName{Name: "kube-system"}, &ns); err != nil {
-		return "", fmt.Errorf("read namespace kube-system, whose uid names this cluster: %w", err)
-	}
-	return string(ns.UID), nil
-}
-
 // SetupWithManager registers the reconciler, its indexes and its watches. A trigger at rest needs a timer only for its
-// inputs and for drift correction.
-func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) error {
+// inputs and for drift correction. appliers is the cluster of the appliers, which may be mgr.
+func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, appliers cluster.Cluster) error {
 	if err := addIndexes(ctx, mgr, indexes(r.Kind)); err != nil {
 		return err
 	}
@@ -94,31 +86,42 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 		Watches(&v1alpha1.GitOpsSource{}, each(ofGitOpsSource)).
 		WatchesRawSource(source.Channel(r.Surveys.ended, &handler.EnqueueRequestForObject{})).
 		Watches(&v1alpha1.GitProvider{}, each(r.ofGitProvider)).
-		Watches(&v1alpha1.KubeProvider{}, each(r.ofKubeProvider), spec).
+		Watches(&v1alpha1.KubeProvider{}, each(r.all), builder.WithPredicates(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, identityChanged))).
 		Watches(&corev1.Namespace{}, each(r.ofNamespace), builder.OnlyMetadata, builder.WithPredicates(predicate.LabelChangedPredicate{})).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](50*time.Millisecond, 30*time.Second),
 		})
-	if err := r.Kind.watch(ctx, r, mgr, b); err != nil {
+	if err := r.Kind.watch(ctx, r, mgr, appliers, b); err != nil {
 		return err
 	}
 	return b.Complete(r)
 }
 
-// watch watches Kustomizations and GitRepositories, and reconciles every trigger if another kustomize-controller leads.
-func (f *Flux) watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, b *builder.Builder) error {
-	each := handler.EnqueueRequestsFromMapFunc
-	b.Watches(&kustomizev1.Kustomization{}, each(r.ofApplier)).
-		Watches(&sourcev1.GitRepository{}, f.sourceChanged(r)).
-		WatchesRawSource(f.connect(&f.WakeTrigger)).
-		WatchesRawSource(source.Channel(f.Changes, each(r.all)))
-	return errors.Join(addIndexes(ctx, mgr, fluxIndexes), f.setUpSources(r, mgr))
+// identityChanged passes a KubeProvider whose cluster has become known, or has another address.
+var identityChanged = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+	was, is := e.ObjectOld.(*v1alpha1.KubeProvider).Status, e.ObjectNew.(*v1alpha1.KubeProvider).Status
+	return was.ClusterUID != is.ClusterUID || was.Server != is.Server
+}}
+
+// in returns the events of a kind in a cluster.
+func in(c cluster.Cluster, kind client.Object, h handler.EventHandler) source.Source {
+	return source.Kind(c.GetCache(), kind, h)
 }
 
-func addIndexes(ctx context.Context, mgr ctrl.Manager, all []index) error {
+// watch watches Kustomizations and GitRepositories, and reconciles every trigger if another kustomize-controller leads.
+func (f *Flux) watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, appliers cluster.Cluster, b *builder.Builder) error {
+	each := handler.EnqueueRequestsFromMapFunc
+	b.WatchesRawSource(in(appliers, &kustomizev1.Kustomization{}, each(r.ofApplier))).
+		WatchesRawSource(in(appliers, &sourcev1.GitRepository{}, f.sourceChanged(r))).
+		WatchesRawSource(f.connect(&f.WakeTrigger)).
+		WatchesRawSource(source.Channel(f.Changes, each(r.all)))
+	return errors.Join(addIndexes(ctx, appliers, fluxIndexes), f.setUpSources(r, mgr, appliers))
+}
+
+func addIndexes(ctx context.Context, c cluster.Cluster, all []index) error {
 	for _, ix := range all {
-		if err := mgr.GetFieldIndexer().IndexField(ctx, ix.of, ix.name, ix.keys); err != nil {
+		if err := c.GetFieldIndexer().IndexField(ctx, ix.of, ix.name, ix.keys); err != nil {
 			return fmt.Errorf("index %T by %s: %w", ix.of, ix.name, err)
 		}
 	}
@@ -138,7 +141,6 @@ func indexes(k Kind) []index {
 		{k.empty(), triggersByApplier, func(o client.Object) []string {
 			return []string{types.NamespacedName(o.(v1alpha1.Trigger).Applier().NamespacedReference).String()}
 		}},
-		{k.empty(), triggersByProvider, func(o client.Object) []string { return []string{o.(v1alpha1.Trigger).Common().Cluster()} }},
 		{&v1alpha1.GitTarget{}, targetsByTrigger, func(o client.Object) []string {
 			if ref := o.(*v1alpha1.GitTarget).Spec.ApplyTriggerRef; ref != nil {
 				return []string{ref.Name}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -98,12 +99,12 @@ func listCharts(ctx context.Context, r *Reconciler, source types.NamespacedName)
 }
 
 // setUpSources registers ReconcileSource.
-func (f *Flux) setUpSources(r *Reconciler, mgr ctrl.Manager) error {
+func (f *Flux) setUpSources(r *Reconciler, mgr ctrl.Manager, appliers cluster.Cluster) error {
 	return ctrl.NewControllerManagedBy(mgr).Named("round").
-		For(&sourcev1.GitRepository{}).
-		Watches(&kustomizev1.Kustomization{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
+		WatchesRawSource(in(appliers, &sourcev1.GitRepository{}, &handler.EnqueueRequestForObject{})).
+		WatchesRawSource(in(appliers, &kustomizev1.Kustomization{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
 			return []reconcile.Request{{NamespacedName: flux.SourceOf(o.(*kustomizev1.Kustomization))}}
-		})).
+		}))).
 		WatchesRawSource(f.connect(&f.WakeSource)).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fluxcd/pkg/apis/meta"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -55,7 +54,7 @@ func TestDecide(t *testing.T) {
 		{"refuses a pinned commit", seen(func(s *Seen) { s.GitRepository.Spec.Reference.Commit = c1 }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a tag", seen(func(s *Seen) { s.GitRepository.Spec.Reference = &sourcev1.GitRepositoryRef{Tag: "v1"} }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a semver range", seen(func(s *Seen) { s.GitRepository.Spec.Reference.SemVer = ">1" }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
-		{"refuses another cluster", seen(func(s *Seen) { s.Kustomization.Spec.KubeConfig = &meta.KubeConfigReference{} }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
+		{"refuses a cluster that it cannot find out", seen(func(s *Seen) { s.Destination.Problem = "the Secret does not exist" }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses the name of a tag", seen(func(s *Seen) { s.GitRepository.Spec.Reference.Name = "refs/tags/main" }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a URL that is too long for the status", seen(func(s *Seen) { s.GitRepository.Spec.URL += strings.Repeat("/", 2048) }), "Wait 1m0s | " + isRefused("UnsupportedSource")},
 		{"refuses a Kustomization that another trigger holds", seen(heldBy(other), otherLives), "Wait 1m0s | " + isRefused("HeldByAnotherTrigger")},

@@ -49,6 +49,9 @@ func (s State) giveUp(why string) hold.Action {
 	}
 }
 
+// GiveUp lets a trigger go whose Kustomization cannot be read.
+func GiveUp(seen Seen, why string) hold.Action { return Observe(seen).giveUp(why) }
+
 // Denied returns what to do if the API server did not accept the effect of an action. why is its answer, and forbidden
 // reports whether a permission is missing. The new action may have an effect of its own.
 //

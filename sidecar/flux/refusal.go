@@ -26,7 +26,10 @@ func (s State) unfit() *hold.Refusal {
 	if refusal := RefuseSource(s.Applier.Name, k, g); refusal != nil {
 		return refusal
 	}
-	if part := ManagedPart(k, s.Seen.Controller.Namespace); part != "" && spec.SelfManaged != v1alpha1.SelfManagedAllow {
+	if why := s.Seen.Destination.Problem; why != "" {
+		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, "the holder cannot find out which cluster spec.kubeConfig of %s names: %s", s.Applier.Name, why)
+	}
+	if part := ManagedPart(k, s.Seen.Controller.Namespace); part != "" && s.Seen.Destination.Address == "" && spec.SelfManaged != v1alpha1.SelfManagedAllow {
 		advice := "move it to a Kustomization that is not held, or set spec.selfManaged to Allow"
 		if s.suspended() { // it does not apply the commit that moves it
 			advice = "set spec.selfManaged to Allow, at least until a commit that moves it is applied"
@@ -46,8 +49,6 @@ func RefuseSource(name string, k *kustomizev1.Kustomization, g *sourcev1.GitRepo
 		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, format, args...)
 	}
 	switch {
-	case k.Spec.KubeConfig != nil:
-		return unsupported("%s applies to another cluster (spec.kubeConfig), which would get the edits of this cluster; delete this trigger and its GitTargets", name)
 	case k.Spec.SourceRef.Kind == "":
 		return unsupported("%s has no spec.sourceRef; name the GitRepository it applies", name)
 	case k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind:

@@ -44,6 +44,9 @@ type Seen struct {
 	// InputVersions are the resourceVersions of the Kustomization's Inputs.
 	InputVersions []string
 
+	// Destination is the cluster in spec.kubeConfig of the Kustomization.
+	Destination Destination
+
 	// Frozen is the GitRepository that the operation in flight must freeze, or has frozen. Nil: there is none.
 	Frozen *sourcev1.GitRepository
 
@@ -57,6 +60,24 @@ type Seen struct {
 	HandBackWithin time.Duration
 
 	Controller Controller
+}
+
+// Destination is the cluster that a Kustomization applies to. The zero Destination is its own.
+type Destination struct {
+	Address string // see binding.Address
+	Problem string // why it is not known
+}
+
+// AppliesTo returns the address of the Destination. While that is not known, it returns the one from before, or one that is no
+// cluster's.
+func (s Seen) AppliesTo() string {
+	switch before := s.Trigger.Status.Source; {
+	case s.Destination.Problem == "":
+		return s.Destination.Address
+	case before != nil && before.Destination != "":
+		return before.Destination
+	}
+	return "an unknown cluster"
 }
 
 // Controller is what is known about the kustomize-controller in this pod, and about the one that leads.

@@ -75,6 +75,7 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 	a.Ready = apimeta.IsStatusConditionTrue(k.Status.Conditions, meta.ReadyCondition)
 	a.Source, a.Paused = publishedSource(k, s.Seen.GitRepository), paused(s.Seen.GitRepository)
 	if a.Source != nil {
+		a.Source.Destination = s.Seen.AppliesTo()
 		a.Source.OtherConsumers, a.Source.Prefetch = s.Seen.Consumers.Others, s.Seen.Consumers.AllHeld
 	}
 	a.InputsDigest, a.Needed, a.DriftAfter = inputsDigest(s.Seen.InputVersions, s.Seen.GitRepository), s.Seen.Turn.Needed, k.Spec.Interval.Duration

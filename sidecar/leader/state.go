@@ -17,6 +17,9 @@ const (
 	fluxLease = 35 * time.Second
 )
 
+// AnyPod is the pod of a holder for another cluster. It acts with whichever controller leads there.
+const AnyPod = "*"
+
 // State says which controller leads at one instant.
 type State struct {
 	// Leads reports whether the kustomize-controller of this pod leads. It is true without leader election.
@@ -76,5 +79,5 @@ func (o observation) state(pod string, at time.Duration) State {
 // leads reports whether identity is a process of pod: the pod's name, "_", and an ID of the process.
 func leads(identity, pod string) bool {
 	i := strings.LastIndexByte(identity, '_')
-	return i > 0 && identity[:i] == pod
+	return i > 0 && (identity[:i] == pod || pod == AnyPod)
 }

@@ -1,0 +1,132 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/cluster"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	fluxapplier "github.com/holdfast-gitops/holdfast/internal/applier/flux"
+	"github.com/holdfast-gitops/holdfast/internal/remote"
+	"github.com/holdfast-gitops/holdfast/sidecar/controller"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+	"github.com/holdfast-gitops/holdfast/sidecar/leader"
+	"github.com/holdfast-gitops/holdfast/sidecar/statuspage"
+)
+
+// holder has the parts of a running holder.
+type holder struct {
+	settings
+	mgr       ctrl.Manager
+	home      string        // uid of the cluster of the triggers
+	triggers  client.Client // cached; it has only the triggers of this holder
+	kind      controller.Kind
+	counts    *controller.Metrics
+	heartbeat *leader.Heartbeat
+
+	driving atomic.Pointer[controller.Reconciler] // nil until the cluster of the appliers has answered
+}
+
+// newHolder returns the parts that need only the cluster of the triggers.
+func newHolder(ctx context.Context, mgr ctrl.Manager, s settings, flags resolved) (_ *holder, err error) {
+	h := &holder{settings: s, mgr: mgr, kind: controller.ArgoCD{Watched: s.applicationNamespace(), Namespace: s.namespace}}
+	if h.home, err = remote.UID(ctx, mgr.GetConfig()); err != nil {
+		return nil, err
+	}
+	if h.heartbeat, err = leader.NewHeartbeat(mgr.GetClient(), s.leaseNamespace(), s.identity, now); err != nil {
+		return nil, err
+	}
+	h.triggers = controller.Scoped(mgr.GetClient(), mgr.GetClient(), hold.Place{Home: h.home, Provider: s.provider})
+	driver := &controller.Flux{
+		Shard: flags.shard, Watched: flags.watched, CancelsHealthChecks: flags.cancelsHealthChecks, CachesSources: flags.cachesSources, Namespace: s.namespace,
+	}
+	if s.applier == flux {
+		h.kind = driver
+	}
+	if h.counts, err = controller.NewMetrics(metrics.Registry, h.triggers, h.kind); err != nil {
+		return nil, fmt.Errorf("register metrics: %w", err)
+	}
+	if s.applier == flux {
+		driver.Notify, err = controller.NewPoster(ctrl.LoggerFrom(ctx), mgr.GetScheme(), s.eventsAddr, h.counts.Posts)
+	}
+	return h, err
+}
+
+// drive starts the reconciler for the appliers of a cluster. uid is that cluster's, or "" if it has the triggers too.
+func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string) error {
+	liveHome, err := uncached(h.mgr)
+	if err != nil {
+		return err
+	}
+	liveAway, err := uncached(appliers)
+	if err != nil {
+		return err
+	}
+	surveys, err := newSurveys(ctx, appliers.GetConfig(), uid != "")
+	if err != nil {
+		return err
+	}
+	if driver, ok := h.kind.(*controller.Flux); ok {
+		watcher, pod := leader.Off(), h.identity
+		if uid != "" {
+			pod = leader.AnyPod
+		}
+		if h.election {
+			if watcher, err = leader.Watch(ctx, appliers.GetCache(), leader.LeaseOf(h.namespace, h.selector), pod); err != nil {
+				return err
+			}
+		}
+		driver.Applier, driver.Leader, driver.Changes = fluxapplier.New(appliers.GetClient()), watcher, watcher.Changes()
+	}
+	cached, place := h.mgr.GetClient(), hold.Place{Home: h.home, Provider: h.provider, Cluster: uid}
+	r := &controller.Reconciler{
+		Surveys:        surveys,
+		Kind:           h.kind,
+		Client:         controller.Scoped(remote.Split(cached, appliers.GetClient()), cached, place),
+		Live:           controller.Scoped(remote.Split(liveHome, liveAway), cached, place),
+		ClusterUID:     h.home,
+		ApplierCluster: uid,
+		Now:            now,
+		NewToken:       controller.NewToken,
+		Metrics:        h.counts,
+		Heartbeat:      h.heartbeat.Name(),
+	}
+	if err := r.SetupWithManager(ctx, h.mgr, appliers); err != nil {
+		return fmt.Errorf("set up: %w", err)
+	}
+	h.driving.Store(r)
+	return nil
+}
+
+func uncached(c cluster.Cluster) (client.Client, error) {
+	return client.New(c.GetConfig(), client.Options{Scheme: c.GetScheme(), HTTPClient: c.GetHTTPClient(), Mapper: c.GetRESTMapper()})
+}
+
+// leadership returns whether this holder acts. Beside a kustomize-controller it does while that leads. Else the manager elects one.
+func (h *holder) leadership() statuspage.Leadership {
+	l := statuspage.Leadership{Holder: h.heartbeat.Name()}
+	if driver, ok := h.kind.(*controller.Flux); ok && h.provider == "" {
+		state := driver.Leader.State()
+		l.Leads, l.Controller = state.Leads, state.Controller
+		return l
+	}
+	select {
+	case <-h.mgr.Elected():
+		l.Leads = true
+	default:
+	}
+	return l
+}
+
+// stop suspends what is resumed. Argo CD ends a sync without the holder.
+func (h *holder) stop(ctx context.Context) error {
+	driver, ok := h.kind.(*controller.Flux)
+	if r := h.driving.Load(); ok && r != nil {
+		return driver.Stop(ctx, r)
+	}
+	return nil
+}
