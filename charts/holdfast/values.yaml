@@ -201,6 +201,22 @@ gitmirror:
   # -- Topology spread constraints of the pod.
   topologySpreadConstraints: []
 
+clusters:
+  # -- Where the API servers of other clusters reach port 443 of the Service `holdfast-clusters`, as `https://HOST[:PORT]`.
+  # They then name authors by admission. It needs `gitmirror.authors` to be `admission` or `both`.
+  admissionURL: ""
+  # -- Receive the audit events of other clusters, at port 9444 of that Service. The certificate is that of `gitmirror.audit`.
+  audit: false
+  service:
+    # -- Type of that Service: ClusterIP, NodePort or LoadBalancer.
+    type: ClusterIP
+    # -- Annotations of that Service.
+    annotations: {}
+  # -- Holders for appliers that run in other clusters. Each has `kubeProvider`, `applier` (flux or argocd) and
+  # `secretName`, and may have `secretKey`, the controller's `namespace`, and `extraArgs`. They get the resources of
+  # `holder`, and the priority, node selector and tolerations of `gitmirror`.
+  holders: []
+
 kubeProvider:
   default:
     # -- Create the KubeProvider `default`, which says which namespaces may use this cluster. An install replaces
@@ -271,7 +287,7 @@ networkPolicy:
   # -- Clients that may read metrics, as a list of NetworkPolicyPeers. Default: all.
   metricsFrom: []
   apiServer:
-    # -- Addresses of the API server, as a list of NetworkPolicyPeers such as an ipBlock. It calls the webhook,
+    # -- Addresses of the API server, and of those of other clusters, as a list of NetworkPolicyPeers such as an ipBlock. It calls the webhook,
     # sends audit events, and is called. Default: all.
     peers: []
     # -- Ports of the API server: that of its Service, and its own.

@@ -118,6 +118,7 @@ func TestOneTemplateIsOneObject(t *testing.T) {
 	many := map[string]bool{
 		"crds.yaml":                         true, // a new kind cannot be forgotten
 		"gitmirror/rolebinding-reads.yaml":  true, // one a namespace, as those below
+		"clusters/deployment.yaml":          true,
 		"holder/role.yaml":                  true,
 		"holder/rolebinding.yaml":           true,
 		"monitoring/podmonitor-holder.yaml": true,

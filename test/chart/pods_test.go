@@ -27,8 +27,8 @@ func templates(t *testing.T, dir string) map[string]corev1.PodTemplateSpec {
 		}
 		found[name] = pod
 	}
-	if len(found) != 3 {
-		t.Fatalf("%s: %d pods, want injector, gitmirror and uninstall", dir, len(found))
+	if holders, _ := at(read(t, filepath.Join(dir, "values.yaml")), []string{"clusters", "holders"}).([]any); len(found) != 3+len(holders) {
+		t.Fatalf("%s: %d pods, want injector, gitmirror, uninstall and each of clusters.holders", dir, len(found))
 	}
 	return found
 }

@@ -54,6 +54,9 @@ spec:
             - --audit-tls-cert-file=/etc/holdfast/audit/tls.crt
             - --audit-tls-key-file=/etc/holdfast/audit/tls.key
             - --audit-client-ca-file=/etc/holdfast/audit/ca.crt
+            {{- if (.Values.clusters).audit }}
+            - --audit-remote-bind-address=:9444
+            {{- end }}
             {{- if $v.audit.tokenSecretName }}
             - --audit-token-file=/etc/holdfast/audit-token/token
             {{- end }}
@@ -63,6 +66,9 @@ spec:
             {{- if include "holdfast.admission" . }}
             - --admission-bind-address=:10250
             - --admission-url=https://holdfast-authors.{{ .Release.Namespace }}.svc
+            {{- with (.Values.clusters).admissionURL }}
+            - {{ printf "--admission-remote-url=%s" . | quote }}
+            {{- end }}
             {{- with ($v.admission).namespaces }}
             - --admission-namespaces={{ join "," . }}
             {{- end }}
@@ -90,6 +96,9 @@ spec:
             {{- if include "holdfast.admission" . }}
             {{- /* Firewalls of managed clusters let the API server reach this port, because it is kubelet's. */}}
             - {name: https-admission, containerPort: 10250}
+            {{- end }}
+            {{- if (.Values.clusters).audit }}
+            - {name: https-clusters, containerPort: 9444}
             {{- end }}
             - {name: http-metrics, containerPort: 8080}
             - {name: http-health, containerPort: 8081}

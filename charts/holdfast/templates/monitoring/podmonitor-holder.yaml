@@ -1,5 +1,7 @@
 {{- if .Values.monitoring.podMonitor.enabled }}
-{{- range $namespace, $_ := include "holdfast.holders" . | fromYaml }}
+{{- $namespaces := include "holdfast.holders" . | fromYaml }}
+{{- if (.Values.clusters).holders }}{{ $_ := set $namespaces .Release.Namespace list }}{{ end }}
+{{- range $namespace, $_ := $namespaces }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

@@ -11,7 +11,7 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     {{- if include "holdfast.audit" $ }}
-    - {{ include "holdfast.ports" (list "https-audit") | nindent 6 | trim }}
+    - {{ include "holdfast.ports" (($.Values.clusters).audit | default false | ternary (list "https-audit" "https-clusters") (list "https-audit")) | nindent 6 | trim }}
       {{- with include "holdfast.peers" (dict "field" "from" "peers" .apiServer.peers) | trim }}
       {{- . | nindent 6 }}
       {{- end }}

@@ -197,6 +197,7 @@ rules:
     - delete
     - get
     - list
+    - patch
     - watch
   - apiGroups:
     - holdfast.dev

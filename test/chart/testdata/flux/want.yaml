@@ -188,6 +188,7 @@ rules:
     - delete
     - get
     - list
+    - patch
     - watch
   - apiGroups:
     - holdfast.dev

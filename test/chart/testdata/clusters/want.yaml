@@ -1,0 +1,1737 @@
+# ==== NOTES.txt
+Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
+
+What to do next:
+
+1. Say which namespaces may use this cluster: create a KubeProvider named default, or set kubeProvider.default.enabled.
+
+2. Create the Secret holdfast-system/holdfast-gitmirror-audit, without which gitmirror does not start. It has
+   the keys tls.crt, tls.key and ca.crt, for holdfast-gitmirror.holdfast-system.svc or for the address that the API server
+   uses. Then let the API server send its audit events to gitmirror.
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md
+   If you cannot change the API server, set gitmirror.authors to admission.
+
+3. Add a holder to kustomize-controller, which restarts it:
+     kubectl label namespace flux-system holdfast.dev/inject=enabled
+     kubectl -n flux-system rollout restart deployment/kustomize-controller
+     kubectl -n flux-system rollout status deployment/kustomize-controller
+   After flux bootstrap, Flux resets the labels to those in Git. So add the label there too, with a patch of the
+   Namespace in flux-system/kustomization.yaml. Otherwise later pods get no holder.
+
+4. Choose what to mirror, and hold a Kustomization:
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/install-flux.md#3-say-what-is-mirrored
+   All settings of a trigger: https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+
+To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
+https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+# ==== authors/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-authors"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [holdfast-authors]
+    verbs: [get, update]
+# ==== authors/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-authors"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-authors}
+subjects:
+  - {kind: ServiceAccount, name: holdfast-gitmirror, namespace: "holdfast-system"}
+# ==== authors/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "holdfast-authors"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  selector:
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/component: gitmirror
+  ports:
+    - {name: https-admission, port: 443, targetPort: https-admission}
+# ==== authors/validatingwebhookconfiguration.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: "holdfast-authors"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+# ==== clusters/clusterrole.yaml
+# The rights of a holder, without those on appliers and their inputs, which are in the other cluster.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-remote-holder"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups:
+    - ""
+    resources:
+    - namespaces
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - admissionregistration.k8s.io
+    resourceNames:
+    - holdfast-approvals
+    resources:
+    - validatingadmissionpolicies
+    - validatingadmissionpolicybindings
+    verbs:
+    - get
+  - apiGroups:
+    - events.k8s.io
+    resources:
+    - events
+    verbs:
+    - create
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - argocdtriggers
+    - fluxtriggers
+    verbs:
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - argocdtriggers/status
+    - fluxtriggers/status
+    verbs:
+    - patch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - gitopssources
+    - gitproviders
+    - gittargets
+    - kubeproviders
+    verbs:
+    - get
+    - list
+    - watch
+# ==== clusters/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-remote-holder"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-remote-holder}
+subjects:
+  - {kind: ServiceAccount, name: holdfast-remote-holder, namespace: "holdfast-system"}
+# ==== clusters/deployment.yaml
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "holdfast-holder-flux-edge"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  # Only the holder that is elected becomes ready.
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: remote-holder
+      holdfast.dev/applier: flux
+      holdfast.dev/kube-provider: edge
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: remote-holder
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/part-of: holdfast
+        holdfast.dev/applier: flux
+        holdfast.dev/kube-provider: edge
+    spec:
+      serviceAccountName: holdfast-remote-holder
+      automountServiceAccountToken: true
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: holder
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          imagePullPolicy: IfNotPresent
+          command: [/holder]
+          args:
+            - --applier=flux
+            - --kube-provider=edge
+            - --remote-kubeconfig=/etc/holdfast/remote/kubeconfig
+            - --namespace=holdfast-system
+            - --identity=$(POD_NAME)
+            - --controller-namespace=flux-system
+            - --enable-leader-election
+            - --log-level=INFO
+            - "--feature-gates=DirectSourceFetch=true"
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+          ports:
+            - {name: http-holdfast, containerPort: 9797}
+          livenessProbe:
+            httpGet: {path: /healthz, port: http-holdfast}
+          readinessProbe:
+            httpGet: {path: /readyz, port: http-holdfast}
+          resources:
+            limits:
+              cpu: "1"
+              memory: 768Mi
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - {name: remote, mountPath: /etc/holdfast/remote, readOnly: true}
+      volumes:
+        - name: remote
+          secret:
+            secretName: "edge"
+            items: [{key: "value", path: kubeconfig}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "holdfast-holder-argocd-prod"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  # Only the holder that is elected becomes ready.
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: remote-holder
+      holdfast.dev/applier: argocd
+      holdfast.dev/kube-provider: prod
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: remote-holder
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/part-of: holdfast
+        holdfast.dev/applier: argocd
+        holdfast.dev/kube-provider: prod
+    spec:
+      serviceAccountName: holdfast-remote-holder
+      automountServiceAccountToken: true
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: holder
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          imagePullPolicy: IfNotPresent
+          command: [/holder]
+          args:
+            - --applier=argocd
+            - --kube-provider=prod
+            - --remote-kubeconfig=/etc/holdfast/remote/kubeconfig
+            - --namespace=holdfast-system
+            - --identity=$(POD_NAME)
+            - --controller-namespace=gitops
+            - --log-level=INFO
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+          ports:
+            - {name: http-holdfast, containerPort: 9797}
+          livenessProbe:
+            httpGet: {path: /healthz, port: http-holdfast}
+          readinessProbe:
+            httpGet: {path: /readyz, port: http-holdfast}
+          resources:
+            limits:
+              cpu: "1"
+              memory: 768Mi
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - {name: remote, mountPath: /etc/holdfast/remote, readOnly: true}
+      volumes:
+        - name: remote
+          secret:
+            secretName: "prod-kubeconfig"
+            items: [{key: "config", path: kubeconfig}]
+# ==== clusters/role.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "holdfast-remote-holder"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get, create, update, patch, delete]
+  # The election of a leader writes an Event.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
+# ==== clusters/rolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "holdfast-remote-holder"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: holdfast-remote-holder}
+subjects:
+  - {kind: ServiceAccount, name: holdfast-remote-holder, namespace: "holdfast-system"}
+# ==== clusters/service.yaml
+# The API servers of other clusters call this Service.
+apiVersion: v1
+kind: Service
+metadata:
+  name: "holdfast-clusters"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  type: LoadBalancer
+  selector:
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/component: gitmirror
+  ports:
+    - {name: https-admission, port: 443, targetPort: https-admission}
+    - {name: https-clusters, port: 9444, targetPort: https-clusters}
+# ==== clusters/serviceaccount.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "holdfast-remote-holder"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+# ==== gate/binding.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  policyName: holdfast-approvals
+  validationActions:
+  - Deny
+# ==== gate/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-approve"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - fluxtriggers
+    - argocdtriggers
+    - gitopssources
+    verbs:
+    - get
+    - patch
+    - approve
+# ==== gate/policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "holdfast-approvals"
+  labels:
+    app.kubernetes.io/component: gate
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: object.metadata.?annotations['holdfast.dev/approval'].hasValue() &&
+      (oldObject == null || oldObject.metadata.?annotations['holdfast.dev/approval']
+      != object.metadata.?annotations['holdfast.dev/approval'])
+    name: approves
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - holdfast.dev
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - fluxtriggers
+      - argocdtriggers
+      - gitopssources
+  validations:
+  - expression: authorizer.group('holdfast.dev').resource(request.resource.resource).namespace(request.namespace).name(request.name).check('approve').allowed()
+    message: an approval needs the verb approve on this object, as in the ClusterRole
+      holdfast-approve
+    reason: Forbidden
+  - expression: '!request.userInfo.username.startsWith(''system:serviceaccount:'')'
+    message: a service account cannot set the annotation holdfast.dev/approval
+    reason: Forbidden
+  - expression: object.metadata.annotations['holdfast.dev/approval'] == object.metadata.annotations['holdfast.dev/approval'].split('
+      ')[0] + ' ' + request.userInfo.username
+    message: an approval must have the name of its own user; use holdfast approve
+    reason: Forbidden
+# ==== gitmirror/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-gitmirror"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups:
+    - ""
+    resources:
+    - namespaces
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - ""
+    resources:
+    - secrets
+    verbs:
+    - get
+  - apiGroups:
+    - ""
+    - events.k8s.io
+    resources:
+    - events
+    verbs:
+    - create
+    - patch
+  - apiGroups:
+    - argoproj.io
+    resources:
+    - applications
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - coordination.k8s.io
+    resources:
+    - leases
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - argocdtriggers
+    - fluxtriggers
+    - gitopssources
+    - gitproviders
+    - gittargets
+    - kubeproviders
+    - watchrules
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - argocdtriggers/status
+    - commitrequests/status
+    - fluxtriggers/status
+    - gitproviders/status
+    - gittargets/status
+    - kubeproviders/status
+    - watchrules/status
+    verbs:
+    - get
+    - patch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - commitrequests
+    verbs:
+    - delete
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - gitopssources/status
+    verbs:
+    - patch
+  - apiGroups:
+    - kustomize.toolkit.fluxcd.io
+    resources:
+    - kustomizations
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - gitrepositories
+    verbs:
+    - get
+    - list
+    - watch
+# ==== gitmirror/clusterrolebinding-reads.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-gitmirror-reads"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "view"
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-gitmirror
+# ==== gitmirror/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-gitmirror"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: holdfast-gitmirror
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-gitmirror
+# ==== gitmirror/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "holdfast-gitmirror"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  # At most one may run, because two would write to the same branches.
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: gitmirror
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: gitmirror
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/part-of: holdfast
+    spec:
+      serviceAccountName: holdfast-gitmirror
+      automountServiceAccountToken: true
+      # When it stops, it first pushes its edits, which takes up to half a minute.
+      terminationGracePeriodSeconds: 40
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        fsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: gitmirror
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          imagePullPolicy: IfNotPresent
+          command: [/gitmirror]
+          args:
+            - --data-dir=/var/lib/gitmirror
+            - --poll-interval=10s
+            - --push-interval=10s
+            - --data-size=2Gi
+            - --memory-limit=$(MEMORY_LIMIT)
+            - --metrics-bind-address=:8080
+            - --health-probe-bind-address=:8081
+            - --audit-bind-address=:9443
+            - --audit-tls-cert-file=/etc/holdfast/audit/tls.crt
+            - --audit-tls-key-file=/etc/holdfast/audit/tls.key
+            - --audit-client-ca-file=/etc/holdfast/audit/ca.crt
+            - --audit-remote-bind-address=:9444
+            - --admission-bind-address=:10250
+            - --admission-url=https://holdfast-authors.holdfast-system.svc
+            - "--admission-remote-url=https://holdfast.example.org"
+            - --log-level=INFO
+          env:
+            - name: MEMORY_LIMIT
+              valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
+          ports:
+            - {name: https-audit, containerPort: 9443}
+            - {name: https-admission, containerPort: 10250}
+            - {name: https-clusters, containerPort: 9444}
+            - {name: http-metrics, containerPort: 8080}
+            - {name: http-health, containerPort: 8081}
+          livenessProbe:
+            httpGet: {path: /healthz, port: http-health}
+          readinessProbe:
+            httpGet: {path: /readyz, port: http-health}
+          resources:
+            limits:
+              cpu: "2"
+              memory: 1536Mi
+            requests:
+              cpu: 50m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/gitmirror}
+            - {name: tmp, mountPath: /tmp}
+            - {name: audit, mountPath: /etc/holdfast/audit, readOnly: true}
+      volumes:
+        - name: data
+          emptyDir:
+            sizeLimit: 2Gi
+        - name: tmp
+          emptyDir: {}
+        - name: audit
+          secret:
+            secretName: "holdfast-gitmirror-audit"
+# ==== gitmirror/role.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "holdfast-gitmirror"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get, create, update]
+# ==== gitmirror/rolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "holdfast-gitmirror"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: holdfast-gitmirror
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-gitmirror
+# ==== gitmirror/service.yaml
+# The API server sends its audit events to this Service.
+apiVersion: v1
+kind: Service
+metadata:
+  name: "holdfast-gitmirror"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/component: gitmirror
+  ports:
+    - name: https-audit
+      port: 9443
+      targetPort: https-audit
+# ==== gitmirror/serviceaccount.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "holdfast-gitmirror"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+automountServiceAccountToken: false
+# ==== holder/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-holder"
+  labels:
+    app.kubernetes.io/component: holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups:
+    - ""
+    resources:
+    - configmaps
+    verbs:
+    - get
+  - apiGroups:
+    - ""
+    resources:
+    - namespaces
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - admissionregistration.k8s.io
+    resourceNames:
+    - holdfast-approvals
+    resources:
+    - validatingadmissionpolicies
+    - validatingadmissionpolicybindings
+    verbs:
+    - get
+  - apiGroups:
+    - argoproj.io
+    resources:
+    - applications
+    verbs:
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - argoproj.io
+    resources:
+    - appprojects
+    verbs:
+    - get
+  - apiGroups:
+    - events.k8s.io
+    resources:
+    - events
+    verbs:
+    - create
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - argocdtriggers
+    - fluxtriggers
+    verbs:
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - argocdtriggers/status
+    - fluxtriggers/status
+    verbs:
+    - patch
+  - apiGroups:
+    - holdfast.dev
+    resources:
+    - gitopssources
+    - gitproviders
+    - gittargets
+    - kubeproviders
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - kustomize.toolkit.fluxcd.io
+    resources:
+    - kustomizations
+    verbs:
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - gitrepositories
+    verbs:
+    - get
+    - list
+    - patch
+    - watch
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - helmcharts
+    verbs:
+    - list
+# ==== holder/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-holder"
+  labels:
+    app.kubernetes.io/component: holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: holdfast-holder
+subjects:
+  - kind: ServiceAccount
+    namespace: "flux-system"
+    name: "kustomize-controller"
+# ==== holder/role.yaml
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "holdfast-holder"
+  namespace: "flux-system"
+  labels:
+    app.kubernetes.io/component: holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups:
+    - coordination.k8s.io
+    resources:
+    - leases
+    verbs:
+    - create
+    - delete
+    - get
+    - list
+    - patch
+    - update
+    - watch
+# ==== holder/rolebinding.yaml
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "holdfast-holder"
+  namespace: "flux-system"
+  labels:
+    app.kubernetes.io/component: holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: holdfast-holder
+subjects:
+  - kind: ServiceAccount
+    namespace: "flux-system"
+    name: "kustomize-controller"
+# ==== injector/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-injector"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups:
+    - ""
+    resources:
+    - namespaces
+    verbs:
+    - list
+    - watch
+  - apiGroups:
+    - ""
+    resources:
+    - pods
+    verbs:
+    - list
+  - apiGroups:
+    - admissionregistration.k8s.io
+    resourceNames:
+    - holdfast-injector
+    resources:
+    - mutatingwebhookconfigurations
+    verbs:
+    - list
+    - update
+    - watch
+  - apiGroups:
+    - events.k8s.io
+    resources:
+    - events
+    verbs:
+    - create
+# ==== injector/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-injector"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: holdfast-injector
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-injector
+# ==== injector/configmap.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+data:
+  policy.yaml: |
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+    imagePullPolicy: IfNotPresent
+    resources:
+      limits:
+        cpu: "1"
+        memory: 768Mi
+      requests:
+        cpu: 10m
+        memory: 64Mi
+    runAsUser: 65532
+    args:
+      - --log-level=INFO
+    flux:
+      enabled: true
+      serviceAccounts: ["kustomize-controller"]
+    argocd:
+      enabled: false
+      serviceAccounts: ["argocd-application-controller"]
+    directSourceFetch: true
+# ==== injector/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: injector
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: injector
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/part-of: holdfast
+      annotations:
+        checksum/policy: 18a25f44e8d440ce41052fbfb16e9ae19a71a483bd04944da481dd4b02333f72
+    spec:
+      serviceAccountName: holdfast-injector
+      automountServiceAccountToken: true
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - labelSelector:
+            matchLabels:
+              app.kubernetes.io/component: injector
+              app.kubernetes.io/name: holdfast
+          maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+      containers:
+        - name: injector
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          imagePullPolicy: IfNotPresent
+          command: [/injector]
+          args:
+            - --namespace=$(NAMESPACE)
+            - --log-level=INFO
+            - --secret=holdfast-injector-certificates
+          env:
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+          ports:
+            - {name: https-webhook, containerPort: 9443}
+            - {name: http-metrics, containerPort: 8080}
+            - {name: http-health, containerPort: 8081}
+          # Without it, the API server would still call a replica that has stopped.
+          lifecycle:
+            preStop: {sleep: {seconds: 5}}
+          livenessProbe:
+            httpGet: {path: /healthz, port: http-health}
+          readinessProbe:
+            httpGet: {path: /readyz, port: http-health}
+          resources:
+            limits:
+              cpu: "1"
+              memory: 256Mi
+            requests:
+              cpu: 20m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - {name: policy, mountPath: /etc/holdfast/policy, readOnly: true}
+            - {name: certificates, mountPath: /etc/holdfast/certificates, readOnly: true}
+      volumes:
+        - name: policy
+          configMap:
+            name: holdfast-injector
+        - name: certificates
+          secret:
+            secretName: holdfast-injector-certificates
+# ==== injector/mutatingwebhookconfiguration.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  name: "holdfast-injector"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+webhooks:
+  - name: inject.holdfast.dev
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        namespace: "holdfast-system"
+        name: holdfast-injector
+        path: /mutate-pod
+        port: 443
+    # If the injector does not answer, the pod starts without a holder. Held Kustomizations stay suspended.
+    failurePolicy: Ignore
+    # Asked again if a later injector, such as Istio's, changes the pod. A pod that has its holder is left as it is.
+    reinvocationPolicy: IfNeeded
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 5
+    namespaceSelector:
+      matchLabels:
+        holdfast.dev/inject: enabled
+    rules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE]
+        resources: [pods]
+        scope: Namespaced
+    # The API server only calls the injector for pods that may belong to a controller. The injector then checks them in detail.
+    matchConditions:
+      - name: may-be-a-controller
+        expression: >-
+          has(object.metadata.labels) && (
+          object.metadata.labels.exists(k, k == 'app' && (object.metadata.labels[k] == 'kustomize-controller' ||
+          object.metadata.labels[k].startsWith('kustomize-controller-'))) ||
+          object.metadata.labels.exists(k, k == 'app.kubernetes.io/name' &&
+          object.metadata.labels[k].endsWith('-application-controller')))
+# ==== injector/poddisruptionbudget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
+  minAvailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: injector
+# ==== injector/role.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+rules:
+  - apiGroups:
+    - ""
+    resourceNames:
+    - holdfast-injector
+    - holdfast-injector-certificates
+    resources:
+    - secrets
+    verbs:
+    - list
+    - update
+    - watch
+# ==== injector/rolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: holdfast-injector
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-injector
+# ==== injector/secret.yaml
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "holdfast-injector-certificates"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+# ==== injector/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  selector:
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/component: injector
+  ports:
+    - name: https-webhook
+      port: 443
+      targetPort: https-webhook
+# ==== injector/serviceaccount.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+automountServiceAccountToken: false
+# ==== monitoring/podmonitor-gitmirror.yaml
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: "holdfast-gitmirror"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: gitmirror
+  podMetricsEndpoints:
+    - port: http-metrics
+      interval: 30s
+# ==== monitoring/podmonitor-holder.yaml
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: "holdfast-holder"
+  namespace: "flux-system"
+  labels:
+    app.kubernetes.io/component: holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  # No label says which pods have a holder, but the name of the port does.
+  selector: {}
+  podMetricsEndpoints:
+    - port: http-holdfast
+      interval: 30s
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: "holdfast-holder"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  # No label says which pods have a holder, but the name of the port does.
+  selector: {}
+  podMetricsEndpoints:
+    - port: http-holdfast
+      interval: 30s
+# ==== monitoring/podmonitor-injector.yaml
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: injector
+  podMetricsEndpoints:
+    - port: http-metrics
+      interval: 30s
+# ==== network/networkpolicy-gitmirror.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: "holdfast-gitmirror"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: gitmirror
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - ports:
+        - {protocol: TCP, port: https-audit}
+        - {protocol: TCP, port: https-clusters}
+    - ports:
+        - {protocol: TCP, port: https-admission}
+    - ports:
+        - {protocol: TCP, port: http-metrics}
+  egress:
+    - ports:
+        - {protocol: UDP, port: 53}
+        - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
+    - ports:
+        - {protocol: TCP, port: 443}
+        - {protocol: TCP, port: 6443}
+    - ports:
+        - {protocol: TCP, port: 443}
+        - {protocol: TCP, port: 80}
+        - {protocol: TCP, port: 22}
+# ==== network/networkpolicy-injector.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: "holdfast-injector"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: injector
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - ports:
+        - {protocol: TCP, port: https-webhook}
+    - ports:
+        - {protocol: TCP, port: http-metrics}
+  egress:
+    - ports:
+        - {protocol: UDP, port: 53}
+        - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
+    - ports:
+        - {protocol: TCP, port: 443}
+        - {protocol: TCP, port: 6443}
+# ==== network/networkpolicy-remote-holder.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: "holdfast-remote-holder"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: remote-holder
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: remote-holder
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - ports:
+        - {protocol: TCP, port: http-holdfast}
+  egress:
+    - ports:
+        - {protocol: UDP, port: 53}
+        - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
+    - ports:
+        - {protocol: TCP, port: 443}
+        - {protocol: TCP, port: 6443}
+# ==== network/networkpolicy-uninstall.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: "holdfast-uninstall"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: uninstall
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/component: uninstall
+  policyTypes: [Ingress, Egress]
+  egress:
+    - ports:
+        - {protocol: UDP, port: 53}
+        - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353}
+        - {protocol: TCP, port: 5353}
+    - ports:
+        - {protocol: TCP, port: 443}
+        - {protocol: TCP, port: 6443}
+# ==== save.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-save"
+  labels:
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [commitrequests]
+    verbs: [get, list, watch, create]
+# ==== uninstall/clusterrole.yaml
+# Exactly the rights that `holdfast release --all` needs.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-uninstall"
+  labels:
+    app.kubernetes.io/component: uninstall
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+  annotations:
+    helm.sh/hook: pre-delete
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-weight: "-10"
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [fluxtriggers, argocdtriggers]
+    verbs: [get, list, delete, patch]
+  - apiGroups: [kustomize.toolkit.fluxcd.io]
+    resources: [kustomizations]
+    verbs: [get, list, patch]
+  - apiGroups: [source.toolkit.fluxcd.io]
+    resources: [gitrepositories]
+    verbs: [get, list, patch]
+  - apiGroups: [argoproj.io]
+    resources: [applications]
+    verbs: [get, list, patch]
+  # The uid of kube-system identifies the cluster in the mark of a hold.
+  - apiGroups: [""]
+    resources: [namespaces]
+    resourceNames: [kube-system]
+    verbs: [get]
+# ==== uninstall/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-uninstall"
+  labels:
+    app.kubernetes.io/component: uninstall
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+  annotations:
+    helm.sh/hook: pre-delete
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-weight: "-10"
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: holdfast-uninstall
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-uninstall
+# ==== uninstall/job.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: "holdfast-uninstall"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: uninstall
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+  annotations:
+    helm.sh/hook: pre-delete
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+    helm.sh/hook-weight: "0"
+spec:
+  # The command ends by itself. This deadline is for a pod that never starts.
+  activeDeadlineSeconds: 300
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: uninstall
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/part-of: holdfast
+    spec:
+      serviceAccountName: holdfast-uninstall
+      automountServiceAccountToken: true
+      restartPolicy: Never
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: release
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          imagePullPolicy: IfNotPresent
+          command: [/holdfast]
+          args: [release, --all, --yes, --timeout=1m, --within=4m]
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+            readOnlyRootFilesystem: true
+# ==== uninstall/serviceaccount.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "holdfast-uninstall"
+  namespace: "holdfast-system"
+  labels:
+    app.kubernetes.io/component: uninstall
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+  annotations:
+    helm.sh/hook: pre-delete
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-weight: "-10"
+automountServiceAccountToken: false
