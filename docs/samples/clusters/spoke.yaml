@@ -1,0 +1,62 @@
+# Apply this in another cluster. It makes the account with which Holdfast on the hub reads that cluster.
+apiVersion: v1
+kind: Namespace
+metadata: {name: holdfast-hub}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: hub, namespace: holdfast-hub}
+---
+# A token that does not expire. To rotate it, create another such Secret, and delete this one last.
+apiVersion: v1
+kind: Secret
+type: kubernetes.io/service-account-token
+metadata:
+  name: hub-token
+  namespace: holdfast-hub
+  annotations: {kubernetes.io/service-account.name: hub}
+---
+# The mirrored objects, and the namespace kube-system, whose uid names the cluster. The role view has no Secrets.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: holdfast-hub-reads}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
+subjects: [{kind: ServiceAccount, name: hub, namespace: holdfast-hub}]
+---
+# gitmirror writes its webhooks for authors into this configuration.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata: {name: holdfast-hub-authors}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: holdfast-hub}
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [holdfast-hub-authors]
+    verbs: [get, update]
+  # Only ReconcileAndDeleteFinished needs patch and delete.
+  - apiGroups: [holdfast.dev]
+    resources: [commitrequests]
+    verbs: [get, list, watch, patch, delete]
+  - apiGroups: [holdfast.dev]
+    resources: [commitrequests/status]
+    verbs: [patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: holdfast-hub}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-hub}
+subjects: [{kind: ServiceAccount, name: hub, namespace: holdfast-hub}]
+---
+# Each user who may edit a namespace may also save the edits there.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: holdfast-hub-save
+  labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}
+rules:
+  - apiGroups: [holdfast.dev]
+    resources: [commitrequests]
+    verbs: [get, list, watch, create]
