@@ -82,6 +82,12 @@
 // until all objects are compared with Git and each GitTarget is Ready and lists its files. Memory is the most that was resident meanwhile,
 // read ten times a second. Each number is from one start.
 //
+// # Other clusters
+//
+// gitmirror with 2 and with 20 KubeProviders, each with a GitTarget, a repository and a namespace of its own. All lead to one other API
+// server, so they share one source of authors, which is empty while a cluster is idle. Memory and processor time are read over 20 s in
+// which nothing is edited. What one cluster costs is the difference of the two starts by the difference in number.
+//
 // # Many
 //
 // Kustomizations held by one holder, as many as -held says, and a tenth of them before. They are made while no holder runs,

@@ -2,10 +2,10 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 )
 
@@ -45,12 +45,7 @@ func (w *World) StartPair(ctx context.Context, p Pair) error {
 		return fmt.Errorf("start pair %s: %w", p.Pod, err)
 	}
 	selector := "--watch-label-selector=" + p.Selector
-	controller := w.flux(In(p.Pod, KustomizeController), kustomizeControllerUser, ports[0], ports[1], "--no-remote-bases=true", "--feature-gates="+sourceGate,
-		"--enable-leader-election=true", "--leader-election-lease-duration="+PairLease.String(),
-		"--leader-election-renew-deadline="+pairRenew.String(), "--leader-election-retry-period="+pairRetry.String(), selector)
-	controller.args = slices.Concat(controller.args, p.Controller)
-	controller.program, controller.pod = KustomizeController, p.Pod
-
+	controller := w.electing(In(p.Pod, KustomizeController), p.Pod, ports[0], ports[1], append([]string{selector}, p.Controller...))
 	holder := w.holder(In(p.Pod, Holder), ports[2], append([]string{"--enable-leader-election", selector}, p.Holder...))
 	holder.program, holder.pod = holderProgram(p.Ahead), p.Pod
 	holder.env = []string{"RUNTIME_NAMESPACE=" + FluxNamespace}
@@ -61,6 +56,24 @@ func (w *World) StartPair(ctx context.Context, p Pair) error {
 		}
 	}
 	return nil
+}
+
+// electing is a kustomize-controller in a pod, with leader election.
+func (w *World) electing(name, pod string, metrics, health int, args []string) component {
+	c := w.flux(name, kustomizeControllerUser, metrics, health, append([]string{"--no-remote-bases=true", "--feature-gates=" + sourceGate,
+		"--enable-leader-election=true", "--leader-election-lease-duration=" + PairLease.String(),
+		"--leader-election-renew-deadline=" + pairRenew.String(), "--leader-election-retry-period=" + pairRetry.String()}, args...)...)
+	c.program, c.pod = KustomizeController, pod
+	return c
+}
+
+// ElectFlux replaces the world's kustomize-controller by one with leader election, as Flux installs it, and without a holder.
+func (w *World) ElectFlux(ctx context.Context) error {
+	const pod = "kustomize-controller-0"
+	if err := errors.Join(w.end(KustomizeController, (*process).kill), w.buildProgram(ctx, filepath.Join(w.root, "test"), "pod", "./cluster/pod"), makePod(w.podRun(pod))); err != nil {
+		return err
+	}
+	return w.run(ctx, w.electing(KustomizeController, pod, w.ports.kustomizeMetrics, w.ports.kustomizeHealth, nil))
 }
 
 // StopPair stops what runs of a pair: with SIGTERM when graceful, first the controller and then the holder, as a pod

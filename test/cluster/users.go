@@ -53,7 +53,7 @@ func groups(user string) []string {
 
 // writeKubeconfigs writes one self-contained kubeconfig for each user, and the audit webhook's.
 func (w *World) writeKubeconfigs() error {
-	for _, user := range append(Users(), sourceControllerUser, kustomizeControllerUser, controllerManagerUser, schedulerUser, applicationControllerUser) {
+	for _, user := range append(Users(), sourceControllerUser, kustomizeControllerUser, controllerManagerUser, schedulerUser, applicationControllerUser, RemoteHolderUser) {
 		client, err := w.pki.cluster.client(user, groups(user)...)
 		if err != nil {
 			return err

@@ -123,7 +123,7 @@ var _ = Describe("A trigger says what keeps it from holding, and goes on by itse
 				mend: func() { by(ctx, t, "gitrepository", `{"spec":{"ref":{"tag":null}}}`) },
 			},
 			{
-				name: "this cluster", reason: v1alpha1.ReasonUnsupportedSource, says: []string{"spec.kubeConfig"},
+				name: "a cluster that is known", reason: v1alpha1.ReasonUnsupportedSource, says: []string{"spec.kubeConfig"},
 				make: func() {
 					by(ctx, t, "kustomization", `{"spec":{"kubeConfig":{"secretRef":{"name":"edge"}}}}`)
 					run := blocks("upgrade.md")

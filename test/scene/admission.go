@@ -29,7 +29,7 @@ func (t *Team) AwaitAdmission(ctx context.Context) error {
 	return t.Await(ctx, "the API server calls for a dry run", func(ctx context.Context) (bool, string, error) {
 		before, err := counted(ctx)
 		if err == nil {
-			_, err = t.World.Kubectl(ctx, cluster.Admin, "-n", t.Name, "create", "configmap", "probe", "--dry-run=server")
+			_, err = t.Live().Kubectl(ctx, cluster.Admin, "-n", t.Name, "create", "configmap", "probe", "--dry-run=server")
 		}
 		if err != nil {
 			return false, "", err

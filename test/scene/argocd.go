@@ -17,7 +17,11 @@ func (t *Team) application(ctx context.Context) error {
 	if t.Files[t.Path+"/kustomization.yaml"] != "" {
 		as = "kustomize: {}"
 	}
-	return t.World.Apply(ctx, fmt.Sprintf(`
+	server, err := t.destination(ctx)
+	if err != nil {
+		return err
+	}
+	return t.applierWorld().Apply(ctx, fmt.Sprintf(`
 apiVersion: v1
 kind: Secret
 metadata: {name: %[1]s, namespace: %[2]s, labels: {argocd.argoproj.io/secret-type: repository}}
@@ -29,15 +33,15 @@ metadata: {name: %[1]s, namespace: %[2]s}
 spec:
   project: default
   source: {repoURL: %[3]q, path: %[6]s, targetRevision: main, %[7]s}
-  destination: {server: "https://kubernetes.default.svc", namespace: %[1]s}
+  destination: {server: %[8]q, namespace: %[1]s}
   syncPolicy: {automated: {selfHeal: true, prune: true}}
-`, t.Name, cluster.ArgoCDNamespace, t.World.Git.URL(t.Name), cluster.GitFlux, t.World.Git.Password(cluster.GitFlux), t.Path, as))
+`, t.Name, cluster.ArgoCDNamespace, t.World.Git.URL(t.Name), cluster.GitFlux, t.World.Git.Password(cluster.GitFlux), t.Path, as, server))
 }
 
 // Application reads the team's Application.
 func (t *Team) Application(ctx context.Context) (*argocd.Application, error) {
 	a := &argocd.Application{}
-	return a, t.Client.Get(ctx, types.NamespacedName{Namespace: cluster.ArgoCDNamespace, Name: t.Name}, a)
+	return a, t.appliers.Get(ctx, types.NamespacedName{Namespace: cluster.ArgoCDNamespace, Name: t.Name}, a)
 }
 
 // applied returns the revision that Flux or Argo CD has applied last, and what it says.

@@ -71,7 +71,7 @@ func (t *Team) AwaitHeld(ctx context.Context) error {
 			return err == nil && !a.Automates() && v1alpha1.Reason(held.Reason) == v1alpha1.ReasonAutomatedSyncOff, held.Reason + ": " + held.Message, err
 		}
 		k := &kustomizev1.Kustomization{}
-		if err := t.Client.Get(ctx, types.NamespacedName(f.Spec.KustomizationRef), k); err != nil {
+		if err := t.appliers.Get(ctx, types.NamespacedName(f.Spec.KustomizationRef), k); err != nil {
 			return false, "", err
 		}
 		suspended := k.Spec.Suspend && k.Annotations[meta.ReconcileRequestAnnotation] == k.Status.LastHandledReconcileAt

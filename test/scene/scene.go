@@ -2,6 +2,7 @@ package scene
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -31,6 +32,7 @@ type Options struct {
 	ArgoCD  bool                     // an Application of Argo CD applies the repository, and no Kustomization of Flux
 	Editors *v1alpha1.Editors        // of the target
 	Drift   v1alpha1.DriftCorrection // of the trigger
+	Spoke   *Spoke                   // nil: the team's objects are in the cluster of Holdfast
 }
 
 // Team is a team with its objects.
@@ -39,7 +41,8 @@ type Team struct {
 	World  *cluster.World
 	Client client.Client // as the administrator
 
-	bound time.Duration // limit of each wait
+	appliers client.Client // of the cluster with the Kustomization or Application
+	bound    time.Duration // limit of each wait
 }
 
 // New creates a team, and waits until Flux or Argo CD has applied the first commit of its repository.
@@ -55,13 +58,16 @@ func New(ctx context.Context, w *cluster.World, o Options) (*Team, error) {
 		return nil, err
 	}
 	t := &Team{Options: o, World: w, Client: c, bound: awaitBound}
-	if err := w.CreateNamespace(ctx, o.Name); err != nil {
+	if t.appliers, err = t.applierWorld().Client(cluster.Admin); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(w.CreateNamespace(ctx, o.Name), t.Live().CreateNamespace(ctx, o.Name)); err != nil {
 		return nil, err
 	}
 	if err := w.Git.AddRepo(ctx, o.Name, o.Files); err != nil {
 		return nil, err
 	}
-	furnish := func() error { return t.create(ctx, t.flux()...) }
+	furnish := func() error { return t.createFlux(ctx) }
 	if o.ArgoCD {
 		furnish = func() error { return t.application(ctx) }
 	}
@@ -85,8 +91,12 @@ func (t *Team) Furnish(ctx context.Context) error { return t.create(ctx, t.Holdf
 
 // create creates the objects. An object that exists already, such as the default KubeProvider, stays as it is.
 func (t *Team) create(ctx context.Context, objs ...client.Object) error {
+	return createIn(ctx, t.Client, objs...)
+}
+
+func createIn(ctx context.Context, c client.Client, objs ...client.Object) error {
 	for _, obj := range objs {
-		if err := t.Client.Create(ctx, obj); err != nil && !apierrors.IsAlreadyExists(err) {
+		if err := c.Create(ctx, obj); err != nil && !apierrors.IsAlreadyExists(err) {
 			return fmt.Errorf("create %T %s: %w", obj, client.ObjectKeyFromObject(obj), err)
 		}
 	}
@@ -146,6 +156,12 @@ func (t *Team) Holdfast() []client.Object {
 			TriggerSpec: common, ApplicationRef: v1alpha1.NamespacedReference{Namespace: cluster.ArgoCDNamespace, Name: t.Name}, AutomatedSync: v1alpha1.AutomatedSyncTurnOff,
 		}}
 	}
+	if t.Spoke != nil {
+		target.Spec.KubeProviderRef.Name = t.Spoke.Provider
+		if t.Spoke.HasApplier {
+			trigger.Common().KubeProviderRef.Name = t.Spoke.Provider
+		}
+	}
 	if !t.NoApply {
 		target.Spec.ApplyTriggerRef = &v1alpha1.ApplyTriggerReference{Kind: v1alpha1.KindOf(trigger), Name: "web"}
 	}
@@ -170,13 +186,13 @@ func (t *Team) Holdfast() []client.Object {
 // Kustomization reads the team's Kustomization.
 func (t *Team) Kustomization(ctx context.Context) (*kustomizev1.Kustomization, error) {
 	k := &kustomizev1.Kustomization{}
-	return k, t.Client.Get(ctx, t.FluxName(), k)
+	return k, t.appliers.Get(ctx, t.FluxName(), k)
 }
 
 // GitRepository reads the team's GitRepository.
 func (t *Team) GitRepository(ctx context.Context) (*sourcev1.GitRepository, error) {
 	g := &sourcev1.GitRepository{}
-	return g, t.Client.Get(ctx, t.FluxName(), g)
+	return g, t.appliers.Get(ctx, t.FluxName(), g)
 }
 
 // Trigger reads the team's FluxTrigger.
