@@ -18,7 +18,7 @@ import (
 
 const (
 	fewClusters, manyClusters = 2, 20
-	idleFor                   = 20 * time.Second // two checks of each cluster
+	clusterRests              = 20 * time.Second // two checks of each cluster
 	clusterGoal               = 15 << 20
 )
 
@@ -86,15 +86,15 @@ func (b *bench) hub(ctx context.Context, w *cluster.World, teams []*scene.Team) 
 	}
 	const cpu = "process_cpu_seconds_total"
 	url := strings.TrimSuffix(w.GitmirrorMetricsURL(), "/metrics")
-	errSettle := pause(ctx, idleFor/2)
+	errSettle := pause(ctx, clusterRests/2)
 	before, errBefore := readMetrics(ctx, url)
-	errIdle := pause(ctx, idleFor)
+	errIdle := pause(ctx, clusterRests)
 	after, errAfter := readMetrics(ctx, url)
 	alice, err := teams[0].Live().Client(cluster.Alice)
 	if err := errors.Join(errSettle, errBefore, errIdle, errAfter, err); err != nil {
 		return h, err
 	}
-	h.resident, h.cores = after.sum(residentBytes), (after.sum(cpu)-before.sum(cpu))/idleFor.Seconds()
+	h.resident, h.cores = after.sum(residentBytes), (after.sum(cpu)-before.sum(cpu))/clusterRests.Seconds()
 	for round := range b.roundsOr(15) {
 		at, errTip := newTip(ctx, w.Git, teams[0].Name)
 		errPause := pause(ctx, phase(round))
