@@ -230,13 +230,21 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		files := map[string]string{folder + "/settings.yaml": scene.Settings("argo-guide", "info")}
 		t := team(ctx, scene.Options{Name: "argo-guide", ArgoCD: true, NoHold: true, Path: folder, Files: files})
 		run := blocks("argocd.md")
-		Expect(len(run)).To(BeNumerically(">", 6))
+		Expect(run).To(HaveLen(5))
+		before := head(ctx, t)
 		for _, script := range run {
-			shell(ctx, strings.NewReplacer("https://git.example.org/team-a/fleet.git", world.Git.URL(t.Name), folder, folder, "team-a", t.Name).Replace(script))
+			out := shell(ctx, strings.ReplaceAll(script, "team-a", t.Name))
+			switch {
+			case strings.Contains(script, "patch configmap"):
+				_, err := t.AwaitCommit(ctx, before, "admin@users.holdfast.invalid")
+				Expect(err).NotTo(HaveOccurred())
+			case strings.Contains(script, "holdfast apply"):
+				Expect(fieldOf(ctx, t.Name, "argocdtrigger/"+t.Name, "{.status.operation.phase} {.status.operation.commit}")).To(Equal("Succeeded "+head(ctx, t)), out)
+			}
 		}
 		a := application{t.Name}
 		Expect(a.field(ctx, "{.spec.syncPolicy.automated}")).To(MatchJSON(`{"prune":true,"selfHeal":true}`))
 		Expect(a.level(ctx)).To(Equal("debug"))
-		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "gittarget", "fleet")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "gittarget", t.Name)
 	})
 })

@@ -62,20 +62,25 @@ var _ = Describe("The guide for Flux", Label("flux"), func() {
 		before := head(ctx, t)
 
 		run := blocks("flux.md")
-		Expect(len(run)).To(BeNumerically(">", 8))
+		Expect(run).To(HaveLen(7))
 		for _, script := range run {
-			shell(ctx, strings.ReplaceAll(script, "https://git.example.org/team-a/fleet.git", world.Git.URL(t.Name)))
-			if strings.Contains(script, "scale deployment/web") {
+			out := shell(ctx, script)
+			switch {
+			case strings.Contains(script, "scale deployment/web"):
 				Expect(kustomization(ctx, t).Spec.Suspend).To(BeTrue(), "it is held by now")
 				c, err := t.AwaitCommit(ctx, before, "admin@users.holdfast.invalid")
 				Expect(err).NotTo(HaveOccurred())
 				Expect(c.Files).To(Equal([]string{folder + "/web.yaml"}))
+			case strings.Contains(script, "holdfast apply"):
+				Expect(out).To(ContainSubstring("applied main@sha1:" + head(ctx, t)))
+			case strings.Contains(script, "holdfast suspend"):
+				kubectl(ctx, cluster.Admin, "-n", t.Name, "wait", `--for=jsonpath={.status.conditions[?(@.type=="Held")].reason}=TriggerSuspended`, "fluxtrigger/team-a", "--timeout=60s")
 			}
 		}
 		k := kustomization(ctx, t)
 		Expect(k.Spec.Suspend).To(BeFalse())
 		untouched(ctx, t)
 		Expect(k.Status.LastAppliedRevision).To(Equal("main@sha1:" + head(ctx, t)))
-		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "gittarget", "fleet")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "gittarget", t.Name)
 	})
 })
