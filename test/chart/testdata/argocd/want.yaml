@@ -17,6 +17,9 @@ What to do next:
      kubectl -n openshift-gitops rollout restart statefulset,deployment -l app.kubernetes.io/component=application-controller
      kubectl -n openshift-gitops rollout status statefulset,deployment -l app.kubernetes.io/component=application-controller
 
+4. Check the install with holdfast doctor, and hold an Application with holdfast adopt:
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/argocd.md
+
 The API fence is on (Warn), and refuses nothing: a user who resumes what is held is warned, unless it is the holder
 (openshift-gitops/openshift-gitops-argocd-application-controller), and the audit log records it.
 

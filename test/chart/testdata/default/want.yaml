@@ -18,9 +18,8 @@ What to do next:
    After flux bootstrap, Flux resets the labels to those in Git. So add the label there too, with a patch of the
    Namespace in flux-system/kustomization.yaml. Otherwise later pods get no holder.
 
-4. Choose what to mirror, and hold a Kustomization:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/install-flux.md#3-say-what-is-mirrored
-   All settings of a trigger: https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+4. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md

@@ -14,15 +14,17 @@ What to do next:
      kubectl -n flux-system rollout restart deployment/kustomize-controller
      kubectl -n flux-system rollout status deployment/kustomize-controller
 
-3. Choose what to mirror, and hold a Kustomization:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/install-flux.md#3-say-what-is-mirrored
-   All settings of a trigger: https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+3. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
 
 4. Add a holder to Argo CD's application-controller, which restarts it:
 
      kubectl label namespace argocd holdfast.dev/inject=enabled
      kubectl -n argocd rollout restart statefulset,deployment -l app.kubernetes.io/component=application-controller
      kubectl -n argocd rollout status statefulset,deployment -l app.kubernetes.io/component=application-controller
+
+5. Check the install with holdfast doctor, and hold an Application with holdfast adopt:
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/argocd.md
 
 The API fence is on (Deny): only the holder
 (argocd/argocd-argocd-application-controller, flux-system/kustomize-controller) may resume what is held, and the users in

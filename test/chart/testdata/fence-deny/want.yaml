@@ -18,9 +18,8 @@ What to do next:
    After flux bootstrap, Flux resets the labels to those in Git. So add the label there too, with a patch of the
    Namespace in flux-system/kustomization.yaml. Otherwise later pods get no holder.
 
-4. Choose what to mirror, and hold a Kustomization:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/install-flux.md#3-say-what-is-mirrored
-   All settings of a trigger: https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+4. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
 
 The API fence is on (Deny): only the holder
 (flux-system/kustomize-controller) may resume what is held, and the users in

@@ -9,9 +9,8 @@ What to do next:
      kubectl -n gitops rollout restart deployment/kustomize-controller
      kubectl -n gitops rollout status deployment/kustomize-controller
 
-2. Choose what to mirror, and hold a Kustomization:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/install-flux.md#3-say-what-is-mirrored
-   All settings of a trigger: https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+2. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
 https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
