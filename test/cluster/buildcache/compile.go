@@ -22,6 +22,10 @@ const (
 	maxErrorLines = 40               // of a failed build
 )
 
+// fewerCollections lets the compiler and the linker use more memory and less CPU. It changes no output, so it is in no
+// key. The user's own GOGC comes later in the environment, and wins.
+const fewerCollections = "GOGC=400"
+
 // compile builds p to out and prints a progress line every ten seconds.
 func (c Cache) compile(ctx context.Context, p Program, out string) error {
 	if p.Completed != nil {
@@ -81,7 +85,7 @@ type seen struct{ packages, downloads int64 }
 // carries what the go command said that was neither a package name nor a download.
 func (c Cache) run(ctx context.Context, dir string, args []string, onLine func(string), progress func(seen, time.Duration)) error {
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir, cmd.Env = dir, Environment(dir)
+	cmd.Dir, cmd.Env = dir, append([]string{fewerCollections}, Environment(dir)...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = stopGrace
 	var packages, downloads atomic.Int64
