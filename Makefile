@@ -49,6 +49,7 @@ help: ## Print this help
 	@echo '  APPLIER=none       demo: holdfast gitops in an empty cluster, without Flux or Argo CD'
 	@echo '  INSTALL=1          test: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
+	@echo '  VERBOSE=1          test-e2e, test-node: print the name and the time of each story, as soak does'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'
 	@echo '  HOLDFAST_CACHE=dir where the real Kubernetes and Flux are built and kept (default: holdfast in your cache folder)'
 	@echo '  KUBEBUILDER_ASSETS=dir take etcd and Kubernetes from there, if it has all that is needed: for the demo etcd,'
@@ -104,7 +105,7 @@ test-e2e: ## The kinds, the stories and the facts against the real kube-apiserve
 	@test -n "$$LABEL" || { echo '== the parts of the world'; $(GO) -C test test $(race) -short -count=1 ./cluster; }
 	@test -n "$$LABEL" || { echo '== the kinds, the samples and kubectl'; $(GO) -C test test $(race) -count=1 -timeout 15m ./api; }
 	@echo '== stories, and facts about the real controllers; each of three processes has a world of its own'
-	@gitea=$$(hack/gitea.sh) && PATH="$$PATH$${gitea:+:$$gitea}" $(GO) -C test tool ginkgo run $(race) --procs=3 --timeout=75m --label-filter="$${LABEL:-!soak}" --silence-skips --succinct --no-color ./e2e
+	@gitea=$$(hack/gitea.sh) && PATH="$$PATH$${gitea:+:$$gitea}" $(GO) -C test tool ginkgo run $(race) --procs=3 --timeout=75m --label-filter="$${LABEL:-!soak}" --silence-skips $(if $(VERBOSE),-v,--succinct) --no-color ./e2e
 
 .PHONY: test-node
 test-node: ## Stories with real pods on a real node; without root and containerd they are skipped, and say what is missing
@@ -112,12 +113,12 @@ test-node: ## Stories with real pods on a real node; without root and containerd
 	@$(GO) -C test run ./cluster/cmd/cluster -build
 	@echo '== a node with containerd and kubelet, images made from the checkout, and the chart'
 	@$(GO) -C test test $(race) -count=1 ./node
-	@$(GO) -C test test $(race) -short -count=1 -timeout 60m -v ./node/stories -ginkgo.label-filter="$${LABEL:-!soak}"
+	@$(GO) -C test test $(race) -short -count=1 -timeout 60m -v ./node/stories -ginkgo.label-filter="$${LABEL:-!soak}" $(if $(VERBOSE),-ginkgo.v -ginkgo.silence-skips)
 
 .PHONY: soak
 soak: ## What takes long and guards rare cases, for a night or before a release: the stories labelled soak, the world itself, the simulator for 10 minutes
-	@$(MAKE) --no-print-directory test-e2e LABEL=soak
-	@$(MAKE) --no-print-directory test-node LABEL=node
+	@$(MAKE) --no-print-directory test-e2e LABEL=soak VERBOSE=1
+	@$(MAKE) --no-print-directory test-node LABEL=node VERBOSE=1
 	@echo '== the world itself, and a node whose test is killed'
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v ./cluster
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v -run '^TestANode' ./node/stories
