@@ -4,6 +4,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -56,5 +57,42 @@ func TestAProgramBehindARelativeLinkGetsIntoTheWorld(t *testing.T) {
 	}
 	if content, err := os.ReadFile(filepath.Join(bin, Etcd)); string(content) != "program" {
 		t.Errorf("the world has %q: %v", content, err)
+	}
+}
+
+// With the whole control plane in the cache, no other test builds them.
+func TestTheMainsOfTheDemoAreInTheModuleOfTheControlPlane(t *testing.T) {
+	for name, pkg := range kubeMains {
+		out, err := exec.CommandContext(t.Context(), "go", "-C", "kube", "list", "-deps", "-f", "{{.Name}}", pkg).CombinedOutput()
+		if err != nil || !strings.HasSuffix(string(out), "\nmain\n") {
+			t.Errorf("%s: %s is no complete main package: %v\n%s", name, pkg, err, out)
+		}
+	}
+}
+
+func TestUsersHaveTheirRolesWithoutAControllerManager(t *testing.T) {
+	w, err := Start(t.Context(), Options{WithoutFlux: true, WithoutControllerManager: true, Out: t.Output()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := w.Stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	if w.Running(ControllerManager) {
+		t.Error("the controller manager runs")
+	}
+	for _, row := range []struct{ user, request, want string }{
+		{Alice, "create rolebindings", "yes"},
+		{Alice, "create commitrequests.holdfast.dev", "yes"},
+		{Deployer, "list deployments.apps", "yes"},
+		{Deployer, "create rolebindings", "no"},
+		{GitmirrorUser, "patch configmaps", "no"},
+	} {
+		out, err := w.Kubectl(t.Context(), row.user, strings.Fields("-n team-a auth can-i "+row.request)...)
+		if strings.TrimSpace(out) != row.want {
+			t.Errorf("%s, %s: got %q, %v; want %s", row.user, row.request, out, err, row.want)
+		}
 	}
 }
