@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,11 +33,19 @@ func (t *Team) Witness(ctx context.Context, kind schema.GroupVersionKind, name s
 	}
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(kind)
-	stream, err := c.Watch(ctx, list, client.InNamespace(t.Name), client.MatchingFields{"metadata.name": name})
+	// List first: with an old etcd, a watch without a resourceVersion times out if its resource is quiet.
+	in, named := client.InNamespace(t.Name), client.MatchingFields{"metadata.name": name}
+	if err := c.List(ctx, list, in, named); err != nil {
+		return nil, fmt.Errorf("list %s %s: %w", kind.Kind, name, err)
+	}
+	stream, err := c.Watch(ctx, list, in, named, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()}})
 	if err != nil {
 		return nil, fmt.Errorf("watch %s %s: %w", kind.Kind, name, err)
 	}
 	w := &Witness{field: field}
+	for i := range list.Items {
+		w.see(&list.Items[i])
+	}
 	go func() {
 		defer stream.Stop()
 		for event := range stream.ResultChan() {
