@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// RoutePrefix, followed by the name of a KubeProvider, is the path for the audit events of another cluster.
+// RoutePrefix begins the path for the audit events of another cluster. The name of its KubeProvider follows.
 const RoutePrefix = "/clusters/"
 
 // Routes pass the batches of other clusters to their receivers. Each route has a token of its own, so no cluster can name authors

@@ -20,8 +20,10 @@ import (
 )
 
 const (
-	// CheckEvery and RetryAfter are how long after a Check the next one is due, if it succeeded and if it failed.
+	// CheckEvery is how long after a Check the next one is due.
 	CheckEvery = 10 * time.Second
+
+	// RetryAfter is the same after a Check that has failed.
 	RetryAfter = 2 * time.Second
 
 	answerWithin = 5 * time.Second

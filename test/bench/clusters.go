@@ -57,7 +57,7 @@ func (b *bench) clusters(ctx context.Context, w *cluster.World, us users) (err e
 	b.table.add(fmt.Sprintf("an idle cluster with a GitTarget: %.1f MiB (goal below %d MiB: %s)", each/(1<<20), clusterGoal>>20, map[bool]string{true: "met", false: "MISSED"}[each < clusterGoal]),
 		fmt.Sprintf("%.0f MiB resident and %.1f %% of a core with %d KubeProviders, %.0f MiB and %.1f %% with %d",
 			few.resident/(1<<20), 100*few.cores, fewClusters, many.resident/(1<<20), 100*many.cores, manyClusters))
-	b.table.add(compare("write in a spoke → pushed", named{fmt.Sprint(manyClusters, " KubeProviders"), many.pushes}, named{fmt.Sprint(fewClusters), few.pushes}, 1.2))
+	b.table.add(compare("write in a spoke → pushed", named{fmt.Sprint(manyClusters, " KubeProviders"), many.pushes}, named{fmt.Sprint(fewClusters), few.pushes}, 0))
 	return nil
 }
 
