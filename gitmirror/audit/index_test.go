@@ -53,7 +53,7 @@ func TestIndexNamesTheWriterOfAVersionOrNobody(t *testing.T) {
 	}
 }
 
-func TestIndexKeepsOneFactOfABatchSentAgain(t *testing.T) { // B31
+func TestIndexKeepsOneFactOfABatchSentAgain(t *testing.T) {
 	x := NewIndex(10, time.Hour)
 	batch := []fact.Reading{proves("alice", "u1", "41", 0), proves("bob", "u1", "42", 1)}
 	if n := x.Add(batch, noon); n != 0 {
@@ -126,7 +126,7 @@ func TestAnEventIsAwaitedUntilTheAPIServerSendsItAgain(t *testing.T) {
 	}
 }
 
-func TestIndexIsBounded(t *testing.T) { // B32
+func TestIndexIsBounded(t *testing.T) {
 	x := NewIndex(100, time.Hour)
 	for i := range 1000 {
 		x.Add([]fact.Reading{proves("alice", fmt.Sprint(i), "1", 0)}, noon)
@@ -136,7 +136,7 @@ func TestIndexIsBounded(t *testing.T) { // B32
 	}
 }
 
-func TestIndexTellsWhenFactsArrived(t *testing.T) { // B39
+func TestIndexTellsWhenFactsArrived(t *testing.T) {
 	x := NewIndex(10, time.Hour)
 	x.Add([]fact.Reading{{Outcome: fact.NoVersion}}, noon)
 	if !x.Expected() {

@@ -89,7 +89,7 @@ func expect(t *testing.T, j *Joiner[string], payload, who string, since time.Tim
 	}
 }
 
-func TestJoinerDoesNotWaitWhereNoFactIsExpected(t *testing.T) { // B39
+func TestJoinerDoesNotWaitWhereNoFactIsExpected(t *testing.T) {
 	runs(t, newBook, func(t *testing.T, _ *book, j *Joiner[string]) {
 		began := time.Now()
 		observe(t, j, "a", 1)
@@ -97,7 +97,7 @@ func TestJoinerDoesNotWaitWhereNoFactIsExpected(t *testing.T) { // B39
 	})
 }
 
-func TestJoinerWaitsForAFactThatComesInTime(t *testing.T) { // B38
+func TestJoinerWaitsForAFactThatComesInTime(t *testing.T) {
 	runs(t, newBook, func(t *testing.T, b *book, j *Joiner[string]) {
 		b.hear(version("other", 1), "bob")
 		began := time.Now()
@@ -114,7 +114,7 @@ func TestJoinerWaitsForAFactThatComesInTime(t *testing.T) { // B38
 	})
 }
 
-func TestJoinerLetsAChangeGoOnWithoutANameAfterTheGrace(t *testing.T) { // B38
+func TestJoinerLetsAChangeGoOnWithoutANameAfterTheGrace(t *testing.T) {
 	runs(t, newBook, func(t *testing.T, b *book, j *Joiner[string]) {
 		b.hear(version("other", 1), "bob")
 		began := time.Now()
@@ -165,7 +165,7 @@ func TestJoinerPushesBackWhileNobodyTakesWhatGoesOn(t *testing.T) {
 	})
 }
 
-func TestJoinerTakesNoMoreThanItsBound(t *testing.T) { // B32
+func TestJoinerTakesNoMoreThanItsBound(t *testing.T) {
 	runs(t, newBook, func(t *testing.T, b *book, j *Joiner[string]) {
 		b.hear(version("other", 1), "bob")
 		began := time.Now()

@@ -93,7 +93,7 @@ func TestReceiverAnswers200OnlyWhenTheFactsAreKept(t *testing.T) {
 	}
 }
 
-func TestReceiverRefusesWithA503WhatDoesNotFit(t *testing.T) { // B31, B32
+func TestReceiverRefusesWithA503WhatDoesNotFit(t *testing.T) {
 	r := newReceiver()
 	var bodies []*io.PipeWriter
 	codes := make(chan int)
@@ -131,7 +131,7 @@ func TestReceiverRefusesWithA503WhatDoesNotFit(t *testing.T) { // B31, B32
 	}
 }
 
-func TestReceiverCountsABatchSentAgain(t *testing.T) { // B31
+func TestReceiverCountsABatchSentAgain(t *testing.T) {
 	r := newReceiver()
 	for range 2 {
 		if got := post(r, strings.NewReader(batch("alice", "bob"))); got != 200 {

@@ -131,7 +131,7 @@ func TestServerAdmitsOnlyClientsOfItsAuthorityAndFollowsItsFiles(t *testing.T) {
 		t.Errorf("a client of another authority is answered with %d", code)
 	}
 
-	// B3: replaced files count for the next connection, and a broken one keeps the last good pair.
+	// Replaced files count for the next connection, and a broken one keeps the last good pair.
 	second := pair(t, "second", servers)
 	writePair(t, o, second)
 	if code, cert, err := send(t, s, servers, apiserver); err != nil || code != 200 || cert.Subject.CommonName != "second" {

@@ -212,7 +212,7 @@ func TestARequestIsAllThatIsWrittenOnATriggerAndOnlyOnTheOneThatWasRead(t *testi
 	}
 }
 
-func TestARequestThatNobodyAnswersIsAMissingHolder(t *testing.T) { // B2
+func TestARequestThatNobodyAnswersIsAMissingHolder(t *testing.T) {
 	a := ask(t)
 	a.pass()
 	a.pass()

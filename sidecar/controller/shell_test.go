@@ -155,7 +155,7 @@ func TestNoOperationEndsWhileTheLeaderIsUnknown(t *testing.T) {
 	s.wrote("judged when the leader is known", "status Succeeded", "event Applied")
 }
 
-func TestAResumeByAnotherClientIsUndoneAndReportedOnce(t *testing.T) { // B13
+func TestAResumeByAnotherClientIsUndoneAndReportedOnce(t *testing.T) {
 	s := newStage(t)
 	s.hold()
 	k := s.kustomization()
@@ -173,7 +173,7 @@ func TestAResumeByAnotherClientIsUndoneAndReportedOnce(t *testing.T) { // B13
 	}
 }
 
-func TestAnInvalidSourceRefDoesNotPreventASuspend(t *testing.T) { // B13
+func TestAnInvalidSourceRefDoesNotPreventASuspend(t *testing.T) {
 	for _, ref := range []kustomizev1.CrossNamespaceSourceReference{
 		{Name: "../repo"},
 		{Name: ""},
@@ -309,7 +309,7 @@ func TestStopSuspendsAResumedApplierOnce(t *testing.T) {
 	s.wrote("judged", "status Failed", "event ApplyFailed")
 }
 
-func TestAUserWhoResumesWhileTheHoldersResumeIsRefusedIsNamed(t *testing.T) { // B13
+func TestAUserWhoResumesWhileTheHoldersResumeIsRefusedIsNamed(t *testing.T) {
 	s := newStage(t)
 	s.hold()
 	s.request("r1")
@@ -413,7 +413,7 @@ func TestACacheThatLagsStartsNoSecondOperation(t *testing.T) {
 	}
 }
 
-func TestASuspendThatIsOvertakenIsSentUnguardedInTheEnd(t *testing.T) { // B13
+func TestASuspendThatIsOvertakenIsSentUnguardedInTheEnd(t *testing.T) {
 	s := newStage(t)
 	s.hold()
 	s.request("r1")
