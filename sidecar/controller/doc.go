@@ -1,9 +1,9 @@
-// Package controller is the holder's shell. It reads a trigger and the objects around it, calls hold.Decide, performs the one
-// action that Decide returns, and writes the trigger's status.
+// Package controller is the holder's shell. It reads a trigger and the objects around it, calls flux.Decide or argocd.Decide,
+// performs the one action that Decide returns, and writes the trigger's status.
 //
 // Each pass reads from the cache first. If the decision would write something, the pass reads the trigger, the Kustomization
 // and the GitRepository again from the API server and decides again. So a trigger at rest costs no request, and no write is
 // based on an old state. Each write fails if the object has changed since it was read; the pass then starts again.
 //
-// The package has no rules of its own; they belong in package hold. It keeps nothing in memory that a restart may not lose.
+// The package has no rules of its own; they belong in packages hold, flux and argocd. It keeps nothing in memory that a restart may not lose.
 package controller
