@@ -1,8 +1,10 @@
 package stories
 
 import (
+	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -14,9 +16,17 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
+var argoCDOnce sync.Once
+
+// withArgoCD installs Argo CD, once for all stories.
+func withArgoCD(ctx context.Context) {
+	GinkgoHelper()
+	argoCDOnce.Do(func() { Expect(n.InstallArgoCD(ctx)).To(Succeed()) })
+}
+
 func argoCDStories() {
 	BeforeAll(func(ctx SpecContext) {
-		Expect(n.InstallArgoCD(ctx)).To(Succeed())
+		withArgoCD(ctx)
 		// An uninstall leaves this namespace, and the guide creates it.
 		kubectl(ctx, "delete", "namespace", cluster.HoldfastNamespace, "--ignore-not-found", "--timeout=60s")
 	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
