@@ -83,7 +83,7 @@ func (f Facts) versions() (c Check) {
 		for _, pod := range controller.Pods {
 			if holder := holderOf(pod); holder != nil && f.Policy != nil && nameAndTag(holder.Image) != nameAndTag(f.Policy.Image) {
 				c.add(install.Problemf("the holder in pod %s/%s runs %s, and the chart has %s", pod.Namespace, pod.Name, holder.Image, f.Policy.Image).
-					Mend("a holder is upgraded with its pod", controller.restart()...))
+					Mend("a holder is upgraded with its pod", controller.restart(f.Injector.Leaving)...))
 			}
 		}
 	}

@@ -66,6 +66,9 @@ func TestEachFaultFailsItsCheckWithARemedy(t *testing.T) {
 			f.Controllers[0].Template.Spec.Containers[0].Image = "r/kustomize-controller:v1.6.1@sha256:0"
 		}, "versions", "Flux 2.7"},
 		{"an old holder", func(f *Facts) { pod(f).Spec.InitContainers[0].Image = "r/holdfast:v0.1.0" }, "versions", "rollout restart deployment/kustomize-controller"},
+		{"an old injector that still answers", func(f *Facts) {
+			pod(f).Spec.InitContainers[0].Image, f.Injector.Leaving = "r/holdfast:v0.1.0", []corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "old"}}}
+		}, "versions", "wait --for=delete pod/old"},
 		{"a mirror of the registry passes", func(f *Facts) { pod(f).Spec.InitContainers[0].Image = "mirror/holdfast:latest" }, "", ""},
 		{"a missing kind", func(f *Facts) { f.Kinds[0].Served = false }, "kinds", "helm upgrade hf charts/holdfast --namespace ops"},
 		{"an old kind", func(f *Facts) { f.Kinds[0].Version = "v0.1.0" }, "kinds", "GitTarget v0.1.0"},

@@ -45,7 +45,8 @@ type Kind struct {
 // Program is a Deployment of the chart.
 type Program struct {
 	appsv1.Deployment
-	Pods []corev1.Pod
+	Pods    []corev1.Pod
+	Leaving []corev1.Pod // they are being deleted
 }
 
 // Controller is a Deployment or a StatefulSet of kustomize-controller or of Argo CD's application-controller.
@@ -122,10 +123,14 @@ func (f Facts) holding() []Controller {
 
 func (c Controller) String() string { return c.Workload + " in " + c.Namespace }
 
-// restart returns the commands that replace the pods of the controller.
-func (c Controller) restart() []string {
+// restart returns the commands that replace the pods of the controller. They first wait for the end of old pods of the injector,
+// which answer with the old policy for some seconds after an upgrade.
+func (c Controller) restart(oldInjectors []corev1.Pod) (commands []string) {
+	for _, pod := range oldInjectors {
+		commands = append(commands, "kubectl -n "+pod.Namespace+" wait --for=delete pod/"+pod.Name+" --timeout=2m")
+	}
 	kubectl := "kubectl -n " + c.Namespace + " rollout "
-	return []string{kubectl + "restart " + c.Workload, kubectl + "status " + c.Workload}
+	return append(commands, kubectl+"restart "+c.Workload, kubectl+"status "+c.Workload)
 }
 
 // values returns the part of the chart's values that is about the controller.

@@ -97,7 +97,7 @@ func (g gatherer) readWorkloads(ctx context.Context) error {
 		program := map[string]**Program{"holdfast-gitmirror": &g.Gitmirror, "holdfast-injector": &g.Injector}[d.Name]
 		if err == nil && program != nil && d.Labels["app.kubernetes.io/name"] == "holdfast" {
 			*program = &Program{Deployment: d}
-			(*program).Pods, err = g.pods(ctx, d.Namespace, d.Spec.Selector)
+			(*program).Pods, (*program).Leaving, err = g.pods(ctx, d.Namespace, d.Spec.Selector)
 		}
 		if err != nil {
 			return err
@@ -122,23 +122,30 @@ func (g gatherer) addController(ctx context.Context, namespace, workload string,
 		return fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
 	c.Labelled = ns.Labels[v1alpha1.InjectLabel] == v1alpha1.InjectEnabled
-	c.Pods, err = g.pods(ctx, namespace, selector)
+	c.Pods, _, err = g.pods(ctx, namespace, selector)
 	g.Controllers = append(g.Controllers, c)
 	return err
 }
 
-func (g gatherer) pods(ctx context.Context, namespace string, selector *metav1.LabelSelector) ([]corev1.Pod, error) {
+func (g gatherer) pods(ctx context.Context, namespace string, selector *metav1.LabelSelector) (staying, leaving []corev1.Pod, _ error) {
 	var pods corev1.PodList
 	matching, err := metav1.LabelSelectorAsSelector(selector)
 	if err == nil {
 		err = g.client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: matching})
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list the pods in %s: %w", namespace, err)
+		return nil, nil, fmt.Errorf("list the pods in %s: %w", namespace, err)
 	}
-	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool {
-		return p.DeletionTimestamp != nil || p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
-	}), nil
+	for _, p := range pods.Items {
+		switch {
+		case p.Status.Phase == corev1.PodSucceeded, p.Status.Phase == corev1.PodFailed:
+		case p.DeletionTimestamp != nil:
+			leaving = append(leaving, p)
+		default:
+			staying = append(staying, p)
+		}
+	}
+	return staying, leaving, nil
 }
 
 func (g gatherer) readInjection(ctx context.Context) error {

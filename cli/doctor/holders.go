@@ -68,7 +68,7 @@ func (f Facts) withoutHolder(c Controller) *install.Problem {
 		account := cmp.Or(c.Template.Spec.ServiceAccountName, "default")
 		upgrade := f.release().Upgrade(values+".enabled=true", values+".namespace="+c.Namespace, values+".serviceAccount="+status.ShellWord(account))
 		return install.Problemf("the chart's values do not cover %s, with its ServiceAccount %s", c, account).
-			Mend("set them, and replace its pods", append([]string{upgrade}, c.restart()...)...)
+			Mend("set them, and replace its pods", append([]string{upgrade}, c.restart(f.Injector.Pods)...)...)
 	case inject.SkipOptedOut:
 		return install.Problemf("the pods of %s have the annotation %s: %s", c, v1alpha1.InjectLabel, v1alpha1.InjectDisabled).Mend("remove it",
 			fmt.Sprintf(`%s patch %s --type=merge -p '{"spec":{"template":{"metadata":{"annotations":{%q:null}}}}}'`, kubectl, c.Workload, v1alpha1.InjectLabel))
@@ -81,7 +81,7 @@ func (f Facts) withoutHolder(c Controller) *install.Problem {
 		ready := func(s corev1.ContainerStatus) bool { return s.Name == v1alpha1.HolderContainer && s.Ready }
 		switch {
 		case holderOf(pod) == nil:
-			return install.Problemf("pod %s/%s has no holder", pod.Namespace, pod.Name).Mend("only a new pod gets one", c.restart()...)
+			return install.Problemf("pod %s/%s has no holder", pod.Namespace, pod.Name).Mend("only a new pod gets one", c.restart(f.Injector.Leaving)...)
 		case !slices.ContainsFunc(pod.Status.InitContainerStatuses, ready):
 			return install.Problemf("the holder in pod %s/%s is not ready%s", pod.Namespace, pod.Name, whyNotReady([]corev1.Pod{pod}, v1alpha1.HolderContainer)).
 				Mend("give it its rights, let the nodes pull its image, or correct what its log names", kubectl+" logs "+pod.Name+" -c "+v1alpha1.HolderContainer)
