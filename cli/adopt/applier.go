@@ -61,7 +61,7 @@ func reference(kind, namespace, name string) v1alpha1.ApplierReference {
 }
 
 func otherCluster() *install.Problem {
-	return install.Problemf("it applies to another cluster").Mend("install Holdfast in that cluster")
+	return install.Problemf("it applies to another cluster").Mend("create a KubeProvider for that cluster, and hold it as docs/clusters.md explains")
 }
 
 func notAppliedYet() *install.Problem {

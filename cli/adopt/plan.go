@@ -98,7 +98,9 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 func (p *planner) plan(a *Adoption) {
 	applier := a.applier
 	a.Namespace, a.Name = cmp.Or(p.Into, applier.Namespace), applier.Name
-	i := slices.IndexFunc(p.Triggers, func(t v1alpha1.Trigger) bool { return t.Applier() == applier.ApplierReference })
+	i := slices.IndexFunc(p.Triggers, func(t v1alpha1.Trigger) bool {
+		return t.Applier() == applier.ApplierReference && t.Common().Cluster() == v1alpha1.DefaultKubeProvider
+	})
 	if i >= 0 {
 		t := p.Triggers[i]
 		a.Namespace, a.Name = t.GetNamespace(), t.GetName()
@@ -233,7 +235,11 @@ func (p *planner) missingGrant(a *Adoption) *install.Problem {
 		return install.Problemf("a trigger in %s may not hold an applier in %s", a.Namespace, a.applier.Namespace).
 			Mend("an administrator allows that, for each namespace that may use Holdfast", install.Appliers.Grant(p.KubeProvider))
 	}
-	if granted.Sources || !slices.ContainsFunc(a.Mirrored, func(m Mirrored) bool { return m.Namespace != a.Namespace }) {
+	closed := func(m Mirrored) bool {
+		target := v1alpha1.NamespacedReference{Namespace: a.Namespace, Name: a.Name}
+		return m.Namespace != a.Namespace && !binding.Lends(p.KubeProvider, target, cmp.Or(m.Namespace, everywhere))
+	}
+	if granted.Sources || !slices.ContainsFunc(a.Mirrored, closed) {
 		return nil
 	}
 	problem := install.Problemf("a GitTarget in %s may not mirror objects of other namespaces", a.Namespace)

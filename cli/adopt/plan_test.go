@@ -125,8 +125,8 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"a ClusterRole needs both flags", func(s *setting) { s.applies(clusterRole); s.ClusterScoped = true }, []string{"Skipped", "only with --rbac"}},
 		{"mirrors cluster-scoped kinds on request", func(s *setting) { s.applies("_a__Namespace"); s.ClusterScoped = true }, []string{"apps [namespaces]"}},
 		{"leaves out what the user names", func(s *setting) { s.Except = []string{"configmaps"} }, []string{"configmaps (--except)"}},
-		{"skips a Kustomization of another cluster", func(s *setting) { s.k.Spec.KubeConfig = &meta.KubeConfigReference{} }, []string{"Skipped", "another cluster"}},
-		{"skips an Application of another cluster", func(s *setting) { s.argo().Spec.Destination.Server = "https://spoke" }, []string{"Skipped", "another cluster"}},
+		{"skips a Kustomization of another cluster", func(s *setting) { s.k.Spec.KubeConfig = &meta.KubeConfigReference{} }, []string{"Skipped", "another cluster", "docs/clusters.md"}},
+		{"skips an Application of another cluster", func(s *setting) { s.argo().Spec.Destination.Server = "https://spoke" }, []string{"Skipped", "another cluster", "docs/clusters.md"}},
 		{"skips a tag of Flux", func(s *setting) { s.g.Spec.Reference.Name = "refs/tags/v1" }, []string{"Skipped", "set ref.branch"}},
 		{"skips a tag of Argo CD", func(s *setting) { s.argo().Spec.Source.TargetRevision = "v1.2.3" }, []string{"Skipped", "follow a branch"}},
 		{"skips a chart", func(s *setting) { s.argo().Status.SourceType = "Helm" }, []string{"Skipped", "type Helm"}},
@@ -152,6 +152,9 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"prints a missing KubeProvider", func(s *setting) { s.LacksKubeProvider = true }, []string{"Failed", "--set kubeProvider.default.enabled=true"}},
 		{"exports without it", func(s *setting) { s.LacksKubeProvider, s.Export = true, true }, []string{"Planned: the KubeProvider"}},
 		{"prints the grant for appliers", func(s *setting) { s.Into = "shop" }, []string{"Failed", `kubectl patch kubeprovider default`, `{"appliers":true}`}},
+		{"needs no grant for a lent namespace", func(s *setting) {
+			s.KubeProvider.Spec = v1alpha1.KubeProviderSpec{AllowedGitTargets: []v1alpha1.AllowedGitTarget{{Namespace: "flux-system", SourceNamespaces: []string{"shop"}}}}
+		}, []string{"Planned in flux-system"}},
 		{"prints it for Helm", func(s *setting) { s.Into, s.KubeProvider.Annotations = "shop", helm }, []string{"helm upgrade hf charts/holdfast --namespace ops", "appliers=true"}},
 		{"prints the grant for sources, and the way without", func(s *setting) {
 			s.KubeProvider.Spec.AllowCrossNamespace = v1alpha1.CrossNamespaceGrants{Appliers: true}

@@ -36,7 +36,7 @@ func (f Facts) clusters() (c Check) {
 	for _, p := range f.KubeProviders {
 		names = append(names, p.Name)
 		if why := unready(p.Status.Conditions); why != "" {
-			c.add(install.Problemf("KubeProvider %s is not ready: %s", p.Name, why).Mend("correct what the message names"))
+			c.add(install.Problemf("KubeProvider %s is not ready: %s", p.Name, why).Mend("correct that; docs/clusters.md says what another cluster needs"))
 		}
 	}
 	c.Summary = "ready: " + strings.Join(names, ", ")
