@@ -18,6 +18,7 @@ import (
 const (
 	web     = `{kind: ConfigMap, namespace: shop, name: web}`
 	inGit   = `fileCount: 1, files: [{object: ` + web + `, file: apps/web.yaml}]`
+	another = `fileCount: 1, files: [{object: {kind: ConfigMap, namespace: shop, name: db}, file: apps/db.yaml}]`
 	waits   = `waitingCount: 1, waiting: [{object: ` + web + `, author: alice, since: "2030-01-02T03:04:05Z"}]`
 	refused = `refusedCount: 1, refused: [{object: ConfigMap shop/web, code: Variable, author: bob, at: "2030-01-02T03:04:05Z"}]`
 	byFlux  = `labels: {kustomize.toolkit.fluxcd.io/name: web, kustomize.toolkit.fluxcd.io/namespace: flux-system}`
@@ -93,7 +94,8 @@ func TestExplainNamesTheStateAndTheReason(t *testing.T) {
 		{"Helm has made it", "annotations: {meta.helm.sh/release-name: web}", "", "NotMirrored Chart"},
 		{"an operator has made it", writtenBy("trust-manager"), "", "NotMirrored WrittenByOperator"},
 		{"an operator has written a part of it", writtenBy("keda"), inGit + ", leftOut: [{serviceAccount: keda/keda-operator, fieldManagers: [keda]}]", "Mirrored note:WrittenByOperator"},
-		{"Flux has placed it from another folder", byFlux, "", "NotMirrored NoDocument"},
+		{"Flux has placed it from another folder", byFlux, another, "NotMirrored NoDocument"},
+		{"unless no file is listed yet", byFlux, "", "Unknown NotReported"},
 		{"unless the list of files is cut", byFlux, "fileCount: 501", "Unknown NotReported"},
 		{"a user has just made it", writtenBy("kubectl-create"), "", "Unknown NotReported"},
 		{"its name is misspelled", deleted, "", "Unknown NotFound"},
@@ -133,7 +135,7 @@ func TestExplainReadsTheRulesAndTheSpecs(t *testing.T) {
 func TestOfSeveralGitTargetsThoseAnswerThatKnowTheObject(t *testing.T) {
 	for want, mirrors := range map[string][]Mirror{
 		"NotMirrored NamespaceNotWatched": nil,
-		"NotMirrored NoDocument":          {mirror(t, ""), mirror(t, "")},
+		"NotMirrored NoDocument":          {mirror(t, another), mirror(t, another)},
 		"Mirrored Waiting Collecting":     {mirror(t, ""), mirror(t, inGit), mirror(t, waits)},
 	} {
 		if got := brief(Explain(question(t, byFlux), mirrors)); got != want {

@@ -49,6 +49,8 @@ func (q Question) judgeLive(m Mirror, f Finding) (State, *Reason) {
 		return NotMirrored, Code(render.Chart).because("Helm makes it, so it has no document")
 	case filesCut && skip != capture.Derived:
 		return Unknown, NotReported.because(fmt.Sprintf("the status names the files of only %d of %d objects", len(st.Files), st.FileCount))
+	case skip == capture.PlacedByApplier && st.FileCount == 0:
+		return Unknown, NotReported.because(fmt.Sprintf("gitmirror has not listed the files of the folder %s yet, or that has none", m.Target.Spec.Path))
 	case skip == capture.PlacedByApplier:
 		return NotMirrored, Code(writeback.NoDocument).because(fmt.Sprintf("an applier has placed it, and the folder %s has no document of it", m.Target.Spec.Path))
 	case skip != "":
