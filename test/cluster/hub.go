@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"path/filepath"
+	"slices"
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -43,7 +44,7 @@ func (h *Hub) StartGitmirror(ctx context.Context, args ...string) error {
 func (h *Hub) StartRemoteHolder(ctx context.Context, kubeconfig string, args ...string) error {
 	c := h.holder(RemoteHolder, h.holderStatus, nil)
 	c.program = Holder
-	c.args = append(args, "--kubeconfig="+h.Kubeconfig(RemoteHolderUser), "--metrics-bind-address="+loopback(h.holderStatus), "--remote-kubeconfig="+kubeconfig)
+	c.args = slices.Concat(args, []string{"--kubeconfig=" + h.Kubeconfig(RemoteHolderUser), "--metrics-bind-address=" + loopback(h.holderStatus), "--remote-kubeconfig=" + kubeconfig})
 	return h.startProduct(ctx, c, "./sidecar")
 }
 
