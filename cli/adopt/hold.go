@@ -59,7 +59,7 @@ func (r Adopter) Hold(ctx context.Context, all []*Adoption) error {
 		if o.user.neededBy(all) {
 			continue
 		}
-		if err := r.Client.Delete(ctx, o.Object); client.IgnoreNotFound(err) != nil {
+		if err := client.IgnoreNotFound(r.Client.Delete(ctx, o.Object)); err != nil {
 			return fmt.Errorf("delete %s again: %w", describe(o.Object), err)
 		}
 	}

@@ -153,14 +153,14 @@ func (g gatherer) readInjection(ctx context.Context) error {
 		return nil
 	}
 	var config corev1.ConfigMap
-	if err := g.client.Get(ctx, client.ObjectKeyFromObject(g.Injector), &config); client.IgnoreNotFound(err) != nil {
+	if err := client.IgnoreNotFound(g.client.Get(ctx, client.ObjectKeyFromObject(g.Injector), &config)); err != nil {
 		return fmt.Errorf("read the policy of the injector: %w", err)
 	}
 	if policy, err := inject.ParsePolicy([]byte(config.Data["policy.yaml"])); err == nil {
 		g.Policy = &policy
 	}
 	var hooks admissionv1.MutatingWebhookConfiguration
-	if err := g.client.Get(ctx, client.ObjectKey{Name: g.Injector.Name}, &hooks); client.IgnoreNotFound(err) != nil {
+	if err := client.IgnoreNotFound(g.client.Get(ctx, client.ObjectKey{Name: g.Injector.Name}, &hooks)); err != nil {
 		return fmt.Errorf("read the webhook of the injector: %w", err)
 	}
 	g.Webhook = len(hooks.Webhooks) > 0 && len(hooks.Webhooks[0].ClientConfig.CABundle) > 0

@@ -73,5 +73,5 @@ func (g CrossNamespace) Grant(p *v1alpha1.KubeProvider) string {
 	if r := ReleaseOf(p); r != (Release{}) {
 		return r.Upgrade("kubeProvider.default.allowCrossNamespace." + string(g) + "=true")
 	}
-	return fmt.Sprintf(`kubectl patch kubeprovider %s --type=merge -p '{"spec":{"allowCrossNamespace":{"%s":true}}}'`, p.Name, g)
+	return fmt.Sprintf(`kubectl patch kubeprovider %s --type=merge -p '{"spec":{"allowCrossNamespace":{%q:true}}}'`, p.Name, g)
 }
