@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -76,12 +78,34 @@ Exit codes: 0 the edits are in Git, or there were none; 1 they could not be comm
 	return cmd
 }
 
+// takenWithin is how long gitmirror usually needs at most to take a request.
+const takenWithin = 10 * time.Second
+
+// servedAfar returns the KubeProvider of a GitTarget if that is known to be another cluster, in which requests are served; else "".
+// A request in this cluster would get no answer.
+func servedAfar(ctx context.Context, c client.Client, ref v1alpha1.GitTargetReference) string {
+	var target v1alpha1.GitTarget
+	var provider v1alpha1.KubeProvider
+	var system corev1.Namespace
+	if c.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, &target) != nil ||
+		c.Get(ctx, client.ObjectKey{Name: target.Spec.KubeProviderRef.Name}, &provider) != nil || !provider.ServesCommitRequests() ||
+		c.Get(ctx, client.ObjectKey{Name: metav1.NamespaceSystem}, &system) != nil || string(system.UID) == provider.Status.ClusterUID {
+		return ""
+	}
+	return provider.Name
+}
+
 // save creates a request, and prints what becomes of it.
 func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out io.Writer) error {
-	if err := c.Create(ctx, r); err != nil {
+	if p := servedAfar(ctx, c, r.Spec.GitTargetRef); p != "" {
+		return fmt.Errorf("the GitTarget mirrors the cluster of KubeProvider %s; save there, with --context", p)
+	}
+	if err := c.Create(ctx, r); meta.IsNoMatchError(err) {
+		return errors.New("the cluster does not have the kind CommitRequest; see docs/clusters.md if another one mirrors it")
+	} else if err != nil {
 		return advise("create", "commitrequests.holdfast.dev", r.Namespace, err)
 	}
-	said := ""
+	said, begun := "", time.Now()
 	for {
 		if err := c.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil && ctx.Err() == nil {
 			return advise("get", "commitrequests.holdfast.dev", r.Namespace, err)
@@ -90,6 +114,8 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		done := ready != nil && ready.Status != metav1.ConditionUnknown
 		line := ""
 		switch {
+		case ready == nil && time.Since(begun) > takenWithin:
+			line = "gitmirror has not taken the request yet; it may be down, or not serve this cluster and namespace"
 		case ready == nil || ready.Status == metav1.ConditionFalse:
 		case done && r.Status.Commit != "":
 			line = ready.Message + "\n" + r.Status.Commit

@@ -88,7 +88,7 @@ func readOverview(ctx context.Context, c *cluster, only client.ObjectKey, warnin
 	}
 	reading.Wait()
 	if apierrors.IsNotFound(errs[2]) {
-		return nil, errors.New("the cluster does not have the kinds of Holdfast; install its chart")
+		return nil, errors.New("the cluster does not have the kinds of Holdfast; install its chart. For a cluster that another one mirrors, use the context of that hub")
 	}
 	for i, err := range errs {
 		switch {

@@ -171,6 +171,9 @@ func (q *inquiry) mirrors(ctx context.Context, question why.Question) (all []why
 			q.warn("you may not list WatchRules in all namespaces, so only GitTargets of %s are considered; --target names another", q.name.Namespace)
 		}
 	}
+	if meta.IsNoMatchError(err) {
+		return nil, errors.New("the cluster does not have the kinds of Holdfast. For a cluster that another one mirrors, use the context of that hub, and --target")
+	}
 	if err != nil {
 		return nil, advise("list", "watchrules.holdfast.dev", q.name.Namespace, err)
 	}
@@ -214,7 +217,8 @@ func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey) (*v1al
 	var provider v1alpha1.KubeProvider
 	cluster := target.Spec.KubeProviderRef.Name
 	switch err := q.client.Get(ctx, client.ObjectKey{Name: cluster}, &provider); {
-	case err == nil && !provider.Spec.InCluster:
+	case err == nil && provider.Remote():
+		q.warn("GitTarget %s is left out, because it mirrors the cluster of KubeProvider %s; for an object there, add --target %[1]s", name, cluster)
 		return nil, nil
 	case err == nil, apierrors.IsNotFound(err): // the GitTarget's status says that it is missing
 	case !apierrors.IsForbidden(err):

@@ -16,6 +16,7 @@ spec:
   # Namespaces of this cluster that GitTargets may mirror, and in which their CommitRequests are served.
   #allowedGitTargets: [{namespace: team-a, name: fleet, sourceNamespaces: [shop]}]
   # The namespaces that may use this cluster: those that match a selector. Without accessFrom, every namespace may.
+  # With kubeConfig, it is required.
   accessFrom:
     namespaceSelectors:
       - matchLabels:

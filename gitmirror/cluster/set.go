@@ -38,11 +38,12 @@ type Set struct {
 	others map[string]*provided // by the name of the KubeProvider
 }
 
-// provided is what a Set has for a KubeProvider with a kubeconfig.
+// provided is what a Set has for the name of a KubeProvider with a kubeconfig. It outlives the provider, so that the watches of
+// its GitTargets go on if another one takes the name for the same cluster.
 type provided struct {
-	provider   types.UID
 	connection *remote.Connection
-	cluster    *Cluster    // nil until its uid is known; under the Set's lock
+	cluster    *Cluster    // nil until a uid is known; under the Set's lock
+	provider   types.UID   // whose cluster that is; "" after it was deleted; under the Set's lock
 	unfollow   func(error) // ends authors.Follow with a cause, and waits for it; nil unless the provider leads
 }
 
@@ -86,9 +87,9 @@ func (s *Set) Of(p *v1alpha1.KubeProvider) (*Cluster, error) {
 	defer s.mu.Unlock()
 	known := s.others[p.Name]
 	switch {
-	case known == nil || known.provider != p.UID:
+	case known == nil:
 		return nil, errUnknown
-	case known.cluster == nil:
+	case known.cluster == nil || known.provider != p.UID:
 		return nil, cmp.Or(known.connection.Err(), errUnknown)
 	}
 	return known.cluster, known.connection.Err()
@@ -97,46 +98,73 @@ func (s *Set) Of(p *v1alpha1.KubeProvider) (*Cluster, error) {
 // Connect checks the credential of a provider with a kubeconfig, and uses it from then on. After an error, no older one is used.
 // It returns the address of the API server.
 func (s *Set) Connect(ctx context.Context, p *v1alpha1.KubeProvider, with Credential) (server string, err error) {
-	known := s.enter(p)
-	uid := p.Status.ClusterUID
-	if known.cluster != nil {
+	known, uid := s.enter(p.Name), p.Status.ClusterUID
+	switch known.provider {
+	case "":
+	case p.UID:
 		uid = known.cluster.UID
+	default:
+		s.Remove(p.Name)
+	}
+	if uid != "" && known.cluster != nil && uid != known.uid() { // it was restored with its status
+		s.retire(p.Name, known)
+		known = s.enter(p.Name)
 	}
 	var found remote.Identity
 	if err = with.Err; err != nil {
 		known.connection.Close(err)
 	} else {
-		found, err = known.connection.Check(ctx, with.Kubeconfig, uid)
+		found, err = known.connection.Check(ctx, with.Kubeconfig, cmp.Or(uid, known.uid()))
 	}
-	if uid = cmp.Or(uid, found.UID); uid == "" || known.cluster != nil {
+	if uid == "" && errors.Is(err, remote.ErrOtherCluster) { // the old watches must not see the new cluster
+		s.retire(p.Name, known)
+		return s.Connect(ctx, p, with)
+	}
+	if uid = cmp.Or(uid, found.UID); uid == "" || known.provider == p.UID {
 		return found.Server, err
 	}
-	by := s.own.Authors
-	if uid != s.own.UID {
-		by = s.options.Ports.Remote(uid)
+	c := known.cluster
+	if c == nil {
+		by := s.own.Authors
+		if uid != s.own.UID {
+			by = s.options.Ports.Remote(uid)
+		}
+		var errNew error
+		if c, errNew = newCluster(known.connection.Config(), s.options.Scheme, uid, by, s.options.WatchTurned); errNew != nil {
+			return "", errNew
+		}
+		c.connection = known.connection
 	}
-	c, errNew := newCluster(known.connection.Config(), s.options.Scheme, uid, by, s.options.WatchTurned)
-	if errNew != nil {
-		return "", errNew
-	}
-	c.connection = known.connection
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	known.cluster = c
+	known.cluster, known.provider = c, p.UID
 	return found.Server, err
 }
 
-// enter returns what the Set has for a provider. It replaces that of an earlier one with the same name.
-func (s *Set) enter(p *v1alpha1.KubeProvider) *provided {
-	if known := s.find(p.Name); known != nil && known.provider == p.UID {
-		return known
+// uid returns that of the cluster that the watches are of, or "".
+func (p *provided) uid() string {
+	if p.cluster == nil {
+		return ""
 	}
-	s.Remove(p.Name)
-	known := &provided{provider: p.UID, connection: remote.NewConnection(p.Name)}
+	return p.cluster.UID
+}
+
+// enter returns what the Set has for the name of a provider, and makes it if necessary.
+func (s *Set) enter(provider string) *provided {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.others[p.Name] = known
-	return known
+	if s.others[provider] == nil {
+		s.others[provider] = &provided{connection: remote.NewConnection(provider)}
+	}
+	return s.others[provider]
+}
+
+// retire ends the watches of a cluster whose name a provider of another one has taken.
+func (s *Set) retire(provider string, known *provided) {
+	s.mu.Lock()
+	delete(s.others, provider)
+	s.mu.Unlock()
+	known.cluster.endWatches()
 }
 
 func (s *Set) find(provider string) *provided {
@@ -176,21 +204,18 @@ func (s *Set) resign(provider string, known *provided, cause error) {
 // Expect says whether audit events are expected of a cluster that has sent none since the start.
 func (s *Set) Expect(c *Cluster, events bool) { s.options.Ports.Expect(c.Authors, events) }
 
-// Remove ends all that belongs to a provider that is deleted.
+// Remove ends the access of a provider that is deleted.
 func (s *Set) Remove(provider string) {
 	known := s.find(provider)
 	if known == nil {
 		return
 	}
-	s.mu.Lock()
-	delete(s.others, provider)
-	s.mu.Unlock()
 	s.resign(provider, known, authors.ErrUnused)
 	known.connection.Close(authors.ErrUnused)
-	if known.cluster != nil {
-		known.cluster.endWatches()
-		s.options.WatchTurned()
-	}
+	s.mu.Lock()
+	known.provider = ""
+	s.mu.Unlock()
+	s.options.WatchTurned()
 }
 
 // EndWatches ends the watches of all clusters, and waits for their end.

@@ -177,7 +177,7 @@ func (s RequestSeen) replaced() bool {
 // barred returns why the GitTarget does not take the request, or "".
 func (s RequestSeen) barred() string {
 	target, namespace, grants := s.Target, s.Request.Namespace, s.Target.Spec.AllowedCommitRequests
-	denies := fmt.Sprintf("GitTarget %s does not admit requests of the namespace %s; its spec.allowedCommitRequests", target.Name, namespace)
+	denies := fmt.Sprintf("GitTarget %s does not admit requests of the namespace %s; add it to its spec.allowedCommitRequests", target.Name, namespace)
 	switch {
 	case s.Through == nil && s.KubeProvider.Remote():
 		return fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s; create the request there. That needs spec.commitRequests of the KubeProvider",
@@ -185,11 +185,11 @@ func (s RequestSeen) barred() string {
 	case s.Through == nil && (grants == nil && namespace == target.Namespace || grants != nil && binding.Selects(*grants, namespace, s.Labels)):
 		return ""
 	case s.Through == nil:
-		return denies + " would have to"
+		return denies
 	case grants == nil || !binding.Lists(grants.SourceNamespaces, namespace):
-		return denies + ".sourceNamespaces would have to"
+		return denies + ".sourceNamespaces"
 	case !binding.Lends(s.Through, v1alpha1.NamespacedReference{Namespace: target.Namespace, Name: target.Name}, namespace):
-		return fmt.Sprintf("KubeProvider %s does not lend the namespace %s to GitTarget %s; its spec.allowedGitTargets would have to", s.Through.Name, namespace, target.Name)
+		return fmt.Sprintf("KubeProvider %s does not lend the namespace %s to GitTarget %s; add that to its spec.allowedGitTargets", s.Through.Name, namespace, target.Name)
 	}
 	return ""
 }

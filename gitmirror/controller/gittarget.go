@@ -3,6 +3,7 @@ package controller
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -112,6 +113,10 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		}
 		if seen.Trigger != nil && seen.Trigger.Reported().Source != nil {
 			if err := r.readApplier(ctx, seen, &target); err != nil {
+				if r.outlasts(seen, target, err) {
+					retry.RequeueAfter = rereadAfter
+					break
+				}
 				// Its settings decide where an edit may go, so the edits wait.
 				seen.PathErr = fmt.Sprintf("cannot read how %s applies it: %v", seen.Trigger.Applier(), err)
 				target.Suspended, target.Unheld, retry.RequeueAfter = true, true, rereadAfter
@@ -146,6 +151,14 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		result = retry
 	}
 	return result, err
+}
+
+// outlasts reports whether a target goes on as it is, although its applier cannot be read. The applier's cluster is down then, so
+// no new edit is seen. Those in hand are pushed with the settings from before, because they would not outlive a restart.
+func (r *GitTargetReconciler) outlasts(s conditions.TargetSeen, target mirror.Target, err error) bool {
+	var answered apierrors.APIStatus
+	_, running := r.Mirror.State(target.Name)
+	return running && s.ApplierIn.Remote() && !target.Suspended && !errors.As(err, &answered)
 }
 
 // readApplier adds to a target what its applier says, in whichever cluster that is.

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"time"
@@ -138,6 +139,8 @@ func (r *KubeProviderReconciler) fault(p *v1alpha1.KubeProvider, err error) cond
 		f = conditions.Fault{Reason: v1alpha1.ReasonInvalidKubeConfig, Message: "correct " + secret}
 	case errors.Is(err, remote.ErrOtherCluster):
 		f = conditions.Fault{Reason: v1alpha1.ReasonClusterChanged, Message: "correct " + secret + ", or delete this KubeProvider and create it again"}
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		f = conditions.Fault{Reason: v1alpha1.ReasonInvalidKubeConfig, Message: "the server's certificate does not fit certificate-authority-data and server in " + secret}
 	case apierrors.IsUnauthorized(err):
 		f = conditions.Fault{Reason: v1alpha1.ReasonAuthenticationFailed, Message: "the cluster does not accept the credential in " + secret}
 	case apierrors.IsForbidden(err):

@@ -90,8 +90,8 @@ func style(s conditions.TargetSeen) branch.Style {
 // lastApply adds to a target whether the trigger holds its applier, and what its last operation has applied.
 func lastApply(st v1alpha1.TriggerStatus, t *mirror.Target) {
 	op, held := st.Operation, status.IsTrue(st.Conditions, v1alpha1.ConditionHeld)
-	// Flux has corrected older edits before a hold, and Argo CD may have left them.
-	t.Unheld = t.Applier.Kind == "Application" && !apply.InFlight(op) && !held
+	// Flux has corrected older edits before a hold, but not since one that is only interrupted. Argo CD may have left them.
+	t.Unheld = (t.Applier.Kind == "Application" || st.AtRest != nil) && !apply.InFlight(op) && !held
 	switch {
 	case apply.InFlight(op):
 		t.Compare = true

@@ -164,8 +164,13 @@ func (m *Mirror) Set(t Target) error {
 	}
 	key := branchKey{t.Provider, t.Branch}
 	r := m.targets[t.Name]
-	if r != nil && (r.key != key || r.cluster != t.Cluster) {
+	switch {
+	case r == nil:
+	case r.key != key:
 		m.remove(t.Name, r)
+		r = nil
+	case r.cluster != t.Cluster: // the branch worker keeps the edits of the old one
+		r.cancel()
 		r = nil
 	}
 	b, err := m.branch(key, t.URL)

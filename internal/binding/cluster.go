@@ -65,12 +65,14 @@ func judgeCluster(c Candidate, trigger v1alpha1.Trigger, destination string) (fa
 		return fits, ""
 	case p != nil && p.Remote() && p.Status.ClusterUID == "":
 		return undecided, fmt.Sprintf("GitTarget %s waits until gitmirror has reached the cluster of KubeProvider %s; see its status", name, mirrored)
+	case p == nil && destination != "":
+		return undecided, fmt.Sprintf("GitTarget %s names KubeProvider %s (spec.kubeProviderRef), which does not exist; create it", name, mirrored)
 	case destination == "":
 		return refused, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s is in that of %s",
 			name, mirrored, applier, trigger.Common().Cluster())
 	}
 	return mismatched, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s applies to %q; "+
-		"make a GitTarget for that cluster, or add this name to spec.aliases of the KubeProvider if it is that cluster", name, mirrored, applier, destination)
+		"make a GitTarget whose kubeProviderRef names that cluster (kubectl get kubeproviders -o wide). If %[2]s is that cluster, add the name to its spec.aliases", name, mirrored, applier, destination)
 }
 
 // Lends reports whether p lends a namespace of its cluster to a GitTarget. "*" as namespace is all of them. p may be nil.

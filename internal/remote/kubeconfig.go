@@ -76,6 +76,7 @@ func Parse(kubeconfig []byte) (*rest.Config, error) {
 		{user.TokenFile != "", "tokenFile names a file; put the token into the field token"},
 		{user.ClientCertificate != "", "client-certificate names a file; " + flatten},
 		{user.ClientKey != "", "client-key names a file; " + flatten},
+		{user.Token == "" && len(user.ClientCertificateData) == 0, "its user has no credential; " + token},
 		{cluster.CertificateAuthority != "", "certificate-authority names a file; " + flatten},
 		{cluster.InsecureSkipTLSVerify, "insecure-skip-tls-verify would give the credential to any server; set certificate-authority-data"},
 		{err != nil || server.Scheme != "https" || server.Host == "" || server.User != nil, "server must be an https:// address without a user"},

@@ -40,6 +40,7 @@ func TestAKubeconfigMayNotReachIntoThePod(t *testing.T) {
 		{[]byte(strings.NewReplacer("current-context: here\n", "", "- {name: other, context: {cluster: here, user: other}}\n", "").Replace(clean)), ""},
 		{[]byte(strings.Replace(clean, "current-context: here\n", "", 1)), "current-context"},
 		{kubeconfig(server, "exec: {command: /bin/hunter2}"), "exec"},
+		{kubeconfig(server, `token: ""`), "no credential"},
 		{kubeconfig(server, "auth-provider: {name: gcp}"), "auth-provider"},
 		{kubeconfig(server, "tokenFile: /var/run/secrets/token"), "tokenFile"},
 		{kubeconfig(server, "client-certificate: /a"), "client-certificate"},

@@ -48,6 +48,8 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("cl
 		Expect(s.page(ctx, cluster.Alice, save)).To(HaveSuffix(head(ctx, t) + "\n"))
 		Expect(messaged(ctx, t, "More replicas for the sale\n")).To(ConsistOf(HaveField("AuthorEmail", cluster.Alice)))
 
+		Expect(s.page(ctx, cluster.Admin, "! holdfast save team-a/web")).To(ContainSubstring("save there"))
+
 		By("the gate plans in the spoke")
 		Expect(t.AwaitPassed(ctx, push(ctx, t, "Data", map[string]string{"apps/data.yaml": scene.Claim}))).To(Succeed())
 		Expect(t.Gate(ctx, "")).To(Succeed())
@@ -129,6 +131,32 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("cl
 			return s.field(ctx, cluster.FluxNamespace, "kustomization/"+t.Name, "{.spec.suspend}")
 		}
 
+		By("edits in hand are pushed during an outage")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "gittarget/web", "--type=merge", "-p", "spec: {commit: {idleTimeout: 4s}}")
+		replicas := func(n string) (tip string) {
+			tip = head(ctx, t)
+			s.there(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas="+n)
+			return tip
+		}
+		tip, kubeconfig := replicas("4"), string(s.secret(ctx).Data["value"])
+		s.store(ctx, "value", "")
+		s.says(ctx, "edge", v1alpha1.ConditionReady, v1alpha1.ReasonInvalidKubeConfig)
+		Expect(t.AwaitCommit(ctx, tip, cluster.Alice)).NotTo(BeZero())
+		s.store(ctx, "value", kubeconfig)
+		s.says(ctx, "spoke", v1alpha1.ConditionReady, v1alpha1.ReasonSucceeded)
+		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+
+		By("a KubeProvider that is deleted and created again loses no edit, from before or from between")
+		replicas("5")
+		kubectl(ctx, cluster.Admin, "delete", "kubeprovider", "edge")
+		Expect(t.AwaitReason(ctx, part[*v1alpha1.GitTarget](t.Holdfast()), v1alpha1.ConditionValidated, v1alpha1.ReasonKubeProviderNotFound)).NotTo(BeEmpty())
+		s.there(ctx, cluster.Alice, "-n", t.Name, "label", "deployment/web", "between=yes")
+		s.provide(ctx, "edge", "spoke", "allowCrossNamespace: {appliers: true}")
+		Eventually(func() (string, error) { return world.Git.ReadFile(ctx, t.Name, "main", "apps/web.yaml") }, time.Minute, 200*time.Millisecond).Should(
+			And(ContainSubstring("replicas: 5"), ContainSubstring("between")))
+		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+
+		By("the holder hands back without the KubeProvider")
 		kubectl(ctx, cluster.Admin, "delete", "kubeprovider", "edge")
 		Expect(shell(ctx, "holdfast release edge-flux/web")).To(ContainSubstring("the holder for KubeProvider edge has handed"))
 		Expect(suspended(t)).To(BeEmpty())
@@ -141,7 +169,6 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("cl
 		Expect(suspended(second)).To(BeEmpty())
 
 		By("a holder that cannot reach the spoke lets the trigger go, and says how to hand back")
-		kubeconfig := string(s.secret(ctx).Data["value"])
 		s.store(ctx, "value", strings.Replace(kubeconfig, tokenIn(kubeconfig), "revoked", 1))
 		s.startHolder(ctx, "edge", "flux", "--enable-leader-election=false")
 		s.store(ctx, "value", kubeconfig)
