@@ -69,17 +69,17 @@ var _ = Describe("The chart", Label("install"), Ordered, func() {
 	}, NodeTimeout(30*time.Minute))
 
 	It("renders nothing the API server does not know to the letter", storyBound, func(ctx SpecContext) {
-		dirs, err := filepath.Glob(filepath.Join("..", "chart", "testdata", "*"))
+		cases, err := filepath.Glob(filepath.Join("..", "chart", "testdata", "*", "values.yaml"))
 		Expect(err).NotTo(HaveOccurred())
-		Expect(len(dirs)).To(BeNumerically(">=", 5))
+		Expect(len(cases)).To(BeNumerically(">=", 5))
 		run(ctx, "create", "namespace", "gitops")
 		run(ctx, "create", "namespace", "argocd")
 		run(ctx, "create", "namespace", "openshift-gitops")
-		for _, dir := range dirs {
-			objects := helm(ctx, "template", chart, "-f", filepath.Join(dir, "values.yaml"),
+		for _, values := range cases {
+			objects := helm(ctx, "template", chart, "-f", values,
 				"--set", "monitoring.podMonitor.enabled=false", "--set", "kubeProvider.default.enabled=false", "--set", "crds.enabled=false")
 			_, err := empty.KubectlInput(ctx, cluster.Admin, objects, "apply", "--server-side", "--dry-run=server", "--validate=strict", "-f", "-")
-			Expect(err).NotTo(HaveOccurred(), dir)
+			Expect(err).NotTo(HaveOccurred(), values)
 		}
 	})
 
