@@ -152,9 +152,11 @@ func (r *KubeProviderReconciler) fault(p *v1alpha1.KubeProvider, err error) cond
 
 // SetupWithManager registers the reconciler. authorsTurned wakes all KubeProviders.
 func (r *KubeProviderReconciler) SetupWithManager(mgr ctrl.Manager, authorsTurned Wakes) error {
+	// The error of a check can differ each time, as by a port. Its status must not cause the next check at once.
+	notStatus := predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	all := mapTo(mgr.GetClient(), listKubeProviders)
 	return ctrl.NewControllerManagedBy(mgr).Named("kubeprovider").
-		For(&v1alpha1.KubeProvider{}).
+		For(&v1alpha1.KubeProvider{}, builder.WithPredicates(notStatus)).
 		Watches(&v1alpha1.KubeProvider{}, all, builder.WithPredicates(predicate.Funcs{CreateFunc: never[event.CreateEvent], UpdateFunc: never[event.UpdateEvent]})). // another one may lead now
 		WatchesRawSource(source.Channel(authorsTurned, all)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: providerWorkers}).
