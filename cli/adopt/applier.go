@@ -50,6 +50,11 @@ type Applier struct {
 	secret              v1alpha1.NamespacedReference // with the credential of a GitRepository
 }
 
+// namedBy reports whether a trigger is for this applier. Another cluster can have an applier of the same name.
+func (a Applier) namedBy(t v1alpha1.Trigger) bool {
+	return t.Applier() == a.ApplierReference && t.Common().Cluster() == v1alpha1.DefaultKubeProvider
+}
+
 // AppliedKind is a kind of which an applier has objects in a namespace.
 type AppliedKind struct {
 	schema.GroupKind
@@ -139,17 +144,16 @@ func OfApplication(app *argocd.Application) Applier {
 			a.Applied = append(a.Applied, AppliedKind{schema.GroupKind{Group: r.Group, Kind: r.Kind}, r.Namespace})
 		}
 	}
-	source := cmp.Or(app.Spec.Source, &argocd.Source{})
-	a.Source = binding.Source{
-		URL: source.RepoURL, Path: path.Join(".", source.Path),
-		Branch: cmp.Or(strings.TrimPrefix(source.TargetRevision, "refs/heads/"), binding.Head),
+	if source := holdargocd.BoundSource(app); source != nil {
+		a.Source = *source
+		a.Source.Path = path.Join(".", source.Path)
 	}
 	switch why := holdargocd.Unsupported(app); {
 	case !app.Spec.Destination.InCluster():
 		a.Obstacle = otherCluster()
 	case why != "":
 		a.Obstacle = withoutTrigger("it " + why)
-	case source.LooksPinned():
+	case app.Spec.Source.LooksPinned():
 		a.Obstacle = install.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
 	case app.Status.SourceType == "Helm", app.Status.SourceType == "Plugin":
 		a.Obstacle = install.Problemf("its source is of the type %s, so no edit can be written to its files", app.Status.SourceType).

@@ -55,9 +55,7 @@ func (h *holding) awaitHeld(ctx context.Context) {
 
 // progress returns how far the holder and gitmirror have got with the objects of an adoption.
 func (a *Adoption) progress(c Cluster) (Outcome, *install.Problem) {
-	i := slices.IndexFunc(c.Triggers, func(t v1alpha1.Trigger) bool {
-		return t.GetName() == a.Name && t.Applier() == a.applier.ApplierReference
-	})
+	i := slices.IndexFunc(c.Triggers, func(t v1alpha1.Trigger) bool { return t.GetName() == a.Name && a.applier.namedBy(t) })
 	j := slices.IndexFunc(c.Targets, func(t v1alpha1.GitTarget) bool { return t.Name == a.Name })
 	if i < 0 || j < 0 {
 		return Failed, install.Problemf("its trigger or its GitTarget was deleted meanwhile")

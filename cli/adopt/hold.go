@@ -68,7 +68,7 @@ func (r Adopter) Hold(ctx context.Context, all []*Adoption) error {
 
 // create makes the objects of an adoption. The GitTarget is last, because the hold begins with it.
 func (h *holding) create(ctx context.Context, a *Adoption) error {
-	err := put(ctx, h, a, a.trigger(), func(old v1alpha1.Trigger) bool { return old.Applier() == a.applier.ApplierReference }, nil)
+	err := put(ctx, h, a, a.trigger(), a.applier.namedBy, nil)
 	if err == nil && h.Gate {
 		err = put(ctx, h, a, a.gate(), func(old *v1alpha1.GitOpsSource) bool { return old.Gates(a.trigger()) }, nil)
 	}

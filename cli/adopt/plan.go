@@ -98,9 +98,7 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 func (p *planner) plan(a *Adoption) {
 	applier := a.applier
 	a.Namespace, a.Name = cmp.Or(p.Into, applier.Namespace), applier.Name
-	i := slices.IndexFunc(p.Triggers, func(t v1alpha1.Trigger) bool {
-		return t.Applier() == applier.ApplierReference && t.Common().Cluster() == v1alpha1.DefaultKubeProvider
-	})
+	i := slices.IndexFunc(p.Triggers, applier.namedBy)
 	if i >= 0 {
 		t := p.Triggers[i]
 		a.Namespace, a.Name = t.GetNamespace(), t.GetName()
@@ -173,8 +171,8 @@ func (p *planner) collision(a *Adoption) *install.Problem {
 		}
 	}
 	for _, t := range p.Triggers {
-		if t.GetNamespace() == a.Namespace && t.GetName() == a.Name && t.Applier() != a.applier.ApplierReference {
-			return taken("the trigger of " + t.Applier().String())
+		if t.GetNamespace() == a.Namespace && t.GetName() == a.Name && !a.applier.namedBy(t) {
+			return taken("the trigger of " + t.Applier().String() + " in the cluster " + t.Common().Cluster())
 		}
 	}
 	for _, t := range p.Targets {

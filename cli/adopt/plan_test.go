@@ -138,6 +138,10 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"leaves a user's hold alone", func(s *setting) { s.ownTrigger("shop", "mine", "web", metav1.Condition{Type: "Held", Status: "True"}) }, []string{"Held by shop/mine"}},
 		{"leaves a user's trigger alone", func(s *setting) { s.ownTrigger("shop", "mine", "web") }, []string{"Skipped", "FluxTrigger shop/mine"}},
 		{"takes no name of another trigger", func(s *setting) { s.ownTrigger("flux-system", "web", "other") }, []string{"Skipped", "is taken"}},
+		{"takes no trigger of another cluster for its own", func(s *setting) {
+			s.ownTrigger("flux-system", "web", "web")
+			s.Triggers[0].Common().KubeProviderRef.Name = "edge"
+		}, []string{"Skipped", "is taken", "in the cluster edge"}},
 		{"gives no name twice", func(s *setting) { s.another("b", "web", fleet); s.Into, s.KubeProvider = "c", nil }, []string{"Skipped", "taken by the objects for Kustomization b/web"}},
 		{"mirrors no object twice", (*setting).ownTarget, []string{"Skipped", "GitTarget shop/mine"}},
 		{"copies no credential unasked", func(s *setting) { s.Credential = Credential{} }, []string{"Failed", "--copy-credentials"}},
