@@ -1,8 +1,10 @@
 package watch
 
 import (
+	"errors"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -32,5 +34,30 @@ func TestAStreamIsBehindUntilItHasBroughtWhatItMissed(t *testing.T) {
 	}
 	if !s.status().Running() {
 		t.Errorf("in the end it is %+v", s.status())
+	}
+}
+
+func TestAWatchThatGoesOnAfterAFailureIsBehindOnlyIfItHasMissedAChange(t *testing.T) {
+	for _, missed := range []bool{false, true} {
+		server, client := newAPI(t, false)
+		server.put("a", "1")
+		resource := client.Resource(configMaps.Resource).Namespace(configMaps.Namespace)
+		listed, err := resource.List(t.Context(), metav1.ListOptions{})
+		s := newStream(t.Context(), configMaps, func(Scope) {})
+		if err != nil || s.Replace([]any{&listed.Items[0]}, "") != nil {
+			t.Fatalf("the first list: %v, %+v", err, s.status())
+		}
+		s.report("watch", errors.New("connection refused"))
+		if missed {
+			server.put("a", "2")
+		}
+		w, err := s.watch(t.Context(), resource, metav1.ListOptions{ResourceVersion: listed.GetResourceVersion()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(w.Stop)
+		if s.report("watch", nil); s.status().Behind != missed {
+			t.Errorf("missed a change: %t, and the stream is %+v", missed, s.status())
+		}
 	}
 }
