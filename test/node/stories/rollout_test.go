@@ -169,7 +169,9 @@ func rolloutStories() {
 
 		By("a restart brings the holder, and then it is applied")
 		Expect(holderOf(restartController(ctx))).NotTo(BeNil())
-		ask(ctx, t, "r1", commit)
-		answered(ctx, t, "r1")
+		kubectl(ctx, "-n", t.Name, "patch", "fluxtrigger", "web", "--type=merge", "-p", `{"spec":{"quietPeriod":"500ms"}}`)
+		_, err = t.Within(podBound).AwaitApplied(ctx, commit)
+		Expect(err).NotTo(HaveOccurred())
+		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 }

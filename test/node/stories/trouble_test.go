@@ -126,7 +126,11 @@ func troubleStories() {
 	It("loses its controller to the kernel, for want of memory, in the middle of an apply: what is said of it is so", Label("soak"), storyBound, func(ctx SpecContext) {
 		const objects = 150
 		t := stillTeam(ctx, "node-memory")
-		commit := pushedFiles(ctx, t, scene.ConfigMaps(t.Name, objects, "1"))
+		files := scene.ConfigMaps(t.Name, objects, "1")
+		for name := range files { // small objects fit into the heap that the controller has already
+			files[name] += "  ballast: " + strings.Repeat("x", 64<<10) + "\n"
+		}
+		commit := pushedFiles(ctx, t, files)
 		applied := func() int {
 			return strings.Count(kubectl(ctx, "-n", t.Name, "get", "configmap", "-o", `jsonpath={range .items[*]}{.data.rev},{end}`), "1,")
 		}
