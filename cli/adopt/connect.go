@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -83,8 +84,11 @@ func (h *holding) awaitPush(ctx context.Context, g *provider) *install.Problem {
 		return install.Problemf("GitProvider %s is not ready: %s", name, ready.Message)
 	case ready.Reason == string(v1alpha1.ReasonAuthenticationFailed):
 		_, cause, _ := strings.Cut(ready.Message, ": ") // the advice before it is about a GitProvider that stays
-		return install.Problemf("the credential may not push to %s: %s", g.Spec.URL, cause).
-			Mend("give a credential that may push. The key of flux bootstrap is read-only, unless it was made with --read-write-key")
+		remedy := "give a credential that may push"
+		if gitstore.OverSSH(g.Spec.URL) {
+			remedy += ". The key of flux bootstrap is read-only, unless it was made with --read-write-key"
+		}
+		return install.Problemf("the credential may not push to %s: %s", g.Spec.URL, cause).Mend(remedy)
 	default:
 		return install.Problemf("gitmirror cannot push to %s: %s", g.Spec.URL, ready.Message).
 			Mend("correct that. To push by another protocol than the applier reads by, add --url")

@@ -24,6 +24,7 @@ type Options struct {
 	ClusterScoped bool     // mirror cluster-scoped kinds
 	Gate          bool     // add a GitOpsSource
 	Export        bool     // the objects are for Git
+	DryRun        bool     // nothing is created, so no credential is needed
 	Named         bool     // the user has named each applier
 	Credential    Credential
 }
@@ -69,6 +70,9 @@ type Adoption struct {
 	Mirrored   []Mirrored `json:"mirrored,omitempty"`
 	LeftOut    []string   `json:"leftOut,omitempty"`
 	NewFiles   []string   `json:"newFiles,omitempty"` // the live objects that get a file
+
+	// ReusedProvider names the GitProvider that pushes instead of the credential that the user has given.
+	ReusedProvider string `json:"reusedProvider,omitempty"`
 
 	applier  Applier
 	provider *provider

@@ -102,6 +102,8 @@ func (s *setting) outcome() string {
 	switch {
 	case a.Problem != nil:
 		return fmt.Sprintf("%s: %s => %s %s", a.Outcome, a.Problem.Message, a.Problem.Remedy, a.Problem.Lines)
+	case a.ReusedProvider != "":
+		return "reusing " + a.ReusedProvider
 	case a.provider == nil:
 		return fmt.Sprintf("%s by %s/%s", a.Outcome, a.Namespace, a.Name)
 	}
@@ -145,6 +147,8 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"gives no name twice", func(s *setting) { s.another("b", "web", fleet); s.Into, s.KubeProvider = "c", nil }, []string{"Skipped", "taken by the objects for Kustomization b/web"}},
 		{"mirrors no object twice", (*setting).ownTarget, []string{"Skipped", "GitTarget shop/mine"}},
 		{"copies no credential unasked", func(s *setting) { s.Credential = Credential{} }, []string{"Failed", "--copy-credentials"}},
+		{"a dry run needs none", func(s *setting) { s.Credential, s.DryRun = Credential{}, true }, []string{"Planned in flux-system"}},
+		{"says that a credential is not used", func(s *setting) { s.ownProvider("prod"); s.Credential.Secret = "new" }, []string{"reusing flux-system/mine"}},
 		{"uses a GitProvider that exists", func(s *setting) { s.ownProvider("p*") }, []string{"Planned", "by mine"}},
 		{"does not widen a user's GitProvider", func(s *setting) { s.ownProvider("main") }, []string{"Failed", "may push to branch prod"}},
 		{"pushes no unsigned commit", func(s *setting) { s.g.Spec.Verification = &sourcev1.GitRepositoryVerification{Mode: "HEAD"} }, []string{"Failed", "signingKey"}},

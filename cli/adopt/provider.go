@@ -51,10 +51,12 @@ func (p *planner) chooseProvider(a *Adoption) *install.Problem {
 			Mend("create a GitProvider with spec.commit.signingKey in " + a.Namespace + " (docs/git.md), and run this again")
 	case p.Export && a.Branch == binding.Head:
 		return install.Problemf("it follows HEAD, and no GitProvider tells which branch that is").Mend("name the branch with --branch")
+	case found.exists && (len(c.Data) > 0 || c.Copy || c.Secret != "" && c.Secret != cmp.Or(found.Spec.SecretRef, &v1alpha1.LocalReference{}).Name):
+		a.ReusedProvider = found.Namespace + "/" + found.Name
 	case found.exists:
 	case c.URL != "" && !repourl.Same(c.URL, source.URL):
 		return install.Problemf("it applies %s, and --url names another repository", a.Repository).Mend("adopt it with a credential for its repository")
-	case !c.given() && !c.Copy && !p.Export:
+	case !c.given() && !c.Copy && !p.Export && !p.DryRun:
 		return install.Problemf("no GitProvider in %s may push to branch %s of %s", a.Namespace, a.Branch, a.Repository).Mend(
 			"give a credential that may push: --username and --password-file, --private-key-file and --known-hosts-file, or --secret. " +
 				"--copy-credentials takes the applier's own, which is often read-only")

@@ -24,11 +24,11 @@ import (
 // adoptFlags are the flags of holdfast adopt.
 type adoptFlags struct {
 	adopt.Options
-	credential       credentialFlags
-	selector         string
-	all, yes, dryRun bool
-	within           time.Duration
-	output           format
+	credential credentialFlags
+	selector   string
+	all, yes   bool
+	within     time.Duration
+	output     format
 }
 
 func adoptCommand(c *cluster) *cobra.Command {
@@ -65,7 +65,7 @@ Exit codes: 0 all are held, or -l or --all has skipped some; 1 at least one is n
 	flags.BoolVar(&f.all, "all", false, "adopt all appliers")
 	flags.StringVar(&f.Into, "into", "", "namespace for the new objects and the credential (default: that of the applier)")
 	flags.BoolVar(&f.Export, "export", false, "print the objects as YAML for Git, and create nothing")
-	flags.BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
+	flags.BoolVar(&f.DryRun, "dry-run", false, "print what would be done, and do nothing")
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask before several appliers are held, or before live objects become files")
 	flags.BoolVar(&f.Gate, "gate", false, "add a GitOpsSource, which lets a commit only create and update objects")
 	flags.BoolVar(&f.RBAC, "rbac", false, "also mirror roles and their bindings")
@@ -169,7 +169,9 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 	switch planned := withOutcome(all, adopt.Planned); {
 	case f.Export:
 		err = export(cmd, adopter, all)
-	case !f.dryRun && len(planned) > 0:
+	case f.DryRun:
+		printLine(cmd.ErrOrStderr(), "Nothing was changed. A dry run does not check that a credential may push.")
+	case len(planned) > 0:
 		if err := f.confirm(cmd, planned); err != nil {
 			return err
 		}
@@ -213,7 +215,7 @@ func (f *adoptFlags) confirm(cmd *cobra.Command, planned []*adopt.Adoption) erro
 // verdict returns an error unless the command has done what the user asked for. A selection may contain appliers that cannot be held.
 func (f *adoptFlags) verdict(all []*adopt.Adoption) error {
 	reached, skipped := len(withOutcome(all, adopt.Held)), len(withOutcome(all, adopt.Skipped))
-	if f.Export || f.dryRun {
+	if f.Export || f.DryRun {
 		reached += len(withOutcome(all, adopt.Planned))
 	}
 	if reached == len(all) || !f.Named && reached > 0 && reached+skipped == len(all) {

@@ -19,6 +19,9 @@ func printPlanned(out io.Writer, all []*adopt.Adoption) {
 		line := func(name, text string) { printLine(out, fmt.Sprintf("  %-10s %s", name+":", text)) }
 		printLine(out, a.Applier)
 		line("writes", fmt.Sprintf("%s, branch %s, folder %s", a.Repository, a.Branch, a.Folder))
+		if a.ReusedProvider != "" {
+			line("pushes", "with GitProvider "+a.ReusedProvider+", which exists; the given credential is not used")
+		}
 		var resources []string
 		for i, m := range a.Mirrored {
 			if i+1 < len(a.Mirrored) && a.Mirrored[i+1].Namespace == m.Namespace {

@@ -38,7 +38,7 @@ func TestOnlyASelectionMaySkipAppliers(t *testing.T) {
 		{false, false, adopt.Held, adopt.Planned, false},
 		{true, true, adopt.Held, adopt.Planned, true},
 	} {
-		f := adoptFlags{Options: adopt.Options{Named: row.named}, dryRun: row.dryRun}
+		f := adoptFlags{Options: adopt.Options{Named: row.named, DryRun: row.dryRun}}
 		if err := f.verdict([]*adopt.Adoption{{Outcome: row.first}, {Outcome: row.second}}); (err == nil) != row.succeeds {
 			t.Errorf("%+v: %v", row, err)
 		}

@@ -70,7 +70,7 @@ func (c *cluster) name(arg string) (types.NamespacedName, error) {
 	}
 	name, err := parse(arg)
 	if given := *c.flags.Namespace; err == nil && given != "" && given != name.Namespace {
-		err = fmt.Errorf("%q is not in the namespace %q of --namespace", arg, given)
+		err = fmt.Errorf("%q is not in the namespace %q of --namespace; write NAME or NAMESPACE/NAME, without a kind", arg, given)
 	}
 	return name, err
 }

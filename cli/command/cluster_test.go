@@ -40,7 +40,7 @@ func TestANameIsReadAsKubectlReadsIt(t *testing.T) {
 		{"-n team-a", "web", "team-a/web"},
 		{"", "team-a/web", "team-a/web"},
 		{"-n team-a", "team-a/web", "team-a/web"},
-		{"-n team-b", "team-a/web", `"team-a/web" is not in the namespace "team-b" of --namespace`},
+		{"-n team-b", "team-a/web", `"team-a/web" is not in the namespace "team-b" of --namespace; write NAME or NAMESPACE/NAME, without a kind`},
 		{"", "", `"" is not NAMESPACE/NAME`},
 	} {
 		name, err := clusterWith(t, row.flags).name(row.arg)

@@ -64,7 +64,7 @@ func TestTheCommandsOfTheDocumentationAreUnderstood(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	printed := regexp.MustCompile(`(?m)^bin/holdfast ([^#\n]+)`).FindAllStringSubmatch(string(page), -1)
+	printed := regexp.MustCompile(`(?m)^holdfast (release [^#\n]+)`).FindAllStringSubmatch(string(page), -1)
 	if len(printed) != 3 {
 		t.Fatalf("docs/cli.md prints %q", printed)
 	}

@@ -83,8 +83,8 @@ func (r *releaser) named(ctx context.Context, args []string) ([]held, error) {
 		switch err := r.client.Get(ctx, name, t); {
 		case gone(err) && a.Name != "":
 		case gone(err):
-			work = append(work, held{trigger: t, err: errors.New("it does not exist, and no ArgoCDTrigger has this name; " +
-				"to find Kustomizations that a deleted trigger still holds, run holdfast release --all")})
+			work = append(work, held{trigger: t, err: errors.New("it does not exist, and no ArgoCDTrigger has this name; " + meant(ctx, r.client, name) +
+				"; to find Kustomizations that a deleted trigger still holds, run holdfast release --all --dry-run")})
 		case err != nil:
 			work = append(work, held{trigger: t, err: advise("get", triggers, name.Namespace, err)})
 		default:

@@ -47,6 +47,8 @@ func TestTheOverviewJoinsATriggerWithItsGitTargets(t *testing.T) {
 func TestWrongArgumentsOfTheDailyCommandsAreNamed(t *testing.T) {
 	withKubeconfig(t)
 	for args, want := range map[string]string{
+		"why":                       "is not KIND/NAME",
+		"why deployment web db":     "is not KIND/NAME",
 		"why web":                   "is not KIND/NAME",
 		"why deployment/shop/web":   "-n names the namespace",
 		"why cm/a --target a/b/c":   "is not NAMESPACE/NAME",

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -88,10 +89,26 @@ func getTriggers(ctx context.Context, c client.Client, names []client.ObjectKey)
 			}
 		}
 		if len(all) == before {
-			return nil, cmp.Or(forbidden, fmt.Errorf("there is no trigger %s; holdfast status -A lists all", name))
+			return nil, cmp.Or(forbidden, fmt.Errorf("there is no trigger %s; %s", name, meant(ctx, c, name)))
 		}
 	}
 	return all, nil
+}
+
+// meant says where to look for a trigger that does not exist. Users often type the name of its applier, or KIND/NAME.
+func meant(ctx context.Context, c client.Client, typed client.ObjectKey) string {
+	var hints []string
+	for _, list := range []v1alpha1.TriggerList{&v1alpha1.FluxTriggerList{}, &v1alpha1.ArgoCDTriggerList{}} {
+		if c.List(ctx, list) != nil {
+			continue // the hint is optional
+		}
+		for _, t := range list.Triggers() {
+			if t.Applier().Name == typed.Name {
+				hints = append(hints, fmt.Sprintf("%s has the trigger %s", t.Applier(), client.ObjectKeyFromObject(t)))
+			}
+		}
+	}
+	return cmp.Or(strings.Join(hints, ", and "), "holdfast status -A lists all")
 }
 
 // listTriggers returns the triggers in the scope. It warns of a kind that the caller may not list.

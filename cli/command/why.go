@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -35,12 +36,12 @@ not mirrored, it prints the reason and what to do. It reads with your own rights
 Exit codes: 0 there is an answer, whatever it is; 1 something could not be read; 2 wrong arguments.`,
 		Example: `  holdfast why deployment/web -n team-a
   holdfast why configmap/settings -n shop --target fleet/edge   # an object of another cluster`,
-		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: c.completeObjects,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			kind, name, _ := strings.Cut(args[0], "/")
+			typed := strings.Join(args, "/") // kubectl takes KIND NAME too
+			kind, name, _ := strings.Cut(typed, "/")
 			if kind == "" || name == "" || strings.Contains(name, "/") {
-				return fmt.Errorf("%q is not KIND/NAME, such as deployment/web; -n names the namespace", args[0])
+				return fmt.Errorf("%q is not KIND/NAME, such as deployment/web; -n names the namespace", typed)
 			}
 			namespace, err := c.namespace()
 			if err != nil {
@@ -136,7 +137,11 @@ func (q *inquiry) run(ctx context.Context, c *cluster) (_ why.Answer, err error)
 	} else if !apierrors.IsNotFound(err) {
 		return why.Answer{}, advise("get", mapping.Resource.GroupResource().String(), question.Object.Namespace, err)
 	}
-	mirrors, err := q.mirrors(ctx, question)
+	select {
+	case <-ctx.Done():
+	case <-time.After(question.Patience(time.Now())):
+	}
+	mirrors, err := q.mirrors(ctx, &question)
 	return why.Explain(question, mirrors), err
 }
 
@@ -162,12 +167,14 @@ func (q *inquiry) fromStatus(ctx context.Context, mapping *meta.RESTMapping) (wh
 	return why.FromStatus(question, m), err
 }
 
-// mirrors returns the GitTargets of this cluster that have a WatchRule for the object's namespace.
-func (q *inquiry) mirrors(ctx context.Context, question why.Question) (all []why.Mirror, _ error) {
+// mirrors returns the GitTargets of this cluster that have a WatchRule for the object's namespace. It notes in question
+// if the caller may not see all.
+func (q *inquiry) mirrors(ctx context.Context, question *why.Question) (all []why.Mirror, _ error) {
 	var rules v1alpha1.WatchRuleList
 	err := q.client.List(ctx, &rules)
 	if apierrors.IsForbidden(err) {
 		if err = q.client.List(ctx, &rules, client.InNamespace(q.name.Namespace)); err == nil {
+			question.Partial = true
 			q.warn("you may not list WatchRules in all namespaces, so only GitTargets of %s are considered; --target names another", q.name.Namespace)
 		}
 	}

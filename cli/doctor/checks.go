@@ -135,7 +135,7 @@ func (f Facts) programs() Check {
 	for i, p := range []*Program{f.Gitmirror, f.Injector} {
 		name := []string{"gitmirror", "injector"}[i]
 		if p == nil {
-			c.add(f.putBack(install.Problemf("the Deployment of the %s does not exist", name)))
+			c.add(f.putBack(install.Problemf("the Deployment holdfast-%s does not exist", name)))
 			continue
 		}
 		kubectl, deployment := "kubectl -n "+p.Namespace, "deployment/"+p.Name

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-const noController = "neither kustomize-controller nor Argo CD's application-controller is installed"
+const noController = "no Deployment or StatefulSet runs kustomize-controller or Argo CD's application-controller"
 
 func (f Facts) label() (c Check) {
 	if len(f.Controllers) == 0 {

@@ -14,7 +14,7 @@ import (
 )
 
 // onlyGitmirrorKnows is why a check is skipped whose conditions may be old.
-const onlyGitmirrorKnows = "gitmirror does not run"
+const onlyGitmirrorKnows = "gitmirror has no pod that is ready"
 
 // homeCluster returns the default KubeProvider, or nil.
 func (f Facts) homeCluster() *v1alpha1.KubeProvider {

@@ -19,6 +19,7 @@ const (
 	PushBlocked         Code = "PushBlocked"         // edits wait until a user removes an obstacle
 	IgnoredField        Code = "IgnoredField"        // the Application does not compare some fields with Git
 	NotFound            Code = "NotFound"            // neither the cluster nor a status has the object
+	NotVisible          Code = "NotVisible"          // a WatchRule that the caller may not read may cover the object
 	NotReported         Code = "NotReported"         // the status does not name the object, or its lists are cut
 )
 
@@ -32,6 +33,7 @@ var remedies = map[Code]string{
 	PushBlocked:         "remove the obstacle that the message names; gitmirror keeps the edit until then",
 	IgnoredField:        "change such a field in Git, or remove its entry from spec.ignoreDifferences",
 	NotFound:            "check the name, the namespace and the context",
+	NotVisible:          "ask a user who may list WatchRules in all namespaces; holdfast adopt puts them beside the applier",
 	NotReported:         "ask again in some seconds, and check that gitmirror runs; git log and holdfast check know all objects",
 
 	Code(capture.Derived):           "edit the object that it is made from",
@@ -45,7 +47,7 @@ var remedies = map[Code]string{
 	Code(writeback.Secret):     "edit the file with sops, or change the Secret at its source",
 	Code(writeback.Withheld):   "add the file yourself, with the variable in place of its value",
 	Code(writeback.Variable):   "change the variable at its source, or the line that has it in Git",
-	Code(writeback.Overridden): "change the line that the message names",
+	Code(writeback.Overridden): "do what the message says, or change the line that it names",
 	Code(writeback.SideEffect): "make the change in Git, or give this object a patch of its own",
 	Code(writeback.Overtaken):  "make the edit again after the next apply, or set the value in Git",
 	Code(writeback.Outside):    "change the file in Git, or give its folder a GitTarget",

@@ -23,6 +23,9 @@ type Question struct {
 
 	// Live is nil if the object does not exist, or was not read.
 	Live *unstructured.Unstructured
+
+	// Partial is set if the caller may read only the WatchRules in the object's namespace.
+	Partial bool
 }
 
 // Mirror is a GitTarget with the objects that belong to it.
@@ -77,7 +80,8 @@ func Explain(q Question, mirrors []Mirror) Answer {
 	case len(others) > 0:
 		return Answer{q.Object, others}
 	}
-	return Answer{q.Object, []Finding{{State: NotMirrored, Reason: q.unwatched(mirrors)}}}
+	state, reason := q.unwatched(mirrors)
+	return Answer{q.Object, []Finding{{State: state, Reason: reason}}}
 }
 
 // FromStatus answers a question from the status of one GitTarget alone. The object may be in another cluster.
@@ -103,19 +107,23 @@ func (f Finding) code() Code {
 	return f.Reason.Code
 }
 
-// unwatched returns why no GitTarget mirrors the object.
-func (q Question) unwatched(mirrors []Mirror) *Reason {
+// unwatched returns the state of an object that no known WatchRule names.
+func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
+	resource := schema.GroupResource{Group: q.Object.Group, Resource: q.Resource}
 	switch {
 	case q.IsSecret():
-		return Code(capture.SecretNotMirrored).because("Holdfast never writes a Secret to Git")
+		return NotMirrored, Code(capture.SecretNotMirrored).because("Holdfast never writes a Secret to Git")
+	case q.Live == nil:
+		return Unknown, NotFound.because("the cluster does not have it")
+	case q.Partial:
+		return Unknown, NotVisible.because(fmt.Sprintf("no WatchRule that you may read names %s, and one in another namespace may", resource))
 	case len(mirrors) > 0:
 		rule := mirrors[0].Rules[0]
-		return KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources",
-			schema.GroupResource{Group: q.Object.Group, Resource: q.Resource}, rule.Namespace, rule.Name))
+		return NotMirrored, KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources", resource, rule.Namespace, rule.Name))
 	case q.Object.Namespace == "":
-		return NamespaceNotWatched.because(`it has no namespace, and no GitTarget has a WatchRule with sourceNamespace "*"`)
+		return NotMirrored, NamespaceNotWatched.because(`it has no namespace, and no GitTarget has a WatchRule with sourceNamespace "*"`)
 	}
-	return NamespaceNotWatched.because("no GitTarget has a WatchRule for the namespace " + q.Object.Namespace)
+	return NotMirrored, NamespaceNotWatched.because("no GitTarget has a WatchRule for the namespace " + q.Object.Namespace)
 }
 
 // refusedRule returns why gitmirror refuses all of these rules, or nil if it does not.

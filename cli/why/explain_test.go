@@ -6,8 +6,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
@@ -140,6 +142,35 @@ func TestOfSeveralGitTargetsThoseAnswerThatKnowTheObject(t *testing.T) {
 	} {
 		if got := brief(Explain(question(t, byFlux), mirrors)); got != want {
 			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestWithoutARuleTheAnswerSaysOnlyWhatTheCallerCanKnow(t *testing.T) {
+	partial := question(t, byFlux)
+	partial.Partial = true
+	for want, q := range map[string]Question{"Unknown NotFound": question(t, deleted), "Unknown NotVisible": partial} {
+		if got := brief(Explain(q, nil)); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestAnAnswerWaitsOnlyForAnEditThatWasMadeJustNow(t *testing.T) {
+	now := time.Now().Truncate(time.Second)
+	for _, row := range []struct {
+		says, subresource string
+		age, want         time.Duration
+	}{
+		{"an edit is a second old", "", time.Second, 2 * time.Second},
+		{"it is a minute old", "", time.Minute, 0},
+		{"a controller has written the status", "status", 0, 0},
+		{"the caller's clock is late", "scale", -time.Hour, 3 * time.Second},
+	} {
+		q := question(t, "")
+		q.Live.SetManagedFields([]metav1.ManagedFieldsEntry{{Subresource: row.subresource, Time: new(metav1.NewTime(now.Add(-row.age)))}})
+		if got := q.Patience(now); got != row.want {
+			t.Errorf("%s: waits %s, want %s", row.says, got, row.want)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package why
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -22,6 +23,22 @@ var skipped = map[capture.Skip]string{
 	capture.AppliedElsewhere:  "another applier has placed it, so its document is in another folder",
 	capture.WrittenByOperator: "an operator or a controller has made it, so it gets no file",
 	capture.EditorUnproven:    "it gets no file, because its author is not known and may be an account that spec.editors leaves out",
+}
+
+// reportedWithin is how long a GitTarget's status usually takes to name an edit. The time of a write is cut to whole seconds.
+const reportedWithin = 3 * time.Second
+
+// Patience returns how long to wait before the status is read, so that it names an edit that was made just now.
+func (q Question) Patience(now time.Time) (wait time.Duration) {
+	if q.Live == nil {
+		return 0
+	}
+	for _, write := range q.Live.GetManagedFields() {
+		if write.Time != nil && write.Subresource != "status" {
+			wait = max(wait, write.Time.Add(reportedWithin).Sub(now))
+		}
+	}
+	return min(wait, reportedWithin) // the clock of the caller may be late
 }
 
 // judgeLive returns the state of an object against which the GitTarget's status names no obstacle.
