@@ -122,7 +122,8 @@ func awaitRest(ctx context.Context, f *scene.Fleet) error {
 		return err
 	}
 	var busy string
-	err = wait.PollUntilContextTimeout(ctx, time.Second, cycleBound, false, func(ctx context.Context) (done bool, err error) {
+	bound := cycleBound + time.Duration(len(f.Children))*3*time.Second // each child has an operation
+	err = wait.PollUntilContextTimeout(ctx, time.Second, bound, false, func(ctx context.Context) (done bool, err error) {
 		busy, err = f.Unsettled(ctx, tip)
 		return busy == "", err
 	})
