@@ -117,15 +117,19 @@ test-node: ## Stories with real pods on a real node; without root and containerd
 
 .PHONY: soak
 soak: ## What takes long and guards rare cases, for a night or before a release: the stories labelled soak, the world itself, the simulator for 10 minutes
-	@$(MAKE) --no-print-directory test-e2e LABEL=soak VERBOSE=1
-	@$(MAKE) --no-print-directory test-node LABEL=node VERBOSE=1
+	@$(MAKE) --no-print-directory -j2 test-node soak-sim LABEL=node VERBOSE=1
 	@echo '== the world itself, and a node whose test is killed'
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v ./cluster
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v -run '^TestANode' ./node/stories
 	@echo '== the image, built in two places'
 	@$(GO) -C hack/image test $(race) -count=1 ./...
+	@$(MAKE) --no-print-directory test-e2e LABEL=soak VERBOSE=1
+
+# The stories on a node mostly wait, so the simulator runs beside them.
+.PHONY: soak-sim
+soak-sim:
 	@echo '== the simulator, with more seeds'
-	@$(GO) -C test test $(race) -count=1 -timeout 20m -v -run '^TestSeeds$$' ./sim -sim.budget=10m
+	@nice $(GO) -C test test $(race) -count=1 -timeout 20m -v -run '^TestSeeds$$' ./sim -sim.budget=10m
 
 .PHONY: bench
 bench: ## Measure the held cycle, an edit's way to Git, edits in bulk, a shared source, operations at once, pods made with the webhook, and a holder of 500: requests, memory, adoption
