@@ -35,7 +35,7 @@ func (b *bench) notice(ctx context.Context) error {
 		return err
 	}
 	const what = "push webhook → applied"
-	took, err := b.inTurns(what, pushAndNotify(ctx, held, receiver), pushToAll(ctx, alone, false))
+	took, err := inTurns(what, b.roundsOr(5), pushAndNotify(ctx, held, receiver), pushToAll(ctx, alone, false))
 	if err != nil {
 		return err
 	}

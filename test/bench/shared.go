@@ -34,8 +34,8 @@ func (b *bench) shared(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, n := range []int{24, 100} {
-		if err := b.sharedBy(ctx, n, one); err != nil {
+	for _, size := range []struct{ n, rounds int }{{24, 5}, {100, 3}} {
+		if err := b.sharedBy(ctx, size.n, b.roundsOr(size.rounds), one); err != nil {
 			return err
 		}
 	}
@@ -43,7 +43,7 @@ func (b *bench) shared(ctx context.Context) error {
 }
 
 // sharedBy measures with n Kustomizations.
-func (b *bench) sharedBy(ctx context.Context, n int, one *scene.Fleet) error {
+func (b *bench) sharedBy(ctx context.Context, n, rounds int, one *scene.Fleet) error {
 	held, err := b.fleet(ctx, "held", n)
 	if err != nil {
 		return err
@@ -53,13 +53,13 @@ func (b *bench) sharedBy(ctx context.Context, n int, one *scene.Fleet) error {
 		return err
 	}
 	what := fmt.Sprintf("a push to %d Kustomizations", n)
-	took, err := b.inTurns(what, pushToAll(ctx, held, true), pushToAll(ctx, alone, false))
+	took, err := inTurns(what, rounds, pushToAll(ctx, held, true), pushToAll(ctx, alone, false))
 	if err != nil {
 		return err
 	}
 	b.table.add(compare(what, named{"held", took[0]}, named{"alone", took[1]}, 1.2))
 	what = fmt.Sprintf("one edit among %d", n)
-	if took, err = b.inTurns(what, editOne(ctx, held), editOne(ctx, one)); err != nil {
+	if took, err = inTurns(what, rounds, editOne(ctx, held), editOne(ctx, one)); err != nil {
 		return err
 	}
 	b.table.add(compare(what, named{"applied", took[0]}, named{"among 1", took[1]}, 1.5))
@@ -67,8 +67,7 @@ func (b *bench) sharedBy(ctx context.Context, n int, one *scene.Fleet) error {
 }
 
 // inTurns lets two sides take turns.
-func (b *bench) inTurns(what string, sides ...timed) (took [2]stats.Sample, err error) {
-	rounds := b.roundsOr(5)
+func inTurns(what string, rounds int, sides ...timed) (took [2]stats.Sample, err error) {
 	for round := range rounds + 1 {
 		var now [2]time.Duration
 		for _, i := range []int{round % 2, 1 - round%2} {
