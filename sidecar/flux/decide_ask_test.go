@@ -49,7 +49,12 @@ func TestAUsersRequest(t *testing.T) {
 
 func TestARequestWaitsForItsTurn(t *testing.T) {
 	busy := func(s *Seen) { s.Turn.Permit = round.Wait }
+	fetched := func(commit string) edit {
+		return func(s *Seen) { s.Turn = round.Turn{Permit: round.Wait, Fetched: true, Commit: commit, Since: s.Now} }
+	}
 	check(t, []row{
+		{"is not Stale if the line has seen a newer source than this pass", seen(held, request("r1", c2), fetched(c2)), "Wait 5s"},
+		{"is Stale if both have seen another commit after a fetch", seen(held, request("r1", c2), fetched(c1)), "Wait | " + atRest + " | answer r1 Stale"},
 		{"a request waits, and is checked again after five seconds", seen(held, request("r1", c1), busy), "Wait 5s | " + atRest},
 		{"a request for another commit does not fetch", seen(held, request("r1", c2), busy), "Wait 5s | " + atRest},
 		{"a user's request waits", seen(held, annotated("a"), busy), "Wait 5s | " + atRest},

@@ -63,7 +63,8 @@ func fetchToken(ask *hold.Ask) string { return fetchPrefix + ask.ID + ask.Cleara
 // hasFetched reports whether the source has a commit that is not older than ask.
 func (s State) hasFetched(ask *hold.Ask) bool {
 	own := s.Seen.GitRepository.Status.LastHandledReconcileAt == fetchToken(ask) && s.fetchFailure() == ""
-	return s.Applier.Tip != "" && (own || s.Seen.Turn.Fetched)
+	shared := s.Seen.Turn.Fetched && s.Seen.Turn.Commit == hold.CommitOf(s.Applier.Tip) // else the Line has read the source at another time
+	return s.Applier.Tip != "" && (own || shared)
 }
 
 // fetch asks source-controller to fetch the branch, once for each request, and answers if that failed. It

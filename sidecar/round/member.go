@@ -105,6 +105,7 @@ const (
 type Turn struct {
 	Permit     Permit
 	Fetched    bool      // the source has the commit of the request, or a newer one
+	Commit     string    // what the source has, if Fetched is set; the member may have read an older state of the source
 	Dependency string    // the dependency that the member waits for; empty if there is none
 	Needed     bool      // a dependent waits until the member has applied the source's commit
 	Since      time.Time // since when the request waits

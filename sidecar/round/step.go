@@ -182,6 +182,9 @@ func (l *Line) tell(g graph, q queue) (turned []string) {
 	mayFetch := !l.isOpen() && !inUse && g.Source.Frozen == "" && len(q.unfetched) > 0
 	for name, e := range l.members {
 		turn := Turn{Permit: Wait, Fetched: e.fetched, Since: e.since}
+		if e.fetched {
+			turn.Commit = g.Source.Commit
+		}
 		_, turn.Needed = g.awaited[name]
 		switch {
 		case e.isStarting():
