@@ -62,9 +62,11 @@ func leaks(ctx context.Context) []string {
 	Expect(logs).NotTo(BeZero(), "there are logs to look into")
 	for name, at := range map[string]string{cluster.Gitmirror: world.GitmirrorMetricsURL(), cluster.Holder: world.HolderStatusURL() + "/metrics"} {
 		if world.Running(name) {
-			text, err := get(ctx, at)
-			Expect(err).NotTo(HaveOccurred())
-			look(at, text)
+			Eventually(func() error { // the last story may have just started it again
+				text, err := get(ctx, at)
+				look(at, text)
+				return err
+			}, 30*time.Second, 100*time.Millisecond).Should(Succeed())
 		}
 	}
 	c, err := world.Client(cluster.Admin)
