@@ -24,7 +24,10 @@ func (r Adopter) Manifests(all []*Adoption) (manifests []byte, secrets []string,
 			}
 		}
 		a.provider.allow(a.Branch)
-		if objects = append(objects, a.trigger()); r.Gate {
+		switch objects = append(objects, a.trigger()); {
+		case a.oldGate != nil: // the export may replace an earlier one, whose gate would then be pruned
+			objects = append(objects, a.oldGate)
+		case r.Gate:
 			objects = append(objects, a.gate())
 		}
 		for _, rule := range a.rules() {

@@ -41,6 +41,7 @@ type Cluster struct {
 	Targets   []v1alpha1.GitTarget
 	Rules     []v1alpha1.WatchRule
 	Triggers  []v1alpha1.Trigger
+	Gates     []v1alpha1.GitOpsSource // read only for an export
 }
 
 // Outcome says how far an adoption has got.
@@ -76,6 +77,7 @@ type Adoption struct {
 
 	applier  Applier
 	provider *provider
+	oldGate  *v1alpha1.GitOpsSource // the gate of its name; nil if it has none
 }
 
 func (a *Adoption) end(outcome Outcome, p *install.Problem) { a.Outcome, a.Problem = outcome, p }
@@ -115,6 +117,11 @@ func (p *planner) plan(a *Adoption) {
 			a.end(Skipped, install.Problemf("it has the %s %s/%s, which this command did not create", v1alpha1.KindOf(t), a.Namespace, a.Name).
 				Mend("use that trigger, or delete it and run this again"))
 			return
+		}
+	}
+	for i, g := range p.Gates {
+		if g.Name == a.Name && g.Gates(a.trigger()) {
+			a.oldGate = &p.Gates[i]
 		}
 	}
 	a.Repository, _ = repourl.Key(applier.Source.URL)

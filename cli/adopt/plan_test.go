@@ -194,6 +194,35 @@ func TestAnExportHasOneGitProviderWithAllBranches(t *testing.T) {
 	}
 }
 
+func TestAnExportKeepsTheGateAsItIs(t *testing.T) {
+	gate := func(name, trigger string) v1alpha1.GitOpsSource {
+		return v1alpha1.GitOpsSource{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: name}, Spec: v1alpha1.GitOpsSourceSpec{
+			ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: trigger}, Source: v1alpha1.GitSource{SignedCommitsRequired: true},
+		}}
+	}
+	for name, c := range map[string]struct {
+		exists v1alpha1.GitOpsSource
+		flag   bool
+		gates  int
+	}{
+		"without --gate":         {gate("web", "web"), false, 1},
+		"with --gate":            {gate("web", "web"), true, 1},
+		"one that a user named":  {gate("mine", "web"), false, 0},
+		"one of another trigger": {gate("web", "shop"), false, 0},
+	} {
+		s := standard()
+		s.Options, s.Gates = Options{Export: true, Gate: c.flag}, []v1alpha1.GitOpsSource{c.exists}
+		all, err := Plan([]Applier{OfKustomization(&s.k, &s.g)}, s.Cluster, s.Options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, _, err := Adopter{Options: s.Options}.Manifests(all)
+		if err != nil || strings.Count(string(text), "kind: GitOpsSource") != c.gates || strings.Count(string(text), "signedCommitsRequired: true") != c.gates {
+			t.Errorf("%s: %v\n%s", name, err, text)
+		}
+	}
+}
+
 func TestANameMustStandForOneApplier(t *testing.T) {
 	for name, want := range map[string]string{"web": "exists in a and b; choose one with -n", "none": "there is no Kustomization none in any namespace"} {
 		all := []Applier{{ApplierReference: reference(Kustomization, "a", "web")}, {ApplierReference: reference(Kustomization, "b", "web")}}

@@ -85,14 +85,19 @@ func (r Adopter) readNamespace(ctx context.Context, namespace string, c *Cluster
 		rules     v1alpha1.WatchRuleList
 		ofFlux    v1alpha1.FluxTriggerList
 		ofArgoCD  v1alpha1.ArgoCDTriggerList
+		gates     v1alpha1.GitOpsSourceList
 	)
-	for _, into := range []client.ObjectList{&providers, &targets, &rules, &ofFlux, &ofArgoCD} {
+	lists := []client.ObjectList{&providers, &targets, &rules, &ofFlux, &ofArgoCD}
+	if r.Export {
+		lists = append(lists, &gates)
+	}
+	for _, into := range lists {
 		if err := list(ctx, r.Client, into, namespace); err != nil {
 			return fmt.Errorf("list the objects of Holdfast: %w", err)
 		}
 	}
 	c.Providers, c.Targets, c.Rules = append(c.Providers, providers.Items...), append(c.Targets, targets.Items...), append(c.Rules, rules.Items...)
-	c.Triggers = slices.Concat(c.Triggers, ofFlux.Triggers(), ofArgoCD.Triggers())
+	c.Triggers, c.Gates = slices.Concat(c.Triggers, ofFlux.Triggers(), ofArgoCD.Triggers()), append(c.Gates, gates.Items...)
 	return nil
 }
 

@@ -126,8 +126,8 @@ Kustomization flux-system/adopt-one is held by the trigger flux-system/adopt-one
 
 	It("exports YAML that holds, without a credential in it, and the same again", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "adopt-export", NoHold: true})
-		args := []string{"adopt", "-n", cluster.FluxNamespace, "ks/" + t.Name, "--export", "--into", t.Name, "--secret", "push", "--gate"}
-		said := holdfast(ctx, cluster.Admin, args...)
+		args := []string{"adopt", "-n", cluster.FluxNamespace, "ks/" + t.Name, "--export", "--into", t.Name, "--secret", "push"}
+		said := holdfast(ctx, cluster.Admin, append(args, "--gate")...)
 		Expect(said.code).To(BeZero(), said.errs)
 		Expect(said.errs).To(ContainSubstring("Secret adopt-export/push"))
 		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", adoptKinds, "-o", "name")).To(BeEmpty())
