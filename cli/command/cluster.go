@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/rest"
@@ -95,6 +97,15 @@ func (c *cluster) config() (*rest.Config, error) {
 		config.Impersonate = rest.ImpersonationConfig{UserName: *c.flags.Impersonate, UID: *c.flags.ImpersonateUID, Groups: *c.flags.ImpersonateGroup}
 	}
 	return config, nil
+}
+
+// explainAs names the cause if the API server has refused to list its kinds for the user of --as. Each user may list them,
+// and client-go reports that refusal only as "unknown".
+func explainAs(user string, err error) error {
+	if user == "" || !apierrors.IsForbidden(err) || !apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse) {
+		return err
+	}
+	return fmt.Errorf("you may not impersonate %s; leave out --as and its companions, or get that right", user)
 }
 
 func (c *cluster) hasKubeconfig() bool {

@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -40,6 +41,7 @@ const (
 // Main runs the command as a program, and exits.
 func Main() {
 	kustomize.ServeIfAsked()
+	klog.SetLogger(logr.Discard()) // client-go logs errors that it also returns
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	code := runAs(ctx, filepath.Base(os.Args[0]), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	stop()
@@ -89,7 +91,7 @@ func runAs(ctx context.Context, name string, args []string, in io.Reader, out, e
 	case errors.Is(err, errChanges):
 		return exitChanges
 	case errors.As(err, &failed), strings.HasSuffix(ran.CommandPath(), " gitops plan"): // there, 2 must mean changes
-		fmt.Fprintln(errs, "holdfast:", err)
+		fmt.Fprintln(errs, "holdfast:", explainAs(root.Flag("as").Value.String(), err))
 		return exitNot
 	}
 	fmt.Fprintf(errs, "holdfast: %v\nSee %s --help.\n", err, root.DisplayName())
