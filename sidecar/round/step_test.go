@@ -88,6 +88,25 @@ func TestTheFetchOfAHolderThatCrashedCounts(t *testing.T) {
 	s.step("start a")
 }
 
+func TestATurnNamesTheCommitOfTheSourceOnlyAfterTheFetch(t *testing.T) {
+	s := newStage(t)
+	s.asks("a", "c2", Changed)
+	s.step("fetch a")
+	if turn := s.Turn("a"); turn.Fetched || turn.Commit != "" {
+		t.Errorf("before the fetch: %+v", turn)
+	}
+	s.Fetching("token")
+	s.Source.Commit, s.Source.Fetched = "c3", "token"
+	s.step("start a")
+	if turn := s.Turn("a"); !turn.Fetched || turn.Commit != "c3" {
+		t.Errorf("after the fetch: %+v", turn)
+	}
+	s.Source.Commit = "c4"
+	if plan := s.Step(s.Seen); s.Turn("a").Commit != "c4" || !slices.Contains(plan.Turned, "a") {
+		t.Errorf("after another fetch: %+v, %+v", s.Turn("a"), plan)
+	}
+}
+
 func TestTheOrderOfARound(t *testing.T) {
 	s := newStage(t)
 	s.Serial = true
