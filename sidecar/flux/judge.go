@@ -133,17 +133,18 @@ func (s State) judge(op *v1alpha1.Operation) hold.Verdict {
 // because it changes while k is suspended; and Ready alone, because it is written separately. An operation succeeded if the
 // history shows a new run (by digest, status or number, because times are whole seconds), Ready is True, and the commit is
 // the last applied revision. Another revision counts if it is the newest one of the branch: then the branch moved between
-// the record and the run.
+// the record and the run. Flux may begin a second run before the suspend; if that only finds a dependency busy, the first one counts.
 func Judge(op *v1alpha1.Operation, k *kustomizev1.Kustomization, tip string) hold.Verdict {
 	now := BaselineOf(k)
 	ready := apimeta.FindStatusCondition(k.Status.Conditions, meta.ReadyCondition)
 	applied := k.Status.LastAppliedRevision
+	ranWell := historyMoved(op.Before, now) && now.HistoryStatus == meta.ReconciliationSucceededReason
 	switch {
 	case !traces(op.Before, k):
 		return hold.Failed(v1alpha1.ReasonNothingRan, "kustomize-controller handled the suspend, and no run has changed the status since the resume")
 	case ready == nil:
 		return hold.Failed(v1alpha1.ReasonNotReady, "the Kustomization has no Ready condition")
-	case ready.Status != metav1.ConditionTrue:
+	case ready.Status != metav1.ConditionTrue && (!ranWell || !awaitsDependency(k)):
 		return hold.Failed(v1alpha1.ReasonNotReady, "Ready is %s, %s: %s", ready.Status, ready.Reason, ready.Message)
 	case historyMoved(op.Before, now) && now.HistoryStatus != meta.ReconciliationSucceededReason:
 		return hold.Failed(v1alpha1.ReasonNotReady, "Ready is True, and the newest entry of status.history says %s", now.HistoryStatus)

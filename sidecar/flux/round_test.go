@@ -35,6 +35,9 @@ func TestAnOperationUsesItsSourceUntilItsRunHasReadIt(t *testing.T) {
 func TestWhatWouldRunAloneIsDue(t *testing.T) {
 	needed := func(s *Seen) { s.Turn.Needed = true }
 	corrects := func(s *Seen) { s.Trigger.Spec.DriftCorrection = v1alpha1.DriftCorrectionEnabled }
+	rests := func(status metav1.ConditionStatus, reason string) edit {
+		return all(ready(status, reason), func(s *Seen) { s.Trigger.Status.AtRest.Baseline = BaselineOf(s.Kustomization) })
+	}
 	ranAgo := func(d time.Duration) edit {
 		return all(func(s *Seen) { s.Kustomization.Spec.Interval.Duration = time.Hour }, succeeded,
 			func(s *Seen) { s.Trigger.Status.Operation.FinishedAt = new(hold.Moment(s.Now.Add(-d))) })
@@ -47,6 +50,10 @@ func TestWhatWouldRunAloneIsDue(t *testing.T) {
 		"a new spec before any run":    {func(s *Seen) { s.Trigger.Status.AtRest.FirstSpecDigest = "old" }, v1alpha1.ApplySpecChanged},
 		"a dependent at a new commit":  {all(succeeded, artifact(c2), needed), v1alpha1.ApplyDependency},
 		"a dependent at the same":      {all(succeeded, needed), ""},
+		"it waited for a dependency":   {all(succeeded, needed, rests(metav1.ConditionFalse, meta.DependencyNotReadyReason)), v1alpha1.ApplyDependency},
+		"its run left no verdict":      {all(succeeded, needed, rests(metav1.ConditionUnknown, meta.ProgressingReason)), v1alpha1.ApplyDependency},
+		"no verdict, and no dependent": {all(succeeded, rests(metav1.ConditionUnknown, meta.ProgressingReason)), ""},
+		"a dependency that has failed": {all(succeeded, needed, rests(metav1.ConditionFalse, meta.BuildFailedReason)), ""},
 		"the interval has passed":      {all(ranAgo(time.Hour), corrects), v1alpha1.ApplyDrift},
 		"the interval has not passed":  {all(ranAgo(time.Minute), corrects), ""},
 		"driftCorrection is not there": {ranAgo(time.Hour), ""},

@@ -73,6 +73,7 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 	a.Marked = a.Owned || ownership.Finalized(k)
 	a.Baseline, a.SpecDigest, a.Applied = BaselineOf(k), SpecDigest(k), k.Status.LastAppliedRevision
 	a.Ready = apimeta.IsStatusConditionTrue(k.Status.Conditions, meta.ReadyCondition)
+	a.Undecided = !a.Ready && !apimeta.IsStatusConditionFalse(k.Status.Conditions, meta.ReadyCondition) || awaitsDependency(k)
 	a.Source, a.Paused = publishedSource(k, s.Seen.GitRepository), paused(s.Seen.GitRepository)
 	if a.Source != nil {
 		a.Source.Destination = s.Seen.AppliesTo()
