@@ -93,7 +93,7 @@ func (s State) whyOrphan() string {
 
 // appliedElsewhere names another Kustomization that applies the same objects, or returns "". There is one if a commit gave
 // the Kustomization another name or namespace. The new one has no inventory before its first apply; until then, its folder
-// counts.
+// counts. So it does if the old one has none, because its first apply may still end before the prune.
 func (s State) appliedElsewhere() string {
 	k := s.Seen.Kustomization
 	for i := range s.Seen.Appliers {
@@ -102,7 +102,7 @@ func (s State) appliedElsewhere() string {
 		case o.UID == k.UID, !o.DeletionTimestamp.IsZero(), !equality.Semantic.DeepEqual(o.Spec.KubeConfig, k.Spec.KubeConfig):
 		case n > 0:
 			return fmt.Sprintf("Kustomization %s/%s applies %d of them too", o.Namespace, o.Name, n)
-		case o.Status.Inventory == nil && o.Spec.SourceRef.Name == k.Spec.SourceRef.Name && PathOf(o) == PathOf(k) && o.Spec.TargetNamespace == k.Spec.TargetNamespace:
+		case (o.Status.Inventory == nil || k.Status.Inventory == nil) && o.Spec.SourceRef.Name == k.Spec.SourceRef.Name && PathOf(o) == PathOf(k) && o.Spec.TargetNamespace == k.Spec.TargetNamespace:
 			return fmt.Sprintf("Kustomization %s/%s is about to apply the same folder", o.Namespace, o.Name)
 		}
 	}

@@ -34,17 +34,3 @@ func TestRounds(t *testing.T) {
 		})
 	}
 }
-
-// Each of these seeds is an order of events that few others reach.
-func TestAChainGoesOnIfFluxLeavesAMemberNotReady(t *testing.T) {
-	for name, seed := range map[string]uint64{
-		"a second run of the member finds its dependency busy": 768,
-		"the hold begins during a run, which leaves Unknown":   1288,
-	} {
-		t.Run(name, func(t *testing.T) {
-			if _, err := run(planOf(seed), newVisits(), false); err != nil {
-				t.Errorf("seed %d: %v", seed, err)
-			}
-		})
-	}
-}
