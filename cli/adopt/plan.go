@@ -41,7 +41,7 @@ type Cluster struct {
 	Targets   []v1alpha1.GitTarget
 	Rules     []v1alpha1.WatchRule
 	Triggers  []v1alpha1.Trigger
-	Gates     []v1alpha1.GitOpsSource // read only for an export
+	Gates     []v1alpha1.GitOpsSource // empty unless the command exports
 }
 
 // Outcome says how far an adoption has got.

@@ -105,7 +105,7 @@ func explainAs(user string, err error) error {
 	if user == "" || !apierrors.IsForbidden(err) || !apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse) {
 		return err
 	}
-	return fmt.Errorf("you may not impersonate %s; leave out --as and its companions, or get that right", user)
+	return fmt.Errorf("you may not impersonate %s; leave out --as, --as-group and --as-uid, or get the right to impersonate", user)
 }
 
 func (c *cluster) hasKubeconfig() bool {

@@ -93,7 +93,7 @@ func (s State) whyOrphan() string {
 
 // appliedElsewhere names another Kustomization that applies the same objects, or returns "". There is one if a commit gave
 // the Kustomization another name or namespace. The new one has no inventory before its first apply; until then, its folder
-// counts. So it does if the old one has none, because its first apply may still end before the prune.
+// counts. The folder also counts if the old one has no inventory, because its first apply may still end before the prune.
 func (s State) appliedElsewhere() string {
 	k := s.Seen.Kustomization
 	for i := range s.Seen.Appliers {

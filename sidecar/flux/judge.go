@@ -133,7 +133,9 @@ func (s State) judge(op *v1alpha1.Operation) hold.Verdict {
 // because it changes while k is suspended; and Ready alone, because it is written separately. An operation succeeded if the
 // history shows a new run (by digest, status or number, because times are whole seconds), Ready is True, and the commit is
 // the last applied revision. Another revision counts if it is the newest one of the branch: then the branch moved between
-// the record and the run. Flux may begin a second run before the suspend; if that only finds a dependency busy, the first one counts.
+// the record and the run.
+//
+// Flux may begin a second run before the suspend. If that run only finds a dependency busy, the first run counts.
 func Judge(op *v1alpha1.Operation, k *kustomizev1.Kustomization, tip string) hold.Verdict {
 	now := BaselineOf(k)
 	ready := apimeta.FindStatusCondition(k.Status.Conditions, meta.ReadyCondition)

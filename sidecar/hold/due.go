@@ -24,7 +24,7 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 	case s.specChanged(last):
 		return v1alpha1.ApplySpecChanged, 0
 	case a.Needed && (a.Tip != a.Applied || a.Undecided) && (last == nil || !IsAt(a.Tip, last.Commit)),
-		a.Needed && a.Undecided && last.Phase == v1alpha1.OperationSucceeded:
+		a.Needed && a.Undecided && last != nil && last.Phase == v1alpha1.OperationSucceeded:
 		return v1alpha1.ApplyDependency, 0
 	case !s.Trigger.CorrectsDrift, a.DriftAfter == 0, last != nil && last.Phase == v1alpha1.OperationFailed, s.IsRollback(last):
 		return "", 0

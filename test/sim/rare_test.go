@@ -2,7 +2,7 @@ package sim
 
 import "testing"
 
-// The seeds that make test tries do not reach these orders of events.
+// TestSeeds does not reach these seeds in the time that make test gives it.
 func TestRareOrdersKeepThePromises(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"a second run of a dependent finds its dependency busy":        768,
