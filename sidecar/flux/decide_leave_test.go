@@ -78,6 +78,7 @@ func TestFluxDoesNotPruneObjectsOfAnotherKustomization(t *testing.T) {
 		{"a Kustomization for another cluster does not prevent the prune", seen(going, moved(inventory("team_b__ConfigMap"), func(s *Seen) { s.Kustomization.Spec.KubeConfig = &meta.KubeConfigReference{} })), prunes},
 		{"the same folder prevents the prune before the first apply", seen(going, moved()), leaves},
 		{"the same folder in another spelling prevents the prune", seen(going, func(s *Seen) { s.Kustomization.Spec.Path = "./apps" }, moved(func(s *Seen) { s.Kustomization.Spec.Path = "apps/" })), leaves},
+		{"the same folder prevents the prune during its own first apply", seen(held, kDeleting(ours), moved(inventory("team_b__ConfigMap"))), leaves},
 		{"another folder does not prevent the prune", seen(going, moved(func(s *Seen) { s.Kustomization.Spec.Path = "./other" })), prunes},
 		{"waits until Flux removes its finalizer", seen(going, kDeleting(ours, fluxs), moved()), "Wait | Ready=False/ApplierNotFound Held=False/NotConfigured"},
 		{"does not resume if the hand-back takes too long", seen(going, leavingFor(10*time.Minute), moved()), "RemoveFinalizer event ReleaseFailed"},

@@ -140,16 +140,16 @@ func Judge(op *v1alpha1.Operation, k *kustomizev1.Kustomization, tip string) hol
 	now := BaselineOf(k)
 	ready := apimeta.FindStatusCondition(k.Status.Conditions, meta.ReadyCondition)
 	applied := k.Status.LastAppliedRevision
-	ranWell := historyMoved(op.Before, now) && now.HistoryStatus == meta.ReconciliationSucceededReason
+	secondRun := historyMoved(op.Before, now) && awaitsDependency(k)
 	switch {
 	case !traces(op.Before, k):
 		return hold.Failed(v1alpha1.ReasonNothingRan, "kustomize-controller handled the suspend, and no run has changed the status since the resume")
 	case ready == nil:
 		return hold.Failed(v1alpha1.ReasonNotReady, "the Kustomization has no Ready condition")
-	case ready.Status != metav1.ConditionTrue && (!ranWell || !awaitsDependency(k)):
+	case ready.Status != metav1.ConditionTrue && !secondRun:
 		return hold.Failed(v1alpha1.ReasonNotReady, "Ready is %s, %s: %s", ready.Status, ready.Reason, ready.Message)
 	case historyMoved(op.Before, now) && now.HistoryStatus != meta.ReconciliationSucceededReason:
-		return hold.Failed(v1alpha1.ReasonNotReady, "Ready is True, and the newest entry of status.history says %s", now.HistoryStatus)
+		return hold.Failed(v1alpha1.ReasonNotReady, "Ready is %s, and the newest entry of status.history says %s", ready.Status, now.HistoryStatus)
 	case !historyMoved(op.Before, now) && now.HistoryTotal > 0:
 		return hold.Failed(v1alpha1.ReasonNothingRan, "Ready has changed, and status.history has no run since the resume")
 	case hold.IsAt(applied, op.Commit):

@@ -10,6 +10,7 @@ import (
 )
 
 func TestJudge(t *testing.T) {
+	busy := ready("False", "DependencyNotReady")
 	tests := []struct {
 		name   string
 		before edit // changes before the record
@@ -28,6 +29,10 @@ func TestJudge(t *testing.T) {
 		{"a Flux without history that did not change Ready", historyTop("", "", 0), handled(t2), v1alpha1.ReasonNothingRan, "no run"},
 		{"the first run", all(historyTop("", "", 0), func(s *Seen) { s.Kustomization.Status.Conditions = nil }), ran, v1alpha1.ReasonApplied, rev(c1)},
 		{"a dependency that is not ready", nil, ready("False", "DependencyNotReady"), v1alpha1.ReasonNotReady, "DependencyNotReady: said by Flux"},
+		{"a second run that finds a dependency busy leaves the first one valid", nil, all(ran, busy), v1alpha1.ReasonApplied, rev(c1)},
+		{"a busy dependency after a run of another commit", nil, all(ran, busy, applied(rev(c2))), v1alpha1.ReasonRevisionMismatch, c2},
+		{"a busy dependency does not hide the failure of the first run", nil, all(historyTop("d2", "HealthCheckFailed", 1), busy), v1alpha1.ReasonNotReady, "status.history says HealthCheckFailed"},
+		{"a second run that fails otherwise counts", nil, all(ran, ready("False", "ArtifactFailed")), v1alpha1.ReasonNotReady, "ArtifactFailed"},
 		{"an artifact that is missing", nil, ready("False", "ArtifactFailed"), v1alpha1.ReasonNotReady, "ArtifactFailed"},
 		{"a build that failed leaves no history", nil, ready("False", "BuildFailed"), v1alpha1.ReasonNotReady, "BuildFailed"},
 		{"a health check that was cancelled", nil, ready("False", "HealthCheckCanceled"), v1alpha1.ReasonNotReady, "HealthCheckCanceled"},
