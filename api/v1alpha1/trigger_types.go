@@ -30,7 +30,8 @@ const (
 	// ApplySpecChanged: the applier's spec has changed, or a ConfigMap, Secret or include that it reads.
 	ApplySpecChanged ApplyReason = "SpecChanged"
 
-	// ApplyDependency: another Kustomization depends on this one, and Flux wants both at the same commit.
+	// ApplyDependency: another Kustomization depends on this one, and Flux wants both at the same commit. Or its last run
+	// found a dependency busy, and left it not Ready.
 	ApplyDependency ApplyReason = "Dependency"
 
 	// ApplyDrift: spec.driftCorrection is Enabled, and the applier would correct drift now if it were alone.
@@ -51,7 +52,7 @@ func (r ApplyReason) Explained() string {
 		ApplyPublish:       "gitmirror pushed live edits",
 		ApplyCatchUp:       "the first apply since the trigger holds",
 		ApplySpecChanged:   "the spec or an input of the applier changed",
-		ApplyDependency:    "another Kustomization depends on it",
+		ApplyDependency:    "another Kustomization depends on it, or its last run left it not Ready",
 		ApplyDrift:         "it corrects what differs from Git",
 	}
 	return string(r) + ": " + meaning[r]

@@ -38,6 +38,10 @@ func TestWhatWouldRunAloneIsDue(t *testing.T) {
 	rests := func(status metav1.ConditionStatus, reason string) edit {
 		return all(ready(status, reason), func(s *Seen) { s.Trigger.Status.AtRest.Baseline = BaselineOf(s.Kustomization) })
 	}
+	waits := rests(metav1.ConditionFalse, meta.DependencyNotReadyReason)
+	deferred := func(s *Seen) {
+		s.Trigger.Status.LastHandledRequest = &v1alpha1.HandledRequest{ID: "r1", Outcome: v1alpha1.OutcomeDeferred}
+	}
 	ranAgo := func(d time.Duration) edit {
 		return all(func(s *Seen) { s.Kustomization.Spec.Interval.Duration = time.Hour }, succeeded,
 			func(s *Seen) { s.Trigger.Status.Operation.FinishedAt = new(hold.Moment(s.Now.Add(-d))) })
@@ -50,9 +54,10 @@ func TestWhatWouldRunAloneIsDue(t *testing.T) {
 		"a new spec before any run":    {func(s *Seen) { s.Trigger.Status.AtRest.FirstSpecDigest = "old" }, v1alpha1.ApplySpecChanged},
 		"a dependent at a new commit":  {all(succeeded, artifact(c2), needed), v1alpha1.ApplyDependency},
 		"a dependent at the same":      {all(succeeded, needed), ""},
-		"it waited for a dependency":   {all(succeeded, needed, rests(metav1.ConditionFalse, meta.DependencyNotReadyReason)), v1alpha1.ApplyDependency},
 		"its run left no verdict":      {all(succeeded, needed, rests(metav1.ConditionUnknown, meta.ProgressingReason)), v1alpha1.ApplyDependency},
-		"no verdict, and no dependent": {all(succeeded, rests(metav1.ConditionUnknown, meta.ProgressingReason)), ""},
+		"it waited, with no dependent": {all(succeeded, waits), v1alpha1.ApplyDependency},
+		"gitmirror will ask again":     {all(succeeded, waits, deferred), ""},
+		"a dependent needs it sooner":  {all(succeeded, waits, deferred, needed), v1alpha1.ApplyDependency},
 		"a dependency that has failed": {all(succeeded, needed, rests(metav1.ConditionFalse, meta.BuildFailedReason)), ""},
 		"the interval has passed":      {all(ranAgo(time.Hour), corrects), v1alpha1.ApplyDrift},
 		"the interval has not passed":  {all(ranAgo(time.Minute), corrects), ""},

@@ -18,13 +18,14 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 	if last != nil && !s.OnApplier(last) {
 		last = nil
 	}
+	deferred := r.Answer != nil && r.Answer.Outcome == v1alpha1.OutcomeDeferred // gitmirror asks again, with the reason it had
 	switch {
 	case !s.WasHeld(), r.following() != nil:
 		return "", 0
 	case s.specChanged(last):
 		return v1alpha1.ApplySpecChanged, 0
 	case a.Needed && (a.Tip != a.Applied || a.Undecided) && (last == nil || !IsAt(a.Tip, last.Commit)),
-		a.Needed && a.Undecided && last != nil && last.Phase == v1alpha1.OperationSucceeded:
+		a.Undecided && last != nil && last.Phase == v1alpha1.OperationSucceeded && (a.Needed || !deferred):
 		return v1alpha1.ApplyDependency, 0
 	case !s.Trigger.CorrectsDrift, a.DriftAfter == 0, last != nil && last.Phase == v1alpha1.OperationFailed, s.IsRollback(last):
 		return "", 0

@@ -98,7 +98,7 @@ type Applier struct {
 
 	InputsDigest string        // identifies what it reads besides its commit and its spec
 	Needed       bool          // a dependent waits until it has applied Tip
-	Undecided    bool          // it is not Ready and has not failed, so only a run lets a dependent go on
+	Undecided    bool          // it is not Ready and has not failed, and only a run changes that
 	DriftAfter   time.Duration // how long after an operation it would correct drift if it were alone; 0: it would not
 }
 

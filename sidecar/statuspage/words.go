@@ -107,7 +107,7 @@ func because(op v1alpha1.Operation) string {
 	case v1alpha1.ApplySpecChanged:
 		return "after a change of the spec or of an input"
 	case v1alpha1.ApplyDependency:
-		return "because another Kustomization depends on it"
+		return "because another Kustomization depends on it, or its last run left it not Ready"
 	case v1alpha1.ApplyDrift:
 		return "to correct drift"
 	}

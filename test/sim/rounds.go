@@ -5,7 +5,9 @@ import (
 	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	"github.com/fluxcd/pkg/apis/meta"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -59,6 +61,9 @@ func (p *promises) roundsSettled() {
 		k := apiserver.As[kustomizev1.Kustomization](w.object(kustomizev1.GroupVersion.WithKind(kustomizev1.KustomizationKind), name))
 		if got := k.Status.LastAppliedRevision; got != w.Repo.Head().Revision() || !k.Spec.Suspend {
 			p.breaks("a chain is applied, and held again: %s has %q, suspended: %t", name, short(got), k.Spec.Suspend)
+		}
+		if !apimeta.IsStatusConditionTrue(k.Status.Conditions, meta.ReadyCondition) {
+			p.breaks("a chain ends Ready, as it does alone: %s has %v", name, apimeta.FindStatusCondition(k.Status.Conditions, meta.ReadyCondition))
 		}
 	}
 }
