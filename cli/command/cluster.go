@@ -3,11 +3,10 @@ package command
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/rest"
@@ -95,17 +94,9 @@ func (c *cluster) config() (*rest.Config, error) {
 		config.Impersonate = *c.as
 	case *c.flags.Impersonate != "":
 		config.Impersonate = rest.ImpersonationConfig{UserName: *c.flags.Impersonate, UID: *c.flags.ImpersonateUID, Groups: *c.flags.ImpersonateGroup}
+		config.Wrap(func(next http.RoundTripper) http.RoundTripper { return impersonating{*c.flags.Impersonate, next} })
 	}
 	return config, nil
-}
-
-// explainAs names the cause if the API server has refused to list its kinds for the user of --as. Each user may list them,
-// and client-go reports that refusal only as "unknown".
-func explainAs(user string, err error) error {
-	if user == "" || !apierrors.IsForbidden(err) || !apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse) {
-		return err
-	}
-	return fmt.Errorf("you may not impersonate %s; leave out --as, --as-group and --as-uid, or get the right to impersonate", user)
 }
 
 func (c *cluster) hasKubeconfig() bool {

@@ -84,6 +84,9 @@ func runAs(ctx context.Context, name string, args []string, in io.Reader, out, e
 	root.SetOut(out)
 	root.SetErr(errs)
 	ran, err := root.ExecuteContextC(ctx)
+	if refused, ok := errors.AsType[impersonationError](err); ok {
+		err = failure{refused} // the request that met it first does not matter
+	}
 	var failed failure
 	switch {
 	case err == nil:
@@ -91,7 +94,7 @@ func runAs(ctx context.Context, name string, args []string, in io.Reader, out, e
 	case errors.Is(err, errChanges):
 		return exitChanges
 	case errors.As(err, &failed), strings.HasSuffix(ran.CommandPath(), " gitops plan"): // there, 2 must mean changes
-		fmt.Fprintln(errs, "holdfast:", explainAs(root.Flag("as").Value.String(), err))
+		fmt.Fprintln(errs, "holdfast:", err)
 		return exitNot
 	}
 	fmt.Fprintf(errs, "holdfast: %v\nSee %s --help.\n", err, root.DisplayName())

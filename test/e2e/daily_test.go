@@ -68,10 +68,13 @@ var _ = Describe("The daily commands", Label("daily"), func() {
 		declines(ctx, t, cluster.Admin, "suspend web wbe", "there is no trigger daily/wbe")
 		Expect(holdfast(ctx, cluster.Admin, "suspend", "kustomization/daily").errs).To(ContainSubstring("flux-system/daily has the trigger daily/web"))
 		Expect(holdfast(ctx, cluster.Admin, "release", "daily/daily").out).To(ContainSubstring("flux-system/daily has the trigger daily/web"))
-		for _, args := range []string{"why deployment/web", "apply web", "adopt ks/daily", "release --all --dry-run", "doctor"} {
+		for _, args := range []string{
+			"why deployment/web", "status", "apply web", "suspend --all", "plan web", "save web -m Now", "adopt ks/daily", "release web", "release --all --dry-run", "doctor",
+		} {
 			said := holdfast(ctx, cluster.Alice, append(strings.Fields(args), "--as", cluster.Bob)...)
 			Expect(said.errs).To(HavePrefix("holdfast: you may not impersonate "+cluster.Bob), args)
 		}
+		declines(ctx, t, cluster.Admin, "suspend web --as "+cluster.Alice, "you may not patch fluxtriggers")
 		answers(ctx, t, cluster.Admin, "suspend --all", "FluxTrigger daily/web: suspended$")
 		patched(ctx, t.Name, "gittarget", "web", `{"spec":{"suspend":false}}`)
 		edit, err := t.AwaitCommit(ctx, first, cluster.Alice)
