@@ -1,18 +1,15 @@
 package command
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -201,12 +198,10 @@ func (f *adoptFlags) confirm(cmd *cobra.Command, planned []*adopt.Adoption) erro
 	if f.yes || f.Named && len(planned) == 1 && len(planned[0].NewFiles) == 0 {
 		return nil
 	}
-	in, isFile := cmd.InOrStdin().(*os.File)
-	if !isFile || !term.IsTerminal(int(in.Fd())) {
+	if !isTerminal(cmd.InOrStdin()) {
 		return errors.New("nothing was changed, because there is no terminal to ask for confirmation; add --yes")
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "Hold %d as printed? [y/N] ", len(planned))
-	if answer, err := bufio.NewReader(in).ReadString('\n'); err != nil || !yes(answer) {
+	if !agrees(cmd.Context(), cmd.InOrStdin(), cmd.ErrOrStderr(), fmt.Sprintf("Hold %d as printed?", len(planned))) {
 		return errors.New("nothing was changed")
 	}
 	return nil

@@ -263,7 +263,7 @@ func TestWithoutATerminalYesIsRequired(t *testing.T) {
 	}
 	for says, in := range map[string]io.Reader{"a file": piped, "a pipe": strings.NewReader("y\n")} {
 		var out bytes.Buffer
-		if err := confirmed(in, &out, 7); err == nil || !strings.Contains(err.Error(), "use --yes") || out.Len() > 0 {
+		if err := confirmed(t.Context(), in, &out, 7); err == nil || !strings.Contains(err.Error(), "use --yes") || out.Len() > 0 {
 			t.Errorf("%s: %v, %q", says, err, out.String())
 		}
 	}

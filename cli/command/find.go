@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,6 +51,14 @@ func (h held) String() string {
 		return "Kustomization " + h.kustomization().String()
 	}
 	return "FluxTrigger " + client.ObjectKeyFromObject(h.trigger).String()
+}
+
+// anyTrigger returns the trigger of either kind. It has no name if it does not exist any more.
+func (h held) anyTrigger() v1alpha1.Trigger {
+	if h.application != nil {
+		return h.application
+	}
+	return cmp.Or(h.trigger, &v1alpha1.FluxTrigger{})
 }
 
 func (h held) kustomization() types.NamespacedName {

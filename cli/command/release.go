@@ -1,17 +1,14 @@
 package command
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/applier/flux"
@@ -119,6 +116,7 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, args []string) error {
 	if err != nil {
 		return err
 	}
+	r.warnWaiting(ctx, cmd.ErrOrStderr(), work)
 	blocked := warnBlocked(cmd.ErrOrStderr(), work)
 	if f.dryRun {
 		return r.preview(out, work)
@@ -130,7 +128,7 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, args []string) error {
 		return r.handBackAll(ctx, out, work)
 	}
 	if len(work) > 0 && !f.yes {
-		if err := confirmed(cmd.InOrStdin(), cmd.ErrOrStderr(), len(work)); err != nil {
+		if err := confirmed(ctx, cmd.InOrStdin(), cmd.ErrOrStderr(), len(work)); err != nil {
 			return err
 		}
 	}
@@ -139,17 +137,12 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, args []string) error {
 
 // confirmed asks the user at the terminal, and returns an error unless the answer is yes. Without a terminal it returns
 // an error, because no user can answer.
-func confirmed(in io.Reader, out io.Writer, n int) error {
-	f, ok := in.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) { //nolint:gosec // a file descriptor fits
+func confirmed(ctx context.Context, in io.Reader, out io.Writer, n int) error {
+	if !isTerminal(in) {
 		return fmt.Errorf("nothing was handed back: %d would be, and there is no terminal to ask for confirmation; use --yes, or --dry-run to see them", n)
 	}
-	fmt.Fprintf(out, "Hand back all %d? Flux applies each of them again on its own. [y/N] ", n)
-	answer, err := bufio.NewReader(in).ReadString('\n')
-	if err != nil || !yes(answer) {
+	if !agrees(ctx, in, out, fmt.Sprintf("Hand back all %d? Each then applies on its own again; --dry-run lists them.", n)) {
 		return errors.New("nothing was handed back")
 	}
 	return nil
 }
-
-func yes(answer string) bool { return strings.EqualFold(strings.TrimSpace(answer), "y") }

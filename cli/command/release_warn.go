@@ -1,0 +1,37 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// warnWaiting names the GitTargets whose edits may not reach Git before their applier runs on its own again.
+func (r *releaser) warnWaiting(ctx context.Context, out io.Writer, work []held) {
+	targets := map[string][]v1alpha1.GitTarget{} // by namespace
+	for _, h := range work {
+		t := h.anyTrigger()
+		if t.GetName() == "" || h.err != nil {
+			continue
+		}
+		if _, listed := targets[t.GetNamespace()]; !listed {
+			var list v1alpha1.GitTargetList
+			_ = r.client.List(ctx, &list, client.InNamespace(t.GetNamespace())) // a hand-back needs no right to them
+			targets[t.GetNamespace()] = list.Items
+		}
+		ref := v1alpha1.ApplyTriggerReference{Kind: v1alpha1.KindOf(t), Name: t.GetName()}
+		for _, target := range targets[t.GetNamespace()] {
+			ready := status.Get(target.Status.Conditions, v1alpha1.ConditionReady)
+			named := target.Spec.ApplyTriggerRef != nil && *target.Spec.ApplyTriggerRef == ref
+			if named && target.Status.WaitingCount > 0 && ready != nil && ready.Reason != string(v1alpha1.ReasonSucceeded) {
+				printLine(out, fmt.Sprintf("warning: once it is handed back, %s may undo the edits that wait for Git: %d in GitTarget %s (%s)",
+					t.Applier(), target.Status.WaitingCount, client.ObjectKeyFromObject(&target), ready.Reason))
+			}
+		}
+	}
+}
