@@ -82,6 +82,9 @@ func (h *holding) awaitPush(ctx context.Context, g *provider) *install.Problem {
 		return nil
 	case g.exists:
 		return install.Problemf("GitProvider %s is not ready: %s", name, ready.Message)
+	case ready.Reason == string(v1alpha1.ReasonSecretNotFound):
+		return install.Problemf("gitmirror has no credential in the namespace %s: %s", g.Namespace, ready.Message).
+			Mend("correct that, or name the namespace of the Secret with --into")
 	case ready.Reason == string(v1alpha1.ReasonAuthenticationFailed):
 		_, cause, _ := strings.Cut(ready.Message, ": ") // the advice before it is about a GitProvider that stays
 		remedy := "give a credential that may push"

@@ -78,6 +78,9 @@ func (c *cluster) name(arg string) (types.NamespacedName, error) {
 
 // config returns how to reach the cluster.
 func (c *cluster) config() (*rest.Config, error) {
+	if *c.flags.Impersonate == "" && (*c.flags.ImpersonateUID != "" || len(*c.flags.ImpersonateGroup) > 0) {
+		return nil, failure{errors.New("--as-group and --as-uid need a user; add --as")}
+	}
 	config, err := c.flags.ToRESTConfig()
 	if err == nil && config.Host == clientcmd.ClusterDefaults.Server && !c.hasKubeconfig() {
 		// Without a kubeconfig, the library guesses localhost:8080. With --as it does so in a pod too.

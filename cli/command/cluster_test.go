@@ -62,6 +62,13 @@ func TestRequestsAreMadeAsTheUserOfAs(t *testing.T) {
 	}
 }
 
+func TestAGroupWithoutAUserAsksForAs(t *testing.T) {
+	withKubeconfig(t)
+	if _, err := clusterWith(t, "--as-group devs").config(); err == nil || !strings.HasSuffix(err.Error(), "add --as") {
+		t.Error(err)
+	}
+}
+
 func TestWithoutAKubeconfigNoServerIsGuessed(t *testing.T) {
 	withKubeconfig(t)
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))

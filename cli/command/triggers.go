@@ -117,17 +117,21 @@ func (c *cluster) listTriggers(cmd *cobra.Command, reach client.Client) (all []v
 	if err != nil {
 		return nil, err
 	}
+	var forbidden []error
 	for i, list := range []v1alpha1.TriggerList{&v1alpha1.FluxTriggerList{}, &v1alpha1.ArgoCDTriggerList{}} {
 		err := advise("list", []string{triggers, argocdTriggers}[i], namespace, reach.List(cmd.Context(), list, client.InNamespace(namespace)))
 		if apierrors.IsForbidden(err) {
-			printLine(cmd.ErrOrStderr(), "warning: "+err.Error())
+			forbidden = append(forbidden, err)
 		} else if err != nil && !gone(err) {
 			return nil, err
 		}
 		all = append(all, list.Triggers()...)
 	}
 	if len(all) == 0 {
-		return nil, errors.New("no trigger was found; holdfast status -A lists all")
+		return nil, cmp.Or(errors.Join(forbidden...), errors.New("no trigger was found; holdfast status -A lists all"))
+	}
+	for _, err := range forbidden {
+		printLine(cmd.ErrOrStderr(), "warning: "+err.Error())
 	}
 	return all, nil
 }

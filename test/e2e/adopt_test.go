@@ -75,6 +75,7 @@ var _ = Describe("holdfast adopt", Label("adopt"), func() {
 		for want, said := range map[string]spoken{
 			"give a credential that may push": holdfast(ctx, cluster.Admin, "adopt", name),
 			"the credential may not push":     holdfast(ctx, cluster.Admin, "adopt", name, "--copy-credentials", "--yes"),
+			"in the namespace flux-system":    holdfast(ctx, cluster.Admin, "adopt", name, "--secret", "elsewhere", "--yes"),
 			"add --yes":                       adopt(ctx, name),
 		} {
 			Expect(said.out + said.errs).To(ContainSubstring(want))

@@ -62,6 +62,8 @@ var _ = Describe("The daily commands", Label("daily"), func() {
 		answers(ctx, t, cluster.Alice, "why deployment/web", "Waiting .* by "+cluster.Alice+".* PushBlocked: TargetSuspended")
 		answers(ctx, t, cluster.Alice, "status -A", "daily web Kustomization/daily True "+first[:10]+" 1 0 - GitTarget web: TargetSuspended")
 		Expect(servedAt(world.HolderStatusURL() + "/?q=daily")).To(MatchRegexp(`(?s)Waiting edits.*apps/Deployment daily/web.*` + cluster.Alice))
+		Expect(holdfast(ctx, cluster.Admin, "release", "daily/web", "--dry-run").errs).To(Equal(
+			"warning: once it is handed back, Kustomization flux-system/daily may undo the edits that wait for Git: 1 in GitTarget daily/web (TargetSuspended)\n"))
 
 		By("a suspended trigger lets it become a commit, and applies nothing")
 		declines(ctx, t, cluster.Alice, "suspend web", "you may not patch fluxtriggers")
@@ -75,6 +77,7 @@ var _ = Describe("The daily commands", Label("daily"), func() {
 			Expect(said.errs).To(HavePrefix("holdfast: you may not impersonate "+cluster.Bob), args)
 		}
 		declines(ctx, t, cluster.Admin, "suspend web --as "+cluster.Alice, "you may not patch fluxtriggers")
+		declines(ctx, t, cluster.Admin, "suspend --all --as nobody", "holdfast: you may not list fluxtriggers")
 		answers(ctx, t, cluster.Admin, "suspend --all", "FluxTrigger daily/web: suspended$")
 		patched(ctx, t.Name, "gittarget", "web", `{"spec":{"suspend":false}}`)
 		edit, err := t.AwaitCommit(ctx, first, cluster.Alice)
