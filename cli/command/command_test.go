@@ -244,14 +244,6 @@ func TestNothingHeldIsSaid(t *testing.T) {
 	}
 }
 
-func TestOnlyAYesIsAYes(t *testing.T) {
-	for answer, want := range map[string]bool{"y\n": true, "Y\n": true, "n\n": false, "\n": false, "": false, "yy\n": false} {
-		if got := yes(answer); got != want {
-			t.Errorf("%q is taken for %t", answer, got)
-		}
-	}
-}
-
 func TestWithoutATerminalYesIsRequired(t *testing.T) {
 	piped, err := os.CreateTemp(t.TempDir(), "")
 	if err != nil {

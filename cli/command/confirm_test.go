@@ -8,7 +8,7 @@ import (
 )
 
 func TestOnlyAWholeLineWithYesAgrees(t *testing.T) {
-	for typed, want := range map[string]bool{"y\n": true, "Y\r\n": true, "n\n": false, "\n": false, "y": false, "": false} {
+	for typed, want := range map[string]bool{"y\n": true, "Y\r\n": true, "n\n": false, "yy\n": false, "\n": false, "y": false, "": false} {
 		var out strings.Builder
 		if got := agrees(t.Context(), strings.NewReader(typed), &out, "Go on?"); got != want || out.String() != "Go on? [y/N] " {
 			t.Errorf("%q: got %t after %q", typed, got, &out)
