@@ -144,14 +144,6 @@ type item struct {
 	bad bool
 }
 
-// UnmarshalJSON never fails, so that one bad event does not affect its batch.
-func (i *item) UnmarshalJSON(b []byte) error {
-	if err := json.Unmarshal(b, &i.event); err != nil {
-		*i = item{bad: true}
-	}
-	return nil
-}
-
 // lenient is a T, or a zero T if the body has another shape, such as the list of a JSON patch.
 type lenient[T any] struct {
 	value T

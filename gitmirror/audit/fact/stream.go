@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
+
+	kjson "sigs.k8s.io/json"
 )
 
 const (
@@ -23,7 +26,7 @@ var ErrTooLarge = fmt.Errorf("an event is larger than %d bytes, or the batch is 
 // batch reads one EventList, an event at a time.
 type batch struct {
 	body     *io.LimitedReader
-	decoder  *json.Decoder
+	decoder  kjson.Decoder
 	readings []Reading
 	patches  int // bytes
 }
@@ -33,7 +36,7 @@ type batch struct {
 // that is not an EventList is an error. With ErrTooLarge, it returns the readings so far.
 func Decode(body io.Reader) ([]Reading, error) {
 	b := batch{body: &io.LimitedReader{R: body, N: MaxEventBytes}}
-	b.decoder = json.NewDecoder(b.body)
+	b.decoder = kjson.NewDecoderCaseSensitivePreserveInts(b.body)
 	var kind, version string
 	err := b.each('{', func() error {
 		switch key, err := b.decoder.Token(); {
@@ -85,7 +88,10 @@ func (b *batch) event() error {
 		return ErrTooLarge
 	}
 	var i item
-	if err := b.decoder.Decode(&i); err != nil {
+	switch err := b.decoder.Decode(&i.event); {
+	case malformed(err):
+		i = item{bad: true}
+	case err != nil:
 		return err
 	}
 	for _, one := range i.byObject() {
@@ -96,6 +102,13 @@ func (b *batch) event() error {
 		b.readings = append(b.readings, r)
 	}
 	return nil
+}
+
+// malformed reports whether the decoder has read a whole value that is no event. It can then read the next one.
+func malformed(err error) bool {
+	_, shape := errors.AsType[*json.UnmarshalTypeError](err)
+	_, clock := errors.AsType[*time.ParseError](err)
+	return shape || clock
 }
 
 // byObject returns the deletion of a collection as the deletions of its objects, and any other event as it is.
