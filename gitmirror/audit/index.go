@@ -35,6 +35,7 @@ type Index struct {
 	patchBytes  int
 	deletions   map[fact.Ref]fact.Fact
 	unexpected  bool
+	unread      []time.Time // when each batch began to arrive that is still being read
 	listeners   map[chan struct{}]struct{}
 }
 
@@ -98,13 +99,44 @@ func (x *Index) Add(readings []fact.Reading, now time.Time) (repeated int) {
 		clear(x.patches)
 		clear(x.deletions)
 	}
+	x.notify()
+	return repeated
+}
+
+// notify wakes the listeners. The caller must hold the lock.
+func (x *Index) notify() {
 	for listener := range x.listeners {
 		select {
 		case listener <- struct{}{}:
 		default: // the listener has a value waiting already
 		}
 	}
-	return repeated
+}
+
+// Arriving notes that a batch begins to arrive now. Call done once, after its facts were added or it has failed.
+func (x *Index) Arriving(now time.Time) (done func()) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.unread = append(x.unread, now)
+	return func() {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		i := slices.Index(x.unread, now)
+		x.unread = slices.Delete(x.unread, i, i+1)
+		x.notify()
+	}
+}
+
+// ReadUntil returns the latest time, t at most, such that each batch that began to arrive before it has been read.
+func (x *Index) ReadUntil(t time.Time) time.Time {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, began := range x.unread {
+		if began.Before(t) {
+			t = began
+		}
+	}
+	return t
 }
 
 // Lookup returns the fact with exactly that key. It returns false if there is none, or if two users may have made the
@@ -162,8 +194,8 @@ func (x *Index) Expected() bool {
 	return !x.first.IsZero() || !x.unexpected
 }
 
-// Listen returns a channel that gets a value after facts were added. Several additions may give one value. Call stop
-// when done.
+// Listen returns a channel that gets a value after facts were added, and after each batch. Several of these may give one
+// value. Call stop when done.
 func (x *Index) Listen() (added <-chan struct{}, stop func()) {
 	c := make(chan struct{}, 1)
 	x.mu.Lock()

@@ -33,10 +33,12 @@ const maxWaiting = 20_000
 type Facts interface {
 	Lookup(key fact.Key) (fact.Fact, bool)
 	Expected() bool
+	ReadUntil(t time.Time) time.Time
 	Listen() (added <-chan struct{}, stop func())
 }
 
-// Joiner lets each change wait for its fact, and then passes it on with or without one.
+// Joiner lets each change wait for its fact, and then passes it on with or without one. A batch that begins to arrive within
+// the grace is in time, however long it takes to read.
 type Joiner[P any] struct {
 	facts    Facts
 	grace    time.Duration
@@ -98,6 +100,7 @@ func (j *Joiner[P]) Start(ctx context.Context) error {
 	var line waitingLine[P]
 	var ready []Attributed[P] // have their result, and are not read yet
 	finished, ending := j.finished, false
+	readUntil := j.facts.ReadUntil
 	for !ending || line.count > 0 || len(ready) > 0 {
 		in, out, next := j.in, j.out, Attributed[P]{}
 		if line.count >= maxWaiting || len(ready) > 0 {
@@ -108,32 +111,45 @@ func (j *Joiner[P]) Start(ctx context.Context) error {
 		} else {
 			out = nil
 		}
-		if at, ok := line.nextAt(); ok {
+		if at, ok := line.nextAt(); ok && readUntil(at).Equal(at) {
 			timer.Reset(time.Until(at))
 		} else {
-			timer.Stop()
+			timer.Stop() // the end of a batch wakes the loop
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-finished:
 			finished, ending = nil, true
+			readUntil = func(t time.Time) time.Time { return t } // a stop waits for no batch
 		case out <- next:
 			ready[0] = Attributed[P]{}
 			ready = ready[1:]
 		case o := <-in:
 			ready = append(ready, j.observe(&line, o)...)
 		case <-added:
-			for _, key := range line.awaited() {
-				if f, ok := j.facts.Lookup(key); ok {
-					ready = append(ready, line.prove(key, f)...)
-				}
-			}
+			ready = append(ready, j.prove(&line)...)
 		case <-timer.C:
-			ready = append(ready, line.tick(time.Now().UTC())...)
+			read := readUntil(time.Now().UTC())
+			select {
+			case <-added: // facts that were read by then count first
+				ready = append(ready, j.prove(&line)...)
+			default:
+			}
+			ready = append(ready, line.tick(read)...)
 		}
 	}
 	return nil
+}
+
+// prove looks up the facts about the waiting changes, and returns the changes that go on.
+func (j *Joiner[P]) prove(line *waitingLine[P]) (out []Attributed[P]) {
+	for _, key := range line.awaited() {
+		if f, ok := j.facts.Lookup(key); ok {
+			out = append(out, line.prove(key, f)...)
+		}
+	}
+	return out
 }
 
 // observe looks up the fact about a new change, and returns the changes that go on.

@@ -18,6 +18,7 @@ type book struct {
 	added chan struct{}
 
 	expected bool
+	unread   Index // only for the batches that are being read
 }
 
 func newBook() *book { return &book{facts: map[fact.Key]fact.Fact{}, added: make(chan struct{}, 1)} }
@@ -34,6 +35,8 @@ func (b *book) Expected() bool {
 	defer b.mu.Unlock()
 	return b.expected
 }
+
+func (b *book) ReadUntil(t time.Time) time.Time { return b.unread.ReadUntil(t) }
 
 func (b *book) Listen() (<-chan struct{}, func()) { return b.added, func() {} }
 

@@ -81,6 +81,8 @@ func (r *Receiver) receive(req *http.Request) (int, error) {
 	if r.flight.Add(size) > maxFlightBytes {
 		return http.StatusServiceUnavailable, errors.New("too many batches at once, send this one again")
 	}
+	done := r.Index.Arriving(r.now())
+	defer done()
 	readings, err := fact.Decode(req.Body)
 	r.count(readings, r.Index.Add(readings, r.now()))
 	switch {

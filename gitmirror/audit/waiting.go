@@ -71,6 +71,9 @@ func (s *waitingLine[P]) observe(now time.Time, key fact.Key, payload P, known *
 	s.line = append(s.line, w)
 	s.objects[key.UID] = append(s.objects[key.UID], w)
 	s.count++
+	if len(s.objects[key.UID]) > 1 {
+		return nil // only a fact or a tick ends the wait of an earlier change
+	}
 	return s.release(key.UID, now)
 }
 

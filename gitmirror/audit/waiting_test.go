@@ -86,6 +86,8 @@ func TestChangesGoOnWithTheirFactOrWhenTheyHaveWaitedLongEnough(t *testing.T) {
 			{hears("a", 2, "bob"), ""}, {ticks(3), "a@1 by ?, a@2 by bob"}}},
 		{"other objects are not delayed", []step{{sees(0, "a", 1), ""}, {known(0, "b", 2, "bob"), "b@2 by bob"}}},
 		{"each change has its own time", []step{{sees(0, "a", 1), ""}, {sees(1, "a", 2), ""}, {ticks(3), "a@1 by ?"}, {ticks(4), "a@2 by ?"}}},
+		{"a later change does not end the wait of an earlier one", []step{{sees(0, "a", 1), ""}, {known(4, "a", 2, "bob"), ""},
+			{hears("a", 1, "alice"), "a@1 by alice, a@2 by bob"}}},
 		{"if the clock is set back, the order stays", []step{{sees(10, "a", 1), ""}, {sees(0, "b", 2), ""}, {ticks(12), ""}, {ticks(13), "a@1 by ?, b@2 by ?"}}},
 	} {
 		t.Run(row.says, func(t *testing.T) {

@@ -42,37 +42,46 @@ func (s *Source) Saw(old, next *unstructured.Unstructured) *fact.Fact {
 
 // Creator returns who created an object. start is when gitmirror began to look at such objects.
 func (s *Source) Creator(uid types.UID, created, start, now time.Time) Answer {
-	if by, known := s.Audit.Lookup(fact.CreationOf(uid)); known {
-		return Answer{By: &by}
-	}
 	until := created.Add(time.Second + s.Wait) // the creation time has whole seconds
 	if created.Before(start) {
 		until = audit.Awaited(created, start, s.Wait)
 	}
-	return Answer{By: s.Admission.Creator(uid), Until: s.pending(until, now)}
+	until = s.pending(until, now)
+	if by, known := s.Audit.Lookup(fact.CreationOf(uid)); known {
+		return Answer{By: &by}
+	}
+	return Answer{By: s.Admission.Creator(uid), Until: until}
 }
 
 // Recent reports whether the audit event of a request from before start can have arrived since, or may still arrive.
 func (s *Source) Recent(made, start time.Time) bool {
-	return !s.pending(audit.Awaited(made, start, s.Wait), start).IsZero()
+	return s.Audit.Expected() && start.Before(audit.Awaited(made, start, s.Wait))
 }
 
 // Deleter returns who deleted an object before start. Nothing says when that was, so any event is awaited that can still come.
 func (s *Source) Deleter(object fact.Ref, start, now time.Time) Answer {
+	until := s.pending(start.Add(audit.Longest+s.Wait), now)
 	if by, known := s.Audit.Deletion(object); known {
 		return Answer{By: &by}
 	}
-	return Answer{Until: s.pending(start.Add(audit.Longest+s.Wait), now)}
+	return Answer{Until: until}
 }
 
 // Patches returns the known patches of an object that was written before start, and until when more may arrive.
 func (s *Source) Patches(uid types.UID, written, start, now time.Time) (known []fact.Reading, until time.Time) {
-	return s.Audit.Patches(uid), s.pending(audit.Awaited(written, start, s.Wait), now)
+	until = s.pending(audit.Awaited(written, start, s.Wait), now)
+	return s.Audit.Patches(uid), until
 }
 
+// pending returns when to ask again for an event that must begin to arrive before until, or zero if all such events are read.
+// Call it before looking for the event, because a batch can end between the two.
 func (s *Source) pending(until, now time.Time) time.Time {
-	if s.Audit.Expected() && now.Before(until) {
+	switch {
+	case !s.Audit.Expected():
+	case now.Before(until):
 		return until
+	case s.Audit.ReadUntil(until).Before(until):
+		return now.Add(time.Second)
 	}
 	return time.Time{}
 }

@@ -63,6 +63,8 @@ func (f *facts) Expected() bool {
 	return len(f.known) > 0
 }
 
+func (f *facts) ReadUntil(t time.Time) time.Time { return t }
+
 func (f *facts) Listen() (<-chan struct{}, func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
