@@ -332,8 +332,10 @@ func (s *story) leaveRunning() {
 	fmt.Printf(`
 Everything keeps running until Ctrl-C. Try it yourself, in another terminal:
    export KUBECONFIG=%[1]s    # alice; bob's is %[2]s
-   alias kubectl=%[3]s
+   alias kubectl=%[3]s holdfast=%[12]s
    kubectl -n team-a set env deployment/web GREETING=hi
+   holdfast -n team-a status
+   holdfast -n team-a why deployment/web
    kubectl -n team-a get %[10]ss,gittargets
    kubectl -n team-a get %[10]ss -w
    git clone %[4]s    # user %[5]s, password %[6]s
@@ -341,8 +343,9 @@ Everything keeps running until Ctrl-C. Try it yourself, in another terminal:
    the holder's page: %[11]s
    logs: %[8]s
    the administrator, who may change Holdfast's own objects: %[9]s
+   holdfast doctor checks an install of the chart. It fails here, because the demo has no pods.
 `, s.world.Kubeconfig(cluster.Alice), s.world.Kubeconfig(cluster.Bob), s.world.KubectlPath(), s.world.Git.URL(s.team.Name),
-		cluster.GitBob, s.world.Git.Password(cluster.GitBob), s.world.Git.Dir(), s.world.LogDir(), s.world.Kubeconfig(cluster.Admin), s.trigger, page)
+		cluster.GitBob, s.world.Git.Password(cluster.GitBob), s.world.Git.Dir(), s.world.LogDir(), s.world.Kubeconfig(cluster.Admin), s.trigger, page, s.command)
 	if !s.argocd {
 		fmt.Println("The same story with Argo CD: make demo APPLIER=argocd")
 	}
