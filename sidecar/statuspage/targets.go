@@ -19,6 +19,9 @@ type Target struct {
 	// Problem is why the GitTarget needs a user, for example because it cannot fetch. Nil if it does not.
 	Problem *Claim `json:"problem,omitempty"`
 
+	// Suspended reports whether edits wait until a user resumes the GitTarget.
+	Suspended bool `json:"suspended,omitempty"`
+
 	WaitingCount int32                  `json:"waitingCount,omitempty"`
 	Waiting      []v1alpha1.WaitingEdit `json:"waiting,omitempty"`
 	RefusedCount int32                  `json:"refusedCount,omitempty"`
@@ -53,7 +56,10 @@ func byTrigger(targets []v1alpha1.GitTarget) map[triggerName][]Target {
 
 func target(t *v1alpha1.GitTarget) Target {
 	st := &t.Status
-	out := Target{Name: t.Name, WaitingCount: st.WaitingCount, Waiting: st.Waiting, RefusedCount: st.RefusedCount, Refused: slices.Clone(st.Refused)}
+	out := Target{
+		Name: t.Name, Suspended: t.Spec.Suspend,
+		WaitingCount: st.WaitingCount, Waiting: st.Waiting, RefusedCount: st.RefusedCount, Refused: slices.Clone(st.Refused),
+	}
 	for i, r := range out.Refused {
 		out.Refused[i].Reason, out.Refused[i].Checksum = status.Redact(r.Reason), ""
 	}
@@ -68,7 +74,9 @@ func target(t *v1alpha1.GitTarget) Target {
 
 func objectName(o v1alpha1.ObjectReference) string { return object.Referred(o).String() }
 
-func (t Target) needsAttention() bool { return t.Problem != nil || t.RefusedCount > 0 }
+func (t Target) needsAttention() bool {
+	return t.Problem != nil || t.RefusedCount > 0 || t.Suspended && t.WaitingCount > 0
+}
 
 // editSentences says what keeps the edits of an applier out of Git.
 func editSentences(targets []Target) (parts []string) {
@@ -76,6 +84,9 @@ func editSentences(targets []Target) (parts []string) {
 	for _, t := range targets {
 		if t.Problem != nil {
 			parts = append(parts, fmt.Sprintf("GitTarget %s is not ready (%s)", t.Name, t.Problem.Reason))
+		}
+		if t.Suspended {
+			parts = append(parts, fmt.Sprintf("GitTarget %s is suspended", t.Name))
 		}
 		waiting, refused = waiting+t.WaitingCount, refused+t.RefusedCount
 	}

@@ -22,6 +22,11 @@ func TestTheEditsOfItsGitTargetsAreInTheSentenceOfAnApplier(t *testing.T) {
 	stalled := func(reason, ofTrigger string) v1alpha1.GitTarget {
 		return gitTarget(v1alpha1.GitTargetStatus{Conditions: []metav1.Condition{{Type: "Stalled", Status: "True", Reason: reason}, {Type: "ApplyTriggerReady", Reason: ofTrigger}}})
 	}
+	suspended := func(waiting int32) v1alpha1.GitTarget {
+		target := gitTarget(v1alpha1.GitTargetStatus{EditTrail: v1alpha1.EditTrail{WaitingCount: waiting}})
+		target.Spec.Suspend = true
+		return target
+	}
 	foreign := gitTarget(v1alpha1.GitTargetStatus{RefusedCount: 1})
 	foreign.Namespace = "other"
 	for _, row := range []struct {
@@ -33,6 +38,8 @@ func TestTheEditsOfItsGitTargetsAreInTheSentenceOfAnApplier(t *testing.T) {
 		{"edits that wait need no attention", gitTarget(v1alpha1.GitTargetStatus{EditTrail: v1alpha1.EditTrail{WaitingCount: 2}}), "2 edits wait for Git.", false},
 		{"a refused edit does", gitTarget(v1alpha1.GitTargetStatus{RefusedCount: 1}), "1 edit is refused.", true},
 		{"so does a GitTarget that cannot fetch", stalled("FetchFailed", "Succeeded"), "GitTarget fleet is not ready (FetchFailed).", true},
+		{"and a suspended one with an edit", suspended(1), "GitTarget fleet is suspended. 1 edit waits for Git.", true},
+		{"a suspended one without edits is only named", suspended(0), "GitTarget fleet is suspended.", false},
 		{"the trigger's own problem is not repeated", stalled("ApplyFailed", "ApplyFailed"), "is held.", false},
 		{"a GitTarget of another namespace names another trigger", foreign, "is held.", false},
 	} {
