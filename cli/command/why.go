@@ -193,7 +193,7 @@ func (q *inquiry) mirrors(ctx context.Context, question *why.Question) (all []wh
 	}
 	slices.SortFunc(names, func(a, b client.ObjectKey) int { return strings.Compare(a.String(), b.String()) })
 	for _, name := range slices.Compact(names) {
-		target, err := q.localTarget(ctx, name)
+		target, err := q.localTarget(ctx, name, byTarget[name][0].Name)
 		if err != nil {
 			return nil, err
 		}
@@ -210,13 +210,13 @@ func (q *inquiry) mirrors(ctx context.Context, question *why.Question) (all []wh
 	return all, nil
 }
 
-// localTarget returns a GitTarget, or nil if it does not exist or mirrors another cluster. If its KubeProvider cannot be read,
+// localTarget returns the GitTarget of a rule, or nil if it does not exist or mirrors another cluster. If its KubeProvider cannot be read,
 // only the default one counts as this cluster.
-func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey) (*v1alpha1.GitTarget, error) {
+func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey, rule string) (*v1alpha1.GitTarget, error) {
 	var target v1alpha1.GitTarget
 	switch err := q.client.Get(ctx, name, &target); {
 	case apierrors.IsNotFound(err):
-		q.warn("a WatchRule names GitTarget %s, which does not exist", name)
+		q.warn("WatchRule %s/%s names GitTarget %s, which does not exist", name.Namespace, rule, name.Name)
 		return nil, nil
 	case err != nil:
 		return nil, advise("get", gitTargets, name.Namespace, err)

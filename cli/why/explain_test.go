@@ -165,12 +165,22 @@ func TestAnAnswerWaitsOnlyForAnEditThatWasMadeJustNow(t *testing.T) {
 		{"an edit is a second old", "", time.Second, 2 * time.Second},
 		{"it is a minute old", "", time.Minute, 0},
 		{"a controller has written the status", "status", 0, 0},
-		{"the caller's clock is late", "scale", -time.Hour, 3 * time.Second},
+		{"the caller's clock is late", "", -time.Hour, 3 * time.Second},
 	} {
 		q := question(t, "")
 		q.Live.SetManagedFields([]metav1.ManagedFieldsEntry{{Subresource: row.subresource, Time: new(metav1.NewTime(now.Add(-row.age)))}})
 		if got := q.Patience(now); got != row.want {
 			t.Errorf("%s: waits %s, want %s", row.says, got, row.want)
+		}
+	}
+}
+
+func TestAnAnswerWaitsForAnEditThatHasNoTime(t *testing.T) {
+	scaled := question(t, "")
+	scaled.Live.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: "kubectl", Subresource: "scale"}})
+	for says, q := range map[string]Question{"a scale": scaled, "a deletion": question(t, deleted)} {
+		if got := q.Patience(time.Now()); got != 3*time.Second {
+			t.Errorf("%s: waits %s, want 3s", says, got)
 		}
 	}
 }

@@ -28,13 +28,17 @@ var skipped = map[capture.Skip]string{
 // reportedWithin is how long a GitTarget's status usually takes to name an edit. The time of a write is cut to whole seconds.
 const reportedWithin = 3 * time.Second
 
-// Patience returns how long to wait before the status is read, so that it names an edit that was made just now.
+// Patience returns how long to wait before the status is read, so that it names an edit that was made just now. The API server
+// keeps no time for a deletion or a scale, so each may be that edit.
 func (q Question) Patience(now time.Time) (wait time.Duration) {
 	if q.Live == nil {
-		return 0
+		return reportedWithin
 	}
 	for _, write := range q.Live.GetManagedFields() {
-		if write.Time != nil && write.Subresource != "status" {
+		switch {
+		case write.Subresource == "scale":
+			return reportedWithin
+		case write.Time != nil && write.Subresource != "status":
 			wait = max(wait, write.Time.Add(reportedWithin).Sub(now))
 		}
 	}
