@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Manifests returns the objects of the planned adoptions as YAML, and names the Secrets that their new GitProviders need.
@@ -45,6 +46,16 @@ func (r Adopter) Manifests(all []*Adoption) (manifests []byte, secrets []string,
 		out.Write(document)
 	}
 	return out.Bytes(), slices.Compact(secrets), nil
+}
+
+// commandFor returns the shell command that creates an object.
+func commandFor(o client.Object) (string, error) {
+	document, err := manifestOf(o)
+	if err != nil {
+		return "", err
+	}
+	line, err := yaml.YAMLToJSON(document)
+	return "printf %s " + status.ShellWord(string(line)) + " | kubectl create -f -", err
 }
 
 // manifestOf returns the name and the spec of an object. It lacks the label of this package, because Git is its source.

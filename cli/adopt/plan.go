@@ -196,11 +196,29 @@ func (p *planner) collision(a *Adoption) *install.Problem {
 		case own:
 			return taken("another GitTarget")
 		case writesFolder && p.mirrorsAny(t, a.Mirrored):
-			return install.Problemf("GitTarget %s/%s mirrors its objects to its folder already", t.Namespace, t.Name).
-				Mend("delete that GitTarget, or give it a trigger yourself")
+			return p.mirroredBy(t, a)
 		}
 	}
 	return nil
+}
+
+// mirroredBy returns the problem that another GitTarget mirrors the objects. If its trigger is gone, as after a release, the remedy
+// keeps the name of that trigger, because a gate may name it too.
+func (c Cluster) mirroredBy(t v1alpha1.GitTarget, a *Adoption) *install.Problem {
+	problem := install.Problemf("GitTarget %s/%s mirrors its objects to its folder already", t.Namespace, t.Name).
+		Mend("delete that GitTarget, or give it a trigger yourself")
+	trigger, ref := a.trigger(), t.Spec.ApplyTriggerRef
+	if ref == nil || ref.Kind != v1alpha1.KindOf(trigger) || slices.ContainsFunc(c.Triggers, func(other v1alpha1.Trigger) bool {
+		return v1alpha1.KindOf(other) == ref.Kind && other.GetNamespace() == t.Namespace && other.GetName() == ref.Name
+	}) {
+		return problem
+	}
+	trigger.SetNamespace(t.Namespace)
+	trigger.SetName(ref.Name)
+	if command, err := commandFor(trigger); err == nil {
+		problem.Mend("create the trigger that it names", command)
+	}
+	return problem
 }
 
 func (c Cluster) writesFolder(t v1alpha1.GitTarget, a *Adoption) bool {

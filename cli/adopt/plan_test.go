@@ -146,6 +146,15 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		}, []string{"Skipped", "is taken", "in the cluster edge"}},
 		{"gives no name twice", func(s *setting) { s.another("b", "web", fleet); s.Into, s.KubeProvider = "c", nil }, []string{"Skipped", "taken by the objects for Kustomization b/web"}},
 		{"mirrors no object twice", (*setting).ownTarget, []string{"Skipped", "GitTarget shop/mine"}},
+		{"offers a GitTarget the trigger that it has lost", func(s *setting) {
+			s.ownTarget()
+			s.Targets[0].Spec.ApplyTriggerRef = &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: "old"}
+		}, []string{"Skipped", `"kind":"FluxTrigger","metadata":{"name":"old","namespace":"shop"}`, `"kustomizationRef":{"name":"web","namespace":"flux-system"}`}},
+		{"but not one that holds another applier", func(s *setting) {
+			s.ownTarget()
+			s.Targets[0].Spec.ApplyTriggerRef = &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: "old"}
+			s.ownTrigger("shop", "old", "other")
+		}, []string{"Skipped", "delete that GitTarget"}},
 		{"copies no credential unasked", func(s *setting) { s.Credential = Credential{} }, []string{"Failed", "--copy-credentials"}},
 		{"a dry run needs none", func(s *setting) { s.Credential, s.DryRun = Credential{}, true }, []string{"Planned in flux-system"}},
 		{"says that a credential is not used", func(s *setting) { s.ownProvider("prod"); s.Credential.Secret = "new" }, []string{"reusing flux-system/mine"}},
