@@ -201,7 +201,7 @@ func (f *adoptFlags) confirm(cmd *cobra.Command, planned []*adopt.Adoption) erro
 	if !isTerminal(cmd.InOrStdin()) {
 		return errors.New("nothing was changed, because there is no terminal to ask for confirmation; add --yes")
 	}
-	if !agrees(cmd.Context(), cmd.InOrStdin(), cmd.ErrOrStderr(), fmt.Sprintf("Hold %d as printed?", len(planned))) {
+	if !agrees(cmd.Context(), cmd.InOrStdin(), cmd.ErrOrStderr(), fmt.Sprintf("Hold the planned appliers (%d) as printed?", len(planned))) {
 		return errors.New("nothing was changed")
 	}
 	return nil

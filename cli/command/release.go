@@ -141,7 +141,7 @@ func confirmed(ctx context.Context, in io.Reader, out io.Writer, n int) error {
 	if !isTerminal(in) {
 		return fmt.Errorf("nothing was handed back: %d would be, and there is no terminal to ask for confirmation; use --yes, or --dry-run to see them", n)
 	}
-	if !agrees(ctx, in, out, fmt.Sprintf("Hand back all %d? Each then applies on its own again; --dry-run lists them.", n)) {
+	if !agrees(ctx, in, out, fmt.Sprintf("Hand back all held appliers (%d)? Each then applies on its own again; --dry-run lists them.", n)) {
 		return errors.New("nothing was handed back")
 	}
 	return nil
