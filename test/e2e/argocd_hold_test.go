@@ -169,15 +169,25 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 	DescribeTable("is synced after its application-controller was killed", func(ctx SpecContext, prune bool, waitsIn v1alpha1.OperationPhase) {
 		t, a := heldApplication(ctx, scene.Options{Name: fmt.Sprint("argo-kill-", prune)})
 		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"prune":%t}}}}`, prune)
-		before := head(ctx, t)
 		Expect(world.Kill(cluster.ApplicationController)).To(Succeed())
-		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
-		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
-		Expect(err).NotTo(HaveOccurred())
-		kubectl(ctx, cluster.Admin, "-n", t.Name, "wait", "argocdtrigger/web", "--for=jsonpath={.status.operation.phase}="+string(waitsIn), "--timeout=60s")
+		DeferCleanup(func(ctx SpecContext) {
+			if !world.Running(cluster.ApplicationController) {
+				Expect(world.Revive(ctx, cluster.ApplicationController)).To(Succeed())
+			}
+		})
+		var commit string
+		if waitsIn == v1alpha1.OperationRequested { // the sync of an edit needs no comparison
+			commit = pushLevel(ctx, t, "debug")
+		} else {
+			commit = committedBy(ctx, t, cluster.Alice, "scale", "deployment/web", "--replicas=3")
+		}
+		operation := func() string {
+			return fieldOf(ctx, t.Name, "argocdtrigger/web", "{.status.operation.commit} {.status.operation.phase}")
+		}
+		Eventually(operation, time.Minute, 100*time.Millisecond).Should(Equal(commit + " " + string(waitsIn)))
+		Consistently(operation, 2*time.Second, 200*time.Millisecond).Should(Equal(commit + " " + string(waitsIn)))
 		Expect(world.Revive(ctx, cluster.ApplicationController)).To(Succeed())
-		_, err = t.AwaitApplied(ctx, c.Hash)
-		Expect(err).NotTo(HaveOccurred())
+		Expect(t.AwaitApplied(ctx, commit)).NotTo(BeNil())
 	},
 		Entry("before the sync", storyBound, false, v1alpha1.OperationRunning),
 		Entry("before the comparison", storyBound, true, v1alpha1.OperationRequested),

@@ -56,6 +56,7 @@ var _ = ReportAfterEach(func(report SpecReport) {
 	if report.Failed() && world != nil {
 		AddReportEntry("holder", world.LogTail(cluster.Holder))
 		AddReportEntry("gitmirror", world.LogTail(cluster.Gitmirror))
+		AddReportEntry("kustomize-controller", world.LogTail(cluster.KustomizeController))
 		AddReportEntry("gitmirror's counts", gitmirrorCounts())
 	}
 })
