@@ -66,7 +66,8 @@ func stalledRound(ctx context.Context, name string) *scene.Fleet {
 }
 
 var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), func() {
-	It("get every push and keep every edit, in the shape of flux bootstrap", SpecTimeout(10*time.Minute), func(ctx SpecContext) {
+	// Serial: under steady pushes, the chain must fit into one round. Other worlds on the same cores can prevent that.
+	It("get every push and keep every edit, in the shape of flux bootstrap", Serial, SpecTimeout(10*time.Minute), func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		f := newFleet(ctx, "bootstrap", 24, 4)
 		by(ctx, f.Team, "gitrepository", `{"spec":{"interval":"1m","ref":{"branch":null,"name":"refs/heads/main"}}}`)
