@@ -32,6 +32,7 @@ type Patch struct {
 	OfApplier bool   // no kustomization has it
 	Target    *types.Selector
 	JSON      bool // it is a list of operations
+	Sealed    bool // SOPS has encrypted its file
 	Text      []byte
 
 	about   object.Identity // as a strategic patch says it
@@ -44,8 +45,9 @@ var identifying = regexp.MustCompile(`^(/kind|/apiVersion|/metadata(/name|/names
 
 func parsePatches(file []byte) (patches []Patch, err error) {
 	chunks, err := yamledit.Split(file)
+	sealed := slices.ContainsFunc(chunks, Sealed)
 	for i, text := range chunks {
-		p := Patch{Index: i, Text: bytes.TrimPrefix(text, []byte("\uFEFF"))}
+		p := Patch{Index: i, Sealed: sealed, Text: bytes.TrimPrefix(text, []byte("\uFEFF"))}
 		if doc, err := yamledit.Decode(text); err == nil {
 			p.about, p.deletes = object.IdentityOf(doc), doc["$patch"] == "delete"
 		} else if operations, notList := yamledit.DecodeList(text); notList == nil {
@@ -89,6 +91,7 @@ func (s *Snapshot) addPatches(l *Layer, field PatchField, entries []types.Patch)
 		}
 		for _, p := range found.patches {
 			p.Field, p.Entry, p.File, p.Target, p.options = field, i, file, entry.Target, entry.Options
+			p.Sealed = p.Sealed && file != "" // an inline patch is part of a kustomization, which has no seal
 			p.OfApplier = field == Patches && i >= len(l.Spec.Patches)
 			s.connected = s.connected || p.renames || p.options != nil || p.deletes && p.Name() == ""
 			l.Patches = append(l.Patches, p)
@@ -109,6 +112,9 @@ func (p *Patch) Name() string {
 
 // MayMatch reports whether p may be for an object, by its kind, name and namespace. Only a build is certain.
 func (p *Patch) MayMatch(o *Object) bool {
+	if p.Target == nil && Encrypted(p.about.Name) {
+		return p.about.Kind == o.Kind || Encrypted(p.about.Kind)
+	}
 	if name := p.Name(); name != "" && !o.WasNamed(name) {
 		return false
 	}

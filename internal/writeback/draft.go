@@ -168,6 +168,9 @@ func (d *draft) flush() (map[string][]byte, error) {
 		if !d.owns(file) {
 			return nil, Outside.In(file, "%s would have to change, and is outside the folder of the GitTarget", file)
 		}
+		if d.kustomizations[file] == nil && d.wasSealed(file) {
+			return nil, errSealed(file)
+		}
 	}
 	return d.texts, nil
 }

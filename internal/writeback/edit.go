@@ -28,6 +28,7 @@ type source struct {
 	file     string
 	writable bool
 	shared   bool   // it may be for other objects too
+	sealed   bool   // SOPS has encrypted its file
 	needs    bool   // a build fails if it has no object
 	drop     func() // removes all that it says; nil: it stays when its object goes
 }

@@ -20,6 +20,8 @@ func (d *draft) remove(j *job, w way) error {
 		switch {
 		case s.writable && s.drop != nil:
 			s.drop()
+		case own && s.needs && s.sealed:
+			return Secret.In(s.file, "%s is encrypted by SOPS and may name it, so the build would fail without it; remove both in Git", s.file)
 		case own && s.needs:
 			return Outside.In(s.file, "%s names it, so the build would fail without it; remove it there first", s.file)
 		}

@@ -91,7 +91,7 @@ func (p *plan) jobFor(in *Intent) (j *job, err error) {
 		return nil, Unsafe.In(o.File, "it was deleted in the cluster and its document stays in %s, because %s. The next apply makes it again; "+
 			"delete the document to keep it away", o.File, in.Kept)
 	case o.Source.Sealed:
-		return nil, Secret.In(o.File, "%s is encrypted by SOPS; edit it with sops", o.File)
+		return nil, errSealed(o.File)
 	}
 	j = &job{Intent: in, object: o}
 	if j.have, err = p.now.Content(o); err != nil {
@@ -129,6 +129,9 @@ func (p *plan) agrees(j *job) bool {
 func (p *plan) edited(j *job) (map[string]any, error) {
 	file, changes := j.object.File, slices.Clone(j.Changes)
 	for i, c := range changes {
+		if err := checkEncrypted(j, c); err != nil {
+			return nil, err
+		}
 		changes[i] = p.respell(j.object, c)
 	}
 	changes, err := p.variables.Spell(j.have, j.Whole, changes)

@@ -15,8 +15,8 @@ import (
 func (e *editor) addPatches(l *render.Layer, writable bool) {
 	for i := range l.Patches {
 		if p := &l.Patches[i]; p.MayMatch(e.object) {
-			s := source{file: cmp.Or(p.File, l.File), shared: e.now.Shared(p), needs: p.Target == nil}
-			if s.writable = writable && e.owns(s.file) && !p.OfApplier; s.writable {
+			s := source{file: cmp.Or(p.File, l.File), shared: e.now.Shared(p), needs: p.Target == nil, sealed: p.Sealed}
+			if s.writable = writable && e.owns(s.file) && !p.OfApplier && !p.Sealed; s.writable {
 				e.addPatch(s, e.patchSheet(l, p).page(p.Index))
 			} else {
 				e.addPatch(s, parsePage(p.Text))

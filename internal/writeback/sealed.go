@@ -1,0 +1,60 @@
+package writeback
+
+import (
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+func errSealed(file string) *render.Problem {
+	return Secret.In(file, "%s is encrypted by SOPS; edit it with sops", file)
+}
+
+// wasSealed reports whether a file is encrypted in the snapshot. A new file is not.
+func (d *draft) wasSealed(file string) bool {
+	text, _ := d.now.Read(file) // the snapshot keeps an error
+	return render.Sealed(text)
+}
+
+// checkEncrypted refuses a change of a value that is encrypted in Git. Wherever the new value went, it would be in the clear.
+func checkEncrypted(j *job, c object.Change) error {
+	file := sealedPatchAt(j.object, c.Path)
+	if file != "" {
+		return inField(c.Path, Secret.In(file, "%s is encrypted by SOPS in %s; edit it with sops", c.Path, file))
+	}
+	if value, _ := object.Lookup(j.have, c.Path); hasEncrypted(value) {
+		return inField(c.Path, Secret.In(j.object.File, "%s is encrypted by SOPS in a file that %s names; edit it with sops", c.Path, j.object.File))
+	}
+	return nil
+}
+
+// sealedPatchAt returns the file of a patch that may give an object an encrypted value at or below a path, or "".
+func sealedPatchAt(o *render.Object, at object.Path) string {
+	for _, l := range o.Layer.Chain() {
+		for i := range l.Patches {
+			p := &l.Patches[i]
+			if p.Sealed && p.MayMatch(o) && encryptedAt(parsePage(p.Text).fields, at) {
+				return p.File
+			}
+		}
+	}
+	return ""
+}
+
+// encryptedAt reports whether a patch may have an encrypted value at or below a path. An element whose name is encrypted
+// may be any element of its list.
+func encryptedAt(value any, at object.Path) bool {
+	hasEncryptedName := func(element any) bool { return render.Encrypted(object.NameOf(element)) }
+	for i, step := range at {
+		if step.Position > 0 || slices.ContainsFunc(listOf(value), hasEncryptedName) {
+			break
+		}
+		value, _ = object.Lookup(value, at[i:i+1])
+	}
+	return hasEncrypted(value)
+}
+
+func hasEncrypted(value any) bool {
+	return slices.ContainsFunc(object.LeavesOf(nil, value), func(l object.Leaf) bool { return render.Encrypted(l.Text) })
+}
