@@ -20,6 +20,10 @@ func WithoutDefaults(obj map[string]any) map[string]any {
 		drop(spec, fields{"revisionHistoryLimit": 10, "podManagementPolicy": "OrderedReady",
 			"persistentVolumeClaimRetentionPolicy": fields{"whenDeleted": "Retain", "whenScaled": "Retain"},
 			"updateStrategy":                       fields{"type": "RollingUpdate", "rollingUpdate": fields{"partition": 0}}})
+		for _, claim := range MapsOf(spec["volumeClaimTemplates"]) {
+			drop(claim, fields{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "status": fields{"phase": "Pending"}})
+			drop(MapOf(claim["spec"]), fields{"volumeMode": "Filesystem"})
+		}
 	case "apps/v1/DaemonSet":
 		drop(spec, fields{"revisionHistoryLimit": 10,
 			"updateStrategy": fields{"type": "RollingUpdate", "rollingUpdate": fields{"maxSurge": 0, "maxUnavailable": 1}}})

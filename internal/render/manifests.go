@@ -131,6 +131,13 @@ func (s *Snapshot) unlisted(at string) *Problem {
 	return cmp.Or(l.problem, NotApplied.In(at, "%s is not applied, because %s does not list it; add it to resources there", at, l.File))
 }
 
+// Deleted returns the documents that a patch deletes, and that might give an object with this identity otherwise.
+func (s *Snapshot) Deleted(id object.Identity) []*Object {
+	return slices.DeleteFunc(slices.Clone(s.dropped), func(o *Object) bool {
+		return o.Group != id.Group || o.Kind != id.Kind || !strings.Contains(id.Name, o.Source.Name)
+	})
+}
+
 // Unapplied returns a document of an object that the snapshot does not have, or nil. Its Problem says why.
 func (s *Snapshot) Unapplied(id object.Identity) *Object {
 	if s.unapplied == nil {

@@ -42,7 +42,7 @@ func TestTheAdviceOfARefusalHelps(t *testing.T) {
 		{"mend it", in(files{k: "resources: [web.yaml, a.yaml]", "apps/web.yaml": web}, scale, flux), put("apps/a.yaml", other)},
 		{"rename it to kustomization.yaml", in(files{"apps/Kustomization.yaml": "resources: [web.yaml]", "apps/web.yaml": web}, scale, flux), put(k, "resources: [web.yaml]")},
 		{"see .sourceignore", in(files{".sourceignore": "team-a/"}, made(), flux), put(".sourceignore", "")},
-		{"remove that patch", in(files{k: "resources: [web.yaml]\npatches: [{path: p.yaml}]", "apps/web.yaml": web, "apps/p.yaml": web + "$patch: delete"}, made(), flux), put(k, "resources: [web.yaml]")},
+		{"remove that patch", in(files{k: "resources: [web.yaml]\npatches: [{path: p.yaml}]", "apps/web.yaml": web, "apps/p.yaml": web + "$patch: delete"}, scale, flux), put(k, "resources: [web.yaml]")},
 		{"make the two agree", in(files{"apps/web.yaml": web}, remade(), flux), func(s *state) { s.Intent = made() }},
 		{"create it as a-web", in(files{k: "namePrefix: a-"}, create("web"), flux), func(s *state) { s.Intent = create("a-web") }},
 		{"move or remove that file", in(files{"apps/team-a": "x"}, made(), flux), func(s *state) { clear(s.files) }},

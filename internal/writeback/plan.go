@@ -88,6 +88,9 @@ func (p *plan) run(intents []Intent) (Result, error) {
 	var rounds [][]*Intent // each has an object once
 	count := map[object.Identity]int{}
 	for i := range intents {
+		if err := p.restore(&intents[i]); err != nil {
+			return Result{}, fmt.Errorf("plan folder %s: %w", p.now.Folder, err)
+		}
 		id := intents[i].Object.Unversioned()
 		if id.Name, _ = render.Stem(id.Name); count[id] == len(rounds) {
 			rounds = append(rounds, nil)

@@ -116,7 +116,11 @@ func intentOf(t *testing.T, live map[string]*unstructured.Unstructured, line str
 	case creates:
 		kind, name, _ := strings.Cut(key, "/")
 		in = Intent{Create: true, Made: true, Resource: strings.ToLower(kind) + "s"}
-		in.Whole, _ = yamledit.Decode(fmt.Appendf(nil, "{apiVersion: v1, kind: %s, metadata: {name: %s, namespace: shop}, %s}", kind, name, fields))
+		version := "v1"
+		if kind == "StatefulSet" {
+			version = "apps/v1"
+		}
+		in.Whole, _ = yamledit.Decode(fmt.Appendf(nil, "{apiVersion: %s, kind: %s, metadata: {name: %s, namespace: shop}, %s}", version, kind, name, fields))
 		live[key] = &unstructured.Unstructured{Object: in.Whole}
 	case request == "delete":
 		in = Intent{Gone: true, Whole: live[key].Object}
