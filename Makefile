@@ -19,6 +19,16 @@ DIST     ?= dist
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 MUTATE   ?= sidecar/flux sidecar/hold internal/binding
 
+# The demo, the tests and the checks share one set of flags, so that each package is compiled once. They leave out debug
+# information, and inlining outside the standard library. verify-source runs go vet. The bench, the image and the programs
+# for users get none of this.
+cheap-flags   := -trimpath -vet=off '-gcflags=all=-l -dwarf=false' -gcflags=std=-dwarf=false
+users-flags   := $(shell $(GO) env GOFLAGS)
+cheap-targets := demo cluster lint generate chart verify verify-source soak soak-sim \
+  test test-all test-rest test-unit test-race test-page test-world test-first test-others test-e2e test-node
+$(cheap-targets): export GOFLAGS := $(strip $(subst $(cheap-flags),,$(users-flags)) $(cheap-flags))
+$(cheap-targets): export GOGC ?= 400
+
 race      := $(if $(RACE),-race)
 crds      := charts/holdfast/files/crds
 rbac      := charts/holdfast/files/rbac
@@ -47,13 +57,14 @@ help: ## Print this help
 	@echo '  ONCE=1             demo: end after the story, with exit 0 only if every step held'
 	@echo '  APPLIER=argocd     demo: with Argo CD in the place of Flux; needs redis-server'
 	@echo '  APPLIER=none       demo: holdfast gitops in an empty cluster, without Flux or Argo CD'
-	@echo '  INSTALL=1          test: install missing Debian packages first, and fail if a test is skipped; needs root'
+	@echo '  PINNED=1           demo, test: compile the pinned etcd and Kubernetes, although micromamba could fetch them'
+	@echo '  INSTALL=1          test, test-all: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
 	@echo '  VERBOSE=1          test-e2e, test-node: print the name and the time of each story, as soak does'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'
 	@echo '  HOLDFAST_CACHE=dir where the real Kubernetes and Flux are built and kept (default: holdfast in your cache folder)'
-	@echo '  KUBEBUILDER_ASSETS=dir take etcd and Kubernetes from there, if it has all that is needed: for the demo etcd,'
-	@echo '                     kube-apiserver and kubectl, for the stories kube-controller-manager too'
+	@echo '  KUBEBUILDER_ASSETS=dir take etcd and Kubernetes from there, if it has all that is needed: for demo and test etcd,'
+	@echo '                     kube-apiserver and kubectl, for the other stories kube-controller-manager too'
 	@echo '  FUZZTIME=20s       fuzz: how long for each target'
 	@echo '  MUTATE=packages    mutate: these instead of the cores, such as MUTATE=internal/binding'
 	@echo '  REQUIRE_NODE=1     test-node: where no node can be started, fail instead of skipping'
@@ -62,16 +73,36 @@ help: ## Print this help
 .PHONY: demo
 demo: ## Watch an edit go all the way round in a real cluster; then it is yours (ONCE=1 ends it)
 	@echo '== the demo, against a real kube-apiserver and the real Flux or Argo CD (the first run builds them)'
-	@GOGC=$${GOGC:-400} $(GO) -C test run ./demo
+	@$(GO) -C test run ./demo
 
 .PHONY: cluster
 cluster: ## Start the real control plane and Flux alone, print KUBECONFIG and the log folder, run until interrupted
 	@echo '== a real control plane with Flux, on loopback'
 	@$(GO) -C test run ./cluster/cmd/cluster
 
+first-tier  := test-unit test-first
+second-tier := test-race test-page test-world test-others
+
 .PHONY: test
-test: ## All tests that this machine can run; it names the others (INSTALL=1 installs their packages)
-	@hack/test.sh
+test: ## The unit tests, the simulator, and one story for each capability, on the programs of the demo
+	@hack/test.sh $(first-tier)
+
+.PHONY: test-all
+test-all: ## Also the other stories, Argo CD, a real node, a browser and the race detector; it names what this machine cannot run
+	@hack/test.sh $(first-tier) $(second-tier)
+
+# What test-all adds to test. CI runs the two one after the other.
+.PHONY: test-rest
+test-rest:
+	@hack/test.sh $(second-tier)
+
+.PHONY: test-first
+test-first:
+	@DEMO=1 hack/stories.sh first
+
+.PHONY: test-others
+test-others:
+	@hack/stories.sh '!first && !soak' $(MAKE) --no-print-directory test-node
 
 .PHONY: test-race
 test-race: ## The unit tests of gitmirror and the holder with the race detector; needs a C compiler
@@ -98,18 +129,20 @@ test-page: ## The status page in a real browser; needs Debian's chromium, or ano
 	@echo '== the status page, in a browser without a window'
 	@$(GO) -C test/page test $(race) -count=1 ./...
 
-.PHONY: test-e2e
-test-e2e: ## The kinds, the stories and the facts against the real kube-apiserver and real Flux (LABEL=… picks some, KEEP=1 leaves their folder)
-	@echo '== real Kubernetes and Flux, built from their modules unless they are cached'
+.PHONY: test-world
+test-world: ## The parts of the test world, and the kinds and samples against the real kube-apiserver
+	@echo '== real Kubernetes and Flux, unless they are cached'
 	@$(GO) -C test run ./cluster/cmd/cluster -build
-	@test -n "$$LABEL" || { echo '== the parts of the world'; $(GO) -C test test $(race) -short -count=1 ./cluster; }
-	@test -n "$$LABEL" || { echo '== the kinds, the samples and kubectl'; $(GO) -C test test $(race) -count=1 -timeout 15m ./api; }
-	@echo '== stories, and facts about the real controllers; each of three processes has a world of its own'
-	@gitea=$$(hack/gitea.sh) && PATH="$$PATH$${gitea:+:$$gitea}" $(GO) -C test tool ginkgo run $(race) --procs=3 --timeout=75m --label-filter="$${LABEL:-!soak}" --silence-skips $(if $(VERBOSE),-v,--succinct) --no-color ./e2e
+	@echo '== the parts of the world; the kinds, the samples and kubectl'
+	@$(GO) -C test test $(race) -short -count=1 -timeout 15m ./cluster ./api
+
+.PHONY: test-e2e
+test-e2e: $(if $(LABEL),,test-world) ## The stories and the facts against the real kube-apiserver, Flux and Argo CD (LABEL=… picks some, KEEP=1 leaves their folder)
+	@hack/stories.sh "$${LABEL:-!soak}"
 
 .PHONY: test-node
 test-node: ## Stories with real pods on a real node; without root and containerd they are skipped, and say what is missing
-	@echo '== real Kubernetes and Flux, built from their modules unless they are cached'
+	@echo '== real Kubernetes and Flux, unless they are cached'
 	@$(GO) -C test run ./cluster/cmd/cluster -build
 	@echo '== a node with containerd and kubelet, images made from the checkout, and the chart'
 	@$(GO) -C test test $(race) -count=1 ./node
@@ -218,6 +251,7 @@ verify-source:
 	@$(GO) -C test/chart vet ./...
 	@$(GO) -C test/page vet ./...
 	@$(GO) -C hack/image vet ./...
+	@$(GO) -C hack/mutate vet ./...
 
 .PHONY: image
 image: ## Make dist/holdfast-ARCH.tar, the image of all programs, and print its digest (VERSION=, ARCH=)

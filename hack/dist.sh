@@ -20,9 +20,10 @@ cp LICENSE "$scratch"
 # By these names, kubectl finds a plugin and its completion.
 ln -s holdfast "$scratch/kubectl-holdfast"
 ln -s holdfast "$scratch/kubectl_complete-holdfast"
+# -gcflags undoes the cheap flags that a test may have in GOFLAGS.
 for platform in $PLATFORMS; do
   echo "== the command, for $platform"
-  GOOS=${platform%/*} GOARCH=${platform#*/} go build -trimpath -o "$scratch/holdfast" \
+  GOOS=${platform%/*} GOARCH=${platform#*/} go build -trimpath -gcflags=all= -o "$scratch/holdfast" \
     -ldflags "-s -w -X $(go list -m)/internal/program.number=$version" ./cli/holdfast
   tar -czf "$scratch/out/holdfast_${tag#v}_${platform%/*}_${platform#*/}.tar.gz" -C "$scratch" holdfast kubectl-holdfast kubectl_complete-holdfast LICENSE
 done

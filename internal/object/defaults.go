@@ -17,7 +17,8 @@ func WithoutDefaults(obj map[string]any) map[string]any {
 		drop(spec, fields{"revisionHistoryLimit": 10, "progressDeadlineSeconds": 600,
 			"strategy": fields{"type": "RollingUpdate", "rollingUpdate": fields{"maxSurge": "25%", "maxUnavailable": "25%"}}})
 	case "apps/v1/StatefulSet":
-		drop(spec, fields{"revisionHistoryLimit": 10, "podManagementPolicy": "OrderedReady",
+		drop(MapOf(MapOf(spec["updateStrategy"])["rollingUpdate"]), fields{"maxUnavailable": 1}) // only newer API servers add it
+		drop(spec, fields{"revisionHistoryLimit": 10, "podManagementPolicy": "OrderedReady", "serviceName": "",
 			"persistentVolumeClaimRetentionPolicy": fields{"whenDeleted": "Retain", "whenScaled": "Retain"},
 			"updateStrategy":                       fields{"type": "RollingUpdate", "rollingUpdate": fields{"partition": 0}}})
 		for _, claim := range MapsOf(spec["volumeClaimTemplates"]) {

@@ -65,6 +65,9 @@ func (p *plan) changesToRemade(o *render.Object, content, live map[string]any) [
 	live = object.WithoutDefaults(live)
 	applied := p.withLiveValues(object.WithoutDefaults(object.Sanitize(content)), live)
 	delete(applied, "sops")
+	if spec := object.MapOf(live["spec"]); object.MapOf(applied["spec"])["replicas"] == nil && object.SameValue(spec["replicas"], 1) {
+		delete(spec, "replicas") // the default of the API server, which WithoutDefaults keeps
+	}
 	addedByApply := func(c object.Change) bool {
 		return c.Remove && !slices.ContainsFunc(object.LeavesOf(c.Path, c.Old), func(l object.Leaf) bool {
 			value, by := p.now.Common(o.Layer, l.Path[len(l.Path)-1].Key)

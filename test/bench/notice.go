@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
-	"net/http"
 	"strings"
 	"time"
 
@@ -27,11 +25,7 @@ func (b *bench) notice(ctx context.Context) error {
 	if err := errors.Join(errHeld, errAlone); err != nil {
 		return err
 	}
-	if err := b.world.Apply(ctx, fmt.Sprintf(`---
-{apiVersion: v1, kind: Secret, metadata: {name: hook, namespace: %[1]s}, stringData: {token: %[1]s}}
----
-{apiVersion: holdfast.dev/v1alpha1, kind: GitProvider, metadata: {name: repo, namespace: %[1]s}, spec: {url: %[2]q, noticeSecretRef: {name: hook}}}`,
-		held.Name, b.world.Git.URL(held.Name))); err != nil {
+	if err := held.TakeNotices(ctx); err != nil {
 		return err
 	}
 	const what = "push webhook → applied"
@@ -43,24 +37,18 @@ func (b *bench) notice(ctx context.Context) error {
 	return errors.Join(removeFleet(ctx, held), removeFleet(ctx, alone), b.world.StopGitmirror(true), b.world.StopHolder(true), b.audit.open())
 }
 
-// pushAndNotify times a push from its webhook, which is sent as GitLab does.
+// pushAndNotify times a push from its webhook.
 func pushAndNotify(ctx context.Context, f *scene.Fleet, receiver string) timed {
 	return func(level string) (time.Duration, error) {
 		commit, errCommit := f.World.Git.Commit(ctx, f.Name, "main", pusher, level, scene.Levels(level, f.Children...))
-		call, errCall := http.NewRequestWithContext(ctx, http.MethodPost, receiver+f.Name+"/repo", nil)
-		if err := errors.Join(errCommit, errCall, pause(ctx, time.Second)); err != nil { // gitmirror takes one notice a second
+		if err := errors.Join(errCommit, pause(ctx, time.Second)); err != nil { // gitmirror takes one notice a second
 			return 0, err
 		}
-		call.Header.Set("X-Gitlab-Token", f.Name)
 		begin := time.Now()
-		answer, err := http.DefaultClient.Do(call)
-		if err != nil {
+		if err := f.Webhook(receiver).Send(ctx); err != nil {
 			return 0, err
 		}
-		if err := answer.Body.Close(); err != nil || answer.StatusCode != http.StatusOK {
-			return 0, errors.Join(err, fmt.Errorf("the webhook got %s", answer.Status))
-		}
-		err = awaitObjects(ctx, f, &kustomizev1.KustomizationList{}, len(f.Children), func(k *kustomizev1.Kustomization) bool {
+		err := awaitObjects(ctx, f, &kustomizev1.KustomizationList{}, len(f.Children), func(k *kustomizev1.Kustomization) bool {
 			return strings.HasSuffix(k.Status.LastAppliedRevision, commit)
 		})
 		return time.Since(begin), errors.Join(err, awaitRest(ctx, f))

@@ -25,16 +25,17 @@ func fluxControllers(root string) []buildcache.Program {
 	}
 }
 
-// Build puts all upstream programs into the cache, without starting them. Use it to prepare a machine.
-func Build(ctx context.Context, out io.Writer) error {
+// Build puts the upstream programs of such a world into the cache, without starting them. Unless the world is that of the
+// demo, it also builds helm, flux and Argo CD.
+func Build(ctx context.Context, o Options) error {
 	root, err := findCheckout()
 	if err != nil {
 		return err
 	}
-	if _, err := buildUpstream(ctx, root, Options{Out: out}); err != nil {
+	if _, err := buildUpstream(ctx, root, o); err != nil || o.WithoutControllerManager {
 		return err
 	}
-	return buildOnDemand(ctx, root, out)
+	return buildOnDemand(ctx, root, o.Out)
 }
 
 // buildUpstream builds the programs one after the other, because linking one needs gigabytes of memory.

@@ -28,7 +28,8 @@ func clients(root string) map[string]buildcache.Program {
 	return map[string]buildcache.Program{
 		helmClient: {Name: helmClient, Dir: filepath.Join(root, "test", "chart"), Package: "helm.sh/helm/v4/cmd/helm", LDFlags: strip},
 		fluxClient: {
-			Name: fluxClient, Dir: filepath.Join(root, "test", "cluster", "fluxcli"), Package: "./cmd/flux", LDFlags: strip + " -X main.VERSION=" + fluxVersion,
+			Name: fluxClient, Dir: filepath.Join(root, "test", "cluster", "fluxcli"), Package: "github.com/fluxcd/flux2/v2/cmd/flux",
+			LDFlags: strip + " -X main.VERSION=" + fluxVersion,
 			Completed: &buildcache.Completed{Module: "github.com/fluxcd/flux2/v2", Files: map[string]string{
 				"cmd/flux/manifests/placeholder.yaml": "# What `flux install` applies comes with a release. Nothing here installs Flux with this program.\n",
 			}},

@@ -39,6 +39,7 @@ type component struct {
 	env     []string                    // besides PATH, HOME and TMPDIR
 	ready   func(context.Context) error // nil error: it serves
 	grace   time.Duration               // from SIGTERM to SIGKILL
+	mayEnd  bool                        // it is no fault if it ends by itself
 }
 
 func (w *World) etcd() component {

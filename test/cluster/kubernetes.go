@@ -14,9 +14,9 @@ import (
 
 // kubeVersion is stamped into the control plane, whose version clients parse. It equals k8s.io/kubernetes in kube/go.mod.
 const (
-	kubeVersion = "v1.36.3"
+	kubeVersion = "v1.37.2"
 	kubeMajor   = "1"
-	kubeMinor   = "36"
+	kubeMinor   = "37"
 )
 
 // assetsVariable names a folder with programs of etcd and Kubernetes, as for controller-runtime's envtest.
@@ -24,13 +24,12 @@ const assetsVariable = "KUBEBUILDER_ASSETS"
 
 const kubectl = "kubectl"
 
-// kubeMains are the upstream main packages of a world without a controller manager. go.mod in kube/ pins them.
-var kubeMains = map[string]string{
-	Etcd: "go.etcd.io/etcd/server/v3", APIServer: "k8s.io/kubernetes/cmd/kube-apiserver", kubectl: "k8s.io/kubernetes/cmd/kubectl",
-}
-
-// kubeProgram is a main package that is built in the module kube/.
-func kubeProgram(root, name, pkg string) buildcache.Program {
+// kubeProgram is a program of etcd or Kubernetes. go.mod in kube/ pins its main package.
+func kubeProgram(root, name string) buildcache.Program {
+	pkg := "k8s.io/kubernetes/cmd/" + name
+	if name == Etcd {
+		pkg = "go.etcd.io/etcd/server/v3"
+	}
 	const version = " -X k8s.io/component-base/version."
 	flags := "-s -w" + version + "gitVersion=" + kubeVersion + version + "gitMajor=" + kubeMajor + version + "gitMinor=" + kubeMinor
 	return buildcache.Program{Name: name, Dir: filepath.Join(root, "test", "cluster", "kube"), Package: pkg, LDFlags: flags}
@@ -49,31 +48,25 @@ func (o Options) kubeNames() []string {
 }
 
 // kubernetes returns the programs of etcd and Kubernetes for a world, from the cheapest source that has them all: the
-// assets, their own main packages, or the one binary that is every component.
+// assets, conda-forge, or their main packages.
 func kubernetes(ctx context.Context, cache buildcache.Cache, root string, o Options) (binaries, error) {
 	names := o.kubeNames()
-	if assets := findAssets(root, os.Getenv(assetsVariable), names, o.Out); assets != nil {
-		return assets, nil
+	found := findAssets(root, os.Getenv(assetsVariable), names, o.Out)
+	if found == nil && o.condaForge {
+		found = fromCondaForge(ctx, cache, names)
 	}
-	whole := kubeProgram(root, "kube", ".")
-	cached, err := cache.Has(ctx, whole)
-	if err != nil {
-		return nil, err
+	if found != nil {
+		return found, nil
 	}
 	built := binaries{}
-	if len(names) == len(kubeMains) && !cached {
-		for _, name := range names {
-			if built[name], err = cache.Get(ctx, kubeProgram(root, name, kubeMains[name])); err != nil {
-				return nil, err
-			}
-		}
-		return built, nil
-	}
-	path, err := cache.Get(ctx, whole)
 	for _, name := range names {
+		path, err := cache.Get(ctx, kubeProgram(root, name))
+		if err != nil {
+			return nil, err
+		}
 		built[name] = path
 	}
-	return built, err
+	return built, nil
 }
 
 // findAssets returns the named programs in dir, which may be relative to the checkout. If one is missing, it says so and

@@ -4,7 +4,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -57,16 +56,6 @@ func TestAProgramBehindARelativeLinkGetsIntoTheWorld(t *testing.T) {
 	}
 	if content, err := os.ReadFile(filepath.Join(bin, Etcd)); string(content) != "program" {
 		t.Errorf("the world has %q: %v", content, err)
-	}
-}
-
-// With the whole control plane in the cache, no other test builds them.
-func TestTheMainsOfTheDemoAreInTheModuleOfTheControlPlane(t *testing.T) {
-	for name, pkg := range kubeMains {
-		out, err := exec.CommandContext(t.Context(), "go", "-C", "kube", "list", "-deps", "-f", "{{.Name}}", pkg).CombinedOutput()
-		if err != nil || !strings.HasSuffix(string(out), "\nmain\n") {
-			t.Errorf("%s: %s is no complete main package: %v\n%s", name, pkg, err, out)
-		}
 	}
 }
 

@@ -64,6 +64,7 @@ func (w *World) electing(name, pod string, metrics, health int, args []string) c
 		"--enable-leader-election=true", "--leader-election-lease-duration=" + PairLease.String(),
 		"--leader-election-renew-deadline=" + pairRenew.String(), "--leader-election-retry-period=" + pairRetry.String()}, args...)...)
 	c.program, c.pod = KustomizeController, pod
+	c.mayEnd = true // it ends when it loses its Lease
 	return c
 }
 

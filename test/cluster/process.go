@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -22,11 +23,12 @@ const (
 
 // process is one running program of the world; its output goes to a log file.
 type process struct {
-	name string
-	log  string
-	cmd  *exec.Cmd
-	done chan struct{} // closed when it has ended
-	err  error         // how it ended; valid once done is closed
+	name  string
+	log   string
+	cmd   *exec.Cmd
+	done  chan struct{} // closed when it has ended
+	asked atomic.Bool   // the world has sent it a signal
+	err   error         // how it ended; valid once done is closed
 }
 
 // startProcess starts the program as attr says; one without a process group of its own could not be stopped.
@@ -83,7 +85,10 @@ func (p *process) kill() error {
 }
 
 // signal reaches the whole group; a group that is gone is no error.
-func (p *process) signal(s syscall.Signal) { _ = syscall.Kill(-p.cmd.Process.Pid, s) }
+func (p *process) signal(s syscall.Signal) {
+	p.asked.Store(true)
+	_ = syscall.Kill(-p.cmd.Process.Pid, s)
+}
 
 // waitReady polls until ready says nil. It gives up when the process ends or ctx does; the error has the log's end.
 func (p *process) waitReady(ctx context.Context, ready func(context.Context) error) error {

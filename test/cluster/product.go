@@ -85,7 +85,7 @@ func (w *World) buildProgram(ctx context.Context, module, name, pkg string, flag
 func (w *World) stopProduct(name string, graceful bool) error {
 	r := w.find(name)
 	if r == nil {
-		return fmt.Errorf("stop %s: it is not running", name)
+		return w.notRunning("stop", name)
 	}
 	if graceful {
 		return w.end(name, func(p *process) error { return p.stop(r.grace) })

@@ -10,6 +10,9 @@ import (
 
 // run starts the component and waits until it is ready. A component that does not get there is stopped again.
 func (w *World) run(ctx context.Context, c component) error {
+	if w.joined {
+		return fmt.Errorf("start %s: %w", c.name, errShared)
+	}
 	ctx, cancel := context.WithTimeoutCause(ctx, startBound, fmt.Errorf("not within %s", startBound))
 	defer cancel()
 	path, args, attr := w.command(c)
@@ -24,7 +27,18 @@ func (w *World) run(ctx context.Context, c component) error {
 		_ = w.end(c.name, (*process).kill)
 		return err
 	}
+	if !c.mayEnd {
+		go w.reportEnd(p)
+	}
 	return nil
+}
+
+// notRunning returns the error for an action on a component that this World has not started.
+func (w *World) notRunning(action, name string) error {
+	if w.joined {
+		return fmt.Errorf("%s %s: %w", action, name, errShared)
+	}
+	return fmt.Errorf("%s %s: it is not running", action, name)
 }
 
 // command is what is executed for the component, and how.
@@ -66,7 +80,7 @@ func (w *World) end(name string, how func(*process) error) error {
 func (w *World) Restart(ctx context.Context, name string) error {
 	r := w.find(name)
 	if r == nil {
-		return fmt.Errorf("restart %s: it is not running", name)
+		return w.notRunning("restart", name)
 	}
 	if err := w.end(name, func(p *process) error { return p.stop(r.grace) }); err != nil {
 		return err
@@ -86,7 +100,7 @@ func (w *World) RestartWith(ctx context.Context, name string, args ...string) er
 func (w *World) Kill(name string) error {
 	r := w.find(name)
 	if r == nil {
-		return fmt.Errorf("kill %s: it is not running", name)
+		return w.notRunning("kill", name)
 	}
 	return r.process.kill()
 }

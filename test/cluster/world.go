@@ -18,8 +18,12 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/discovery/cached/memory"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/restmapper"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -52,6 +56,8 @@ type Options struct {
 
 	// Args are further arguments by component, after the usual ones; the last of two equal flags wins.
 	Args map[string][]string
+
+	condaForge bool // take etcd and Kubernetes from conda-forge, if micromamba is on PATH; see ForDemo
 }
 
 // Phase is one step of a start and how long it took.
@@ -73,6 +79,8 @@ type World struct {
 	pki     *pki
 	http    *http.Client
 	client  client.Client
+	kinds   meta.RESTMapper // also knows short names
+	joined  bool            // another World has started the programs
 	phases  []Phase
 
 	injector *injector // nil until StartInjector
@@ -90,7 +98,7 @@ type running struct {
 // Start builds what is missing, starts a world and returns once everything in it is ready. An error names what is
 // missing or which component failed, with the end of its log; nothing is left running then. Stop the world in any case.
 func Start(ctx context.Context, o Options) (*World, error) {
-	ctrllog.SetLogger(ctrllog.Log.WithSink(ctrllog.NullLogSink{})) // the clients' own words would break into the progress
+	silenceClients()
 	if o.Out == nil {
 		o.Out = os.Stderr
 	}
@@ -118,6 +126,9 @@ func Start(ctx context.Context, o Options) (*World, error) {
 		fmt.Fprintf(o.Out, "a port was taken by another program meanwhile; starting again on other ports\n")
 	}
 }
+
+// silenceClients keeps the clients' own words from breaking into the progress.
+func silenceClients() { ctrllog.SetLogger(ctrllog.Log.WithSink(ctrllog.NullLogSink{})) }
 
 // startOn is one try of Start, on ports of its own.
 func startOn(ctx context.Context, root string, bins binaries, o Options) (*World, error) {
@@ -179,13 +190,27 @@ func (w *World) prepare(context.Context) (err error) {
 	return err
 }
 
-// furnish installs the kinds and the access rules into the fresh API server.
-func (w *World) furnish(ctx context.Context) error {
+// connect makes the world's own clients of the API server.
+func (w *World) connect() error {
 	scheme, err := Scheme()
 	if err != nil {
 		return err
 	}
 	if w.client, err = client.New(w.RESTConfig(Admin), client.Options{Scheme: scheme}); err != nil {
+		return err
+	}
+	direct, err := discovery.NewDiscoveryClientForConfig(w.RESTConfig(Admin))
+	if err != nil {
+		return err
+	}
+	cached := memory.NewMemCacheClient(direct)
+	w.kinds = restmapper.NewShortcutExpander(restmapper.NewDeferredDiscoveryRESTMapper(cached), cached, nil)
+	return nil
+}
+
+// furnish installs the kinds and the access rules into the fresh API server.
+func (w *World) furnish(ctx context.Context) error {
+	if err := w.connect(); err != nil {
 		return err
 	}
 	if w.options.ForNode {
@@ -221,13 +246,13 @@ func (w *World) runControllers(ctx context.Context) error {
 }
 
 // Stop ends everything in the reverse order of starting and removes the folder, or says where it is when it is kept.
-// Each program gets a bounded time to end and is killed then. Stopping again does nothing.
+// Each program gets a bounded time to end and is killed then. The error names each program that had ended by itself.
 func (w *World) Stop() error {
 	w.mu.Lock()
 	all := slices.Clone(w.running)
 	w.running = nil
 	w.mu.Unlock()
-	var errs []error
+	errs := []error{w.Ended()}
 	for _, r := range slices.Backward(all) {
 		errs = append(errs, r.process.stop(r.grace))
 	}
@@ -252,7 +277,7 @@ func (w *World) Timings() []Phase { return slices.Clone(w.phases) }
 
 // Client is a typed client for user that knows the kinds of Kubernetes, Flux and Holdfast.
 func (w *World) Client(user string) (client.Client, error) {
-	return client.New(w.RESTConfig(user), client.Options{Scheme: w.client.Scheme()})
+	return client.New(w.RESTConfig(user), client.Options{Scheme: w.client.Scheme(), Mapper: w.client.RESTMapper()})
 }
 
 // Scheme knows the kinds of Kubernetes, Flux and Holdfast.

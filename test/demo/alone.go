@@ -23,7 +23,7 @@ type alone struct {
 
 func runAlone(ctx context.Context, once bool) (err error) {
 	fmt.Println("Holdfast demo: a real API server without Flux or Argo CD, and a real Git server, on this machine's loopback.")
-	w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, Empty: true, WithoutControllerManager: true})
+	w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, Empty: true}.ForDemo())
 	if err != nil {
 		return err
 	}

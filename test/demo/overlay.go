@@ -32,7 +32,7 @@ func (s *story) overlay() error {
 		if _, err := s.team.AwaitApplied(s.ctx, pushed); err != nil {
 			return err
 		}
-		if _, err := s.world.Kubectl(s.ctx, cluster.Alice, "-n", s.team.Name, "set", "image", "deployment/worker", "worker=registry.example/worker:1.2.4"); err != nil {
+		if err := s.alice("set image deployment/worker worker=registry.example/worker:1.2.4"); err != nil {
 			return err
 		}
 		c, err := s.team.AwaitCommit(s.ctx, pushed, cluster.Alice)
@@ -46,8 +46,9 @@ func (s *story) overlay() error {
 		if len(c.Files) != 1 || content != strings.Replace(overlayFile, "1.2.3", "1.2.4", 1) {
 			return fmt.Errorf("her commit changed more than newTag, in %v:\n%s", c.Files, content)
 		}
-		say("%s now says newTag: 1.2.4. The base is as it was.", file)
-		see("git -C %s/team-a.git show %.10s", s.world.Git.Dir(), c.Hash)
+		if err := s.showCommit(c.Hash); err != nil {
+			return err
+		}
 		return s.awaitTip(cluster.Alice, v1alpha1.ApplyPublish)
 	})
 }

@@ -74,6 +74,14 @@ func say(format string, args ...any) { fmt.Printf("   "+format+"\n", args...) }
 // see prints a command that the user can run.
 func see(format string, args ...any) { fmt.Printf("   $ "+format+"\n", args...) }
 
+// alice prints a kubectl command, and runs it as Alice in the team's namespace.
+func (s *story) alice(command string) error {
+	command = "-n " + s.team.Name + " " + command
+	see("kubectl %s", command)
+	_, err := s.world.Kubectl(s.ctx, cluster.Alice, strings.Fields(command)...)
+	return err
+}
+
 func (s *story) furnish() error {
 	return s.timed("A team has a repository, which "+s.applier+" applies", func() (err error) {
 		files := scene.Web("team-a")
@@ -105,9 +113,11 @@ func (s *story) begin() error {
 		if s.command, err = s.world.BuildCommand(s.ctx); err != nil {
 			return err
 		}
-		if err := s.world.StartGitmirror(s.ctx); err != nil {
+		receiver, err := s.world.StartGitmirrorWithNotices(s.ctx)
+		if err != nil {
 			return err
 		}
+		s.world.Git.SetWebhook(s.team.Webhook(receiver))
 		start, log := s.world.StartHolder, cluster.Holder
 		if s.argocd {
 			start, log = s.world.StartArgoCDHolder, cluster.ArgoCDHolder
@@ -123,6 +133,9 @@ func (s *story) begin() error {
 func (s *story) hold() error {
 	return s.timed("Holdfast takes hold", func() error {
 		if err := s.team.Furnish(s.ctx); err != nil {
+			return err
+		}
+		if err := s.team.TakeNotices(s.ctx); err != nil {
 			return err
 		}
 		if err := s.team.AwaitHeld(s.ctx); err != nil {
@@ -152,7 +165,7 @@ func (s *story) scale() error {
 		if err != nil {
 			return err
 		}
-		if _, err := s.world.Kubectl(s.ctx, cluster.Alice, "-n", s.team.Name, "scale", "deployment/web", "--replicas=3"); err != nil {
+		if err := s.alice("scale deployment/web --replicas=3"); err != nil {
 			return err
 		}
 		s.had = append(s.had, "3")
@@ -171,10 +184,7 @@ func (s *story) scale() error {
 		if content != want {
 			return fmt.Errorf("her commit changed more than the one line:\n%s", content)
 		}
-		say("commit %.10s by %s: %s", c.Hash, c.AuthorEmail, firstLine(c.Message))
-		say("One line of apps/web.yaml has changed. The comments are still there.")
-		see("git -C %s/team-a.git show %.10s", s.world.Git.Dir(), c.Hash)
-		return nil
+		return s.showCommit(c.Hash)
 	})
 }
 
@@ -185,10 +195,13 @@ func (s *story) applied() error {
 }
 
 func (s *story) push() error {
-	return s.timed("Bob pushes to Git; gitmirror finds that within 10s, and it is applied "+quiet.String()+" later", func() error {
-		_, err := s.world.Git.Commit(s.ctx, s.team.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, "Log more",
+	return s.timed("Bob pushes to Git. The host's webhook tells gitmirror, and the commit is applied "+quiet.String()+" later", func() error {
+		pushed, err := s.world.Git.Commit(s.ctx, s.team.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, "Log more",
 			map[string]string{"apps/settings.yaml": scene.Settings(s.team.Name, "debug")})
 		if err != nil {
+			return err
+		}
+		if err := s.showCommit(pushed); err != nil {
 			return err
 		}
 		if err := s.awaitTip(cluster.Bob, v1alpha1.ApplyForeignCommit); err != nil {
@@ -259,15 +272,13 @@ func (s *story) sync() error {
 
 func (s *story) save() error {
 	return s.timed("Alice makes two edits, and saves them as one commit", func() error {
-		const message = "Greet louder, and log less"
-		for _, args := range [][]string{
-			{"set", "env", "deployment/web", "GREETING=HELLO"},
-			{"patch", "configmap", "settings", "--type=merge", "-p", `{"data":{"level":"info"}}`},
-		} {
-			if _, err := s.world.Kubectl(s.ctx, cluster.Alice, append([]string{"-n", s.team.Name}, args...)...); err != nil {
+		const message = "Greet louder, and name the owner"
+		for _, command := range []string{"set env deployment/web GREETING=HELLO", "label configmap/settings owner=alice"} {
+			if err := s.alice(command); err != nil {
 				return err
 			}
 		}
+		see("%s save team-a/web -m %q --apply", s.command, message)
 		cmd := exec.CommandContext(s.ctx, s.command, "save", "team-a/web", "-m", message, "--apply")
 		cmd.Env = append(os.Environ(), "KUBECONFIG="+s.world.Kubeconfig(cluster.Alice))
 		if out, err := cmd.CombinedOutput(); err != nil {
@@ -280,9 +291,9 @@ func (s *story) save() error {
 		if files := strings.Join(log[0].Files, " "); files != "apps/settings.yaml apps/web.yaml" || firstLine(log[0].Message) != message {
 			return fmt.Errorf("the newest commit has %s: %s", files, log[0].Message)
 		}
-		say("commit %.10s by %s: %s", log[0].Hash, log[0].AuthorEmail, message)
-		see("%s save team-a/web -m %q --apply", s.command, message)
-		see("kubectl -n team-a get commitrequests")
+		if err := s.showCommit(log[0].Hash); err != nil {
+			return err
+		}
 		return s.awaitTip(cluster.Alice, v1alpha1.ApplyPublish)
 	})
 }

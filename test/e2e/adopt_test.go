@@ -61,12 +61,12 @@ func followRemedy(ctx context.Context, out string) {
 }
 
 var _ = Describe("holdfast adopt", Label("adopt"), func() {
-	It("holds a Kustomization once it may push, adds the files that it has named, and changes nothing the second time", storyBound, func(ctx SpecContext) {
+	It("holds a Kustomization once it may push, adds the files that it has named, and changes nothing the second time", Label("first"), storyBound, func(ctx SpecContext) {
 		files := scene.Web("adopt-one")
 		files["apps/role.yaml"] = "{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: 'shop:reader'}}\n"
 		t := team(ctx, scene.Options{Name: "adopt-one", Files: files, NoHold: true})
 		forget(cluster.FluxNamespace)
-		world.Git.DenyPush(t.Name, cluster.GitFlux)
+		Expect(world.Git.DenyPush(t.Name, cluster.GitFlux)).To(Succeed())
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "create", "configmap", "by-hand", "--from-literal=a=b")
 		kubectl(ctx, cluster.Deployer, "-n", t.Name, "create", "configmap", "by-operator", "--from-literal=a=b", "--field-manager=operator")
 		name, tip := "kustomization/"+t.Name, head(ctx, t)
@@ -201,8 +201,8 @@ Kustomization flux-system/adopt-one is held by the trigger flux-system/adopt-one
 	})
 })
 
-var _ = Describe("holdfast adopt, with Argo CD,", Label("adopt", "argocd"), Ordered, func() {
-	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
+var _ = Describe("holdfast adopt, with Argo CD,", Label("adopt", "argocd"), func() {
+	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("holds an Application that follows HEAD, with a copy of its credential", storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "adopt-argo", ArgoCD: true, NoHold: true})

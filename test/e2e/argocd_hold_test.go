@@ -39,19 +39,18 @@ func scaled(ctx context.Context, t *scene.Team, replicas string) {
 	Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal(replicas))
 }
 
-// runArgoCD starts Argo CD and its holder, unless they run.
+// runArgoCD starts Argo CD and its holder, unless they run. A shared world has them from its start.
 func runArgoCD(ctx SpecContext) {
 	prerequisite.Command(GinkgoT(), "the stories with Argo CD", cluster.Redis)
-	Expect(world.StartArgoCD(context.WithoutCancel(ctx))).To(Succeed())
-	if !world.Running(cluster.ArgoCDHolder) {
-		Expect(world.StartArgoCDHolder(context.WithoutCancel(ctx))).To(Succeed())
+	if sharing == unshared {
+		startArgoCD(ctx, world)
 	}
 }
 
-var _ = Describe("An Application of Argo CD", Label("argocd"), Ordered, func() {
-	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
+var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
+	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("syncs one known commit at a time: an edit becomes its user's commit, and a push is synced too", storyBound, func(ctx SpecContext) {
+	It("syncs one known commit at a time: an edit becomes its user's commit, and a push is synced too", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t, a := heldApplication(ctx, scene.Options{Name: "argo-round", Quiet: 5 * time.Second}) // the edit comes before the first request
 		Expect(fieldOf(ctx, t.Name, "argocdtrigger/web", "{.status.operation}")).To(BeEmpty(), "a hold begins without a sync")
@@ -166,7 +165,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		Expect(err).NotTo(HaveOccurred())
 	})
 
-	DescribeTable("is synced after its application-controller was killed", func(ctx SpecContext, prune bool, waitsIn v1alpha1.OperationPhase) {
+	DescribeTable("is synced after its application-controller was killed", Label("alone"), func(ctx SpecContext, prune bool, waitsIn v1alpha1.OperationPhase) {
 		t, a := heldApplication(ctx, scene.Options{Name: fmt.Sprint("argo-kill-", prune)})
 		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"prune":%t}}}}`, prune)
 		Expect(world.Kill(cluster.ApplicationController)).To(Succeed())

@@ -37,11 +37,6 @@ func (a application) level(ctx context.Context) string {
 	return fieldOf(ctx, a.name, "configmap/settings", "{.data.level}")
 }
 
-func fieldOf(ctx context.Context, namespace, object, path string) string {
-	GinkgoHelper()
-	return kubectl(ctx, cluster.Admin, "-n", namespace, "get", object, "--ignore-not-found", "-o", "jsonpath="+path)
-}
-
 func (a application) patch(ctx context.Context, format string, args ...any) {
 	GinkgoHelper()
 	kubectl(ctx, cluster.Admin, "-n", cluster.ArgoCDNamespace, "patch", "application", a.name, "--type=merge", "-p", fmt.Sprintf(format, args...))
@@ -70,8 +65,8 @@ func (a application) sync(ctx context.Context, user, commit string) {
 	}, 60*time.Second, 100*time.Millisecond).Should(Equal(user + " Succeeded"))
 }
 
-var _ = Describe("It is a fact about Argo CD that", Label("argocd"), Ordered, func() {
-	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
+var _ = Describe("It is a fact about Argo CD that", Label("argocd"), func() {
+	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("an operation applies its own commit, also if the branch has a newer one", storyBound, func(ctx SpecContext) {
 		a := newApplication(ctx, "argo-pin")

@@ -25,7 +25,7 @@ var _ = Describe("A user who tries to make a held Kustomization apply without a 
 		thaw := freeze(cluster.Holder)
 		by(ctx, t, "kustomization", resume)
 		Expect(t.Await(ctx, "it is applied", func(ctx context.Context) (bool, string, error) {
-			l, err := world.Kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "settings", "-o", "jsonpath={.data.level}")
+			l, err := world.Field(ctx, t.Name, "configmap/settings", "{.data.level}")
 			return l == "debug", l, err
 		})).To(Succeed())
 		by(ctx, t, "kustomization", suspend)

@@ -226,8 +226,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		})).To(Succeed())
 		_, err := t.AwaitApplied(ctx, head(ctx, t))
 		Expect(err).NotTo(HaveOccurred())
-		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "deployment", "web", "-o",
-			`jsonpath={.spec.replicas} {.metadata.annotations.note} {.spec.template.spec.containers[0].env[0].value}`)).To(Equal("2 while while"))
+		Expect(liveField(ctx, t.Name, "deployment/web", `{.spec.replicas} {.metadata.annotations.note} {.spec.template.spec.containers[0].env[0].value}`)).To(Equal("2 while while"))
 		log, err := world.Git.Log(ctx, t.Name, "main")
 		Expect(err).NotTo(HaveOccurred())
 		for _, c := range log[:len(log)-2] {

@@ -40,13 +40,13 @@ func editAs(ctx context.Context, t *scene.Team, user string, edits int) error {
 	return err
 }
 
-var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, Label("admission"), func() {
+var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, Label("admission", "alone"), func() {
 	BeforeAll(func(ctx SpecContext) {
 		ownWorld(ctx, cluster.Options{WithoutAudit: true})
 		Expect(world.StartGitmirrorWithAdmission(ctx, "--push-interval=0")).To(Succeed())
 	}, NodeTimeout(3*time.Minute))
 
-	It("names the author of each kind of write and of a save, as its page says", storyBound, func(ctx SpecContext) {
+	It("names the author of each kind of write and of a save, as its page says", Label("first"), storyBound, func(ctx SpecContext) {
 		t := admittedTeam(ctx, scene.Options{Name: "authors-kinds", Editors: &v1alpha1.Editors{}})
 		for i, command := range []string{"scale deployment/web --replicas=3", "set image deployment/web *=nginx:1.99", "create configmap motd --from-literal=a=b",
 			`patch configmap motd -p {"metadata":{"finalizers":["example.org/wait"]}}`, "label configmap motd a=b"} {

@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -31,7 +32,7 @@ func startHubAndSpoke(ctx context.Context) (s hubAndSpoke) {
 	GinkgoHelper()
 	ownWorld(ctx, cluster.Options{})
 	var err error
-	s.spoke, err = cluster.Start(context.WithoutCancel(ctx), cluster.Options{WithoutAudit: true, Out: GinkgoWriter})
+	s.spoke, err = startWorld(ctx, cluster.Options{WithoutAudit: true})
 	Expect(err).NotTo(HaveOccurred())
 	DeferCleanup(s.spoke.Stop)
 	s.hub, err = world.AsHub()
@@ -66,7 +67,9 @@ func (s hubAndSpoke) there(ctx context.Context, user string, args ...string) str
 // field returns a field of an object in the spoke.
 func (s hubAndSpoke) field(ctx context.Context, namespace, object, path string) string {
 	GinkgoHelper()
-	return s.there(ctx, cluster.Admin, "-n", namespace, "get", object, "--ignore-not-found", "-o", "jsonpath="+path)
+	out, err := s.spoke.Field(ctx, namespace, object, path)
+	Expect(client.IgnoreNotFound(err)).To(Succeed())
+	return out
 }
 
 // change sets fields in the spec of a KubeProvider.

@@ -32,7 +32,7 @@ func vanishes(ctx context.Context, t *scene.Team) {
 // remains returns the objects that exist of those that the team's Kustomization applied.
 func remains(ctx context.Context, t *scene.Team) []string {
 	GinkgoHelper()
-	return strings.Fields(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap/settings", "deployment/web", "--ignore-not-found", "-o", "name"))
+	return strings.Fields(liveField(ctx, t.Name, "configmap/settings,deployment/web", "{range .items[*]}{.kind}/{.metadata.name} {end}"))
 }
 
 // deletions waits for n Events about a deletion while held, and returns their messages.

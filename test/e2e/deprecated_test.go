@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-var _ = Describe("What daa70cb offered", Label("install"), func() {
+var _ = Describe("What daa70cb offered", Label("install", "alone"), func() {
 	It("works in a holder: flags, routes, fields and metrics", storyBound, func(ctx SpecContext) {
 		crashHolder()
 		Expect(world.StartHolder(ctx, "--controller-leader-election=false", "--controller-feature-gates=DirectSourceFetch=true", "--start-bound=5s")).To(Succeed())

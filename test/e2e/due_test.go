@@ -17,7 +17,7 @@ import (
 )
 
 var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
-	It("that is committed to another folder: such a GitTarget holds nothing, and the page about upgrades finds it", storyBound, func(ctx SpecContext) {
+	It("that is committed to another folder: such a GitTarget holds nothing, and the page about upgrades finds it", Label("first"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := team(ctx, scene.Options{Name: "due-folder", NoHold: true})
 		create(ctx, t, func(objs []client.Object) { part[*v1alpha1.GitTarget](objs).Spec.Path = "staging" })
@@ -32,7 +32,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		Expect(shell(ctx, run[len(run)-2])).To(ContainSubstring("GitTarget due-folder/web writes staging, and Flux applies ./apps\n"))
 	})
 
-	It("so that pushes wait for edits, but for maxWait at most, however many come", storyBound, func(ctx SpecContext) {
+	It("so that pushes wait for edits, but for maxWait at most, however many come", Label("first"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := settledTeam(ctx, scene.Options{Name: "due-busy", Quiet: 10 * time.Second, Idle: 5 * time.Second})
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"maxWait":"20s"}}`)
@@ -55,7 +55,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		lives(ctx, t, "configmap/settings", "{.data.level}", "debug")
 	})
 
-	It("of another team that is collected still", storyBound, func(ctx SpecContext) {
+	It("of another team that is collected still", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		bank := team(ctx, scene.Options{Name: "due-bank", NoHold: true, NoApply: true, Idle: 20 * time.Second})
 		files := scene.Web("due-shop")
@@ -80,7 +80,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		for _, op := range trigger(ctx, shop).Status.History {
 			Expect(op.Commit).NotTo(Equal(foreign), "it was applied over the edit")
 		}
-		Expect(kubectl(ctx, cluster.Admin, "-n", bank.Name, "get", "configmap", "limits", "-o", "jsonpath={.data.daily}")).To(Equal("high"))
+		Expect(liveField(ctx, bank.Name, "configmap/limits", "{.data.daily}")).To(Equal("high"))
 		Expect(level(ctx, shop)).To(Equal("debug"))
 
 		By("and one that a run undoes all the same comes back")
@@ -102,14 +102,14 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 func lives(ctx context.Context, t *scene.Team, object, jsonpath, value string) time.Time {
 	GinkgoHelper()
 	Expect(t.Await(ctx, jsonpath+" of "+object+" is "+value, func(ctx context.Context) (bool, string, error) {
-		now, err := world.Kubectl(ctx, cluster.Admin, "-n", t.Name, "get", object, "-o", "jsonpath="+jsonpath)
+		now, err := world.Field(ctx, t.Name, object, jsonpath)
 		return now == value, now, err
 	})).To(Succeed())
 	return time.Now()
 }
 
 var _ = Describe("An edit that an apply undoes", Label("flux"), func() {
-	It("between request and run is pushed and applied at once, and named", storyBound, func(ctx SpecContext) {
+	It("between request and run is pushed and applied at once, and named", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := settledTeam(ctx, scene.Options{Name: "undone-late", Quiet: 30 * time.Second, Idle: 5 * time.Second})
 		commit := pushed(ctx, t, "debug")
@@ -131,7 +131,7 @@ var _ = Describe("An edit that an apply undoes", Label("flux"), func() {
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
-	It("because the Kustomization sets another value is not repaired, and its GitTarget says so until the two agree", storyBound, func(ctx SpecContext) {
+	It("because the Kustomization sets another value is not repaired, and its GitTarget says so until the two agree", Label("first"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := settledTeam(ctx, scene.Options{Name: "undone-images"})
 		before := head(ctx, t)

@@ -15,7 +15,7 @@ import (
 )
 
 var _ = Describe("An edit through the API", Label("mirror"), func() {
-	It("becomes a commit by its author that changes the one line", storyBound, func(ctx SpecContext) {
+	It("becomes a commit by its author that changes the one line", Label("first"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-scale"})
 		before := head(ctx, t)
 
@@ -46,7 +46,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(c.Files).To(Equal([]string{"apps/motd.yaml"}))
 		_, err = t.AwaitApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "motd", "-o", "jsonpath={.data.text} {.metadata.labels}")).
+		Expect(liveField(ctx, t.Name, "configmap/motd", "{.data.text} {.metadata.labels}")).
 			To(And(HavePrefix("yes "), ContainSubstring("kustomize.toolkit.fluxcd.io/name")))
 	})
 
@@ -95,7 +95,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(content).To(And(ContainSubstring("replicas: 4 # enough"), ContainSubstring("web:2.0"), ContainSubstring(`"pushed"`)))
 	})
 
-	It("that waited for its push undoes nothing that was pushed later", storyBound, func(ctx SpecContext) {
+	It("that waited for its push undoes nothing that was pushed later", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		files := scene.Web("team-later")
 		files["apps/web.yaml"] += "          args: [--level=info, --port=80]\n"
@@ -125,7 +125,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonEditRefused, "web")).To(ContainSubstring("spec.replicas was changed in Git at the same time as this edit or later"))
 	})
 
-	It("that puts back what a push changed becomes a commit, although gitmirror has not seen the push", storyBound, func(ctx SpecContext) {
+	It("that puts back what a push changed becomes a commit, although gitmirror has not seen the push", Label("first"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := settledTeam(ctx, scene.Options{Name: "team-put-back", Quiet: time.Hour})
 		before := head(ctx, t)
@@ -179,10 +179,10 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/web.yaml")).To(ContainSubstring("$${REV}"))
 		_, err = t.AwaitApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "deployment", "web", "-o", "jsonpath={.metadata.annotations.note}")).To(Equal("${REV}"))
+		Expect(liveField(ctx, t.Name, "deployment/web", "{.metadata.annotations.note}")).To(Equal("${REV}"))
 
 		By("an edit of another line of a text with a password")
-		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "login", "-o", "jsonpath={.data.env}")).To(ContainSubstring("hunter2"))
+		Expect(liveField(ctx, t.Name, "configmap/login", "{.data.env}")).To(ContainSubstring("hunter2"))
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"env":"level=debug\npassword=hunter2\n"}}`)
 		c, err = t.AwaitCommit(ctx, c.Hash, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
@@ -205,7 +205,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		target, err := t.Target(ctx)
 		Expect(err).NotTo(HaveOccurred())
 		level := func() string {
-			return kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "login", "-o", "jsonpath={.data.level}")
+			return liveField(ctx, t.Name, "configmap/login", "{.data.level}")
 		}
 
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"level":"debug"}}`)
@@ -224,7 +224,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(f.Status.Request.Reason).To(Equal(v1alpha1.ApplyRefusal))
 	})
 
-	It("that deletes an object removes its document", storyBound, func(ctx SpecContext) {
+	It("that deletes an object removes its document", Label("first"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-delete"})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "delete", "configmap", "settings")
@@ -253,7 +253,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 })
 
 var _ = Describe("A Git outage", Label("mirror"), func() {
-	It("loses nothing: the edits arrive later, by their authors and in their order", storyBound, func(ctx SpecContext) {
+	It("loses nothing: the edits arrive later, by their authors and in their order", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-outage"})
 		before := head(ctx, t)
 		Expect(world.Git.Down()).To(Succeed())

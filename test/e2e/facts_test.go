@@ -28,7 +28,11 @@ const slowObjects = 150
 
 var _ = Describe("It is a fact that", Label("flux"), func() {
 	for i, f := range facts.All() {
-		It(f.Name, SpecTimeout(2*time.Minute), func(ctx SpecContext) {
+		var labels Labels
+		if f.Kills() {
+			labels = Label("alone")
+		}
+		It(f.Name, labels, SpecTimeout(2*time.Minute), func(ctx SpecContext) {
 			r, err := furnish(ctx, fmt.Sprintf("fact-%02d", i+1))
 			Expect(err).NotTo(HaveOccurred())
 			Expect(f.Check(ctx, facts.Look{World: r})).To(Succeed())

@@ -20,7 +20,7 @@ func built(team, kustomization string) map[string]string {
 }
 
 var _ = Describe("A folder with a kustomization.yaml", Label("folders"), func() {
-	It("is edited in place, and a new object is entered into its resources", storyBound, func(ctx SpecContext) {
+	It("is edited in place, and a new object is entered into its resources", Label("first"), storyBound, func(ctx SpecContext) {
 		const list = "# What the team runs.\nresources:\n  - web.yaml\n  - settings.yaml # the last one\n\nlabels:\n  - pairs: {team: shop}\n"
 		t := settledTeam(ctx, scene.Options{Name: "folder-list", Files: built("folder-list", list)})
 		before := head(ctx, t)

@@ -47,7 +47,7 @@ func checking(ctx context.Context, t *scene.Team, want string) (commit string) {
 	commit = pushed(ctx, t, want)
 	ask(ctx, t, "r1", commit)
 	Expect(t.Await(ctx, "it is applied and checked", func(ctx context.Context) (bool, string, error) {
-		l, err := world.Kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "settings", "-o", "jsonpath={.data.level}")
+		l, err := world.Field(ctx, t.Name, "configmap/settings", "{.data.level}")
 		return l == want, l, err
 	})).To(Succeed())
 	Expect(trigger(ctx, t).Status.Operation.FreezeToken).NotTo(BeEmpty())
@@ -65,7 +65,7 @@ func stillChecking(ctx context.Context, t *scene.Team) {
 	}).WithTimeout(2 * time.Second).WithPolling(50 * time.Millisecond).Should(Succeed())
 }
 
-var _ = Describe("Where kustomize-controller gives up a health check as soon as its Kustomization is written", Label("flux"), Ordered, func() {
+var _ = Describe("Where kustomize-controller gives up a health check as soon as its Kustomization is written", Label("flux", "alone"), Ordered, func() {
 	start := func(ctx context.Context) {
 		GinkgoHelper()
 		Expect(world.StartHolder(ctx, "--feature-gates="+cancelsGate)).To(Succeed())

@@ -136,14 +136,14 @@ func blocksEachAction(ctx context.Context, name string, argo bool) {
 }
 
 var _ = Describe("The gate", Label("gate"), func() {
-	It("of Flux lets live edits pass, and blocks each other action", storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-flux", false) })
+	It("of Flux lets live edits pass, and blocks each other action", Label("alone"), storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-flux", false) })
 
-	Describe("of Argo CD", Label("argocd"), Ordered, func() {
-		BeforeAll(runArgoCD, NodeTimeout(30*time.Minute))
-		It("lets live edits pass, and blocks each other action", storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-argo", true) })
+	Describe("of Argo CD", Label("argocd"), func() {
+		BeforeEach(runArgoCD, NodeTimeout(30*time.Minute))
+		It("lets live edits pass, and blocks each other action", Label("alone"), storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-argo", true) })
 	})
 
-	It("works as its guide says, with default flags", storyBound, func(ctx SpecContext) {
+	It("works as its guide says, with default flags", Label("first"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-guide", false, map[string]string{"apps/data.yaml": scene.Claim})
 		runDefaultGitmirror(ctx)
 		guide := func(i int) string { return shell(ctx, strings.ReplaceAll(blocks("gate.md")[i], "team-a", t.Name)) }
@@ -166,7 +166,7 @@ var _ = Describe("The gate", Label("gate"), func() {
 		Expect(op.Plan).To(And(HaveField("Approver", cluster.Admin), HaveField("Tree", strings.TrimSpace(tree))))
 	})
 
-	It("blocks what it cannot plan, and shows no secret", storyBound, func(ctx SpecContext) {
+	It("blocks what it cannot plan, and shows no secret", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-bad", false, nil)
 		Expect(t.Gate(ctx, "safety: {protectedResources: [Deployment/*, PVC/*]}")).To(Succeed())
 		Eventually(fieldOf, 30*time.Second, 200*time.Millisecond).WithArguments(ctx, t.Name, "gitopssource/web", "{..message}").Should(HavePrefix("PVC/* in safety.protectedResources protects nothing"))
@@ -183,7 +183,7 @@ var _ = Describe("The gate", Label("gate"), func() {
 		t.blocks(ctx, "system:serviceaccount:flux-system:tenant", map[string]string{"apps/id": ""})
 	})
 
-	It("counts what goes with a Namespace, a CRD and a Kustomization", storyBound, func(ctx SpecContext) {
+	It("counts what goes with a Namespace, a CRD and a Kustomization", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-along", false, nil)
 		Expect(t.Gate(ctx, "safety: {prune: true, allow: [Create, Update, Delete], maximumDeletes: 2, protectedResources: [Secret/*]}")).To(Succeed())
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=merge", "-p", "spec: {targetNamespace: null}")
@@ -215,7 +215,7 @@ var _ = Describe("The gate", Label("gate"), func() {
 		Expect(t.versions(ctx)).To(Equal(before))
 	})
 
-	It("lets no live edit vouch for an unsigned push", storyBound, func(ctx SpecContext) {
+	It("lets no live edit vouch for an unsigned push", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-signed", false, nil)
 		dir := signingKey(ctx, t.Team)
 		shellIn(ctx, dir, "kubectl -n gate-signed create secret generic signers --from-file=identity.pub")

@@ -107,7 +107,7 @@ var _ = Describe("A Git host", Label("git"), func() {
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("4"))
 	})
 
-	It("without the branch gets it from its parent", storyBound, func(ctx SpecContext) {
+	It("without the branch gets it from its parent", Label("first"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "git-parent", NoHold: true, NoApply: true})
 		create(ctx, t, func(objs []client.Object) {
 			part[*v1alpha1.GitProvider](objs).Spec.AllowedBranches = []string{"live/*"}

@@ -115,7 +115,7 @@ func (h hosted) mirrorsAnEdit(ctx context.Context) {
 	Expect(level(ctx, h.Team)).To(Equal("debug"))
 }
 
-var _ = Describe("A repository on Gitea", Ordered, ContinueOnFailure, Label("git"), func() {
+var _ = Describe("A repository on Gitea", Ordered, ContinueOnFailure, Label("git", "alone"), func() {
 	var gitea *cluster.Gitea
 	var notices string
 

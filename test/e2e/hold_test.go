@@ -28,7 +28,7 @@ func pushLevel(ctx context.Context, t *scene.Team, level string) string {
 // level returns the log level in the cluster.
 func level(ctx context.Context, t *scene.Team) string {
 	GinkgoHelper()
-	return kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "settings", "-o", "jsonpath={.data.level}")
+	return liveField(ctx, t.Name, "configmap/settings", "{.data.level}")
 }
 
 var _ = Describe("A held Kustomization", Label("flux"), func() {
@@ -43,7 +43,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		Expect(k.Annotations).To(HaveKey(v1alpha1.HeldByAnnotation))
 	})
 
-	It("applies a push after the quiet period, as one operation for exactly that commit", storyBound, func(ctx SpecContext) {
+	It("applies a push after the quiet period, as one operation for exactly that commit", Label("first"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-push", Quiet: 2 * time.Second})
 		pushed := pushLevel(ctx, t, "debug")
 		op, err := t.AwaitApplied(ctx, pushed)
@@ -100,7 +100,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		Expect(level(ctx, t)).To(Equal("info"))
 	})
 
-	It("that a user resumes is suspended again, with an Event that names the field manager", storyBound, func(ctx SpecContext) {
+	It("that a user resumes is suspended again, with an Event that names the field manager", Label("first"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-resume", Quiet: time.Hour})
 		kubectl(ctx, cluster.Bob, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=merge", "-p", `{"spec":{"suspend":false}}`)
 		message, err := t.AwaitEvent(ctx, v1alpha1.ReasonResumedElsewhere, "web")
@@ -151,7 +151,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		lives(ctx, t, "configmap/settings", "{.data.level}", "info")
 	})
 
-	It("is handed back when its trigger is deleted", storyBound, func(ctx SpecContext) {
+	It("is handed back when its trigger is deleted", Label("first"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-release"})
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "fluxtrigger", "web", "--timeout=60s")
 		k, err := t.Kustomization(ctx)

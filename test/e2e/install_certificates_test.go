@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 
-var _ = Describe("The caBundle of the webhook", Label("install"), func() {
+var _ = Describe("The caBundle of the webhook", Label("install", "alone"), func() {
 	It("comes back after it was removed", storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		kubectl(ctx, cluster.Admin, "patch", "mutatingwebhookconfiguration", "holdfast-injector", "--type=json", "-p",
@@ -26,7 +26,7 @@ var _ = Describe("The caBundle of the webhook", Label("install"), func() {
 	})
 })
 
-var _ = Describe("The certificate of the webhook", Label("install"), func() {
+var _ = Describe("The certificate of the webhook", Label("install", "alone"), func() {
 	It("is renewed before its end, under the same authority", storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		Expect(world.StopInjector(true)).To(Succeed())

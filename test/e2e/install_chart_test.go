@@ -52,7 +52,7 @@ var _ = Describe("The chart", Label("install"), Ordered, func() {
 
 	BeforeAll(func(ctx SpecContext) {
 		var err error
-		empty, err = cluster.Start(context.WithoutCancel(ctx), cluster.Options{WithoutFlux: true, Out: GinkgoWriter})
+		empty, err = startWorld(ctx, cluster.Options{WithoutFlux: true})
 		Expect(err).NotTo(HaveOccurred())
 		DeferCleanup(func() { Expect(empty.Stop()).To(Succeed()) })
 		Expect(empty.PrepareClients(ctx)).To(Succeed())

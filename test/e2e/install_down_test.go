@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-var _ = Describe("While no injector runs", Label("install"), func() {
+var _ = Describe("While no injector runs", Label("install", "alone"), func() {
 	It("every pod of the cluster can be made, and only those of controllers were ever asked about", storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		Expect(world.StopInjector(false)).To(Succeed())
@@ -86,7 +86,7 @@ var _ = Describe("While no injector runs", Label("install"), func() {
 		now := kustomization(ctx, t)
 		Expect(now.Spec.Suspend).To(BeTrue())
 		Expect(now.Status.LastAppliedRevision).To(Equal(before.LastAppliedRevision))
-		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "deployment/web", "-o", "jsonpath={.spec.replicas}")).To(Equal("5"))
+		Expect(liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("5"))
 
 		By("the injector comes back and writes an Event about the pod")
 		Expect(world.StartInjector(ctx, 2)).To(Succeed())

@@ -71,7 +71,7 @@ func still(ctx context.Context, t *scene.Team, before *kustomizev1.Kustomization
 	}
 }
 
-var _ = Describe("The API fence", Label("install"), Ordered, func() {
+var _ = Describe("The API fence", Label("install", "alone"), Ordered, func() {
 	BeforeAll(func(ctx SpecContext) { Expect(world.PrepareClients(ctx)).To(Succeed()) }, NodeTimeout(30*time.Minute))
 
 	It("lets only the holder resume what is held, and says what to do", storyBound, func(ctx SpecContext) {
@@ -159,7 +159,7 @@ spec: {path: ./parent, interval: 1h, retryInterval: 5s, prune: false, sourceRef:
 		})
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "annotate", "gitrepository", t.Name, "reconcile.fluxcd.io/requestedAt=parent", "--overwrite")
 		Expect(t.Await(ctx, "the parent says why", func(ctx context.Context) (bool, string, error) {
-			out, err := world.Kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "get", "kustomization", name, "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].message}`)
+			out, err := world.Field(ctx, cluster.FluxNamespace, "kustomization/"+name, `{.status.conditions[?(@.type=="Ready")].message}`)
 			return strings.Contains(out, "is held by Holdfast") && strings.Contains(out, "kustomize-controller"), out, err
 		})).To(Succeed())
 		still(ctx, t, before)

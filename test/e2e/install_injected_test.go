@@ -18,8 +18,8 @@ import (
 
 const tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-var _ = Describe("A pod of a controller", Label("install"), func() {
-	It("gets a holder in every flavour of Flux, and nothing else of it changes but one feature gate", storyBound, func(ctx SpecContext) {
+var _ = Describe("A pod of a controller", Label("install", "alone"), func() {
+	It("gets a holder in every flavour of Flux, and nothing else of it changes but one feature gate", Label("first"), storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		here := namespace(ctx, "install-flavours", nil)
 		plainNamespace(ctx, "install-unlabelled", nil)

@@ -78,7 +78,7 @@ func dashboardQueries(file string) map[string]string {
 	return queries
 }
 
-var _ = Describe("A real Prometheus", Label("monitoring"), func() {
+var _ = Describe("A real Prometheus", Label("monitoring", "alone"), func() {
 	It("answers each query of the dashboard, and sees the causes of the alerts", storyBound, func(ctx SpecContext) {
 		prerequisite.Command(GinkgoT(), "the dashboard and the alerts on a running Holdfast", cluster.Prometheus)
 		files := filepath.Join(world.Checkout(), "charts", "holdfast", "files", "monitoring")

@@ -290,7 +290,7 @@ var _ = Describe("A spec that is changed while it is held", Label("flux"), func(
 })
 
 var _ = Describe("A resume by another client", Label("flux"), func() {
-	It("is an operation of theirs, with who, what and how it ended; then the trigger is Ready again", storyBound, func(ctx SpecContext) {
+	It("is an operation of theirs, with who, what and how it ended; then the trigger is Ready again", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "ops-external")
 		commit := pushed(ctx, t, "debug")
 		thaw := freeze(cluster.Holder)

@@ -42,7 +42,7 @@ func runOperator(ctx context.Context, t *scene.Team) {
 }
 
 var _ = Describe("Operators are not users:", Label("editors"), func() {
-	It("the autoscaler and a busy operator make no commit, and a user's edit makes one of one line", storyBound, func(ctx SpecContext) {
+	It("the autoscaler and a busy operator make no commit, and a user's edit makes one of one line", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		files := scene.Web("operated")
 		files["apps/web.yaml"] = strings.Replace(files["apps/web.yaml"], "  replicas: 1 # enough for the night\n", "", 1)
@@ -73,7 +73,7 @@ var _ = Describe("Operators are not users:", Label("editors"), func() {
 		Expect(strings.Count(eventLines(ctx, t), "NotAnEditor: writes of service account team-a/deployer")).To(Equal(1))
 	})
 
-	It("without a list of editors, an owned object stays out, and an Event names a field that is rewritten", storyBound, func(ctx SpecContext) {
+	It("without a list of editors, an owned object stays out, and an Event names a field that is rewritten", Label("first"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "operated-unlisted"})
 		before := head(ctx, t)
 		Expect(world.KubectlInput(ctx, cluster.Deployer, fmt.Sprintf(`

@@ -11,7 +11,9 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
@@ -95,7 +97,7 @@ func write(ctx context.Context, t *scene.Team, all []writing) {
 		return string(out)
 	}
 	named := func(text string) string {
-		generated := regexp.MustCompile(`p-app-\w+`).FindAllString(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmaps"), -1)
+		generated := regexp.MustCompile(`p-app-\w+`).FindAllString(liveField(ctx, t.Name, "configmaps", "{.items[*].metadata.name}"), -1)
 		Expect(generated).To(HaveLen(1))
 		return strings.NewReplacer("APP", generated[0], "TEAM", t.Name).Replace(text)
 	}
@@ -120,8 +122,55 @@ var _ = Describe("An overlay", Label("folders"), func() {
 		write(ctx, settledTeam(ctx, scene.Options{Name: "overlay-flux", Path: "production", Files: overlays("overlay-flux")}), writings)
 	})
 
-	Describe("of Argo CD", Label("argocd"), Ordered, func() {
-		BeforeAll(runArgoCD, NodeTimeout(30*time.Minute))
+	It("keeps a StatefulSet of the base that a user creates again with larger disks", Label("first"), storyBound, func(ctx SpecContext) {
+		const largerDisks = `- op: test
+  path: /spec/volumeClaimTemplates/0/spec/resources/requests/storage
+  value: 1Gi
+- op: replace
+  path: /spec/volumeClaimTemplates/0/spec/resources/requests/storage
+  value: 5Gi
+`
+		const db = `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db}
+spec:
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec: {containers: [{name: db, image: "registry.example/db:1"}]}
+  volumeClaimTemplates:
+  - metadata: {name: data}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+`
+		t := team(ctx, scene.Options{Name: "overlay-remade", Path: "production", NoHold: true, Files: map[string]string{
+			"base/kustomization.yaml": "resources: [db.yaml, settings.yaml]\n", "base/db.yaml": db, "base/settings.yaml": scene.Settings("overlay-remade", "info"),
+			"production/kustomization.yaml": "resources: [../base]\n",
+		}})
+		create(ctx, t, func(objs []client.Object) {
+			part[*v1alpha1.WatchRule](objs).Spec.Rules[0].Resources = []string{"statefulsets"}
+		})
+		Expect(t.AwaitApplied(ctx, head(ctx, t))).Error().NotTo(HaveOccurred())
+		seen(ctx, t)
+		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`) // no apply comes between the two edits
+
+		before := head(ctx, t)
+		kubectl(ctx, cluster.Alice, "-n", t.Name, "delete", "statefulset/db")
+		deletion, err := t.AwaitCommit(ctx, before, cluster.Alice)
+		Expect(err).NotTo(HaveOccurred())
+		Expect(deletion.Files).To(ContainElement("production/db-statefulset-delete.yaml"))
+		piped(ctx, cluster.Alice, strings.Replace(db, "1Gi", "5Gi", 1), "-n", t.Name, "create", "-f", "-")
+		uid := liveField(ctx, t.Name, "statefulset/db", "{.metadata.uid}")
+		c, err := t.AwaitCommit(ctx, deletion.Hash, cluster.Alice)
+		Expect(err).NotTo(HaveOccurred())
+		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "production/db-statefulset-patch.yaml")).To(Equal(largerDisks))
+
+		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1s"}}`)
+		Expect(t.AwaitApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
+		Expect(liveField(ctx, t.Name, "statefulset/db", "{.metadata.uid} {..storage}")).To(Equal(uid + " 5Gi"))
+	})
+
+	Describe("of Argo CD", Label("argocd"), func() {
+		BeforeEach(runArgoCD, NodeTimeout(30*time.Minute))
 
 		It("gets an image, a patch and a generated value", storyBound, func(ctx SpecContext) {
 			t, _ := heldApplication(ctx, scene.Options{Name: "overlay-argo", Path: "production", Files: overlays("overlay-argo")})

@@ -48,7 +48,7 @@ func toldOf(ctx context.Context, t *scene.Team, r v1alpha1.Reason, says ...strin
 	GinkgoHelper()
 	Expect(t.Await(ctx, fmt.Sprintf("Event %s that says %q", r, says), func(ctx context.Context) (bool, string, error) {
 		var events corev1.EventList
-		if err := t.Client.List(ctx, &events); err != nil {
+		if err := t.Client.List(ctx, &events, client.InNamespace(t.Name)); err != nil {
 			return false, "", err
 		}
 		var saw []string
@@ -193,7 +193,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		pushFiles(ctx, t, "Its own document", map[string]string{"apps/self.yaml": strings.Replace(child(t, line), "targetNamespace: "+t.Name, "", 1)})
 	}
 
-	It("whose own folder says suspend: false is taken back once, then left to Flux until the field is out of Git", storyBound, func(ctx SpecContext) {
+	It("whose own folder says suspend: false is taken back once, then left to Flux until the field is out of Git", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "own-document")
 		says(ctx, t, "suspend: false")
 		writes := suspensions(ctx, t)

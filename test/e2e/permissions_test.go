@@ -107,7 +107,7 @@ var _ = Describe("A holder whose role lacks a rule", Label("flux"), func() {
 		waits(ctx, t, "Configured")
 	}
 
-	It("says Forbidden with the rule, while it cannot hold, and holds once it may", storyBound, func(ctx SpecContext) {
+	It("says Forbidden with the rule, while it cannot hold, and holds once it may", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "role-hold")
 		restore := without(ctx, t, "kustomize.toolkit.fluxcd.io", "kustomizations", "patch")
 		by(ctx, t, "kustomization", `{"metadata":{"annotations":{"holdfast.dev/held-by":null}}}`)

@@ -48,7 +48,7 @@ func begun(ctx context.Context, t *scene.Team, commit string) {
 // unapproved counts the objects in the cluster that have the second revision of any round.
 func unapproved(ctx context.Context, t *scene.Team) int {
 	GinkgoHelper()
-	revs := kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "-o", `jsonpath={range .items[*]}{.data.rev}{"\n"}{end}`)
+	revs := liveField(ctx, t.Name, "configmap", `{range .items[*]}{.data.rev}{"\n"}{end}`)
 	return strings.Count(revs, "unapproved")
 }
 

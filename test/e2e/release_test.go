@@ -60,7 +60,7 @@ func free(ctx context.Context, t *scene.Team) {
 }
 
 var _ = Describe("A user who wants a Kustomization back while no program of Holdfast runs", Label("flux"), func() {
-	It("gets it, and Flux applies what is pushed from then on", storyBound, func(ctx SpecContext) {
+	It("gets it, and Flux applies what is pushed from then on", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "release-one")
 		crashHolder()
 		said := holdfast(ctx, cluster.Admin, "release", "release-one/web")
@@ -70,7 +70,7 @@ var _ = Describe("A user who wants a Kustomization back while no program of Hold
 		Expect(kustomization(ctx, t).Spec.Suspend).To(BeFalse())
 		pushed(ctx, t, "debug")
 		Expect(t.Await(ctx, "it is applied", func(ctx context.Context) (bool, string, error) {
-			l, err := world.Kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "settings", "-o", "jsonpath={.data.level}")
+			l, err := world.Field(ctx, t.Name, "configmap/settings", "{.data.level}")
 			return l == "debug", l, err
 		})).To(Succeed())
 
@@ -80,7 +80,7 @@ var _ = Describe("A user who wants a Kustomization back while no program of Hold
 		Expect(said.code).To(Equal(1))
 	})
 
-	It("gets everything with --all, also what a trigger left behind, and can see it before", storyBound, func(ctx SpecContext) {
+	It("gets everything with --all, also what a trigger left behind, and can see it before", Label("alone"), storyBound, func(ctx SpecContext) {
 		t, left := stillTeam(ctx, "release-all"), stillTeam(ctx, "release-left")
 		crashHolder()
 		kubectl(ctx, cluster.Admin, "-n", left.Name, "patch", "fluxtrigger", "web", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)

@@ -60,7 +60,7 @@ func gitmirrorMetric(ctx context.Context, series string) (float64, error) {
 	return 0, err
 }
 
-var _ = Describe("gitmirror that is stopped", Label("mirror"), func() {
+var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 	It("pushes what it collects before it ends, each edit by its author", storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-sigterm", Idle: 30 * time.Second})
 		before := head(ctx, t)
@@ -76,7 +76,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror"), func() {
 		follows(ctx, t, log[0].Hash)
 	})
 
-	It("and killed still commits the edits that it had collected, each by its author", storyBound, func(ctx SpecContext) {
+	It("and killed still commits the edits that it had collected, each by its author", Label("first"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-sigkill", Idle: 30 * time.Second})
 		before := head(ctx, t)
 		edits := `holdfast_gitmirror_changes_total{outcome="Edit"}`
@@ -207,7 +207,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror"), func() {
 		}
 
 		By("and it has the objects that users have not deleted, as the cluster does")
-		events := kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "events", "-o", "jsonpath={.items[*].message}")
+		events := liveField(ctx, t.Name, "events", "{.items[*].message}")
 		for other, state := range others {
 			if strings.Contains(events, other+" is in Git and was not there when gitmirror started") {
 				continue // the event came to a gitmirror that was killed
@@ -218,7 +218,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror"), func() {
 				says = ContainSubstring("state: " + state)
 			}
 			Expect(text).To(says, "%s in Git", other)
-			Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", other, "--ignore-not-found", "-o", "jsonpath={.data.state}")).To(Equal(state), other)
+			Expect(fieldOf(ctx, t.Name, "configmap/"+other, "{.data.state}")).To(Equal(state), other)
 		}
 
 		log, err := world.Git.Log(ctx, t.Name, "main")

@@ -67,7 +67,7 @@ func stalledRound(ctx context.Context, name string) *scene.Fleet {
 
 var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), func() {
 	// Serial: under steady pushes, the chain must fit into one round. Other worlds on the same cores can prevent that.
-	It("get every push and keep every edit, in the shape of flux bootstrap", Serial, SpecTimeout(10*time.Minute), func(ctx SpecContext) {
+	It("get every push and keep every edit, in the shape of flux bootstrap", Label("alone"), Serial, SpecTimeout(10*time.Minute), func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		f := newFleet(ctx, "bootstrap", 24, 4)
 		by(ctx, f.Team, "gitrepository", `{"spec":{"interval":"1m","ref":{"branch":null,"name":"refs/heads/main"}}}`)
@@ -104,7 +104,7 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		Expect(fieldOf(ctx, f.Name, "fluxtrigger/"+ofAlice, "{.status.source.otherConsumers[*].name}")).To(Equal(f.Name))
 	})
 
-	It("run for an edit only if it concerns them or a dependent", storyBound, func(ctx SpecContext) {
+	It("run for an edit only if it concerns them or a dependent", Label("first"), storyBound, func(ctx SpecContext) {
 		f := newFleet(ctx, "concern", 4, 3)
 		holdQuickly(ctx, f, f.Children...)
 		want, err := f.Revisions(ctx)
@@ -127,7 +127,7 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		Expect(warnings(ctx, f.Name)).To(BeEmpty())
 	})
 
-	It("wait for a slow one only up to the bound, also after a crash", storyBound, func(ctx SpecContext) {
+	It("wait for a slow one only up to the bound, also after a crash", Label("alone"), storyBound, func(ctx SpecContext) {
 		f := stalledRound(ctx, "stalled")
 		crashHolder()
 		Expect(world.StartHolder(ctx)).To(Succeed())
@@ -140,7 +140,7 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		Expect(warnings(ctx, f.Name)).To(BeEmpty())
 	})
 
-	It("get their source back from holdfast release", storyBound, func(ctx SpecContext) {
+	It("get their source back from holdfast release", Label("alone"), storyBound, func(ctx SpecContext) {
 		f := stalledRound(ctx, "thawed")
 		crashHolder()
 		healthy(ctx, f.Team)

@@ -45,7 +45,7 @@ func messaged(ctx context.Context, t *scene.Team, text string) []gitserver.Commi
 }
 
 var _ = Describe("A user who saves", Label("save"), func() {
-	It("gets one commit with their own message, also if another user saves at the same time", storyBound, func(ctx SpecContext) {
+	It("gets one commit with their own message, also if another user saves at the same time", Label("first"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-two", Idle: time.Minute})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
@@ -83,7 +83,7 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		result(ctx, t, "refused", v1alpha1.ReasonNotAllowed)
 	})
 
-	It("during an apply gets the commit, and keeps the edit", storyBound, func(ctx SpecContext) {
+	It("during an apply gets the commit, and keeps the edit", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-apply", Idle: time.Minute})
 		thaw := freeze(cluster.KustomizeController)
 		pushed := push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
@@ -98,10 +98,10 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		thaw()
 		_, err := t.AwaitApplied(ctx, of.Commit)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "deployment", "web", "-o", "jsonpath={.spec.replicas}")).To(Equal("3"))
+		Expect(liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"))
 	})
 
-	It("while Git is down gets the commit when it is back", storyBound, func(ctx SpecContext) {
+	It("while Git is down gets the commit when it is back", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-outage", Idle: time.Minute})
 		Expect(world.Git.Down()).To(Succeed())
 		DeferCleanup(world.Git.Up)
@@ -118,7 +118,7 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		Expect(messaged(ctx, t, "Later")).To(HaveLen(1))
 	})
 
-	It("gets one commit also if gitmirror is killed when it has pushed", storyBound, func(ctx SpecContext) {
+	It("gets one commit also if gitmirror is killed when it has pushed", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-killed", Idle: time.Minute})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")

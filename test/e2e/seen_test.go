@@ -163,7 +163,7 @@ func shown(ctx context.Context, t *scene.Team) (statuspage.Status, statuspage.Ap
 }
 
 var _ = Describe("What the holder does is seen", Label("flux"), func() {
-	It("in Events and at the events address: a user's resume, a series of failures once, the hand-back", storyBound, func(ctx SpecContext) {
+	It("in Events and at the events address: a user's resume, a series of failures once, the hand-back", Label("alone"), storyBound, func(ctx SpecContext) {
 		e := listenToHolder(ctx)
 		t := stillTeam(ctx, "team-told")
 		first := head(ctx, t)
@@ -212,7 +212,7 @@ var _ = Describe("What the holder does is seen", Label("flux"), func() {
 		}
 	})
 
-	It("at /status, which says what the API says, to the loopback interface alone", storyBound, func(ctx SpecContext) {
+	It("at /status, which says what the API says, to the loopback interface alone", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "team-shown")
 		commit := pushed(ctx, t, "debug")
 		thaw := freeze(cluster.SourceController)

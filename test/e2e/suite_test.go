@@ -1,6 +1,12 @@
-// Package e2e has stories with a real API server, real Flux and a real Git server. They share one world, and each story
-// has its own team. If the world cannot be started, the suite fails. Stories are never skipped because of a missing
-// program.
+// Package e2e has stories with a real API server, real Flux and a real Git server. Each story has its own team. If the
+// world cannot be started, the suite fails.
+//
+// hack/stories.sh runs the stories side by side in one world, except for those with these labels:
+//
+//	alone  it starts, stops or pauses a program, or changes what all teams share; its process has a world of its own
+//	soak   it takes long and guards a rare case; it runs like those above, but only when it is asked for
+//
+// The label first marks one story for each capability. `make test` runs those, on the demo's programs.
 package e2e
 
 import (
@@ -10,6 +16,7 @@ import (
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
+	"github.com/onsi/ginkgo/v2/types"
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,55 +32,26 @@ const storyBound = SpecTimeout(3 * time.Minute)
 // healBound is the time limit for what is checked again only once a minute.
 const healBound = 90 * time.Second
 
-var world *cluster.World
-
 func TestStories(t *testing.T) {
+	const name = "Stories on a real cluster"
 	RegisterFailHandler(Fail)
-	RunSpecs(t, "Stories on a real cluster")
+	SetDefaultEventuallyPollingInterval(scene.LookEvery)
+	SetDefaultConsistentlyPollingInterval(scene.LookEvery)
+	chosen = PreviewSpecs(name).SpecReports.WithState(types.SpecStatePassed)
+	RunSpecs(t, name)
 }
-
-var _ = BeforeSuite(func(ctx SpecContext) {
-	var err error
-	// The world outlives the context of this node.
-	world, err = cluster.Start(context.WithoutCancel(ctx), cluster.Options{Out: GinkgoWriter})
-	Expect(err).NotTo(HaveOccurred())
-	_, err = command()
-	Expect(err).NotTo(HaveOccurred())
-	Expect(admin().Create(ctx, scene.Provider())).To(Succeed()) // a guide that runs first would create one that grants less
-	runGitmirror(ctx)
-	Expect(world.StartHolder(ctx)).To(Succeed())
-}, NodeTimeout(40*time.Minute)) // a cold build of the control plane is most of it
-
-var _ = AfterSuite(func(ctx SpecContext) {
-	if world == nil {
-		return
-	}
-	defer func() { Expect(world.Stop()).To(Succeed()) }()
-	Expect(leaks(ctx)).To(BeEmpty(), "whatever the stories did")
-}, NodeTimeout(2*time.Minute))
 
 var _ = ReportAfterEach(func(report SpecReport) {
 	if report.Failed() && world != nil {
+		if err := world.Ended(); err != nil {
+			AddReportEntry("programs that have ended", err.Error())
+		}
 		AddReportEntry("holder", world.LogTail(cluster.Holder))
 		AddReportEntry("gitmirror", world.LogTail(cluster.Gitmirror))
 		AddReportEntry("kustomize-controller", world.LogTail(cluster.KustomizeController))
 		AddReportEntry("gitmirror's counts", gitmirrorCounts())
 	}
 })
-
-// ownWorld puts another world in the place of the shared one, until the end of an ordered container.
-func ownWorld(ctx context.Context, o cluster.Options) {
-	GinkgoHelper()
-	o.Out = GinkgoWriter
-	own, err := cluster.Start(context.WithoutCancel(ctx), o)
-	Expect(err).NotTo(HaveOccurred())
-	shared := world
-	world = own
-	DeferCleanup(func() error {
-		world = shared
-		return own.Stop()
-	})
-}
 
 // quick lets stories that are not about the pace of polls and pushes see both soon.
 var quick = []string{"--poll-interval=1s", "--push-interval=0"}
@@ -87,6 +65,9 @@ func runGitmirror(ctx context.Context) {
 // runDefaultGitmirror runs gitmirror with its default flags for the length of a story. Call it before the story makes its team.
 func runDefaultGitmirror(ctx context.Context) {
 	GinkgoHelper()
+	if sharing == sharedDefaults {
+		return
+	}
 	restart := func(ctx context.Context, args ...string) {
 		GinkgoHelper()
 		Expect(world.StopGitmirror(true)).To(Succeed())
@@ -97,7 +78,7 @@ func runDefaultGitmirror(ctx context.Context) {
 }
 
 // team creates a team, with short timers unless o sets others. At the end of the story, its branch is not watched any
-// more, so that the world only works for one team at a time.
+// more, so that the world only works for the teams of running stories.
 func team(ctx context.Context, o scene.Options) *scene.Team {
 	GinkgoHelper()
 	if o.Quiet == 0 {
@@ -145,5 +126,21 @@ func kubectl(ctx context.Context, user string, args ...string) string {
 	GinkgoHelper()
 	out, err := world.Kubectl(ctx, user, args...)
 	Expect(err).NotTo(HaveOccurred())
+	return out
+}
+
+// liveField returns what kubectl get prints of objects with a jsonpath. A single object must exist.
+func liveField(ctx context.Context, namespace, objects, path string) string {
+	GinkgoHelper()
+	out, err := world.Field(ctx, namespace, objects, path)
+	Expect(err).NotTo(HaveOccurred())
+	return out
+}
+
+// fieldOf is liveField for an object that may be missing. It returns "" then.
+func fieldOf(ctx context.Context, namespace, objects, path string) string {
+	GinkgoHelper()
+	out, err := world.Field(ctx, namespace, objects, path)
+	Expect(client.IgnoreNotFound(err)).To(Succeed())
 	return out
 }

@@ -62,8 +62,8 @@ func watchTwin(ctx context.Context, t *scene.Team) witnessed {
 
 // state returns the live objects, the runs of the hook, and how often the Secret was made.
 func (t witnessed) state(ctx context.Context) string {
-	objects := kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "deployment/web", "configmap/settings", "secret/once", "networkpolicy/closed",
-		"--ignore-not-found", "-o", "jsonpath={.items[*].kind} {..data.level} {..spec.replicas} {..image} {..policyTypes}")
+	objects := liveField(ctx, t.Name, "deployment/web,configmap/settings,secret/once,networkpolicy/closed",
+		"{.items[*].kind} {..data.level} {..spec.replicas} {..image} {..policyTypes}")
 	return fmt.Sprintf("%s hooks=%d secrets=%d", objects, t.hook.Count(), t.once.Count())
 }
 
@@ -204,7 +204,7 @@ var _ = Describe("A held Application agrees with its twin after", Label("twin", 
 var _ = Describe("The commit of a live edit", Label("argocd"), func() {
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute))
 
-	It("runs no hook, leaves other objects and ignored fields alone, and can be reverted", storyBound, func(ctx SpecContext) {
+	It("runs no hook, leaves other objects and ignored fields alone, and can be reverted", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		files := twinFiles("argo-partial")
 		t := watchTwin(ctx, team(ctx, scene.Options{Name: "argo-partial", ArgoCD: true, NoHold: true, Files: files}))

@@ -57,8 +57,7 @@ func (w twins) push(ctx context.Context, files func(namespace string) map[string
 func (w twins) agree(ctx context.Context) (objects string) {
 	GinkgoHelper()
 	live := func(t *scene.Team) string {
-		return kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "deployment/web", "configmap/settings", "--ignore-not-found",
-			"-o", "jsonpath={..kind} {..data.level} {..deletionTimestamp}")
+		return liveField(ctx, t.Name, "deployment/web,configmap/settings", "{..kind} {..data.level} {..deletionTimestamp}")
 	}
 	Eventually(func(g Gomega) {
 		objects = live(w.alone)
@@ -100,7 +99,7 @@ spec: {sourceRepos: ["*"], destinations: [{namespace: "*", server: "*"}], syncWi
 const denyAutomated = `{kind: deny, schedule: "* * * * *", duration: 1h, applications: ["twin-*"], manualSync: true}`
 
 var _ = Describe("A held Kustomization, like its twin,", Label("twin"), func() {
-	It("follows a branch by ref.name", storyBound, func(ctx SpecContext) {
+	It("follows a branch by ref.name", Label("first"), storyBound, func(ctx SpecContext) {
 		w := newTwins(ctx, scene.Options{Name: "twin-ref"}, `{"spec":{"ref":{"branch":null,"name":"refs/heads/main"}}}`)
 		commit := w.push(ctx, withLevel("debug"))
 		Expect(w.applied(ctx, commit)).To(ContainSubstring("debug"))
@@ -112,8 +111,8 @@ var _ = Describe("A held Kustomization, like its twin,", Label("twin"), func() {
 	})
 })
 
-var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), Ordered, ContinueOnFailure, func() {
-	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
+var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), func() {
+	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("prunes some objects, and all only with allowEmpty", storyBound, func(ctx SpecContext) {
 		w := newTwins(ctx, scene.Options{Name: "twin-empty", ArgoCD: true}, `{"spec":{"source":{"targetRevision":null}}}`)
@@ -137,7 +136,7 @@ var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), 
 		Expect(w.applied(ctx, commit)).NotTo(ContainSubstring("ConfigMap"))
 	})
 
-	It("waits for the end of a freeze, unless a user asks", storyBound, func(ctx SpecContext) {
+	It("waits for the end of a freeze, unless a user asks", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		setWindows(ctx, "frozen", denyAutomated)
 		w := newTwins(ctx, scene.Options{Name: "twin-freeze", ArgoCD: true}, `{"spec":{"project":"frozen"}}`)
@@ -158,7 +157,7 @@ var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), 
 		Expect(w.agree(ctx)).To(ContainSubstring("trace"))
 	})
 
-	It("keeps the freeze of a global project, which only Argo CD reads", storyBound, func(ctx SpecContext) {
+	It("keeps the freeze of a global project, which only Argo CD reads", Label("alone"), storyBound, func(ctx SpecContext) {
 		patched(ctx, cluster.ArgoCDNamespace, "configmap", "argocd-cm",
 			`{"data":{"globalProjects":"[{projectName: global, labelSelector: {matchLabels: {project: member}}}]"}}`)
 		setWindows(ctx, "global", denyAutomated)

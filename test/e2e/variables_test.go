@@ -63,8 +63,8 @@ func renameGreeting(ctx context.Context, t *scene.Team) {
 		`[{"op":"replace","path":"/spec/template/spec/containers/0/env/0/name","value":"DB_PASSWORD"}]`)
 }
 
-var _ = Describe("A password that Flux takes from a Secret stays out of Git", Label("variables"), func() {
-	It("if its entry is renamed, or it is copied to another object", storyBound, func(ctx SpecContext) {
+var _ = Describe("A password that Flux takes from a Secret stays out of Git", Label("variables", "alone"), func() {
+	It("if its entry is renamed, or it is copied to another object", Label("first"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := teamWithPassword(ctx, scene.Options{Name: "password-renamed"})
 		before := head(ctx, t)

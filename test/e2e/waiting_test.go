@@ -31,7 +31,7 @@ func editWitnessed(ctx context.Context, t *scene.Team) (neverUndone func()) {
 }
 
 var _ = Describe("An edit that is not in Git yet", Label("flux", "rounds"), func() {
-	It("takes back a request that waits for kustomize-controller", storyBound, func(ctx SpecContext) {
+	It("takes back a request that waits for kustomize-controller", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "wait-line"})
 		begin := withoutKustomizeController()
 		pushLevel(ctx, t, "info # the same")

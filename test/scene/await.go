@@ -19,10 +19,11 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 )
 
-const (
-	awaitBound = 60 * time.Second      // for one step of the real programs on a busy machine
-	lookEvery  = 50 * time.Millisecond // a check may start kubectl, which takes as long
-)
+// awaitBound is the time limit for one step of the real programs on a busy machine.
+const awaitBound = 60 * time.Second
+
+// LookEvery is the pause between two looks of a wait. A look is a request or two, and many stories wait at the same time.
+const LookEvery = 100 * time.Millisecond
 
 // Within returns the team with another limit for its waits. Use it for what a program checks only once a minute.
 func (t *Team) Within(bound time.Duration) *Team {
@@ -35,7 +36,7 @@ func (t *Team) Within(bound time.Duration) *Team {
 // Errors of done are ignored until the time is over, because the API server may be restarting.
 func (t *Team) Await(ctx context.Context, what string, done func(context.Context) (bool, string, error)) error {
 	saw := "nothing"
-	err := wait.PollUntilContextTimeout(ctx, lookEvery, t.bound, true, func(ctx context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(ctx, LookEvery, t.bound, true, func(ctx context.Context) (bool, error) {
 		ok, now, err := done(ctx)
 		switch {
 		case ctx.Err() != nil: // this look was cut off, and saw nothing
@@ -119,11 +120,13 @@ func Say(t v1alpha1.Trigger) string {
 func (t *Team) AwaitCommit(ctx context.Context, before, email string) (gitserver.Commit, error) {
 	var c gitserver.Commit
 	err := t.Await(ctx, "a commit by "+email, func(ctx context.Context) (bool, string, error) {
-		log, err := t.World.Git.Log(ctx, t.Name, "main")
-		if err != nil || len(log) == 0 {
-			return false, "no commit", err
+		if head, err := t.World.Git.Head(ctx, t.Name, "main"); err != nil || head != c.Hash {
+			log, err := t.World.Git.Log(ctx, t.Name, "main")
+			if err != nil || len(log) == 0 {
+				return false, "no commit", err
+			}
+			c = log[0]
 		}
-		c = log[0]
 		saw := fmt.Sprintf("%s by %s: %s", c.Hash, c.AuthorEmail, c.Message)
 		if g, err := t.Target(ctx); err == nil {
 			for _, cond := range g.Status.Conditions {
@@ -170,7 +173,7 @@ func (t *Team) AwaitEvent(ctx context.Context, r v1alpha1.Reason, name string) (
 	message := ""
 	err := t.Await(ctx, "Event "+string(r), func(ctx context.Context) (bool, string, error) {
 		var events corev1.EventList
-		if err := t.Client.List(ctx, &events); err != nil && !apierrors.IsNotFound(err) {
+		if err := t.Client.List(ctx, &events, client.InNamespace(t.Name)); err != nil && !apierrors.IsNotFound(err) {
 			return false, "", err
 		}
 		saw := ""

@@ -43,12 +43,6 @@ func (c Cache) Get(ctx context.Context, p Program) (string, error) {
 	return c.get(ctx, p.Name, key, func(ctx context.Context, out string) error { return c.compile(ctx, p, out) })
 }
 
-// Has reports whether Get would return p without building it.
-func (c Cache) Has(ctx context.Context, p Program) (bool, error) {
-	key, err := p.currentKey(ctx)
-	return err == nil && touch(c.path(p.Name, key)), err
-}
-
 // currentKey returns the key of p with the toolchain of this machine.
 func (p Program) currentKey(ctx context.Context) (string, error) {
 	tc, err := FindToolchain(ctx, p.Dir)

@@ -117,10 +117,7 @@ func TestWaitingForSomebodyElsesBuildEndsWithTheContext(t *testing.T) {
 func TestAProgramIsBuiltByGoOnceAndRuns(t *testing.T) {
 	c, out := testCache(t)
 	p := tiny(t)
-	for _, built := range []bool{false, true} {
-		if has, err := c.Has(t.Context(), p); has != built || err != nil {
-			t.Errorf("Has returned %t, %v; want %t", has, err, built)
-		}
+	for range 2 {
 		path, err := c.Get(t.Context(), p)
 		if err != nil {
 			t.Fatal(err)

@@ -28,28 +28,34 @@ const fewerCollections = "GOGC=400"
 
 // compile builds p to out and prints a progress line every ten seconds.
 func (c Cache) compile(ctx context.Context, p Program, out string) error {
+	var more []string
 	if p.Completed != nil {
-		dir, remove, err := c.copyModule(ctx, p)
+		dir, err := os.MkdirTemp(c.Dir, "source-"+p.Name+"-")
 		if err != nil {
 			return err
 		}
-		p.Dir, p.Completed = dir, nil
-		return errors.Join(c.compile(ctx, p, out), remove())
+		defer func() { _ = os.RemoveAll(dir) }() // what is left only takes space
+		modfile, err := c.complete(ctx, p, dir)
+		if err != nil {
+			return err
+		}
+		more = []string{"-modfile=" + modfile}
 	}
-	total, err := c.count(ctx, p)
+	total, err := c.count(ctx, p, more)
 	if err != nil {
 		return err
 	}
-	args := append([]string{"build", "-v", "-o", out}, append(p.flags(), p.Package)...)
+	args := slices.Concat([]string{"build", "-v", "-o", out}, p.flags(), more, []string{p.Package})
 	return c.run(ctx, p.Dir, args, func(line string) {}, func(s seen, since time.Duration) {
 		c.say("%s: compiled %d of at most %d packages, %s", p.Name, s.packages, total, since)
 	})
 }
 
 // count is the number of packages p is made of. On an empty module cache this is where everything is downloaded.
-func (c Cache) count(ctx context.Context, p Program) (int, error) {
+func (c Cache) count(ctx context.Context, p Program, flags []string) (int, error) {
 	total := 0
-	err := c.run(ctx, p.Dir, []string{"list", "-deps", "-trimpath", p.Package}, func(string) { total++ }, func(s seen, since time.Duration) {
+	args := slices.Concat([]string{"list", "-deps", "-trimpath"}, flags, []string{p.Package})
+	err := c.run(ctx, p.Dir, args, func(string) { total++ }, func(s seen, since time.Duration) {
 		c.say("%s: downloading modules, %d so far, %s", p.Name, s.downloads, since)
 	})
 	if err != nil {
@@ -58,7 +64,7 @@ func (c Cache) count(ctx context.Context, p Program) (int, error) {
 	return total, nil
 }
 
-// BuildProduct builds a program of the checkout at root, with plain go build, those flags and its build cache, and returns
+// BuildProduct builds a program of the checkout at root, with go build, those flags and no debug information, and returns
 // where it is. The path stays the same for one checkout, so an unchanged program is not even linked again.
 func (c Cache) BuildProduct(ctx context.Context, root, name, pkg string, flags ...string) (string, error) {
 	sum := sha256.Sum256([]byte(root))
@@ -69,7 +75,7 @@ func (c Cache) BuildProduct(ctx context.Context, root, name, pkg string, flags .
 	}
 	defer lock.Release()
 	out := filepath.Join(dir, name)
-	err = c.run(ctx, root, slices.Concat([]string{"build", "-o", out}, flags, []string{pkg}), func(string) {}, func(_ seen, since time.Duration) {
+	err = c.run(ctx, root, slices.Concat([]string{"build", "-ldflags=-w", "-o", out}, flags, []string{pkg}), func(string) {}, func(_ seen, since time.Duration) {
 		c.say("%s: building from the checkout, %s", name, since)
 	})
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 // Completed says that a program is built from a copy of its module, because what the module was published with does not
 // build as it is: files are missing that its own release makes.
 type Completed struct {
-	Module string            // which the go.mod in the program's Dir pins; Package is a path in it, such as ./cmd/flux
+	Module string            // which the go.mod in the program's Dir pins, together with its dependencies
 	Files  map[string]string // what is added to the copy, by path
 }
 
@@ -32,33 +32,32 @@ func (c *Completed) inputs() []string {
 	return all
 }
 
-// copyModule puts the module with the added files into a folder of the cache, which remove takes away again.
-func (c Cache) copyModule(ctx context.Context, p Program) (dir string, remove func() error, err error) {
+// complete puts a copy of the module with the added files into dir. It returns a go.mod there that takes this copy, and
+// otherwise says what the program's own does.
+func (c Cache) complete(ctx context.Context, p Program, dir string) (string, error) {
 	source := ""
-	err = c.run(ctx, p.Dir, []string{"mod", "download", "-json", p.Completed.Module}, func(line string) { source += line }, func(_ seen, since time.Duration) {
+	err := c.run(ctx, p.Dir, []string{"mod", "download", "-json", p.Completed.Module}, func(line string) { source += line }, func(_ seen, since time.Duration) {
 		c.say("%s: downloading its module, %s", p.Name, since)
 	})
 	if err != nil {
-		return "", nil, fmt.Errorf("find the module %s: %w", p.Completed.Module, err)
+		return "", fmt.Errorf("find the module %s: %w", p.Completed.Module, err)
 	}
 	var found struct{ Dir string }
 	if err := json.Unmarshal([]byte(source), &found); err != nil || found.Dir == "" {
-		return "", nil, fmt.Errorf("find the module %s: %w: %s", p.Completed.Module, err, source)
+		return "", fmt.Errorf("find the module %s: %w: %s", p.Completed.Module, err, source)
 	}
-	if dir, err = os.MkdirTemp(c.Dir, "source-"+p.Name+"-"); err != nil {
-		return "", nil, err
-	}
-	remove = func() error { return os.RemoveAll(dir) }
-	if err := copyTree(found.Dir, dir); err != nil {
-		return "", nil, errors.Join(fmt.Errorf("copy the module %s: %w", p.Completed.Module, err), remove())
+	pins, module := filepath.Join(dir, "pins"), filepath.Join(dir, "module")
+	if err := errors.Join(copyTree(p.Dir, pins), copyTree(found.Dir, module)); err != nil {
+		return "", fmt.Errorf("copy the module %s: %w", p.Completed.Module, err)
 	}
 	for path, content := range p.Completed.Files {
-		to := filepath.Join(dir, path)
+		to := filepath.Join(module, path)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, []byte(content), 0o644)); err != nil {
-			return "", nil, errors.Join(err, remove())
+			return "", err
 		}
 	}
-	return dir, remove, nil
+	err = c.run(ctx, pins, []string{"mod", "edit", "-replace", p.Completed.Module + "=" + module}, func(string) {}, func(seen, time.Duration) {})
+	return filepath.Join(pins, "go.mod"), err
 }
 
 // copyTree copies regular files; unlike those of a module cache, the copies may be written and removed.

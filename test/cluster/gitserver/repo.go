@@ -75,6 +75,9 @@ func (s *Server) Commit(ctx context.Context, name, branch string, author Author,
 	if _, err := s.git(ctx, name, in.String(), "fast-import", "--quiet", "--date-format=raw"); err != nil {
 		return "", fmt.Errorf("commit to %s: %w", branch, err)
 	}
+	if err := s.announce(ctx); err != nil {
+		return "", fmt.Errorf("announce the commit to %s: %w", branch, err)
+	}
 	return s.Head(ctx, name, branch)
 }
 
@@ -82,6 +85,10 @@ func (s *Server) Commit(ctx context.Context, name, branch string, author Author,
 func (s *Server) Head(ctx context.Context, name, branch string) (string, error) {
 	if err := s.exists(name); err != nil {
 		return "", err
+	}
+	// Stories ask many times a second, and a start of git costs a hundred times a read.
+	if loose, err := os.ReadFile(filepath.Join(s.path(name), "refs", "heads", branch)); err == nil {
+		return strings.TrimSpace(string(loose)), nil
 	}
 	out, err := s.git(ctx, name, "", "for-each-ref", "--format=%(objectname)", "refs/heads/"+branch)
 	if err != nil {

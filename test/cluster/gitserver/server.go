@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,12 +31,12 @@ type Server struct {
 	addr    string            // host:port, kept through outages
 	host    string            // host:port by which clients find it
 	users   map[string]string // password by name
-	backend string            // path of git http-backend
+	backend string            // path of git http-backend; "": another Server serves the folder
 
 	mu   sync.Mutex
 	http *http.Server // nil: down
 
-	readers sync.Map // has "name.git user" for each user who may not push to a repository
+	webhook atomic.Pointer[Webhook] // nil: there is none
 }
 
 // Start serves the repositories in dir (made when missing) on addr, "127.0.0.1:0" for any free port, to users, a
@@ -45,7 +46,8 @@ func Start(dir, addr string, users map[string]string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{dir: filepath.Join(dir, "repositories"), home: filepath.Join(dir, "home"), addr: addr, users: users, backend: backend}
+	s := Join(dir, addr, users)
+	s.backend = backend
 	for _, d := range []string{s.dir, s.home} {
 		if err := os.MkdirAll(d, 0o755); err != nil {
 			return nil, fmt.Errorf("start the git server: %w", err)
@@ -53,6 +55,13 @@ func Start(dir, addr string, users map[string]string) (*Server, error) {
 	}
 	return s, s.Up()
 }
+
+// Join returns a Server for the repositories that another process serves. Its Down and Up fail.
+func Join(dir, addr string, users map[string]string) *Server {
+	return &Server{dir: filepath.Join(dir, "repositories"), home: filepath.Join(dir, "home"), addr: addr, users: users}
+}
+
+var errJoined = errors.New("only the process that has started the git server can stop or start it")
 
 // findBackend returns the path of git http-backend, which comes with git but not on PATH.
 func findBackend() (string, error) {
@@ -97,6 +106,9 @@ func (s *Server) Dir() string { return s.dir }
 // Down begins an outage, or ends the server: running requests are cut and new connections refused, on a port that is
 // kept for Up. Does nothing when the server is down.
 func (s *Server) Down() error {
+	if s.backend == "" {
+		return errJoined
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.http == nil {
@@ -109,6 +121,9 @@ func (s *Server) Down() error {
 
 // Up ends an outage. Does nothing when the server is up.
 func (s *Server) Up() error {
+	if s.backend == "" {
+		return errJoined
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.http != nil {
@@ -138,7 +153,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "repository not found", http.StatusNotFound)
 		return
 	}
-	if _, reads := s.readers.Load(name + " " + user); reads && strings.Contains(r.URL.RequestURI(), "git-receive-pack") {
+	if _, err := os.Stat(filepath.Join(s.dir, name, readOnlyMark+user)); err == nil && strings.Contains(r.URL.RequestURI(), "git-receive-pack") {
 		http.Error(w, "this user may only read", http.StatusForbidden)
 		return
 	}
@@ -153,10 +168,18 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		Stderr: io.Discard,
 	}
 	h.ServeHTTP(w, r)
+	if strings.HasSuffix(r.URL.Path, "/git-receive-pack") {
+		_ = s.announce(r.Context()) // a push does not fail for its webhook
+	}
 }
 
+// readOnlyMark and a user's name make a file in a repository, which says that the user may not push.
+const readOnlyMark = "read-only-"
+
 // DenyPush lets a user only read a repository, as a deploy key does.
-func (s *Server) DenyPush(name, user string) { s.readers.Store(name+".git "+user, true) }
+func (s *Server) DenyPush(name, user string) error {
+	return os.WriteFile(filepath.Join(s.path(name), readOnlyMark+user), nil, 0o600)
+}
 
 func (s *Server) knows(user, password string) bool {
 	want, ok := s.users[user]

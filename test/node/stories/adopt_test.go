@@ -31,7 +31,7 @@ func fiveCommands(ctx context.Context, block int, o scene.Options) *scene.Team {
 	o.NoHold, o.Files = true, map[string]string{"apps/settings.yaml": scene.Settings(o.Name, "info")}
 	t, err := scene.New(ctx, world, o)
 	Expect(err).NotTo(HaveOccurred())
-	world.Git.DenyPush(t.Name, cluster.GitFlux)
+	Expect(world.Git.DenyPush(t.Name, cluster.GitFlux)).To(Succeed())
 	script := blocks("adopt.md")[block]
 	Expect(strings.Split(strings.TrimSpace(strings.ReplaceAll(script, "\\\n", "")), "\n")).To(HaveLen(5))
 	Expect(script).NotTo(ContainSubstring("<<"), "there is no YAML by hand")

@@ -29,9 +29,9 @@ echo "$GIT_PASSWORD" | bin/holdfast gitops bootstrap %[2]s --name %[1]s/site --u
 		commit, err := world.Git.Commit(ctx, name, gitserver.Branch, gitserver.Author{Name: "Bob", Email: cluster.Bob}, "Log more", files("debug"))
 		Expect(err).NotTo(HaveOccurred())
 		Eventually(ctx, func() string {
-			return kubectl(ctx, "-n", name, "get", "gitopssource/site", "-o", "jsonpath={.status.appliedCommit}")
+			return liveField(ctx, name, "gitopssource/site", "{.status.appliedCommit}")
 		}).WithTimeout(150 * time.Second).WithPolling(time.Second).Should(Equal(commit))
-		Expect(kubectl(ctx, "-n", name, "get", "configmap/settings", "-o", "jsonpath={.data}")).To(ContainSubstring("debug"))
+		Expect(liveField(ctx, name, "configmap/settings", "{.data}")).To(ContainSubstring("debug"))
 
 		shell(ctx, "bin/holdfast gitops rm "+name+"/site")
 		Expect(kubectl(ctx, "-n", name, "get", "cronjobs,leases,gitopssources", "-o", "name")).To(BeEmpty())

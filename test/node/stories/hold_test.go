@@ -119,7 +119,7 @@ func kustomization(ctx context.Context, t *scene.Team) *kustomizev1.Kustomizatio
 // level is what the team's settings say in the cluster.
 func level(ctx context.Context, t *scene.Team) string {
 	GinkgoHelper()
-	return kubectl(ctx, "-n", t.Name, "get", "configmap", "settings", "-o", "jsonpath={.data.level}")
+	return liveField(ctx, t.Name, "configmap/settings", "{.data.level}")
 }
 
 // beside creates a Kustomization that no trigger holds. It applies an object to the team's namespace. beside returns

@@ -34,7 +34,7 @@ func podStories() {
 			Expect(w.ClientConfig.Service.Name).To(Equal("holdfast-injector"))
 			Expect(w.ClientConfig.CABundle).NotTo(BeEmpty(), "the injector wrote it")
 		}
-		Expect(kubectl(ctx, "-n", cluster.FluxNamespace, "get", "deployment", cluster.KustomizeController, "-o", "jsonpath={.spec.template.spec.initContainers}")).
+		Expect(liveField(ctx, cluster.FluxNamespace, "deployment/"+cluster.KustomizeController, "{.spec.template.spec.initContainers}")).
 			To(BeEmpty(), "nothing is changed in what Flux was installed with")
 	})
 

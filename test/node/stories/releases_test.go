@@ -81,7 +81,7 @@ func editDuring(ctx context.Context, t *scene.Team, mark, script string) {
 		g.Expect(strings.Count(text, mark), err).To(Equal(edits))
 		g.Expect(kustomization(ctx, t).Status.LastAppliedRevision).To(HaveSuffix(tip))
 	}, podBound, time.Second).Should(Succeed())
-	Expect(strings.Count(kubectl(ctx, "-n", t.Name, "get", "configmap/settings", "-o", "jsonpath={.data}"), mark)).To(Equal(edits))
+	Expect(strings.Count(liveField(ctx, t.Name, "configmap/settings", "{.data}"), mark)).To(Equal(edits))
 	Expect(t.AwaitHeld(ctx)).To(Succeed())
 }
 

@@ -163,7 +163,7 @@ func rolloutStories() {
 		By("an injector that is back tells of the pod, and leaves it running")
 		replicas(ctx, "holdfast-injector", 2)
 		Eventually(func() string {
-			return kubectl(ctx, "-n", cluster.FluxNamespace, "get", "events.events.k8s.io", "-o", `jsonpath={range .items[?(@.reason=="HolderMissing")]}{.regarding.name} {end}`)
+			return liveField(ctx, cluster.FluxNamespace, "events.events.k8s.io", `{range .items[?(@.reason=="HolderMissing")]}{.regarding.name} {end}`)
 		}).WithContext(ctx).WithTimeout(podBound).WithPolling(lookEvery).Should(ContainSubstring(pod.Name))
 		Expect(controllerPod(ctx).UID).To(Equal(pod.UID))
 

@@ -131,3 +131,11 @@ func kubectl(ctx context.Context, args ...string) string {
 	Expect(err).NotTo(HaveOccurred())
 	return out
 }
+
+// liveField returns what kubectl get prints of objects with a jsonpath. A single object must exist.
+func liveField(ctx context.Context, namespace, objects, path string) string {
+	GinkgoHelper()
+	out, err := world.Field(ctx, namespace, objects, path)
+	Expect(err).NotTo(HaveOccurred())
+	return out
+}

@@ -53,7 +53,7 @@ func arguments(ctx context.Context, more ...string) {
 		Expect(n.RolledOut(ctx, cluster.FluxNamespace, "deployment/"+cluster.KustomizeController)).To(Succeed())
 		controllerPod(ctx)
 	}
-	before := kubectl(ctx, "-n", cluster.FluxNamespace, "get", "deployment", cluster.KustomizeController, "-o", "jsonpath={.spec.template.spec.containers[0].args}")
+	before := liveField(ctx, cluster.FluxNamespace, "deployment/"+cluster.KustomizeController, "{.spec.template.spec.containers[0].args}")
 	DeferCleanup(func(ctx SpecContext) { patch(ctx, before) }, NodeTimeout(2*podBound))
 	patch(ctx, strings.TrimSuffix(before, "]")+`,"`+strings.Join(more, `","`)+`"]`)
 }
@@ -71,7 +71,7 @@ spec:
   resources: {requests: {storage: 1Mi}}
 `, "timeout: 5m", "wait: true")
 	Eventually(func() string {
-		return kubectl(ctx, "-n", cluster.FluxNamespace, "get", "kustomization", name, "-o", `jsonpath={.status.conditions[?(@.type=="Reconciling")].message}`)
+		return liveField(ctx, cluster.FluxNamespace, "kustomization/"+name, `{.status.conditions[?(@.type=="Reconciling")].message}`)
 	}).WithContext(ctx).WithTimeout(podBound).WithPolling(lookEvery).Should(ContainSubstring("health checks"))
 	return func() {
 		GinkgoHelper()
@@ -132,7 +132,7 @@ func troubleStories() {
 		}
 		commit := pushedFiles(ctx, t, files)
 		applied := func() int {
-			return strings.Count(kubectl(ctx, "-n", t.Name, "get", "configmap", "-o", `jsonpath={range .items[*]}{.data.rev},{end}`), "1,")
+			return strings.Count(liveField(ctx, t.Name, "configmap", `{range .items[*]}{.data.rev},{end}`), "1,")
 		}
 		pod := controllerPod(ctx)
 		Expect(n.Squeeze(ctx, pod.Namespace, pod.Name, manager, 1<<20)).To(Succeed())
