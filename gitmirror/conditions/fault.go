@@ -68,14 +68,17 @@ func (l *list) set(t v1alpha1.ConditionType, f Fault, whenTrue string) {
 // ready sets Ready, and at most one of Reconciling and Stalled, as kstatus reads them.
 func (l *list) ready(f Fault, whenTrue string) []metav1.Condition {
 	l.set(v1alpha1.ConditionReady, f, whenTrue)
-	status.Clear(&l.conds, v1alpha1.ConditionReconciling)
-	status.Clear(&l.conds, v1alpha1.ConditionStalled)
-	switch {
-	case f.None():
-	case f.Passing:
-		status.Set(&l.conds, v1alpha1.ConditionReconciling, metav1.ConditionTrue, f.Reason, l.gen, l.now, "%s", f.Message)
-	default:
-		status.Set(&l.conds, v1alpha1.ConditionStalled, metav1.ConditionTrue, f.Reason, l.gen, l.now, "%s", f.Message)
-	}
+	l.setOrClear(v1alpha1.ConditionReconciling, f, !f.None() && f.Passing)
+	l.setOrClear(v1alpha1.ConditionStalled, f, !f.None() && !f.Passing)
 	return l.conds
+}
+
+// setOrClear makes t True with the words of a fault, or removes it. A condition that stays keeps its transition time;
+// otherwise each reconcile would write the status, and each write would cause the next reconcile.
+func (l *list) setOrClear(t v1alpha1.ConditionType, f Fault, holds bool) {
+	if !holds {
+		status.Clear(&l.conds, t)
+		return
+	}
+	status.Set(&l.conds, t, metav1.ConditionTrue, f.Reason, l.gen, l.now, "%s", f.Message)
 }
