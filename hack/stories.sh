@@ -31,14 +31,18 @@ echo "== stories: $filter"
 alone='(alone || soak)'
 (
   code=0
-  run defaults 8 "!Serial && !$alone && first" || code=$?
-  run shared 6 "!Serial && !$alone && !first" || code=$?
+  run defaults 6 "!Serial && !$alone && first" || code=$?
+  run shared 4 "!Serial && !$alone && !first" || code=$?
   "$@" || code=$?
   exit "$code"
 ) &
 shared=$!
+run own 2 "!Serial && $alone" &
+own=$!
+# Ctrl-C reaches ginkgo, which stops its worlds. A shell in the background ignores it, and would start the next group.
+trap 'kill "$shared" "$own" 2>/dev/null; exit 130' INT TERM
 code=0
-run own 2 "!Serial && $alone" || code=$?
+wait "$own" || code=$?
 wait "$shared" || code=$?
 run own 1 Serial || code=$?
 exit "$code"

@@ -78,7 +78,7 @@ func (b *bench) hub(ctx context.Context, w *cluster.World, teams []*scene.Team) 
 	for _, t := range teams {
 		target, err := t.Target(ctx)
 		if err == nil {
-			_, err = t.AwaitReason(ctx, target, v1alpha1.ConditionReady, v1alpha1.ReasonSucceeded)
+			_, err = t.Timed().AwaitReason(ctx, target, v1alpha1.ConditionReady, v1alpha1.ReasonSucceeded)
 		}
 		if err != nil {
 			return h, err

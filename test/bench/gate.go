@@ -68,6 +68,7 @@ func applyOne(ctx context.Context, t *scene.Team, round int) (time.Duration, err
 	if err != nil {
 		return 0, err
 	}
+	t = t.Timed()
 	if err := t.Await(ctx, "the request", func(ctx context.Context) (bool, string, error) {
 		f, err := t.Trigger(ctx)
 		return err == nil && f.Status.Request != nil && f.Status.Request.Commit == commit, "", err

@@ -135,7 +135,7 @@ func (b *bench) idleApplications(ctx context.Context, t *scene.Team) error {
 			return err
 		}
 		had = n
-		err := t.Within(heldBound).Await(ctx, fmt.Sprintf("%d Applications are held", n), func(ctx context.Context) (bool, string, error) {
+		err := t.Timed().Within(heldBound).Await(ctx, fmt.Sprintf("%d Applications are held", n), func(ctx context.Context) (bool, string, error) {
 			m, err := readMetrics(ctx, b.world.ArgoCDHolderURL())
 			held := m.sum("holdfast_holder_held")
 			return int(held) >= n, fmt.Sprintf("%.0f held", held), err

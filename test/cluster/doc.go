@@ -2,7 +2,7 @@
 // kube-controller-manager, Flux's source- and kustomize-controller, and a Git server. They run on loopback, with
 // certificates, RBAC and the audit webhook. They are built from the Go modules in kube/ and flux/, and kept in a cache
 // (package buildcache). If the folder in KUBEBUILDER_ASSETS has all programs of etcd and Kubernetes that a world runs,
-// the world takes those.
+// the world takes those. A world with Options.ForDemo takes them from conda-forge, if micromamba is on PATH.
 //
 // A suite starts one world. Each story has its own namespace and repository:
 //
@@ -17,9 +17,13 @@
 //
 //	out, err := w.Kubectl(ctx, cluster.Alice, "-n", "team-story", "scale", "deployment/web", "--replicas=3")
 //	log, err := w.Git.Log(ctx, "story", "main")                      // the result
+//	n, err := w.Field(ctx, "team-story", "deployment/web", "{.spec.replicas}")
+//
+// Other processes can Join a world, to run more stories in it at the same time. They cannot start or stop its programs.
 //
 // Stories can cause trouble with Kill, Revive, Restart and RestartWith of any component, with StopHolder and
 // StopGitmirror, and in Git with Down, Up, SetHook and Commit. LogTail returns the last log lines of a component.
+// A program that ends by itself is reported at once, and makes Stop fail.
 //
 // StartPair starts a further kustomize-controller with its own holder, as in one pod. Stop the usual one first, or give
 // the pair a selector.

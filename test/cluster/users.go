@@ -96,10 +96,12 @@ func (w *World) RESTConfig(user string) *rest.Config {
 	return c
 }
 
-// environment is what programs of the world get: nothing of this machine's user but PATH and GOGC. make sets
-// GOGC for the tests, to save CPU, and not for the bench.
+// environment is what programs of the world get: nothing of this machine's user but PATH.
 func (w *World) environment(more ...string) []string {
-	env := map[string]string{"PATH": os.Getenv("PATH"), "GOGC": os.Getenv("GOGC"), "HOME": w.path("home"), "TMPDIR": w.path("tmp")}
+	env := map[string]string{"PATH": os.Getenv("PATH"), "HOME": w.path("home"), "TMPDIR": w.path("tmp")}
+	if percent := os.Getenv("GOGC"); percent != "" { // make sets it for the tests, to save CPU, and not for the bench
+		env["GOGC"], env["GOMEMLIMIT"] = percent, "1GiB"
+	}
 	for _, kv := range more {
 		k, v, _ := strings.Cut(kv, "=")
 		env[k] = v

@@ -87,8 +87,9 @@ func team(ctx context.Context, o scene.Options) *scene.Team {
 	t, err := scene.New(ctx, world, o)
 	Expect(err).NotTo(HaveOccurred())
 	DeferCleanup(func(ctx SpecContext) {
-		target := &v1alpha1.GitTarget{ObjectMeta: metav1.ObjectMeta{Namespace: t.Name, Name: "web"}}
-		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, target))).To(Succeed())
+		web := metav1.ObjectMeta{Namespace: t.Name, Name: "web"}
+		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, &v1alpha1.WatchRule{ObjectMeta: web}))).To(Succeed())
+		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, &v1alpha1.GitTarget{ObjectMeta: web}))).To(Succeed())
 	}, NodeTimeout(30*time.Second))
 	return t
 }

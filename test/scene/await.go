@@ -11,7 +11,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -22,8 +21,12 @@ import (
 // awaitBound is the time limit for one step of the real programs on a busy machine.
 const awaitBound = 60 * time.Second
 
-// LookEvery is the pause between two looks of a wait. A look is a request or two, and many stories wait at the same time.
-const LookEvery = 100 * time.Millisecond
+// The pauses between two looks of a wait. A look is a request or two, and many stories wait at the same time.
+const (
+	LookEvery    = 100 * time.Millisecond
+	longestPause = 500 * time.Millisecond
+	timedPause   = 50 * time.Millisecond // the error of a time that a benchmark takes
+)
 
 // Within returns the team with another limit for its waits. Use it for what a program checks only once a minute.
 func (t *Team) Within(bound time.Duration) *Team {
@@ -32,26 +35,44 @@ func (t *Team) Within(bound time.Duration) *Team {
 	return &other
 }
 
+// Timed returns the team with waits that end promptly, for a benchmark that measures them.
+func (t *Team) Timed() *Team {
+	other := *t
+	other.timed = true
+	return &other
+}
+
 // Await calls done until it returns true, for at most a minute. done also returns what it saw, for the error message.
 // Errors of done are ignored until the time is over, because the API server may be restarting.
 func (t *Team) Await(ctx context.Context, what string, done func(context.Context) (bool, string, error)) error {
-	saw := "nothing"
-	err := wait.PollUntilContextTimeout(ctx, LookEvery, t.bound, true, func(ctx context.Context) (bool, error) {
+	saw, begin := "nothing", time.Now()
+	ctx, cancel := context.WithTimeout(ctx, t.bound)
+	defer cancel()
+	for {
 		ok, now, err := done(ctx)
 		switch {
 		case ctx.Err() != nil: // this look was cut off, and saw nothing
-			return false, nil
 		case err != nil:
 			saw = err.Error()
-			return false, nil
+		case ok:
+			return nil
+		default:
+			saw = now
 		}
-		saw = now
-		return ok, nil
-	})
-	if err != nil {
-		return fmt.Errorf("waited %s in vain for: %s; last seen: %s", t.bound, what, saw)
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("waited %s in vain for: %s; last seen: %s", t.bound, what, saw)
+		case <-time.After(t.pauseAfter(time.Since(begin))):
+		}
 	}
-	return nil
+}
+
+// pauseAfter returns the pause before the next look. It grows with the wait, so that a slow world is not slowed further.
+func (t *Team) pauseAfter(waited time.Duration) time.Duration {
+	if t.timed {
+		return timedPause
+	}
+	return min(max(waited/10, LookEvery), longestPause)
 }
 
 // AwaitHeld waits until the trigger holds its applier and no operation is running. It checks the applier too, because the

@@ -43,6 +43,7 @@ type Team struct {
 
 	appliers client.Client // of the cluster with the Kustomization or Application
 	bound    time.Duration // limit of each wait
+	timed    bool          // see Timed
 }
 
 // New creates a team, and waits until Flux or Argo CD has applied the first commit of its repository.
