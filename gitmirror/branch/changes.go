@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 const (
@@ -124,7 +125,7 @@ func (r Reviewer) changesOf(ctx context.Context, m move, edits []v1alpha1.Commit
 			return nil, err
 		}
 		for _, c := range changes {
-			c.Author, c.Commit, c.At = printable(commit.Author), commit.Hash, inSeconds(commit.At)
+			c.Author, c.Commit, c.At = printable(commit.Author), commit.Hash, status.Moment(commit.At)
 			c.LiveEdit, c.After = writeOf(commit.Message) != "", newestEditOf(c.Object, older)
 			all = append(all, c)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // move is how the branch has changed since the last review.
@@ -84,7 +85,7 @@ func (r Reviewer) judgeEdits(edits []v1alpha1.CommittedEdit, m move, changes []v
 		}
 		e.Rewritten = kept
 		if !kept {
-			e.DroppedAt = new(inSeconds(now))
+			e.DroppedAt = new(status.Moment(now))
 		}
 	}
 	return edits, nil

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -97,7 +97,7 @@ func (t *target) recordCommit(now time.Time, w *pending, commit string) {
 	var edits []v1alpha1.CommittedEdit
 	for _, o := range w.written {
 		edits = append(edits, v1alpha1.CommittedEdit{
-			Object: o.Object.Reference(), Action: o.Action, Author: w.Author.User, Commit: commit, At: inSeconds(now),
+			Object: o.Object.Reference(), Action: o.Action, Author: w.Author.User, Commit: commit, At: status.Moment(now),
 			Changed: &o.Fields, Note: o.Note,
 		})
 	}
@@ -112,7 +112,7 @@ func (s State) addWaiting(targets map[types.NamespacedName]TargetState) {
 		for i := 0; i < len(edits) && len(t.Waiting) < v1alpha1.MaxWaitingEdits; i++ {
 			ref := edits[i].Intent.Object.Reference()
 			if !slices.ContainsFunc(t.Waiting, func(w v1alpha1.WaitingEdit) bool { return w.Object == ref }) {
-				t.Waiting = append(t.Waiting, v1alpha1.WaitingEdit{Object: ref, Author: edits[i].Author.User, Since: inSeconds(edits[i].At)})
+				t.Waiting = append(t.Waiting, v1alpha1.WaitingEdit{Object: ref, Author: edits[i].Author.User, Since: status.Moment(edits[i].At)})
 			}
 		}
 		targets[name] = t
@@ -124,6 +124,3 @@ func (s State) addWaiting(targets map[types.NamespacedName]TargetState) {
 		add(w.target, w.edits)
 	}
 }
-
-// inSeconds returns a time as the API server keeps it.
-func inSeconds(t time.Time) metav1.Time { return metav1.NewTime(t.UTC().Truncate(time.Second)) }

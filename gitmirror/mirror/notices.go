@@ -2,8 +2,8 @@ package mirror
 
 import (
 	"context"
-	"strings"
 
+	fluxgit "github.com/fluxcd/pkg/git"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -35,7 +35,7 @@ func (f Fetcher) commitIn(o *unstructured.Unstructured) string {
 		part = "artifact"
 	}
 	revision, _, _ := unstructured.NestedString(o.Object, "status", part, "revision")
-	return revision[strings.LastIndex(revision, ":")+1:] // Flux writes main@sha1:COMMIT
+	return fluxgit.ExtractHashFromRevision(revision).String()
 }
 
 // Notice tells the branches of a GitProvider that its host has sent a push webhook.
