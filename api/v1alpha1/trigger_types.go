@@ -157,6 +157,9 @@ const (
 // Final reports whether the operation has ended.
 func (p OperationPhase) Final() bool { return p == OperationSucceeded || p == OperationFailed }
 
+// InFlight reports whether there is an operation that has not ended. o may be nil.
+func (o *Operation) InFlight() bool { return o != nil && !o.Phase.Final() }
+
 // Baseline is the applier's status before an operation. What differs from it afterwards proves that an apply ran. Only
 // the holder's packages for Flux and Argo CD read its fields.
 type Baseline struct {

@@ -113,7 +113,7 @@ func Decide(s Seen) Decision {
 	if s.Branch.OfSource && (s.Branch.Busy || s.Branch.Stuck) {
 		return Decision{}
 	}
-	if InFlight(s.Operation) {
+	if s.Operation.InFlight() {
 		return Decision{} // its result decides what is still to be applied
 	}
 	if s.unanswered() && (s.asked() || !s.Memory.touchedAt.After(s.Memory.askedAt)) {

@@ -113,7 +113,7 @@ func lost(name string, l Lease) string {
 
 // waits reports whether the holder is working on the trigger, or says what it waits for.
 func (s HolderSeen) waits() bool {
-	return InFlight(s.Status.Operation) || status.IsTrue(s.Status.Conditions, v1alpha1.ConditionReconciling)
+	return s.Status.Operation.InFlight() || status.IsTrue(s.Status.Conditions, v1alpha1.ConditionReconciling)
 }
 
 // next returns when to check the Lease again; 0 if the trigger names none.
@@ -134,9 +134,6 @@ func Unanswered(st v1alpha1.TriggerStatus) bool {
 	}
 	return st.Operation == nil || st.Operation.RequestID != st.Request.ID
 }
-
-// InFlight reports whether there is an operation that has not ended.
-func InFlight(o *v1alpha1.Operation) bool { return o != nil && !o.Phase.Final() }
 
 // Sooner returns the shorter of two waits. 0 means no wait.
 func Sooner(a, b time.Duration) time.Duration {

@@ -144,7 +144,7 @@ func (m Memory) Did(s Seen, d Decision) Memory {
 func Started(t v1alpha1.Trigger) bool {
 	st := t.Reported()
 	op := st.Operation
-	if !InFlight(op) || st.Request == nil || op.RequestID != st.Request.ID {
+	if !op.InFlight() || st.Request == nil || op.RequestID != st.Request.ID {
 		return false
 	}
 	_, ofFlux := t.(*v1alpha1.FluxTrigger)

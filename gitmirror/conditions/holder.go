@@ -31,7 +31,7 @@ func withoutHolder(t v1alpha1.Trigger) string {
 		return "Automated sync of the Application stays off, and no commit is synced on request. To change that, start a holder beside the application-controller"
 	}
 	const start = "start a holder beside its kustomize-controller"
-	if apply.InFlight(op) && op.SuspendToken == "" && op.Origin != v1alpha1.OriginDeletion {
+	if op.InFlight() && op.SuspendToken == "" && op.Origin != v1alpha1.OriginDeletion {
 		return fmt.Sprintf("The Kustomization may be resumed. Flux then applies every new commit until a holder is running. "+
 			"To stop that, run: flux suspend kustomization %s -n %s. Then %s", k.Name, k.Namespace, start)
 	}

@@ -7,7 +7,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
@@ -68,7 +67,7 @@ func spoke(s conditions.TargetSeen) *capture.Spoke {
 		st = *s.Trigger.Reported()
 	}
 	if users := s.KubeProvider.Spec.ApplierUsers; s.KubeProvider.Remote() || len(users) > 0 || st.AppliesAfar() {
-		return &capture.Spoke{Users: users, Applying: apply.InFlight(st.Operation)}
+		return &capture.Spoke{Users: users, Applying: st.Operation.InFlight()}
 	}
 	return nil
 }
@@ -91,9 +90,9 @@ func style(s conditions.TargetSeen) branch.Style {
 func lastApply(st v1alpha1.TriggerStatus, t *mirror.Target) {
 	op, held := st.Operation, status.IsTrue(st.Conditions, v1alpha1.ConditionHeld)
 	// Flux has corrected older edits before a hold, but not since one that is only interrupted. Argo CD may have left them.
-	t.Unheld = (t.Applier.Kind == "Application" || st.AtRest != nil) && !apply.InFlight(op) && !held
+	t.Unheld = (t.Applier.Kind == "Application" || st.AtRest != nil) && !op.InFlight() && !held
 	switch {
-	case apply.InFlight(op):
+	case op.InFlight():
 		t.Compare = true
 	case op != nil && op.AppliedRevision != "" && held:
 		t.Compare, t.AppliedAt = true, op.RequestedAt.Time

@@ -176,7 +176,7 @@ func overrides(t v1alpha1.Trigger) string {
 
 // applied returns the commit that the last operation applied, and when it ended. The commit is empty during an operation.
 func applied(op *v1alpha1.Operation) (commit string, ended time.Time) {
-	if op == nil || apply.InFlight(op) {
+	if op == nil || op.InFlight() {
 		return "", time.Time{}
 	}
 	if op.FinishedAt != nil {

@@ -28,7 +28,7 @@ func EndApplies(ctx context.Context, live client.Reader, c client.Client) error 
 		running := false
 		for _, t := range all {
 			st := t.Reported()
-			running = running || apply.InFlight(st.Operation)
+			running = running || st.Operation.InFlight()
 			if !apply.Unanswered(*st) {
 				continue
 			}

@@ -183,9 +183,9 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 		if s.GitRepository, err = get(ctx, read, flux.SourceOf(k), &sourcev1.GitRepository{}); err != nil {
 			return s, err
 		}
-		s.InputVersions = f.inputs.versions(ctx, r, flux.Inputs(k), live && !inFlight(trigger))
+		s.InputVersions = f.inputs.versions(ctx, r, flux.Inputs(k), live && !trigger.Reported().Operation.InFlight())
 	}
-	s.Destination = f.destinations.of(ctx, r.Live, s.Kustomization, live && !inFlight(trigger))
+	s.Destination = f.destinations.of(ctx, r.Live, s.Kustomization, live && !trigger.Reported().Operation.InFlight())
 	if op := trigger.Status.Operation; op != nil && op.FreezeToken != "" && !op.Phase.Final() {
 		if s.Frozen, err = get(ctx, read, nameOf(op.SourceRef), &sourcev1.GitRepository{}); err != nil {
 			return s, err

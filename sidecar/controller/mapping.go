@@ -108,7 +108,7 @@ func (r *Reconciler) siblings() handler.EventHandler {
 		},
 		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) {
 			was, is := e.ObjectOld.(v1alpha1.Trigger), e.ObjectNew.(v1alpha1.Trigger)
-			if inFlight(was) != inFlight(is) || !slices.Equal(was.GetFinalizers(), is.GetFinalizers()) ||
+			if was.Reported().Operation.InFlight() != is.Reported().Operation.InFlight() || !slices.Equal(was.GetFinalizers(), is.GetFinalizers()) ||
 				was.GetDeletionTimestamp().IsZero() != is.GetDeletionTimestamp().IsZero() {
 				line(ctx, is, q)
 			}

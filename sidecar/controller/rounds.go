@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
@@ -184,10 +183,4 @@ func (f *Flux) kustomizationsOf(ctx context.Context, cache client.Reader, g *sou
 		}
 	}
 	return all, nil
-}
-
-// inFlight reports whether the trigger has an operation that is not over.
-func inFlight(t v1alpha1.Trigger) bool {
-	op := t.Reported().Operation
-	return op != nil && !op.Phase.Final()
 }

@@ -128,10 +128,7 @@ func (s State) WasHeld() bool {
 }
 
 // InFlight reports whether an operation is recorded and has not ended.
-func (s State) InFlight() bool {
-	op := s.Trigger.Status.Operation
-	return op != nil && !op.Phase.Final()
-}
+func (s State) InFlight() bool { return s.Trigger.Status.Operation.InFlight() }
 
 // OnApplier reports whether op is about the applier that exists now, and not about an older one of the same name.
 func (s State) OnApplier(op *v1alpha1.Operation) bool {

@@ -73,7 +73,7 @@ func (t witnessed) rests(ctx context.Context, g Gomega) {
 	if trigger, err := t.AnyTrigger(ctx); err == nil {
 		st := trigger.Reported()
 		g.Expect(st.Request).To(HaveField("Commit", tip))
-		g.Expect(apply.Unanswered(*st) || apply.InFlight(st.Operation)).To(BeFalse(), scene.Say(trigger))
+		g.Expect(apply.Unanswered(*st) || st.Operation.InFlight()).To(BeFalse(), scene.Say(trigger))
 		if t.ArgoCD && st.Operation != nil && st.Operation.Retry != nil {
 			g.Expect(st.Operation.Retry.After).To(BeNil())
 		}
