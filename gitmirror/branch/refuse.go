@@ -95,13 +95,14 @@ func (s State) endRefusals(plans map[types.NamespacedName]writeback.Result) {
 			continue
 		}
 		t.refused = slices.DeleteFunc(slices.Clone(t.refused), func(r Refused) bool {
-			return !slices.Contains(plan.Written, r.Object) && !slices.ContainsFunc(plan.Refused, r.same)
+			same := func(again writeback.Refusal) bool { return refusedAgain(r, again) }
+			return !slices.Contains(plan.Written, r.Object) && !slices.ContainsFunc(plan.Refused, same)
 		})
 	}
 }
 
-// same reports whether again refuses the same edit, or a part of it, while the document still has the same value there.
-func (r Refused) same(again writeback.Refusal) bool {
+// refusedAgain reports whether again refuses the edit of r, or a part of it, while the document still has the same value there.
+func refusedAgain(r Refused, again writeback.Refusal) bool {
 	return again.Object == r.Object && (len(r.Changes) == 0 || slices.ContainsFunc(again.Changes, func(now object.Change) bool {
 		return slices.ContainsFunc(r.Changes, func(before object.Change) bool {
 			return slices.Equal(now.Path, before.Path) && now.Said == before.Said

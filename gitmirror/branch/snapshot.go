@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // maxUnpushed bounds the objects that a target names as not pushed.
@@ -93,27 +93,15 @@ type TargetState struct {
 	Err error
 }
 
-// Rejected says that the server refuses an author's commits. They are kept and pushed again. An edit that package writeback cannot
-// write is Refused instead.
-type Rejected struct {
-	Author Author
-	Object object.Identity // the first that waits
-	Text   string          // the server's own words
-
-	// OthersPass reports whether the server has accepted another author's commits since.
-	OthersPass bool
-}
-
-// Refused is an intent, or a part of one, that cannot be written to Git.
-type Refused struct {
-	writeback.Refusal
-	// Sequence counts the target's refusals from 1.
-	Sequence uint64
-	Author   Author
-	At       time.Time // when the rest of its write was settled
-	// Unconfirmed reports whether it is a deletion that waits until a user confirms it.
-	Unconfirmed bool
-}
+// The core of a GitTarget reads these types, and cannot import this package, which holds a shell too.
+type (
+	// Author is the author or committer of a commit.
+	Author = core.Author
+	// Rejected says that the server refuses an author's commits.
+	Rejected = core.Rejected
+	// Refused is an intent that cannot be written to Git.
+	Refused = core.Refused
+)
 
 // Snapshot returns the part of s that other packages may know.
 func (s State) Snapshot() Snapshot {

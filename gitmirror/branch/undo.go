@@ -151,9 +151,6 @@ func (s State) newestUnwritten(target types.NamespacedName, ref v1alpha1.ObjectR
 	return ""
 }
 
-// ID identifies a refused edit, as UndoPlan.Edit does.
-func (r Refused) ID() string { return fmt.Sprintf("refused-%d", r.Sequence) }
-
 // Withdrawal returns what becomes of an object if an apply undoes its edits, which Git does not have. intents are in their order.
 // It reports false if they have changed nothing in the end.
 func Withdrawal(intents []writeback.Intent) (v1alpha1.UndoneObject, bool) {

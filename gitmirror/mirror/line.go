@@ -86,7 +86,7 @@ func (r *running) submit(out target.Effects) {
 	}
 	for _, deletion := range out.Confirmed {
 		now := time.Now()
-		edits = append(edits, branch.Edit{Target: r.name, Author: branch.Author(deletion.Author), Intent: deletion.Intent, At: now.UTC(), Seen: now, Confirmed: true})
+		edits = append(edits, branch.Edit{Target: r.name, Author: deletion.Author, Intent: deletion.Intent, At: now.UTC(), Seen: now, Confirmed: true})
 	}
 	for _, edit := range edits {
 		if err := r.branch.worker.Submit(r.ctx, edit); err != nil {

@@ -77,22 +77,13 @@ func (r *running) branchOf(snap branch.Snapshot) target.Branch {
 	restoring := snap.Restoring && snap.StuckSince.IsZero()
 	b := target.Branch{
 		Tip: snap.Tip, Ready: set && snap.TipKnown && !restoring, ForeignMoves: snap.ForeignMoves,
-		Pending: own.Pending, Waiting: own.Waiting, Pushed: own.Pushed, Committed: own.Committed,
+		Pending: own.Pending, Waiting: own.Waiting, Pushed: own.Pushed, Committed: own.Committed, Refused: own.Refused,
+		Rejected: own.Rejected, Protected: own.Rejected != nil && gitstore.Protected(own.Rejected.Text),
 		Err: snap.Err, ErrSince: snap.ErrSince, FetchFails: snap.FetchFails, FolderErr: own.Err,
 		Lasting: errors.Is(snap.Err, gitstore.ErrBranchNotFound) || errors.Is(snap.Err, branch.ErrBranchGone) || errors.Is(snap.Err, gitstore.ErrTooLarge),
 	}
 	if err := r.branch.journalErr.Load(); err != nil {
 		b.JournalErr = *err
-	}
-	if rejected := own.Rejected; rejected != nil {
-		b.Rejected = &target.Rejected{
-			Author: target.Author(rejected.Author), Object: rejected.Object, Text: rejected.Text, Protected: gitstore.Protected(rejected.Text), OthersPass: rejected.OthersPass,
-		}
-	}
-	for _, edit := range own.Refused {
-		b.Refused = append(b.Refused, target.Refused{
-			Refusal: edit.Refusal, Sequence: edit.Sequence, Author: target.Author(edit.Author), At: edit.At, Unconfirmed: edit.Unconfirmed,
-		})
 	}
 	return b
 }

@@ -23,6 +23,7 @@ type Branch struct {
 	Committed []v1alpha1.CommittedEdit
 	Refused   []Refused
 	Rejected  *Rejected
+	Protected bool // the text of Rejected says that the branch is protected
 
 	Err        error
 	ErrSince   time.Time
@@ -32,15 +33,21 @@ type Branch struct {
 	JournalErr error
 }
 
-// Author is a branch.Author.
-type Author struct{ Name, Email, User string }
+// Author is the author or committer of a commit, ready for Git: neither field holds a line break or an angle bracket.
+type Author struct {
+	Name  string
+	Email string
+	User  string // as the API server knows them; "": this is no user
+}
 
-// Rejected is a branch.Rejected.
+// Rejected says that the server refuses an author's commits. They are kept and pushed again. An edit that package writeback cannot
+// write is Refused instead.
 type Rejected struct {
-	Author     Author
-	Object     object.Identity
-	Text       string
-	Protected  bool // Text says that the branch is protected
+	Author Author
+	Object object.Identity // the first that waits
+	Text   string          // the server's own words
+
+	// OthersPass reports whether the server has accepted another author's commits since.
 	OthersPass bool
 }
 
@@ -48,7 +55,7 @@ type Rejected struct {
 // only the targets that have edits.
 func (b Branch) errors(now time.Time) (pushErr, fetchErr string) {
 	if b.Rejected != nil {
-		pushErr = whyRejected(b.Rejected)
+		pushErr = whyRejected(b)
 	}
 	switch {
 	case b.Err == nil:
@@ -74,7 +81,7 @@ func (s *State) tellRejection(b Branch) {
 		s.told.rejected = Author{}
 	} else if s.told.rejected != b.Rejected.Author {
 		s.told.rejected, s.told.pushedBefore = b.Rejected.Author, new(b.Pushed)
-		s.tell(pushFailed(b.Rejected))
+		s.tell(pushFailed(b))
 	}
 	if s.told.pushedBefore != nil && *s.told.pushedBefore != b.Pushed && b.Rejected == nil {
 		s.told.pushedBefore = nil

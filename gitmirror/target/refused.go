@@ -1,6 +1,7 @@
 package target
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,14 +35,19 @@ const (
 	lapsed      editState = "lapsed"      // it was unconfirmed, and its author is not known any more
 )
 
-// Refused is a branch.Refused.
+// Refused is an intent, or a part of one, that cannot be written to Git.
 type Refused struct {
 	writeback.Refusal
-	Sequence    uint64
-	Author      Author
-	At          time.Time
+	// Sequence counts the target's refusals from 1.
+	Sequence uint64
+	Author   Author
+	At       time.Time // when the rest of its write was settled
+	// Unconfirmed reports whether it is a deletion that waits until a user confirms it.
 	Unconfirmed bool
 }
+
+// ID identifies a refused edit, as UndoPlan.Edit does.
+func (r Refused) ID() string { return fmt.Sprintf("refused-%d", r.Sequence) }
 
 func (r Refused) state() editState {
 	switch {
@@ -200,21 +206,21 @@ func (r *refusals) withholds(in writeback.Intent) bool {
 	return i >= 0 && !in.Made
 }
 
-// RefusedToUndo returns the index in w.Branch.Refused of the edit that a request takes back, or -1. The live object
-// still has that edit, and has no newer one in Git.
-func (w World) RefusedToUndo(asked v1alpha1.UndoRequest, committed []v1alpha1.CommittedEdit) int {
+// RefusedToUndo returns the refused edit that a request takes back, or nil. The live object still has that edit, and has no
+// newer one in Git.
+func (w World) RefusedToUndo(asked v1alpha1.UndoRequest, committed []v1alpha1.CommittedEdit) *Refused {
 	if asked.Commit != "" {
-		return -1
+		return nil
 	}
 	ref := *asked.Object
 	i := slices.IndexFunc(w.Branch.Refused, func(edit Refused) bool { return edit.Object.Reference() == ref })
 	if i < 0 {
-		return -1
+		return nil
 	}
 	edit := w.Branch.Refused[i]
 	isNewer := func(e v1alpha1.CommittedEdit) bool { return e.Object == ref && e.At.After(edit.At) }
 	if !capture.Stands(edit.Intent, w.live().Objects[edit.Object]) || slices.ContainsFunc(committed, isNewer) {
-		return -1
+		return nil
 	}
-	return i
+	return &edit
 }

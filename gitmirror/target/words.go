@@ -83,8 +83,9 @@ func fieldRewritten(edit capture.Edit, field string) Notice {
 		capture.AccountOf(edit.Username), field, edit.Intent.Object, capture.RewriteCount, capture.RewriteWithin.Minutes())
 }
 
-func whyRejected(r *Rejected) string {
-	if r.Protected {
+func whyRejected(b Branch) string {
+	r := b.Rejected
+	if b.Protected {
 		return fmt.Sprintf("the Git server rejected the commits of %s: the branch is protected; let the account of the GitProvider push to it, "+
 			"or write to another branch and merge from there. Its answer: %s", r.Author.Name, r.Text)
 	}
@@ -92,8 +93,8 @@ func whyRejected(r *Rejected) string {
 		"or a message in spec.commit of the GitTarget. Its answer: %s", r.Author.Name, r.Text)
 }
 
-func pushFailed(r *Rejected) Notice {
-	return notice(r.Object, v1alpha1.ReasonPushFailed, "an edit of %s waits, because %s", r.Object, whyRejected(r))
+func pushFailed(b Branch) Notice {
+	return notice(b.Rejected.Object, v1alpha1.ReasonPushFailed, "an edit of %s waits, because %s", b.Rejected.Object, whyRejected(b))
 }
 
 func pushRecovered(commit string) Notice {
