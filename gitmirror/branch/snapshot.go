@@ -2,6 +2,7 @@ package branch
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -60,6 +61,18 @@ func (s Snapshot) with(e Edited) Snapshot {
 	s.Targets = maps.Clone(s.Targets)
 	s.Targets[e.Edit.Target] = t
 	return s
+}
+
+// Concerned returns the targets that must hear at once of the change from was to s. all reports whether it concerns the whole branch.
+func (s Snapshot) Concerned(was Snapshot) (names []types.NamespacedName, all bool) {
+	all = len(s.Targets) == 1 || len(s.Saves) > 0 || s.Tip != was.Tip && !s.TipOurs || s.Restoring != was.Restoring
+	for name, t := range s.Targets {
+		before, known := was.Targets[name]
+		if all || !known || t.Busy || !reflect.DeepEqual(t, before) {
+			names = append(names, name)
+		}
+	}
+	return names, all
 }
 
 // TargetState is the part of a Snapshot about one target.

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"path/filepath"
-	"reflect"
 	"sync/atomic"
 	"time"
 
@@ -153,13 +152,11 @@ func (m *Mirror) Probe(ctx context.Context, provider types.NamespacedName, url s
 // worker.
 func (m *Mirror) branchChanged(b *owned) {
 	m.news.Add(news{}) // reap the branch if nothing is left there
-	was, is := b.told, b.worker.Snapshot()
+	is := b.worker.Snapshot()
+	names, forAll := is.Concerned(b.told)
 	b.told = is
-	forAll := len(is.Targets) == 1 || len(is.Saves) > 0 || is.Tip != was.Tip && !is.TipOurs || is.Restoring != was.Restoring
-	for name, t := range is.Targets {
-		if before, known := was.Targets[name]; forAll || !known || t.Busy || !reflect.DeepEqual(t, before) {
-			m.news.Add(news{target: name})
-		}
+	for _, name := range names {
+		m.news.Add(news{target: name})
 	}
 	if !forAll && b.owesRest.CompareAndSwap(false, true) {
 		time.AfterFunc(bystandersAfter, func() {

@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -17,10 +18,6 @@ const (
 	// maxDeleted and keepDeleted bound the deletions that a target remembers.
 	maxDeleted  = 256
 	keepDeleted = time.Hour
-
-	// RenamedBy looks at so many commits, and renders so many of them.
-	maxPastCommits = 500
-	maxPastRenders = 10
 )
 
 // deletion is the state of an object and of its branch when the object was deleted. It is in memory only.
@@ -69,27 +66,11 @@ func (r *running) LastDeletion(id object.Identity) writeback.Deletion {
 	return writeback.Deletion{Live: d.live, Folder: folder}
 }
 
-// RenamedBy returns the newest commit whose first parent gives an object with exactly this name, or "".
+// RenamedBy is branch.History.RenamedBy at the tip.
 func (r *running) RenamedBy(id object.Identity) string {
 	m, t := r.mirror, r.target.Load()
 	view := branch.View{Repository: t.repo, Folder: t.Reading.From, Reading: t.Reading, Closed: t.Closed && t.Reading.From != ""}
-	commit, renders := r.branchState().Tip, 0
-	for range maxPastCommits {
-		parent, err := t.repo.Parent(commit)
-		if err != nil || parent == "" || renders == maxPastRenders {
-			break
-		}
-		if !m.history.Same(view, parent, commit) {
-			renders++
-			s, err := branch.Render(t.repo, m.index.Renderer, parent, t.settings())
-			if err != nil {
-				break
-			}
-			if o := s.Find(id); o != nil && o.Name == id.Name {
-				return commit
-			}
-		}
-		commit = parent
-	}
-	return ""
+	return m.history.RenamedBy(view, r.branchState().Tip, id, func(commit string) (*render.Snapshot, error) {
+		return branch.Render(t.repo, m.index.Renderer, commit, t.settings())
+	})
 }

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
-	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -50,7 +49,7 @@ func (m *Mirror) Unfetched(name types.NamespacedName) *Unfetched {
 		return nil
 	}
 	snap := r.branchState()
-	if !snap.FetchFails || time.Since(snap.ErrSince) < target.FetchPatience {
+	if !r.branchOf(snap).Unfetchable(time.Now()) {
 		return nil
 	}
 	u := &Unfetched{Err: snap.Err.Error()}
@@ -62,27 +61,10 @@ func (m *Mirror) Unfetched(name types.NamespacedName) *Unfetched {
 	return u
 }
 
-// Includes reports whether a target's applier got all of the commit pushed when it applied the commit applied. A commit that is
-// not fetched is newer than all that are.
+// Includes is branch.History.Includes for the applier of a target. It reports true if pushed is "".
 func (m *Mirror) Includes(name types.NamespacedName, applied, pushed string) bool {
 	v, ok := m.view(name)
-	switch {
-	case pushed == "":
-		return true
-	case !ok, applied == "":
-		return false
-	case m.history.Same(v, applied, pushed):
-		return true
-	}
-	if _, unknown := v.Repository.Parent(applied); unknown != nil {
-		return true
-	}
-	found := false
-	err := v.Repository.Walk(applied, "", func(hash, _ string) bool {
-		found = hash == pushed
-		return !found
-	})
-	return found && err == nil
+	return pushed == "" || ok && m.history.Includes(v, applied, pushed)
 }
 
 // Changed returns those of the objects that pushes add, change or remove for the target's applier between two commits. The

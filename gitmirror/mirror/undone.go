@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -30,7 +31,7 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 		doubts = r.state.Doubts(capture.Branch{Applied: applied, Ended: ended.Unix(), Tip: snap.Tip, InHand: inHand || snap.Targets[name].Busy})
 	})
 	doubts.Ask(func(commit string, edits []writeback.Intent) []bool {
-		says, err := m.says(t.repo, commit, t.settings(), edits)
+		says, err := branch.Says(t.repo, m.index.Renderer, commit, t.settings(), edits)
 		if err != nil {
 			m.opts.Log.Error(err, "cannot find out whether a commit has the edits that were undone", "target", name, "commit", commit)
 		}

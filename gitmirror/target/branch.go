@@ -51,6 +51,11 @@ type Rejected struct {
 	OthersPass bool
 }
 
+// Unfetchable reports whether fetches have failed for FetchPatience.
+func (b Branch) Unfetchable(now time.Time) bool {
+	return b.FetchFails && now.Sub(b.ErrSince) >= FetchPatience
+}
+
 // errors returns what the failures of a branch mean for the target. A lasting one concerns each target. A failed push concerns
 // only the targets that have edits.
 func (b Branch) errors(now time.Time) (pushErr, fetchErr string) {
@@ -61,7 +66,7 @@ func (b Branch) errors(now time.Time) (pushErr, fetchErr string) {
 	case b.Err == nil:
 	case b.Pending > 0 || b.Lasting:
 		pushErr = b.Err.Error()
-	case b.FetchFails && now.Sub(b.ErrSince) >= FetchPatience:
+	case b.Unfetchable(now):
 		fetchErr = b.Err.Error()
 	}
 	return pushErr, fetchErr
