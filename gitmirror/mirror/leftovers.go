@@ -15,6 +15,18 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
+// checkable returns World.Checkable, or "" if that commit is checked. It waits while a fetch is stored, so the owner must not call it.
+func (r *running) checkable() string {
+	t := r.target.Load()
+	if t.Reading.From == "" || t.Applied == "" || t.Applied == r.snapshot.Load().Checked {
+		return ""
+	}
+	if _, unknown := t.repo.Parent(t.Applied); unknown != nil {
+		return ""
+	}
+	return t.Applied
+}
+
 // checkApply looks for fields that the commits between two applies have removed in vain.
 func (r *running) checkApply(t *setup, check target.Check) {
 	m, v, live := r.mirror, t.view(), check.Live.Objects

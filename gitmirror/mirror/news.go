@@ -63,8 +63,13 @@ func (m *Mirror) concerned(n news) (names []types.NamespacedName) {
 // look shows the core the target's folder, its branch and its watches.
 func (r *running) look(ctx context.Context) {
 	r.readFolder()
+	checkable := r.checkable()
 	var out target.Effects
-	r.own(func() { out = r.step(target.Looked{World: r.world(r.branchState())}) })
+	r.own(func() {
+		w := r.world(r.branchState())
+		w.Checkable = checkable
+		out = r.step(target.Looked{World: w})
+	})
 	r.perform(ctx, out)
 	r.markApplied()
 }

@@ -44,10 +44,6 @@ func (r *running) report() State {
 func (r *running) world(snap branch.Snapshot) target.World {
 	t := r.target.Load()
 	w := target.World{Branch: r.branchOf(snap), Unreachable: r.cluster.Err() != nil, Live: t.live}
-	w.Checkable = func(commit string) bool {
-		_, err := t.repo.Parent(commit)
-		return err == nil && t.Reading.From != ""
-	}
 	for _, res := range t.Resources {
 		status := t.subs[res.Watched()].Status()
 		stream := Stream{Resource: res.GroupResource().String(), Synced: status.Running()}

@@ -128,7 +128,10 @@ func (p *player) step(e Event) Effects {
 }
 
 func (p *player) world() World {
-	w := World{Branch: p.branch, Streams: []Stream{{Synced: !p.down}}, Checkable: func(commit string) bool { return p.commits[commit] != nil }}
+	w := World{Branch: p.branch, Streams: []Stream{{Synced: !p.down}}}
+	if p.commits[p.spec.Applied] != nil {
+		w.Checkable = p.spec.Applied
+	}
 	w.Branch.Tip = p.tip
 	w.Live = func(yield func(Resource, *unstructured.Unstructured) bool) {
 		for _, obj := range p.live {

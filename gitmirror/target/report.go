@@ -33,7 +33,7 @@ type Check struct {
 // checkApply asks for one Check after each apply. If the applier has fetched the commit first, that waits for gitmirror's fetch.
 func (s *State) checkApply(w World) {
 	applied := s.spec.Applied
-	if s.stopping || applied == "" || applied == s.checked || !w.Checkable(applied) {
+	if s.stopping || applied == "" || applied == s.checked || applied != w.Checkable {
 		return
 	}
 	if s.checked != "" {

@@ -92,10 +92,13 @@ func (s *State) tell(n Notice) { s.out.Notices = append(s.out.Notices, n) }
 type Snapshot struct {
 	InHand  bool // changes are between their watch and the branch worker
 	Editors capture.Editors
+	Checked string // the applied commit of the newest Check
 }
 
 // Snapshot returns the Snapshot. Later steps do not change it.
-func (s *State) Snapshot() Snapshot { return Snapshot{InHand: s.inHand > 0, Editors: s.editors} }
+func (s *State) Snapshot() Snapshot {
+	return Snapshot{InHand: s.inHand > 0, Editors: s.editors, Checked: s.checked}
+}
 
 // Set says that the target has these settings now.
 type Set struct{ Spec Spec }
@@ -122,8 +125,8 @@ type World struct {
 
 	// Live yields the watched objects. They are shared and must not be written to.
 	Live iter.Seq2[Resource, *unstructured.Unstructured]
-	// Checkable reports whether it is known what the applier makes of a commit.
-	Checkable func(commit string) bool
+	// Checkable is the applied commit, if it is known what the applier makes of it; else "".
+	Checkable string
 }
 
 // Stream is one watched resource of a target.
