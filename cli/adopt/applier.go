@@ -3,7 +3,6 @@ package adopt
 import (
 	"cmp"
 	"path"
-	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
@@ -14,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
@@ -24,12 +24,6 @@ const (
 	Kustomization  = "Kustomization"
 	Application    = "Application"
 	ApplicationSet = "ApplicationSet"
-)
-
-// The labels by which Flux names the Kustomization that has applied an object.
-const (
-	fluxName      = "kustomize.toolkit.fluxcd.io/name"
-	fluxNamespace = "kustomize.toolkit.fluxcd.io/namespace"
 )
 
 // Applier is what a Kustomization or an Application says about itself.
@@ -82,8 +76,8 @@ func notAppliedYet() *install.Problem {
 // OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist.
 func OfKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) Applier {
 	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels}
-	if name := k.Labels[fluxName]; name != "" {
-		a.Parent = reference(Kustomization, k.Labels[fluxNamespace], name)
+	if parent := marks.Of(k).Kustomization; parent.Name != "" {
+		a.Parent = reference(Kustomization, parent.Namespace, parent.Name)
 	}
 	if g != nil {
 		a.Source = binding.Source{URL: g.Spec.URL, Path: holdflux.PathOf(k)}
@@ -93,18 +87,15 @@ func OfKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) Ap
 			a.secret = v1alpha1.NamespacedReference{Namespace: g.Namespace, Name: ref.Name}
 		}
 	}
-	for _, entry := range cmp.Or(k.Status.Inventory, &kustomizev1.ResourceInventory{}).Entries {
-		// An id is namespace_name_group_kind, and the name can have underscores.
-		if id := strings.Split(entry.ID, "_"); len(id) >= 4 {
-			a.Applied = append(a.Applied, AppliedKind{schema.GroupKind{Group: id[len(id)-2], Kind: id[len(id)-1]}, id[0]})
-		}
+	for _, o := range ownership.Inventory(k) {
+		a.Applied = append(a.Applied, AppliedKind{schema.GroupKind{Group: o.Group, Kind: o.Kind}, o.Namespace})
 	}
 	manager := ownership.Applier(k)
-	switch refusal, part := holdflux.RefuseSource("it", k, g), holdflux.ManagedPart(k, "flux-system"); {
+	switch refusal, part := holdflux.RefuseSource("it", k, g, ""), holdflux.ManagedPart(k, "flux-system"); {
 	case k.Spec.KubeConfig != nil:
 		a.Obstacle = otherCluster()
 	case refusal != nil:
-		a.Obstacle = withoutTrigger(refusal.Message)
+		a.Obstacle = install.Problemf("%s", refusal.Message)
 	case part != "":
 		a.Obstacle = install.Problemf("it manages %s, which Holdfast, Flux or Argo CD needs to apply anything", part).
 			Mend("if that object only has the name of such a part, create a FluxTrigger with spec.selfManaged: Allow yourself. "+
@@ -123,12 +114,7 @@ func OfKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) Ap
 }
 
 func adoptChildren(parent Applier) string {
-	return "holdfast adopt -A -l " + fluxName + "=" + parent.Name + "," + fluxNamespace + "=" + parent.Namespace
-}
-
-// withoutTrigger returns a refusal of the holder as the problem of an applier that has no trigger.
-func withoutTrigger(message string) *install.Problem {
-	return install.Problemf("%s", strings.TrimSuffix(message, ", or delete this trigger"))
+	return "holdfast adopt -A -l " + marks.KustomizationName + "=" + parent.Name + "," + marks.KustomizationNamespace + "=" + parent.Namespace
 }
 
 // OfApplication returns the applier of an Application.
@@ -139,13 +125,10 @@ func OfApplication(app *argocd.Application) Applier {
 		Manual:              app.Spec.SyncPolicy == nil || app.Spec.SyncPolicy.Automated == nil,
 	}
 	a.servers = []string{a.controllerNamespace + "/argocd-server"}
-	tracked, _, _ := strings.Cut(app.Annotations["argocd.argoproj.io/tracking-id"], ":")
 	if owner := metav1.GetControllerOf(app); owner != nil && owner.Kind == ApplicationSet {
 		a.Parent = reference(ApplicationSet, app.Namespace, owner.Name)
-	} else if namespace, name, elsewhere := strings.Cut(tracked, "_"); elsewhere {
-		a.Parent = reference(Application, namespace, name)
-	} else if tracked != "" {
-		a.Parent = reference(Application, a.controllerNamespace, tracked)
+	} else if parent := marks.Of(app).Application.Reference(a.controllerNamespace); parent.Name != "" {
+		a.Parent = reference(Application, parent.Namespace, parent.Name)
 	}
 	for _, r := range app.Status.Resources {
 		if r.Status != "" && !r.RequiresPruning { // a hook has no status
@@ -156,11 +139,11 @@ func OfApplication(app *argocd.Application) Applier {
 		a.Source = *source
 		a.Source.Path = path.Join(".", source.Path)
 	}
-	switch why := holdargocd.Unsupported(app); {
+	switch why := holdargocd.Unsupported(app, ""); {
 	case !app.Spec.Destination.InCluster():
 		a.Obstacle = otherCluster()
 	case why != "":
-		a.Obstacle = withoutTrigger("it " + why)
+		a.Obstacle = install.Problemf("it %s", why)
 	case app.Spec.Source.LooksPinned():
 		a.Obstacle = install.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
 	case app.Status.SourceType == "Helm", app.Status.SourceType == "Plugin":

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -55,14 +55,14 @@ Exit codes: 0 all are applied; 1 at least one is not, or not within the timeout;
 // cannotApply returns why the holder would not serve a request now, or nil.
 func cannotApply(t v1alpha1.Trigger) error {
 	conditions := t.Reported().Conditions
-	holder, held := status.Get(conditions, v1alpha1.ConditionHolderAvailable), status.Get(conditions, v1alpha1.ConditionHeld)
+	missing, held := status.HolderMissing(conditions), status.Get(conditions, v1alpha1.ConditionHeld)
 	switch {
 	case !t.GetDeletionTimestamp().IsZero():
 		return errors.New("it is being deleted")
 	case t.Common().Suspend:
 		return fmt.Errorf("it is suspended; run holdfast resume %s", client.ObjectKeyFromObject(t))
-	case holder != nil && holder.Status == metav1.ConditionFalse:
-		return errors.New("no holder acts for it: " + holder.Message)
+	case missing != nil:
+		return errors.New("no holder acts for it: " + missing.Message)
 	case held != nil && held.Status == metav1.ConditionFalse && v1alpha1.Reason(held.Reason) != v1alpha1.ReasonSuspending:
 		return fmt.Errorf("it does not hold %s: %s", t.Applier(), held.Message)
 	}
@@ -84,7 +84,7 @@ func requestApply(ctx context.Context, c client.Client, t v1alpha1.Trigger) erro
 
 func patchTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger, patch string) error {
 	err := c.Patch(ctx, t, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(fieldManager))
-	return advise("patch", resourceOf(t), t.GetNamespace(), err)
+	return access.Advise("patch", access.ResourceOf(t), t.GetNamespace(), err)
 }
 
 // awaitApply returns the holder's answer to the annotation. If another user asks meanwhile, the answer to that newer request counts.
@@ -110,21 +110,23 @@ func awaitApply(ctx context.Context, c client.Client, t v1alpha1.Trigger, progre
 			return "", fmt.Errorf("%w; the request stays, and holdfast status %s shows its end", context.Cause(ctx), name)
 		case <-time.After(pollEvery):
 		}
-		next := triggerOfKind(v1alpha1.KindOf(t))
+		next := access.TriggerOfKind(v1alpha1.KindOf(t))
 		if err := c.Get(ctx, name, next); err == nil {
 			t = next
 		} else if ctx.Err() == nil {
-			return "", advise("get", resourceOf(t), name.Namespace, err)
+			return "", access.Advise("get", access.ResourceOf(t), name.Namespace, err)
 		}
 	}
 }
 
 // outcomeOf returns the message of an answer, as an error unless the commit is applied.
 func outcomeOf(t v1alpha1.Trigger, answer v1alpha1.HandledRequest) (string, error) {
+	blocked := t.Reported().Gate.Blocked()
 	switch {
 	case answer.Outcome == v1alpha1.OutcomeSucceeded, answer.Outcome == v1alpha1.OutcomeCurrent:
 		return answer.Message, nil
-	case t.Reported().Gate.Blocked() != nil && !strings.Contains(answer.Message, "holdfast plan "):
+	case blocked != nil && blocked.Digest != "" && answer.Outcome == v1alpha1.OutcomeRequestFailed: // the holder has named holdfast plan
+	case blocked != nil:
 		return "", fmt.Errorf("%s: %s; see holdfast plan %s", answer.Outcome, answer.Message, client.ObjectKeyFromObject(t))
 	}
 	return "", fmt.Errorf("%s: %s", answer.Outcome, answer.Message)

@@ -18,7 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 // gitmirror does not watch a kind that no WatchRule names, so no status has its edits. The command finds them by the field managers
@@ -132,7 +134,7 @@ func visibleRulesIn(ctx context.Context, c client.Client, namespace string) ([]v
 		var rule v1alpha1.WatchRule
 		if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &rule); err == nil {
 			rules = append(rules, rule)
-		} else if !gone(err) {
+		} else if !access.Gone(err) {
 			return nil, err
 		}
 	}
@@ -160,12 +162,8 @@ func adoptedNamespaces(rows []overviewRow, rules []v1alpha1.WatchRule) map[strin
 
 // mirrors reports whether one of the rules names a resource in a namespace.
 func mirrors(rules []v1alpha1.WatchRule, resource schema.GroupResource, namespace string) bool {
-	names := func(r v1alpha1.ResourceRule) bool {
-		return slices.Contains(r.APIGroups, resource.Group) && slices.Contains(r.Resources, resource.Resource)
-	}
 	return slices.ContainsFunc(rules, func(rule v1alpha1.WatchRule) bool {
-		from := cmp.Or(rule.Spec.SourceNamespace, rule.Namespace)
-		return (from == namespace || from == "*") && slices.ContainsFunc(rule.Spec.Rules, names)
+		return binding.Covers(&rule, namespace) && binding.NamesResource(rule.Spec.Rules, resource.Group, resource.Resource)
 	})
 }
 

@@ -21,7 +21,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/why"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 func whyCommand(c *cluster) *cobra.Command {
@@ -136,7 +138,7 @@ func (q *inquiry) run(ctx context.Context, c *cluster) (_ why.Answer, err error)
 	if err := q.client.Get(ctx, q.name, live); err == nil {
 		question.Live = live
 	} else if !apierrors.IsNotFound(err) {
-		return why.Answer{}, advise("get", mapping.Resource.GroupResource().String(), question.Object.Namespace, err)
+		return why.Answer{}, access.Advise("get", mapping.Resource.GroupResource().String(), question.Object.Namespace, err)
 	}
 	select {
 	case <-ctx.Done():
@@ -222,7 +224,7 @@ func (q *inquiry) mirrors(ctx context.Context, question *why.Question) (all []wh
 	var names []client.ObjectKey
 	byTarget := map[client.ObjectKey][]v1alpha1.WatchRule{}
 	for _, rule := range rules.Items {
-		if name := (client.ObjectKey{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}); question.Covers(&rule) {
+		if name := (client.ObjectKey{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}); binding.Covers(&rule, question.Object.Namespace) {
 			names, byTarget[name] = append(names, name), append(byTarget[name], rule)
 		}
 	}
@@ -254,7 +256,7 @@ func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey, rule s
 		q.warn("WatchRule %s/%s names GitTarget %s, which does not exist", name.Namespace, rule, name.Name)
 		return nil, nil
 	case err != nil:
-		return nil, advise("get", gitTargets, name.Namespace, err)
+		return nil, access.Advise("get", gitTargets, name.Namespace, err)
 	}
 	var provider v1alpha1.KubeProvider
 	cluster := target.Spec.KubeProviderRef.Name
@@ -264,7 +266,7 @@ func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey, rule s
 		return nil, nil
 	case err == nil, apierrors.IsNotFound(err): // the GitTarget's status says that it is missing
 	case !apierrors.IsForbidden(err):
-		return nil, advise("get", "kubeproviders.holdfast.dev", "", err)
+		return nil, access.Advise("get", "kubeproviders.holdfast.dev", "", err)
 	case cluster != v1alpha1.DefaultKubeProvider:
 		q.warn("GitTarget %s is left out, because you may not read its KubeProvider %s; --target names it", name, cluster)
 		return nil, nil
@@ -276,10 +278,10 @@ func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey, rule s
 func (q *inquiry) mirror(ctx context.Context, target *v1alpha1.GitTarget) (why.Mirror, error) {
 	m := why.Mirror{Target: target}
 	if ref := target.Spec.ApplyTriggerRef; ref != nil {
-		trigger := triggerOfKind(ref.Kind)
+		trigger := access.TriggerOfKind(ref.Kind)
 		if err := q.client.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: ref.Name}, trigger); err == nil {
 			m.Trigger = trigger
-		} else if !gone(err) && !apierrors.IsForbidden(err) {
+		} else if !access.Gone(err) && !apierrors.IsForbidden(err) {
 			return m, fmt.Errorf("get %s %s: %w", ref.Kind, ref.Name, err)
 		}
 	}
@@ -287,7 +289,7 @@ func (q *inquiry) mirror(ctx context.Context, target *v1alpha1.GitTarget) (why.M
 		var events corev1.EventList
 		err := q.client.List(ctx, &events, client.InNamespace(target.Namespace), client.MatchingFields{"involvedObject.kind": gitTargetKind.Kind})
 		if err != nil && !apierrors.IsForbidden(err) {
-			return m, advise("list", "events", target.Namespace, err)
+			return m, access.Advise("list", "events", target.Namespace, err)
 		}
 		q.events[target.Namespace] = events.Items
 	}

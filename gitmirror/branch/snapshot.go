@@ -2,14 +2,15 @@ package branch
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // maxUnpushed bounds the objects that a target names as not pushed.
@@ -62,6 +63,18 @@ func (s Snapshot) with(e Edited) Snapshot {
 	return s
 }
 
+// Concerned returns the targets that must hear at once of the change from was to s. all reports whether it concerns the whole branch.
+func (s Snapshot) Concerned(was Snapshot) (names []types.NamespacedName, all bool) {
+	all = len(s.Targets) == 1 || len(s.Saves) > 0 || s.Tip != was.Tip && !s.TipOurs || s.Restoring != was.Restoring
+	for name, t := range s.Targets {
+		before, known := was.Targets[name]
+		if all || !known || t.Busy || !reflect.DeepEqual(t, before) {
+			names = append(names, name)
+		}
+	}
+	return names, all
+}
+
 // TargetState is the part of a Snapshot about one target.
 type TargetState struct {
 	// Busy and StuckSince are as in Snapshot, for the edits of this target.
@@ -93,25 +106,15 @@ type TargetState struct {
 	Err error
 }
 
-// Rejected says that the server refuses an author's commits. They are kept and pushed again. An edit that package writeback cannot
-// write is Refused instead.
-type Rejected struct {
-	Author Author
-	Object object.Identity // the first that waits
-	Text   string          // the server's own words
-
-	// OthersPass reports whether the server has accepted another author's commits since.
-	OthersPass bool
-}
-
-// Refused is an intent, or a part of one, that cannot be written to Git.
-type Refused struct {
-	writeback.Refusal
-	// Sequence counts the target's refusals from 1.
-	Sequence uint64
-	Author   Author
-	At       time.Time // when the rest of its write was settled
-}
+// The core of a GitTarget reads these types, and cannot import this package, which holds a shell too.
+type (
+	// Author is the author or committer of a commit.
+	Author = core.Author
+	// Rejected says that the server refuses an author's commits.
+	Rejected = core.Rejected
+	// Refused is an intent that cannot be written to Git.
+	Refused = core.Refused
+)
 
 // Snapshot returns the part of s that other packages may know.
 func (s State) Snapshot() Snapshot {

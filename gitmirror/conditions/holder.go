@@ -31,7 +31,7 @@ func withoutHolder(t v1alpha1.Trigger) string {
 		return "Automated sync of the Application stays off, and no commit is synced on request. To change that, start a holder beside the application-controller"
 	}
 	const start = "start a holder beside its kustomize-controller"
-	if apply.InFlight(op) && op.SuspendToken == "" && op.Origin != v1alpha1.OriginDeletion {
+	if op.InFlight() && op.SuspendToken == "" && op.Origin != v1alpha1.OriginDeletion {
 		return fmt.Sprintf("The Kustomization may be resumed. Flux then applies every new commit until a holder is running. "+
 			"To stop that, run: flux suspend kustomization %s -n %s. Then %s", k.Name, k.Namespace, start)
 	}
@@ -42,15 +42,6 @@ func withoutHolder(t v1alpha1.Trigger) string {
 func OfMirror(t v1alpha1.Trigger) []metav1.Condition {
 	if c := status.Get(t.Reported().Conditions, v1alpha1.ConditionHolderAvailable); c != nil {
 		return []metav1.Condition{*c}
-	}
-	return nil
-}
-
-// HolderMissing returns the condition that says why no holder is running for a trigger with these conditions. It is nil
-// if one is running or if nothing is known.
-func HolderMissing(conds []metav1.Condition) *metav1.Condition {
-	if c := status.Get(conds, v1alpha1.ConditionHolderAvailable); c != nil && c.Status == metav1.ConditionFalse {
-		return c
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	fluxgit "github.com/fluxcd/pkg/git"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -169,8 +170,11 @@ func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, targ
 		case capture.Overridden:
 			note := fmt.Sprintf("an edit of %s (%s) is in Git, but %s sets another value; see %s", u.Object, u.Field, t.Applier(), overrides(t))
 			if u.Field == capture.Deleted {
-				note = fmt.Sprintf("an apply created %s again before its deletion was in Git, and %s does not prune. To delete it for good, run: kubectl delete %s %s -n %s",
-					u.Object, t.Applier(), strings.ToLower(u.Object.Kind), status.ShellWord(u.Object.Name), u.Object.Namespace)
+				note = fmt.Sprintf("an apply created %s again before its deletion was in Git, and %s does not prune. To delete it for good, run: kubectl delete %s %s",
+					u.Object, t.Applier(), strings.ToLower(u.Object.Kind), status.ShellWord(u.Object.Name))
+				if u.Object.Namespace != "" {
+					note += " -n " + u.Object.Namespace
+				}
 			}
 			if u.New {
 				r.warn(ctx, "GitTarget", target, v1alpha1.ReasonEditOverridden, note)
@@ -191,13 +195,13 @@ func overrides(t v1alpha1.Trigger) string {
 
 // applied returns the commit that the last operation applied, and when it ended. The commit is empty during an operation.
 func applied(op *v1alpha1.Operation) (commit string, ended time.Time) {
-	if op == nil || apply.InFlight(op) {
+	if op == nil || op.InFlight() {
 		return "", time.Time{}
 	}
 	if op.FinishedAt != nil {
 		ended = op.FinishedAt.Time
 	}
-	return cmp.Or(op.AppliedRevision[strings.LastIndex(op.AppliedRevision, ":")+1:], op.Commit), ended
+	return cmp.Or(fluxgit.ExtractHashFromRevision(op.AppliedRevision).String(), op.Commit), ended
 }
 
 // warn writes a Warning about obj, an object of Holdfast of that kind.
@@ -224,5 +228,5 @@ func overlaps(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger, ta
 // sharesFolder is overlaps, if both have the same repository and cluster.
 func sharesFolder(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget) bool {
 	source, folder := trigger.Reported().Source, target.Spec.Path
-	return source != nil && target.Spec.Branch == source.Branch && (binding.Within(folder, source.Path) || binding.Within(source.Path, folder))
+	return source != nil && target.Spec.Branch == source.Branch && (binding.Contains(folder, source.Path) || binding.Contains(source.Path, folder))
 }

@@ -3,7 +3,9 @@ package mirror
 import (
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -25,21 +27,46 @@ func (m *Mirror) Edited(name types.NamespacedName, writers []types.NamespacedNam
 
 // view returns what the target's applier reads, and false if that is not known.
 func (m *Mirror) view(name types.NamespacedName) (branch.View, bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	r := m.targets[name]
+	r := m.running(name)
 	if r == nil {
 		return branch.View{}, false
 	}
+	v := r.target.Load().view()
+	return v, v.Folder != ""
+}
+
+// view returns what the target's applier reads. Its Folder is "" if that is not known.
+func (t *setup) view() branch.View {
+	return branch.View{Repository: t.repo, Folder: t.Reading.From, Reading: t.Reading, Closed: t.Closed}
+}
+
+// Store returns the repository of a target, and the kinds that it mirrors. The repository is nil if it is not mirrored.
+func (m *Mirror) Store(name types.NamespacedName) (repo *gitstore.Repository, kinds []v1alpha1.MirroredKind) {
+	r := m.running(name)
+	if r == nil {
+		return nil, nil
+	}
 	t := r.target.Load()
-	return branch.View{Repository: m.repos[repoKey{t.Provider, t.URL}], Folder: t.Reading.From, Reading: t.Reading, Closed: t.Closed}, t.Reading.From != ""
+	for _, res := range t.Resources {
+		kinds = append(kinds, v1alpha1.MirroredKind{Group: res.Group, Kind: res.Kind, Namespace: res.Namespace})
+	}
+	return t.repo, kinds
+}
+
+// Components returns the kustomize components that the applier of a target adds, from the root of the repository.
+func (m *Mirror) Components(name types.NamespacedName) []string {
+	r := m.running(name)
+	if r == nil {
+		return nil
+	}
+	return r.target.Load().Reading.Components()
 }
 
 // HasEdits reports whether edits of a target are on their way to Git, also if the target was removed.
 func (m *Mirror) HasEdits(name types.NamespacedName) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if r := m.targets[name]; r != nil && r.inHand.Load() > 0 {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if r := m.targets[name]; r != nil && r.snapshot.Load().InHand {
 		return true
 	}
 	for _, b := range m.branches {

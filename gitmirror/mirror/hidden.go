@@ -1,50 +1,15 @@
 package mirror
 
 import (
-	"context"
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
-	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
-
-// reportBots writes an Event for each newly pushed edit of a line that a bot updates.
-func (m *Mirror) reportBots(ctx context.Context, name types.NamespacedName) {
-	m.mu.Lock()
-	r := m.targets[name]
-	m.mu.Unlock()
-	if r == nil {
-		return
-	}
-	committed := r.worker.Snapshot().Targets[name].Committed
-	for _, edit := range committed {
-		reported := slices.ContainsFunc(r.noted, func(old v1alpha1.CommittedEdit) bool { return old.Commit == edit.Commit && old.Object == edit.Object })
-		if edit.Note == "" || reported {
-			continue
-		}
-		o := edit.Object
-		id := object.Identity{Group: o.Group, Version: r.versionOf(o), Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}
-		m.opts.Refused(ctx, name, Refusal{Object: id, Reason: v1alpha1.ReasonLineOfBot,
-			Message: fmt.Sprintf("an edit of %s is in commit %.7s. %s", id, edit.Commit, edit.Note)})
-	}
-	r.noted = committed
-}
-
-// versionOf returns the version in which an object is watched, or "".
-func (r *running) versionOf(o v1alpha1.ObjectReference) string {
-	for _, res := range r.target.Load().Resources {
-		if res.Group == o.Group && res.Kind == o.Kind {
-			return res.Version
-		}
-	}
-	return ""
-}
 
 // reportHidden writes an Event for each change between two commits that has no effect, because the patch of a live edit
 // overrides its line. now is the folder at tip.
@@ -61,29 +26,8 @@ func (r *running) reportHidden(v branch.View, before, tip string, now *render.Sn
 		m.opts.Log.Error(err, "cannot check for changes that an edit hides", "target", r.name, "commit", tip)
 	}
 	for _, n := range notes {
-		m.opts.Refused(r.ctx, r.name, Refusal{Object: n.Object, Reason: v1alpha1.ReasonChangeHidden, Message: hiddenMessage(n)})
+		m.opts.Refused(r.ctx, r.name, target.ChangeHidden(n))
 	}
-}
-
-func hiddenMessage(n writeback.Note) string {
-	switch {
-	case n.Placeholder && n.Removed:
-		return fmt.Sprintf("a push has removed %s, but the patch of a live edit still names %s of %s in %s, so the variable is empty. Remove it from %s",
-			n.Hidden, n.Field, n.Object, n.Place, n.File)
-	case n.Placeholder:
-		return fmt.Sprintf("a push has given %s a $(NAME) without effect, because the patch of a live edit moves %s of %s before that variable. "+
-			"Name that variable above %s", n.Hidden, n.Field, n.Object, n.Place)
-	case n.Removed:
-		return fmt.Sprintf("a push has removed %s, but a live edit still sets %s of %s in %s. Remove it from %s. "+
-			"Applies fail until then if the push has put another field in its place, such as valueFrom for value",
-			n.Hidden, n.Field, n.Object, n.Place, n.File)
-	}
-	changed := n.Hidden
-	if n.Bot != "" {
-		changed += ", which " + n.Bot + " updates,"
-	}
-	return fmt.Sprintf("a push has changed %s without effect, because a live edit has set %s of %s in %s. To follow that line again, remove the field from %s",
-		changed, n.Field, n.Object, n.Place, n.File)
 }
 
 // hiddenChanges returns the changes for reportHidden. It also compares tip with the newest edit, whose patch may be newer

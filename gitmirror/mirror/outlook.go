@@ -3,16 +3,15 @@ package mirror
 import (
 	"cmp"
 	"context"
-	"maps"
 	"reflect"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/advice"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
@@ -40,22 +39,14 @@ type lookout struct {
 	*running
 	outlook atomic.Pointer[outlook] // nil until the first is ready
 	rests   time.Time               // until when no new one is made; only Start uses it
-
-	// watches are a copy of subs. They are no part of the outlook, because there is none before the first fetch.
-	watches atomic.Pointer[map[Resource]*watch.Subscription]
 }
 
 // outlook is what is prepared for the warnings of a target. It is never changed.
 type outlook struct {
-	target   *Target // as it was when the forecast was made
-	forecast *writeback.Forecast
-
+	advice.Outlook
+	target     *setup // as it was when the forecast was made
+	commit     string // of the forecast
 	unmirrored []watch.Scope
-
-	// The state of the branch at the commit of the forecast.
-	commit       string
-	foreignMoves int
-	newestEdit   string // the commit of the target's newest edit, or ""
 }
 
 // Adviser returns an Adviser for all targets. It calls changed, which must not block, when Unmirrored may have changed.
@@ -91,14 +82,12 @@ func (a *Adviser) listTargets() []*lookout {
 		known[l.running] = l
 	}
 	var all []*lookout
-	a.mirror.mu.Lock()
-	for _, r := range a.mirror.targets {
+	for _, r := range a.mirror.all() {
 		if known[r] == nil {
 			known[r] = &lookout{running: r}
 		}
 		all = append(all, known[r])
 	}
-	a.mirror.mu.Unlock()
 	slices.SortFunc(all, func(a, b *lookout) int {
 		return cmp.Or(cmp.Compare(a.name.Namespace, b.name.Namespace), cmp.Compare(a.name.Name, b.name.Name))
 	})
@@ -111,22 +100,18 @@ func (a *Adviser) listTargets() []*lookout {
 
 // refresh replaces the outlook if it is out of date, and reports whether it has made a new forecast.
 func (l *lookout) refresh() bool {
-	m, snap, old := l.mirror, l.worker.Snapshot(), l.outlook.Load()
-	m.mu.Lock()
+	m, snap, old := l.mirror, l.branchState(), l.outlook.Load()
 	t := l.target.Load()
-	repo, subs := m.repos[repoKey{t.Provider, t.URL}], maps.Clone(l.subs)
-	m.mu.Unlock()
-	l.watches.Store(&subs)
-	if snap.Tip == "" || repo == nil || l.cluster.Err() != nil {
+	if snap.Tip == "" || l.cluster.Err() != nil {
 		return false
 	}
-	next := &outlook{target: t, commit: snap.Tip, foreignMoves: snap.ForeignMoves}
+	next := &outlook{target: t, commit: snap.Tip, Outlook: advice.Outlook{ForeignMoves: snap.ForeignMoves}}
 	if committed := snap.Targets[l.name].Committed; len(committed) > 0 {
-		next.newestEdit = committed[0].Commit
+		next.NewestEdit = committed[0].Commit
 	}
-	view := branch.View{Repository: repo, Folder: cmp.Or(t.Reading.From, t.Folder), Reading: t.Reading, Closed: true}
+	view := branch.View{Repository: t.repo, Folder: cmp.Or(t.Reading.From, t.Folder), Reading: t.Reading, Closed: true}
 	if old != nil && old.isFor(t) && m.history.Same(view, old.commit, next.commit) {
-		next.forecast, next.unmirrored = old.forecast, old.unmirrored
+		next.Forecast, next.unmirrored = old.Forecast, old.unmirrored
 		l.outlook.Store(next)
 		return false
 	}
@@ -134,12 +119,12 @@ func (l *lookout) refresh() bool {
 	if begin.Before(l.rests) {
 		return false
 	}
-	tree, err := repo.Tree(next.commit, t.Folder)
+	tree, err := t.repo.Tree(next.commit, t.Folder)
 	if err == nil {
-		next.forecast, err = m.index.Forecast(t.Folder, t.Reading, gitstore.Source{Tree: tree}, t.watchesKind)
+		next.Forecast, err = m.index.Forecast(t.Folder, t.Reading, gitstore.Source{Tree: tree}, t.watchesKind)
 	}
 	if err == nil { // else the condition Validated says why
-		next.unmirrored = t.unmirrored(next.forecast.Objects)
+		next.unmirrored = t.unmirrored(next.Forecast.Objects)
 		l.outlook.Store(next)
 	}
 	l.rests = time.Now().Add(restFactor * time.Since(begin))
@@ -147,7 +132,7 @@ func (l *lookout) refresh() bool {
 }
 
 // isFor reports whether the outlook was made with the present settings of a target.
-func (o *outlook) isFor(t *Target) bool {
+func (o *outlook) isFor(t *setup) bool {
 	old := o.target
 	return old == t || old.URL == t.URL && old.Folder == t.Folder && slices.Equal(old.Resources, t.Resources) && reflect.DeepEqual(old.Reading, t.Reading)
 }
@@ -155,11 +140,6 @@ func (o *outlook) isFor(t *Target) bool {
 // watchesKind reports whether the target watches the kind of an object, in any namespace.
 func (t *Target) watchesKind(id object.Identity) bool {
 	return slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Group == id.Group && res.Kind == id.Kind })
-}
-
-// watchesNamespace reports whether the target watches a resource in a namespace. Only a watch of all namespaces covers "".
-func (t *Target) watchesNamespace(name string) bool {
-	return slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Namespace == "" || res.Namespace == name })
 }
 
 // unmirrored returns the resources of those objects that the target does not mirror, within the namespaces that it may see.
@@ -171,10 +151,10 @@ func (t *Target) unmirrored(objects []object.Identity) (scopes []watch.Scope) {
 	if err != nil {
 		return nil
 	}
-	seen := map[object.Identity]bool{}
+	spec, seen := t.spec(), map[object.Identity]bool{}
 	for _, id := range objects {
 		id.Name, id.Version = "", ""
-		if seen[id] || steersAppliers(id.Group) {
+		if seen[id] || advice.SteersAppliers(id.Group) {
 			continue
 		}
 		seen[id] = true
@@ -185,14 +165,9 @@ func (t *Target) unmirrored(objects []object.Identity) (scopes []watch.Scope) {
 		if mapping.Scope.Name() == meta.RESTScopeNameRoot {
 			id.Namespace = ""
 		}
-		if t.watchesNamespace(id.Namespace) && !t.mirrors(writeback.Intent{Object: id, Resource: mapping.Resource.Resource}) {
+		if spec.WatchesNamespace(id.Namespace) && !spec.Mirrors(writeback.Intent{Object: id, Resource: mapping.Resource.Resource}) {
 			scopes = append(scopes, watch.Scope{Resource: mapping.Resource, Namespace: id.Namespace})
 		}
 	}
 	return scopes
-}
-
-// steersAppliers reports whether commands such as flux suspend write the objects of an API group. Such a write is not meant for Git.
-func steersAppliers(group string) bool {
-	return group == "holdfast.dev" || group == "argoproj.io" || strings.HasSuffix(group, ".toolkit.fluxcd.io")
 }

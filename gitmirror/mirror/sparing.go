@@ -33,56 +33,38 @@ type Unfetched struct {
 // sawFetch records the commit of the applier's source. Only that tells of a push while gitmirror cannot fetch.
 func (r *running) sawFetch(commit string) {
 	// While Argo CD cannot read the repository, it may report the name of the branch.
-	if last := r.sighted.Load(); !fullHash.MatchString(commit) || last != nil && last.commit == commit {
+	if last := r.memory.sighted.Load(); !fullHash.MatchString(commit) || last != nil && last.commit == commit {
 		return
 	}
-	r.sighted.Store(&sighting{commit, time.Now().UTC()})
-	if r.worker.Snapshot().FetchFails {
-		r.mirror.news.add(&r.name)
+	r.memory.sighted.Store(&sighting{commit, time.Now().UTC()})
+	if r.branchState().FetchFails {
+		r.mirror.news.Add(news{target: r.name})
 	}
 }
 
 // Unfetched returns nil unless the fetches of a target's branch have failed for some time.
 func (m *Mirror) Unfetched(name types.NamespacedName) *Unfetched {
-	v, _ := m.view(name)
 	r := m.running(name)
 	if r == nil {
 		return nil
 	}
-	snap := r.worker.Snapshot()
-	if !snap.FetchFails || time.Since(snap.ErrSince) < fetchPatience {
+	snap := r.branchState()
+	if !r.branchOf(snap).Unfetchable(time.Now()) {
 		return nil
 	}
 	u := &Unfetched{Err: snap.Err.Error()}
-	if seen := r.sighted.Load(); seen != nil && v.Repository != nil {
-		if _, unknown := v.Repository.Parent(seen.commit); unknown != nil {
+	if seen := r.memory.sighted.Load(); seen != nil {
+		if _, unknown := r.target.Load().repo.Parent(seen.commit); unknown != nil {
 			u.Commit, u.At = seen.commit, seen.at
 		}
 	}
 	return u
 }
 
-// Includes reports whether a target's applier got all of the commit pushed when it applied the commit applied. A commit that is
-// not fetched is newer than all that are.
+// Includes is branch.History.Includes for the applier of a target. It reports true if pushed is "".
 func (m *Mirror) Includes(name types.NamespacedName, applied, pushed string) bool {
 	v, ok := m.view(name)
-	switch {
-	case pushed == "":
-		return true
-	case !ok, applied == "":
-		return false
-	case m.history.Same(v, applied, pushed):
-		return true
-	}
-	if _, unknown := v.Repository.Parent(applied); unknown != nil {
-		return true
-	}
-	found := false
-	err := v.Repository.Walk(applied, "", func(hash, _ string) bool {
-		found = hash == pushed
-		return !found
-	})
-	return found && err == nil
+	return pushed == "" || ok && m.history.Includes(v, applied, pushed)
 }
 
 // Changed returns those of the objects that pushes add, change or remove for the target's applier between two commits. The
@@ -101,11 +83,4 @@ func (m *Mirror) Changed(name types.NamespacedName, writers []types.NamespacedNa
 			return branch.Render(v.Repository, m.index.Renderer, commit, settings)
 		},
 	})
-}
-
-// running returns a target, or nil if it is not mirrored.
-func (m *Mirror) running(name types.NamespacedName) *running {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.targets[name]
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -65,7 +66,7 @@ func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifa
 	for _, o := range all {
 		kept[o.Object] = true
 	}
-	stale := slices.DeleteFunc(inventory(k), func(ref v1alpha1.ObjectReference) bool { return kept[ref] || !prunes })
+	stale := slices.DeleteFunc(ownership.Applied(k), func(ref v1alpha1.ObjectReference) bool { return kept[ref] || !prunes })
 	pruned, err := each(stale, func(ref v1alpha1.ObjectReference) (*gate.Observed, error) {
 		live, err := c.live(ctx, ref)
 		if live == nil || !mayPrune(nameOf(k), live) {
@@ -98,7 +99,7 @@ func nameOf(k *kustomizev1.Kustomization) string {
 }
 
 func ownerLabels(k *kustomizev1.Kustomization) map[string]string {
-	return map[string]string{fluxGroup + "/name": k.Name, fluxGroup + "/namespace": k.Namespace}
+	return map[string]string{marks.KustomizationName: k.Name, marks.KustomizationNamespace: k.Namespace}
 }
 
 func prunesOnDelete(k *kustomizev1.Kustomization) bool {
@@ -120,14 +121,6 @@ func leftAlone(objects ...*unstructured.Unstructured) bool {
 // mayPrune reports whether an applier deletes a live object that has left Git.
 func mayPrune(applier string, live *unstructured.Unstructured) bool {
 	return slices.Contains(appliersOf(live), applier) && !leftAlone(live) && !marked("prune", kustomizev1.DisabledValue, live) && live.GetDeletionTimestamp() == nil
-}
-
-// inventory returns what k has applied.
-func inventory(k *kustomizev1.Kustomization) (refs []v1alpha1.ObjectReference) {
-	for _, o := range ownership.Inventory(k) {
-		refs = append(refs, o.ObjectReference)
-	}
-	return refs
 }
 
 func (f *Flux) archive(ctx context.Context, artifact *meta.Artifact) (_ *archive, err error) {

@@ -2,12 +2,12 @@ package flux
 
 import (
 	"fmt"
-	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -27,7 +27,7 @@ func (s State) unfit() *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonNotPermitted,
 			"spec.sourceRef of %s names another namespace, and kustomize-controller runs with --no-cross-namespace-refs; name a GitRepository in namespace %s", s.Applier.Name, k.Namespace)
 	}
-	if refusal := RefuseSource(s.Applier.Name, k, g); refusal != nil {
+	if refusal := RefuseSource(s.Applier.Name, k, g, hold.OrDeleteTrigger); refusal != nil {
 		return refusal
 	}
 	if why := s.Seen.Destination.Problem; why != "" {
@@ -45,7 +45,8 @@ func (s State) unfit() *hold.Refusal {
 }
 
 // RefuseSource returns why a Kustomization cannot be held, by its spec and that of its GitRepository; or nil. g may be nil.
-func RefuseSource(name string, k *kustomizev1.Kustomization, g *sourcev1.GitRepository) *hold.Refusal {
+// orElse ends the advice for a source of another kind.
+func RefuseSource(name string, k *kustomizev1.Kustomization, g *sourcev1.GitRepository, orElse string) *hold.Refusal {
 	unsupported := func(format string, args ...any) *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, format, args...)
 	}
@@ -53,7 +54,7 @@ func RefuseSource(name string, k *kustomizev1.Kustomization, g *sourcev1.GitRepo
 	case k.Spec.SourceRef.Kind == "":
 		return unsupported("%s has no spec.sourceRef; name the GitRepository it applies", name)
 	case k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind:
-		return unsupported("spec.sourceRef of %s is a %s; name a GitRepository there, or delete this trigger", name, k.Spec.SourceRef.Kind)
+		return unsupported("spec.sourceRef of %s is a %s; name a GitRepository there%s", name, k.Spec.SourceRef.Kind, orElse)
 	case g == nil:
 		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
 			"spec.sourceRef of %s names GitRepository %s, which does not exist; create it or correct the reference", name, SourceOf(k))
@@ -74,16 +75,7 @@ func (s State) ownedElsewhere() *hold.Refusal {
 	return hold.Refuse(v1alpha1.ReasonSuspendOwnedElsewhere, "%s", message)
 }
 
-// ManagedPart is hold.ManagedPart for the inventory of k, whose ids are `namespace_name_group_kind`. Flux runs in namespace.
+// ManagedPart is hold.ManagedPart for the inventory of k. Flux runs in namespace.
 func ManagedPart(k *kustomizev1.Kustomization, namespace string) string {
-	if k.Status.Inventory == nil {
-		return ""
-	}
-	objects := make([]v1alpha1.ObjectReference, 0, len(k.Status.Inventory.Entries))
-	for _, e := range k.Status.Inventory.Entries {
-		if id := strings.Split(e.ID, "_"); len(id) == 4 {
-			objects = append(objects, v1alpha1.ObjectReference{Namespace: id[0], Name: id[1], Group: id[2], Kind: id[3]})
-		}
-	}
-	return hold.ManagedPart(objects, namespace)
+	return hold.ManagedPart(ownership.Applied(k), namespace)
 }

@@ -1,0 +1,70 @@
+package release
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/internal/marks"
+)
+
+// looks is how often everything is handed back before the command names the clients that create triggers again.
+const looks = 3
+
+// UntilNothingIsHeld hands everything back and then checks again. If a trigger is in Git or in a chart, it may be
+// created again as soon as the Kustomization applies, and a running holder then holds again.
+func (r *Releaser) UntilNothingIsHeld(ctx context.Context, out io.Writer, work []Held) error {
+	for look := 1; ; look++ {
+		if err := r.HandBackAll(ctx, out, work); err != nil || len(work) == 0 {
+			return err
+		}
+		again, err := r.Everything(ctx)
+		if err != nil {
+			return fmt.Errorf("look again: %w", err)
+		}
+		if len(again) == 0 {
+			return nil
+		}
+		if look == looks {
+			names := make([]string, len(again))
+			for i, h := range again {
+				names[i] = h.String() + h.madeBy()
+			}
+			return fmt.Errorf("created again each time it is deleted: %s; remove it from Git or from the chart, and run this again", strings.Join(names, ", "))
+		}
+		work = again
+	}
+}
+
+// madeBy names the object that creates the trigger again, in brackets.
+func (h Held) madeBy() string {
+	if by := AppliedBy(h.Trigger); by != "" {
+		return " (" + by + ")"
+	}
+	return ""
+}
+
+// warning says that the trigger will be created again, unless the user removes it at its origin.
+func (h Held) warning() string {
+	if by := AppliedBy(h.Trigger); by != "" {
+		return "; its trigger is applied by " + by + ", which creates it again unless you remove it there"
+	}
+	return ""
+}
+
+// AppliedBy returns which object applies o, by the marks on o. It is empty if there is no mark.
+func AppliedBy(o client.Object) string {
+	m := marks.Of(o)
+	switch {
+	case m.Kustomization.Name != "":
+		return "Kustomization " + m.Kustomization.Namespace + "/" + m.Kustomization.Name
+	case m.HelmRelease.Name != "":
+		return "HelmRelease " + m.HelmRelease.Namespace + "/" + m.HelmRelease.Name
+	case m.Application != "":
+		return "Application " + string(m.Application)
+	}
+	return ""
+}

@@ -1,0 +1,167 @@
+package target
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+func notice(id object.Identity, reason v1alpha1.Reason, format string, args ...any) Notice {
+	return Notice{Object: id, Reason: reason, Message: fmt.Sprintf(format, args...)}
+}
+
+const whyUnseen = "is in Git and was not there when gitmirror started, and gitmirror does not know whether a user has deleted it. " +
+	"The next apply creates it; to keep it away, delete its document"
+
+// worded returns an edit with the reason that the status shows in its state.
+func worded(edit standingEdit) standingEdit {
+	switch edit.state {
+	case refused, withheld, unconfirmed:
+		edit.Reason = status.Message("%s", edit.Reason)
+	case unseen:
+		edit.Reason = "it " + whyUnseen
+	case lapsed:
+		edit.Reason = "its deletion was not confirmed before gitmirror restarted; to keep it away, delete its document in Git"
+	case inherited: // it keeps the words of the process that refused it
+	}
+	return edit
+}
+
+func editRefused(edit Refused) Notice {
+	return notice(edit.Object, v1alpha1.ReasonEditRefused,
+		"an edit of %s by %s cannot be written to Git: %s (if Git has this object, the next apply undoes the edit)", edit.Object, edit.Author.Name, edit.Reason)
+}
+
+func deletionUnseen(id object.Identity) Notice {
+	return notice(id, v1alpha1.ReasonEditRefused, "%s %s", id, whyUnseen)
+}
+
+func confirmationDiffers(confirmed, held int) Notice {
+	if confirmed < held {
+		return notice(object.Identity{}, v1alpha1.ReasonEditRefused,
+			"%d deletions wait, and %s confirms only %d; no document is removed", held, v1alpha1.ConfirmDeletionsAnnotation, confirmed)
+	}
+	return notice(object.Identity{}, v1alpha1.ReasonEditRefused,
+		"%s confirms %d deletions, and only %d wait; no other document is removed, now or later", v1alpha1.ConfirmDeletionsAnnotation, confirmed, held)
+}
+
+func variableLost(id object.Identity, field object.Path) Notice {
+	return notice(id, v1alpha1.ReasonEditRefused,
+		"%s was edited before gitmirror started, and %s has a variable whose value is not known any more, or is encrypted. It may be a secret, "+
+			"so of these edits only numbers in other fields are committed; make the rest in Git", id, field)
+}
+
+func foundOvertaken(id object.Identity, field object.Path) Notice {
+	return notice(id, v1alpha1.ReasonEditRefused,
+		"an edit of %s was made while gitmirror did not run, and Git has changed too: %s. Git counts; to have the edited value, set it in Git", id, field)
+}
+
+func notAnEditor(id object.Identity, account string) Notice {
+	return notice(id, v1alpha1.ReasonNotAnEditor,
+		"writes of service account %s are not committed; the first was to %s. If they are edits, add the account to spec.editors.serviceAccounts", account, id)
+}
+
+func editorUnproven(id object.Identity, initial bool) Notice {
+	what := fmt.Sprintf("a change of %s is not committed", id)
+	if initial {
+		what = fmt.Sprintf("%s gets no new file", id)
+	}
+	return notice(id, v1alpha1.ReasonNotAnEditor,
+		"%s, because no audit event names its author, and it may be from an account that spec.editors leaves out. If it belongs in Git, add it there", what)
+}
+
+func fieldRewritten(edit capture.Edit, field string) Notice {
+	return notice(edit.Intent.Object, v1alpha1.ReasonFieldRewritten,
+		"service account %s has set %s of %s %d times within %.0f minutes, and each time counts as an edit. If it is an operator, set spec.editors.serviceAccounts to a list without it",
+		capture.AccountOf(edit.Username), field, edit.Intent.Object, capture.RewriteCount, capture.RewriteWithin.Minutes())
+}
+
+func whyRejected(b Branch) string {
+	r := b.Rejected
+	if b.Remedy != "" {
+		return fmt.Sprintf("the Git server rejected the commits of %s: %s. Its answer: %s", r.Author.Name, b.Remedy, r.Text)
+	}
+	return fmt.Sprintf("the Git server rejected the commits of %s; allow this author there, or give it what it wants: authors or signingKey in spec.commit of the GitProvider, "+
+		"or a message in spec.commit of the GitTarget. Its answer: %s", r.Author.Name, r.Text)
+}
+
+func pushFailed(b Branch) Notice {
+	return notice(b.Rejected.Object, v1alpha1.ReasonPushFailed, "an edit of %s waits, because %s", b.Rejected.Object, whyRejected(b))
+}
+
+func pushRecovered(commit string) Notice {
+	return notice(object.Identity{}, v1alpha1.ReasonPushRecovered, "the Git server accepts commits again; the newest is %s", commit)
+}
+
+func lineOfBot(id object.Identity, edit v1alpha1.CommittedEdit) Notice {
+	return notice(id, v1alpha1.ReasonLineOfBot, "an edit of %s is in commit %.7s. %s", id, edit.Commit, edit.Note)
+}
+
+func journalFailed(err error) Notice {
+	return notice(object.Identity{}, v1alpha1.ReasonJournalFailed, "edits that are not pushed when gitmirror ends may lose their authors: %v", err)
+}
+
+// ChangeHidden returns the Notice for a pushed change without effect, because the patch of a live edit overrides its line.
+func ChangeHidden(n writeback.Note) Notice {
+	switch {
+	case n.Placeholder && n.Removed:
+		return notice(n.Object, v1alpha1.ReasonChangeHidden,
+			"a push has removed %s, but the patch of a live edit still names %s of %s in %s, so the variable is empty. Remove it from %s",
+			n.Hidden, n.Field, n.Object, n.Place, n.File)
+	case n.Placeholder:
+		return notice(n.Object, v1alpha1.ReasonChangeHidden,
+			"a push has given %s a $(NAME) without effect, because the patch of a live edit moves %s of %s before that variable. "+
+				"Name that variable above %s", n.Hidden, n.Field, n.Object, n.Place)
+	case n.Removed:
+		return notice(n.Object, v1alpha1.ReasonChangeHidden,
+			"a push has removed %s, but a live edit still sets %s of %s in %s. Remove it from %s. "+
+				"Applies fail until then if the push has put another field in its place, such as valueFrom for value",
+			n.Hidden, n.Field, n.Object, n.Place, n.File)
+	}
+	changed := n.Hidden
+	if n.Bot != "" {
+		changed += ", which " + n.Bot + " updates,"
+	}
+	return notice(n.Object, v1alpha1.ReasonChangeHidden,
+		"a push has changed %s without effect, because a live edit has set %s of %s in %s. To follow that line again, remove the field from %s",
+		changed, n.Field, n.Object, n.Place, n.File)
+}
+
+// EditsDropped returns one Notice for each object with dropped edits.
+func EditsDropped(dropped []v1alpha1.CommittedEdit, branchName string) (notices []Notice) {
+	var objects []v1alpha1.ObjectReference
+	described := map[v1alpha1.ObjectReference][]string{}
+	for _, e := range dropped {
+		if described[e.Object] == nil {
+			objects = append(objects, e.Object)
+		}
+		what := cmp.Or(strings.Join(e.ChangedFields().Fields, ", "), strings.ToLower(string(e.Action)))
+		described[e.Object] = append(described[e.Object], fmt.Sprintf("by %s in commit %.10s (%.120s)", cmp.Or(e.Author, "an unknown user"), e.Commit, what))
+	}
+	for _, ref := range objects {
+		id := object.Referred(ref)
+		notices = append(notices, notice(id, v1alpha1.ReasonEditDropped,
+			"the branch %s was rewritten, as by a force push, and has lost edits of %s: %s. An apply undoes them; to keep one, make it again in Git or after that apply",
+			branchName, id, strings.Join(described[ref], "; ")))
+	}
+	return notices
+}
+
+// FieldLeft returns the Notice for a field that stays live, with the command that removes it.
+func FieldLeft(res Resource, id object.Identity, left capture.Leftover) Notice {
+	pointer, _ := json.Marshal(left.Pointer)
+	patch := fmt.Sprintf(`{"op":"remove","path":%s}`, pointer)
+	if name := left.Field[len(left.Field)-1].Name; name != "" { // the list may change before the user runs the command
+		patch = fmt.Sprintf(`{"op":"test","path":%q,"value":%q},%s`, left.Pointer+"/name", name, patch)
+	}
+	return notice(id, v1alpha1.ReasonFieldLeft,
+		"%s of %s was removed in Git, and stays live because field manager %q owns it. To remove it, run: kubectl patch %s --namespace=%s --type=json -p %s",
+		left.Field, id, left.Manager, status.ShellWord(res.GroupResource().String()+"/"+id.Name), id.Namespace, status.ShellWord("["+patch+"]"))
+}
