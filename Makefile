@@ -70,7 +70,7 @@ help: ## Print this help
 	@echo '  FUZZTIME=20s       fuzz: how long for each target'
 	@echo '  MUTATE=packages    mutate: these instead of the usual four, such as MUTATE=internal/binding'
 	@echo '  REQUIRE_NODE=1     test-node: where no node can be started, fail instead of skipping'
-	@echo '  RACE=1             test-unit, test-e2e, test-node: with the race detector; needs a C compiler'
+	@echo '  RACE=1             test-unit, test-e2e, test-node: with the race detector; in test-e2e also gitmirror and the holder; needs a C compiler'
 
 .PHONY: demo
 demo: ## Watch an edit go all the way round in a real cluster; then it is yours (ONCE=1 ends it)

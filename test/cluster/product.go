@@ -76,6 +76,9 @@ func (w *World) buildProgram(ctx context.Context, module, name, pkg string, flag
 	if err != nil {
 		return err
 	}
+	if os.Getenv(raceVariable) != "" && slices.Contains(raced, pkg) {
+		flags = append(flags, "-race")
+	}
 	path, err := cache.BuildProduct(ctx, module, name, pkg, slices.Concat(w.options.BuildFlags, flags)...)
 	if err != nil {
 		return err

@@ -259,6 +259,7 @@ func (w *World) Stop() error {
 	for _, r := range slices.Backward(all) {
 		errs = append(errs, r.process.stop(r.grace))
 	}
+	errs = append(errs, w.races())
 	if w.injector != nil {
 		w.injector.service.close()
 	}

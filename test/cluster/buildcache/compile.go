@@ -92,6 +92,9 @@ type seen struct{ packages, downloads int64 }
 func (c Cache) run(ctx context.Context, dir string, args []string, onLine func(string), progress func(seen, time.Duration)) error {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env = dir, append([]string{fewerCollections}, Environment(dir)...)
+	if slices.Contains(args, "-race") {
+		cmd.Env = append(cmd.Env, "CGO_ENABLED=1")
+	}
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = stopGrace
 	var packages, downloads atomic.Int64
