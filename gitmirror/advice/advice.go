@@ -139,7 +139,7 @@ func (t Target) adviseUnmirrored(w Write) advice {
 		return advice{}
 	}
 	_, o := t.current()
-	if o == nil || SteersAppliers(w.Resource.Group) || !o.Forecast.Applies(capture.IdentityOf(w.Old)) {
+	if o == nil || steersAppliers(w.Resource.Group) || !o.Forecast.Applies(capture.IdentityOf(w.Old)) {
 		return advice{}
 	}
 	_, skip := t.Consider(w.seen())
@@ -152,8 +152,8 @@ func (t Target) adviseUnmirrored(w Write) advice {
 	return advice{}
 }
 
-// SteersAppliers reports whether commands such as flux suspend write the objects of an API group. Such a write is not meant for Git.
-func SteersAppliers(group string) bool {
+// steersAppliers reports whether commands such as flux suspend write the objects of an API group. Such a write is not meant for Git.
+func steersAppliers(group string) bool {
 	return group == "holdfast.dev" || group == "argoproj.io" || strings.HasSuffix(group, ".toolkit.fluxcd.io")
 }
 

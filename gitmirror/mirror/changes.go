@@ -1,6 +1,8 @@
 package mirror
 
 import (
+	"cmp"
+
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -38,6 +40,11 @@ func (m *Mirror) view(name types.NamespacedName) (branch.View, bool) {
 // view returns what the target's applier reads. Its Folder is "" if that is not known.
 func (t *setup) view() branch.View {
 	return branch.View{Repository: t.repo, Folder: t.Reading.From, Reading: t.Reading, Closed: t.Closed}
+}
+
+// folderView returns what the target's folder is made of, also if its applier is not known.
+func (t *setup) folderView() branch.View {
+	return branch.View{Repository: t.repo, Folder: cmp.Or(t.Reading.From, t.Folder), Reading: t.Reading, Closed: true}
 }
 
 // Store returns the repository of a target, and the kinds that it mirrors. The repository is nil if it is not mirrored.

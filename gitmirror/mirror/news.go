@@ -83,7 +83,7 @@ func (r *running) readFolder() {
 	}
 	read := target.FolderRead{Tip: snap.Tip, Unfit: branch.Unfit(t.repo, snap.Tip, t.settings()), Listed: t.spec().Versioned()}
 	if read.Unfit == nil && read.Listed {
-		read.Objects, read.Unfit = r.mirror.objects(t.repo, snap.Tip, t.settings())
+		read.Objects, read.Unfit = r.commits(t).Objects(snap.Tip)
 	}
 	r.own(func() {
 		if resources := r.step(read).Watch; resources != nil {

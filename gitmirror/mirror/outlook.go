@@ -8,15 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
 	"github.com/holdfast-gitops/holdfast/gitmirror/advice"
-	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 const (
@@ -109,8 +104,7 @@ func (l *lookout) refresh() bool {
 	if committed := snap.Targets[l.name].Committed; len(committed) > 0 {
 		next.NewestEdit = committed[0].Commit
 	}
-	view := branch.View{Repository: t.repo, Folder: cmp.Or(t.Reading.From, t.Folder), Reading: t.Reading, Closed: true}
-	if old != nil && old.isFor(t) && m.history.Same(view, old.commit, next.commit) {
+	if old != nil && old.isFor(t) && m.history.Same(t.folderView(), old.commit, next.commit) {
 		next.Forecast, next.unmirrored = old.Forecast, old.unmirrored
 		l.outlook.Store(next)
 		return false
@@ -121,7 +115,7 @@ func (l *lookout) refresh() bool {
 	}
 	tree, err := t.repo.Tree(next.commit, t.Folder)
 	if err == nil {
-		next.Forecast, err = m.index.Forecast(t.Folder, t.Reading, gitstore.Source{Tree: tree}, t.watchesKind)
+		next.Forecast, err = m.index.Forecast(t.Folder, t.Reading, gitstore.Source{Tree: tree}, t.spec().WatchesKind)
 	}
 	if err == nil { // else the condition Validated says why
 		next.unmirrored = t.unmirrored(next.Forecast.Objects)
@@ -137,37 +131,14 @@ func (o *outlook) isFor(t *setup) bool {
 	return old == t || old.URL == t.URL && old.Folder == t.Folder && slices.Equal(old.Resources, t.Resources) && reflect.DeepEqual(old.Reading, t.Reading)
 }
 
-// watchesKind reports whether the target watches the kind of an object, in any namespace.
-func (t *Target) watchesKind(id object.Identity) bool {
-	return slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Group == id.Group && res.Kind == id.Kind })
-}
-
-// unmirrored returns the resources of those objects that the target does not mirror, within the namespaces that it may see.
+// unmirrored is advice.Unmirrored with the resources of the target's cluster.
 func (t *Target) unmirrored(objects []object.Identity) (scopes []watch.Scope) {
-	if t.Applier.Name == "" {
-		return nil
-	}
 	mapper, err := t.Cluster.Mapper.Get(time.Now())
 	if err != nil {
 		return nil
 	}
-	spec, seen := t.spec(), map[object.Identity]bool{}
-	for _, id := range objects {
-		id.Name, id.Version = "", ""
-		if seen[id] || advice.SteersAppliers(id.Group) {
-			continue
-		}
-		seen[id] = true
-		mapping, err := mapper.RESTMapping(schema.GroupKind{Group: id.Group, Kind: id.Kind})
-		if err != nil {
-			continue // the cluster has no such objects
-		}
-		if mapping.Scope.Name() == meta.RESTScopeNameRoot {
-			id.Namespace = ""
-		}
-		if spec.WatchesNamespace(id.Namespace) && !spec.Mirrors(writeback.Intent{Object: id, Resource: mapping.Resource.Resource}) {
-			scopes = append(scopes, watch.Scope{Resource: mapping.Resource, Namespace: id.Namespace})
-		}
+	for _, res := range advice.Unmirrored(t.spec(), objects, mapper) {
+		scopes = append(scopes, scopeOf(res))
 	}
 	return scopes
 }

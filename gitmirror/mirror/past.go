@@ -9,8 +9,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/secrets"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -29,7 +29,7 @@ type deletion struct {
 
 // memory is what the goroutines of a target note for the plans of the branch worker, and for Unfetched. No step depends on it.
 type memory struct {
-	substitutes *substitutes
+	substitutes *secrets.Known
 	sawFlux     atomic.Bool // an object had Flux's labels before it changed
 	deleted     *lru.Cache[object.Identity, deletion]
 	sighted     atomic.Pointer[sighting] // the newest commit of the Fetcher
@@ -37,16 +37,16 @@ type memory struct {
 
 func newMemory() *memory {
 	deleted, _ := lru.New[object.Identity, deletion](maxDeleted) // it fails only for a size below 1
-	return &memory{substitutes: newSubstitutes(), deleted: deleted}
+	return &memory{substitutes: secrets.New(), deleted: deleted}
 }
 
-// saw notes the state before a change. old may be nil. secrets reports whether the change may take a secret out of the cluster.
-func (m *memory) saw(old *unstructured.Unstructured, c capture.Candidate, secrets bool) {
+// saw notes the state before a change. old may be nil. secret reports whether the change may take a secret out of the cluster.
+func (m *memory) saw(old *unstructured.Unstructured, c capture.Candidate, secret bool) {
 	if old != nil && capture.PlacedByFlux(old) {
 		m.sawFlux.Store(true)
 	}
-	if secrets {
-		m.substitutes.saw(old, c)
+	if secret {
+		m.substitutes.Saw(old, c)
 	}
 }
 
@@ -62,7 +62,7 @@ func (r *running) LastDeletion(id object.Identity) writeback.Deletion {
 		return writeback.Deletion{}
 	}
 	t := r.target.Load()
-	folder, _ := branch.Render(t.repo, r.mirror.index.Renderer, d.tip, t.settings()) // a force push may have dropped the commit
+	folder, _ := r.commits(t).Render(d.tip) // a force push may have dropped the commit
 	return writeback.Deletion{Live: d.live, Folder: folder}
 }
 
@@ -70,7 +70,5 @@ func (r *running) LastDeletion(id object.Identity) writeback.Deletion {
 func (r *running) RenamedBy(id object.Identity) string {
 	m, t := r.mirror, r.target.Load()
 	view := branch.View{Repository: t.repo, Folder: t.Reading.From, Reading: t.Reading, Closed: t.Closed && t.Reading.From != ""}
-	return m.history.RenamedBy(view, r.branchState().Tip, id, func(commit string) (*render.Snapshot, error) {
-		return branch.Render(t.repo, m.index.Renderer, commit, t.settings())
-	})
+	return m.history.RenamedBy(view, r.branchState().Tip, id, r.commits(t).Render)
 }

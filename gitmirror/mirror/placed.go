@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 )
 
@@ -18,11 +16,7 @@ func (r *running) PlacedByFlux() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), learnWithin)
 	defer cancel()
 	for _, sub := range r.target.Load().subs {
-		err := await(ctx, func() bool {
-			status := sub.Status()
-			return status.Synced || apierrors.IsForbidden(status.Err)
-		})
-		if err != nil || slices.ContainsFunc(sub.Objects(), capture.PlacedByFlux) {
+		if awaitList(ctx, sub) != nil || slices.ContainsFunc(sub.Objects(), capture.PlacedByFlux) {
 			return true
 		}
 	}

@@ -1,7 +1,6 @@
 package mirror
 
 import (
-	"errors"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
 
 // State returns the state of a target, and false if it is not mirrored.
@@ -69,17 +67,7 @@ func (t *setup) live(yield func(Resource, *unstructured.Unstructured) bool) {
 
 // branchOf returns the target's part of a snapshot.
 func (r *running) branchOf(snap branch.Snapshot) target.Branch {
-	own, set := snap.Targets[r.name]
-	restoring := snap.Restoring && snap.StuckSince.IsZero()
-	b := target.Branch{
-		Tip: snap.Tip, Ready: set && snap.TipKnown && !restoring, ForeignMoves: snap.ForeignMoves,
-		Pending: own.Pending, Waiting: own.Waiting, Pushed: own.Pushed, Committed: own.Committed, Refused: own.Refused,
-		Rejected: own.Rejected, Err: snap.Err, ErrSince: snap.ErrSince, FetchFails: snap.FetchFails, FolderErr: own.Err,
-		Lasting: errors.Is(snap.Err, gitstore.ErrBranchNotFound) || errors.Is(snap.Err, branch.ErrBranchGone) || errors.Is(snap.Err, gitstore.ErrTooLarge),
-	}
-	if own.Rejected != nil && gitstore.Protected(own.Rejected.Text) {
-		b.Remedy = gitstore.ProtectedRemedy
-	}
+	b := snap.Of(r.name)
 	if err := r.branch.journalErr.Load(); err != nil {
 		b.JournalErr = *err
 	}

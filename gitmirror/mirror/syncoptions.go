@@ -5,7 +5,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -18,11 +17,10 @@ func (m *Mirror) SyncOptions(name types.NamespacedName, commit string) *v1alpha1
 		return nil
 	}
 	t := r.target.Load()
-	settings := t.settings()
-	if settings.Reading.Settings.Tool != render.ArgoCD {
+	if t.Reading.Settings.Tool != render.ArgoCD {
 		return nil
 	}
-	snapshot, err := branch.Render(t.repo, m.index.Renderer, commit, settings)
+	snapshot, err := r.commits(t).Render(commit)
 	if err != nil || snapshot.Prepare(snapshot.Objects...) != nil {
 		return nil
 	}

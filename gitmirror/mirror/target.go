@@ -92,7 +92,7 @@ func (t *Target) spec() target.Spec {
 		Name: t.Name, Resources: t.Resources, Triggered: t.Triggered, Unheld: t.Unheld, Compare: t.Compare,
 		Applied: t.Applied, Tried: t.Tried, AppliedAt: t.AppliedAt, Applier: t.Applier, ApplierAccount: t.ApplierAccount,
 		Spoke: t.Spoke, Editors: t.Editors.Listed, Ignored: t.Ignored, Drift: t.Drift,
-		MayHaveSecrets: t.mayHaveSecrets(), Suspended: t.Suspended, KeepDeleted: t.KeepDeleted, Confirmed: t.Confirmed, Refused: t.Refused,
+		MayHaveSecrets: t.applier().MayHaveSecrets(), Suspended: t.Suspended, KeepDeleted: t.KeepDeleted, Confirmed: t.Confirmed, Refused: t.Refused,
 	}
 }
 

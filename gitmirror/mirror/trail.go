@@ -1,14 +1,12 @@
 package mirror
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -18,8 +16,6 @@ const (
 	sampleEvery = time.Second
 	// listFilesEvery is the least time between two lists of a target's files.
 	listFilesEvery = 5 * time.Second
-	// maxAppliedWalk is how many commits before an applied one are searched for edits.
-	maxAppliedWalk = 1000
 )
 
 // listing is what a list of files was made from.
@@ -76,20 +72,27 @@ func (r *running) listFiles() (changed bool) {
 	if time.Since(before.at) < listFilesEvery {
 		return false
 	}
-	m, t := r.mirror, r.target.Load()
+	t := r.target.Load()
 	now := listing{at: time.Now(), commit: r.branchState().Tip, settings: t.Reading.Settings, resources: t.Resources}
-	view := branch.View{Repository: t.repo, Folder: cmp.Or(t.Reading.From, t.Folder), Reading: t.Reading, Closed: true}
+	commits := r.commits(t)
+	commits.View = t.folderView()
 	if now.commit == "" || slices.Equal(now.resources, before.resources) && reflect.DeepEqual(now.settings, before.settings) &&
-		m.history.Same(view, before.commit, now.commit) {
+		commits.Same(before.commit, now.commit) {
 		return false
 	}
-	rendered, err := branch.Render(t.repo, m.index.Renderer, now.commit, t.settings())
+	rendered, err := commits.Render(now.commit)
 	if err != nil { // the condition Validated says why
 		r.listed = listing{at: now.at}
 		return false
 	}
-	r.reportHidden(view, before.commit, now.commit, rendered)
-	files, count := filesOf(rendered, &t.Target)
+	hidden, err := commits.Hidden(before.commit, now.commit, rendered)
+	if err != nil {
+		r.mirror.opts.Log.Error(err, "cannot check for changes that an edit hides", "target", r.name, "commit", now.commit)
+	}
+	for _, note := range hidden {
+		r.mirror.opts.Refused(r.ctx, r.name, target.ChangeHidden(note))
+	}
+	files, count := trail.Files(rendered, t.spec().MirrorsRendered)
 	r.listed = now
 	r.own(func() {
 		changed = count != r.trail.FileCount || !slices.Equal(files, r.trail.Files)
@@ -98,43 +101,14 @@ func (r *running) listFiles() (changed bool) {
 	return changed
 }
 
-// filesOf returns the first objects that a target mirrors, and the number of all.
-func filesOf(rendered *render.Snapshot, t *Target) (files []v1alpha1.ObjectFile, count int32) {
-	for _, o := range rendered.Objects {
-		if !t.mirrorsRendered(rendered, o) {
-			continue
-		}
-		if count++; count <= v1alpha1.MaxFiles {
-			files = append(files, v1alpha1.ObjectFile{Object: o.Reference(), File: o.File})
-		}
-	}
-	return files, count
-}
-
-// mirrorsRendered reports whether the target mirrors an object of a snapshot.
-func (t *Target) mirrorsRendered(rendered *render.Snapshot, o *render.Object) bool {
-	return o.PassesThrough(rendered.Folder) && slices.ContainsFunc(t.Resources, func(res Resource) bool {
-		return res.Group == o.Group && res.Kind == o.Kind && (res.Namespace == "" || o.Namespace == "" || res.Namespace == o.Namespace)
-	})
-}
-
 // markApplied notes which committed edits are in the history of a newly applied commit.
 func (r *running) markApplied() {
 	before, ok := r.newestTrail()
 	t := r.target.Load()
-	if !ok || t.Applied == "" || t.Tried != "" || t.Applied == before.Applied {
+	if !ok || t.Tried != "" {
 		return
 	}
-	sought, found := before.Unapplied(), map[string]bool{}
-	walked := 0
-	err := t.repo.Walk(t.Applied, before.Applied, func(hash, _ string) bool {
-		if walked++; sought[hash] {
-			found[hash] = true
-		}
-		return len(found) < len(sought) && walked < maxAppliedWalk
-	})
-	if err != nil {
-		return // the commit is not fetched yet, and the fetch is news
+	if found, isNew := before.FindApplied(t.Applied, t.repo.Walk); isNew {
+		r.own(func() { r.trail.MarkApplied(t.Applied, found) })
 	}
-	r.own(func() { r.trail.MarkApplied(t.Applied, found) })
 }

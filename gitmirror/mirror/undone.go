@@ -11,9 +11,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// fetchedWithin is how long after its apply a commit may still be missing from the store.
-const fetchedWithin = 30 * time.Second
-
 // Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or empty
 // during an operation. ended is when that was.
 func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Time) []capture.Undone {
@@ -23,9 +20,7 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 	}
 	t, inHand := r.target.Load(), r.snapshot.Load().InHand // read it before the branch, or a change on its way may be missed in both
 	snap := r.branchState()
-	if applied != "" && applied != snap.Tip && time.Since(ended) < fetchedWithin && t.repo.Walk(applied, "", func(string, string) bool { return false }) != nil {
-		applied = "" // it is newer than the last fetch, so the tip is out of date too
-	}
+	applied = target.Judgeable(r.commits(t), applied, snap.Tip, time.Since(ended))
 	var doubts capture.Doubts
 	r.own(func() {
 		doubts = r.state.Doubts(capture.Branch{Applied: applied, Ended: ended.Unix(), Tip: snap.Tip, InHand: inHand || snap.Targets[name].Busy})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -277,12 +276,10 @@ func (p *player) searched(failure string) Effects {
 	if failure != "" {
 		return p.step(Searched{Err: errors.New(failure)})
 	}
-	q := p.search
-	applied, tip := p.commits[q.Spec.Applied], p.commits[q.Tip]
-	found, notices := q.Edits(Commits{Applied: applied, Tried: applied, Own: applied, Tip: tip}, p.state.Snapshot().Editors, p.now)
-	p.found = slices.Concat(found, q.Deletions(applied, tip, func(object.Identity) bool { return false }))
-	out := p.step(Searched{})
-	out.Notices = notices
+	findings, err := p.search.Run(fakeGit{commits: p.commits}, p.state.Snapshot().Editors, notInJournal, p.now)
+	p.found = findings.Found
+	out := p.step(Searched{Err: err})
+	out.Notices = findings.Notices
 	return out
 }
 

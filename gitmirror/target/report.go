@@ -4,9 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -22,38 +19,6 @@ func (e Looked) fold(s *State) {
 	s.beginComparison(w)
 	s.confirm(w)
 	s.checkApply(w)
-}
-
-// Check asks for the fields that the commits between two applies have removed in vain.
-type Check struct {
-	Before, Applied string
-	Live            Live
-}
-
-// checkApply asks for one Check after each apply. If the applier has fetched the commit first, that waits for gitmirror's fetch.
-func (s *State) checkApply(w World) {
-	applied := s.spec.Applied
-	if s.stopping || applied == "" || applied == s.checked || applied != w.Checkable {
-		return
-	}
-	if s.checked != "" {
-		s.out.Check = &Check{Before: s.checked, Applied: applied, Live: w.live()}
-	}
-	s.checked = applied
-}
-
-// FieldsLeft returns the fields of live that an earlier document had, and that the apply of doc has left, by their pointers.
-func FieldsLeft(editors capture.Editors, live *unstructured.Unstructured, doc map[string]any, earlier []map[string]any) map[string]capture.Leftover {
-	if capture.LeftAlone(doc) {
-		return nil
-	}
-	found := map[string]capture.Leftover{}
-	for _, was := range earlier {
-		for _, left := range editors.Leftovers(was, doc, live) {
-			found[left.Pointer] = left
-		}
-	}
-	return found
 }
 
 // Report is the core's part of a mirror.State, which explains the fields.

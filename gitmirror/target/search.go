@@ -1,6 +1,9 @@
 package target
 
 import (
+	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -12,18 +15,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// Search asks for the edits that users made while gitmirror did not run. The shell reads the documents, and calls Edits and Deletions.
+// Search asks for the edits that users made while gitmirror did not run. The shell calls Run.
 type Search struct {
 	Spec Spec
 	Tip  string
 	Live Live
 }
 
-// Documents are the rendered objects of one commit.
-type Documents = map[object.Identity]map[string]any
-
-// Commits are the documents that a Search compares. capture.Last explains the fields.
-type Commits struct{ Applied, Tried, Own, Tip Documents }
+// versions are the documents that a Search compares. capture.Last explains the fields.
+type versions struct{ Applied, Tried, Own, Tip Documents }
 
 // Found are the edits of one object that users made while gitmirror did not run.
 type Found struct {
@@ -32,9 +32,63 @@ type Found struct {
 	Written time.Time // when the object was written last
 }
 
-// Edits returns the edits of live objects that are newer than the last apply, and a Notice for those that Git does not get.
+// Findings are the result of a Search.
+type Findings struct {
+	Found   []Found
+	Notices []Notice
+	Unread  error // why the applied commit was not read, so that the tip stood in for it; may be nil
+}
+
+// Run compares the live objects with the commits. began is when the Search began.
+// inJournal reports whether the branch worker has a deletion already.
+func (q Search) Run(git Git, editors capture.Editors, inJournal func(object.Identity) bool, began time.Time) (out Findings, err error) {
+	ids := slices.Collect(maps.Keys(q.Live.Objects))
+	documents := func(commit string) (Documents, error) {
+		docs, err := git.Documents(commit, ids)
+		if errors.Is(err, ErrUnfit) {
+			return nil, nil
+		}
+		return docs, err
+	}
+	since := q.Spec.Applied
+	applied, err := documents(since)
+	if err != nil && git.Has(since) {
+		return out, fmt.Errorf("read the applied commit, to look for edits from before the start: %w", err)
+	}
+	if err != nil {
+		out.Unread, since = err, q.Tip
+	}
+	tried := applied
+	if q.Spec.Tried != "" && out.Unread == nil {
+		if docs, err := documents(q.Spec.Tried); err == nil { // else a force push has taken the bad commit back
+			tried = docs
+		}
+	}
+	commit, errWalk := git.Newest(q.Tip, since)
+	own, errOwn := documents(commit)
+	newest, errTip := documents(q.Tip)
+	if err := errors.Join(errWalk, errOwn, errTip); err != nil {
+		return out, fmt.Errorf("look for edits from before the start, which each apply waits for: %w", err)
+	}
+	out.Found, out.Notices = q.edits(versions{Applied: applied, Tried: tried, Own: own, Tip: newest}, editors, began)
+	out.Found = append(out.Found, q.deletionsSince(git, commit, inJournal)...)
+	return out, nil
+}
+
+// deletionsSince reads the documents for deletions. commit is gitmirror's newest one.
+func (q Search) deletionsSince(git Git, commit string, inJournal func(object.Identity) bool) []Found {
+	ids, err := git.Objects(commit)
+	own, errOwn := git.Documents(commit, ids)
+	newest, errTip := git.Documents(q.Tip, ids)
+	if errors.Join(err, errOwn, errTip) != nil {
+		return nil // Run has read the same, so the folder cannot be edited
+	}
+	return q.deletions(own, newest, inJournal)
+}
+
+// edits returns the edits of live objects that are newer than the last apply, and a Notice for those that Git does not get.
 // began is when the Search began.
-func (q Search) Edits(in Commits, editors capture.Editors, began time.Time) (found []Found, notices []Notice) {
+func (q Search) edits(in versions, editors capture.Editors, began time.Time) (found []Found, notices []Notice) {
 	for id, live := range q.Live.Objects {
 		if in.Applied[id] == nil && in.Own[id] == nil || wasRefused(q.Spec.Refused, live) {
 			continue
@@ -58,9 +112,9 @@ func (q Search) Edits(in Commits, editors capture.Editors, began time.Time) (fou
 	return found, notices
 }
 
-// Deletions returns the deletions of objects that Git had at gitmirror's newest commit, and that the next apply would create. own
-// has all documents of that commit. inJournal reports whether the branch worker has a deletion already.
-func (q Search) Deletions(own, tip Documents, inJournal func(object.Identity) bool) (found []Found) {
+// deletions returns the deletions of objects that Git had at gitmirror's newest commit, and that the next apply would create. own
+// has all documents of that commit.
+func (q Search) deletions(own, tip Documents, inJournal func(object.Identity) bool) (found []Found) {
 	for id, doc := range own {
 		i := slices.IndexFunc(q.Spec.Resources, func(res Resource) bool {
 			return res.Group == id.Group && res.Kind == id.Kind && (res.Namespace == "" || res.Namespace == id.Namespace)

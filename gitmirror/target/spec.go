@@ -10,6 +10,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -56,6 +58,18 @@ func (t Spec) Mirrors(in writeback.Intent) bool {
 	return slices.ContainsFunc(t.Resources, func(res Resource) bool {
 		return res.Group == in.Object.Group && res.Resource == in.Resource && (res.Namespace == "" || res.Namespace == in.Object.Namespace)
 	})
+}
+
+// MirrorsRendered reports whether the target mirrors an object of a snapshot.
+func (t Spec) MirrorsRendered(rendered *render.Snapshot, o *render.Object) bool {
+	return o.PassesThrough(rendered.Folder) && slices.ContainsFunc(t.Resources, func(res Resource) bool {
+		return res.Group == o.Group && res.Kind == o.Kind && (res.Namespace == "" || o.Namespace == "" || res.Namespace == o.Namespace)
+	})
+}
+
+// WatchesKind reports whether the target watches the kind of an object, in any namespace.
+func (t Spec) WatchesKind(id object.Identity) bool {
+	return slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Group == id.Group && res.Kind == id.Kind })
 }
 
 // WatchesNamespace reports whether the target watches a resource in a namespace. Only a watch of all namespaces covers "".

@@ -2,6 +2,7 @@ package target
 
 import (
 	"slices"
+	"time"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 )
@@ -11,6 +12,17 @@ func (s *State) remember(c capture.Candidate) {
 	if s.spec.Triggered && s.edits.Saw(c, c.Seen) {
 		s.out.News = true
 	}
+}
+
+// fetchedWithin is how long after its apply a commit may still be missing from the store.
+const fetchedWithin = 30 * time.Second
+
+// Judgeable returns the commit that was applied age ago, or "" if it is newer than the last fetch. Then the tip is out of date too.
+func Judgeable(git Git, applied, tip string, age time.Duration) string {
+	if applied != "" && applied != tip && age < fetchedWithin && !git.Has(applied) {
+		return ""
+	}
+	return applied
 }
 
 // Doubts returns the undone edits to look for in the commits of b.

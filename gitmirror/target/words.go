@@ -154,8 +154,8 @@ func EditsDropped(dropped []v1alpha1.CommittedEdit, branchName string) (notices 
 	return notices
 }
 
-// FieldLeft returns the Notice for a field that stays live, with the command that removes it.
-func FieldLeft(res Resource, id object.Identity, left capture.Leftover) Notice {
+// fieldLeft returns the Notice for a field that stays live, with the command that removes it.
+func fieldLeft(res Resource, id object.Identity, left capture.Leftover) Notice {
 	pointer, _ := json.Marshal(left.Pointer)
 	patch := fmt.Sprintf(`{"op":"remove","path":%s}`, pointer)
 	if name := left.Field[len(left.Field)-1].Name; name != "" { // the list may change before the user runs the command

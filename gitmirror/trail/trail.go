@@ -9,12 +9,16 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 const (
 	// reviewEvery is the least time between two reviews of a target's branch, and reviewRetry that after one that failed.
 	reviewEvery = 2 * time.Second
 	reviewRetry = time.Minute
+
+	// maxAppliedWalk is how many commits before an applied one are searched for edits.
+	maxAppliedWalk = 1000
 )
 
 // Trail is what a target reports about its edits. Its lists are replaced, never changed, so a copy can be read anywhere.
@@ -49,8 +53,29 @@ func (t *Trail) Sample(waiting []v1alpha1.WaitingEdit, count int) bool {
 	return changed
 }
 
-// Unapplied returns the commits of the edits that an apply may still bring.
-func (t *Trail) Unapplied() map[string]bool {
+// Walk visits the commits from one back to another, newest first, until visit returns false.
+type Walk = func(from, until string, visit func(hash, message string) bool) error
+
+// FindApplied returns the commits of the edits that a newly applied commit has brought. It reports false if that commit is not
+// new, or not fetched yet.
+func (t *Trail) FindApplied(commit string, walk Walk) (found map[string]bool, isNew bool) {
+	if commit == "" || commit == t.Applied {
+		return nil, false
+	}
+	sought, walked := t.unapplied(), 0
+	found = map[string]bool{}
+	err := walk(commit, t.Applied, func(hash, _ string) bool {
+		walked++
+		if sought[hash] {
+			found[hash] = true
+		}
+		return len(found) < len(sought) && walked < maxAppliedWalk
+	})
+	return found, err == nil
+}
+
+// unapplied returns the commits of the edits that an apply may still bring.
+func (t *Trail) unapplied() map[string]bool {
 	commits := map[string]bool{}
 	for _, edit := range t.Committed {
 		if edit.AppliedWith == "" && edit.DroppedAt == nil && !edit.Rewritten {
@@ -60,7 +85,7 @@ func (t *Trail) Unapplied() map[string]bool {
 	return commits
 }
 
-// MarkApplied notes a newly applied commit. found are those of Unapplied that its history has.
+// MarkApplied notes a newly applied commit. found is the result of FindApplied.
 func (t *Trail) MarkApplied(commit string, found map[string]bool) {
 	t.Applied, t.Committed = commit, slices.Clone(t.Committed)
 	for i, edit := range t.Committed {
@@ -117,4 +142,18 @@ func Join(newer, older []v1alpha1.CommittedEdit) (all []v1alpha1.CommittedEdit) 
 
 func indexOf(edits []v1alpha1.CommittedEdit, edit v1alpha1.CommittedEdit) int {
 	return slices.IndexFunc(edits, func(e v1alpha1.CommittedEdit) bool { return e.Commit == edit.Commit && e.Object == edit.Object })
+}
+
+// Files returns the first objects that a target mirrors, and the number of all.
+func Files(rendered *render.Snapshot, mirrors func(*render.Snapshot, *render.Object) bool) (files []v1alpha1.ObjectFile, count int32) {
+	for _, o := range rendered.Objects {
+		if !mirrors(rendered, o) {
+			continue
+		}
+		count++
+		if count <= v1alpha1.MaxFiles {
+			files = append(files, v1alpha1.ObjectFile{Object: o.Reference(), File: o.File})
+		}
+	}
+	return files, count
 }

@@ -82,6 +82,7 @@ var Holdfast = Rules{
 		"gitmirror/branch/window.go",
 		"gitmirror/capture",
 		"gitmirror/conditions",
+		"gitmirror/secrets",
 		"gitmirror/target",
 		"gitmirror/trail",
 		"gitmirror/watch/backlog.go",
