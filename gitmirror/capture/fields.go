@@ -94,10 +94,24 @@ func elementAt(list []any, element string) int {
 	})
 }
 
-// has reports whether a set of fields, in the form of fieldsV1, has the field at p or one below it.
-func has(fields, value any, p object.Path) bool {
-	_, found := fieldsAt(fields, value, p)
-	return found
+// has reports whether an entry of live's managedFields has the field at p or one below it.
+func has(live *unstructured.Unstructured, entry map[string]any, p object.Path) bool {
+	set, found := fieldsAt(entry["fieldsV1"], live.Object, p)
+	if !found || set != nil || len(p) == 0 {
+		return found
+	}
+	// The entry names a map above p, and none of its keys. It has them all, unless other managers have taken its last one.
+	return has(live, entry, p[:len(p)-1]) && !hasOwnedKeys(live, p[:len(p)-1])
+}
+
+// hasOwnedKeys reports whether managedFields name a field below p, so that the map at p is not atomic.
+func hasOwnedKeys(live *unstructured.Unstructured, p object.Path) bool {
+	for _, entry := range entries(live) {
+		if below, _ := fieldsAt(entry["fieldsV1"], live.Object, p); len(below) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // fieldsAt returns what a set of fields of value has below p, and whether it has that field.

@@ -238,7 +238,7 @@ func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 	_, isList := c.Value.([]any)
 	owned := false
 	for key, entry := range entries(live) {
-		if key.subresource == "status" || !has(entry["fieldsV1"], live.Object, c.Path) {
+		if key.subresource == "status" || !has(live, entry, c.Path) {
 			continue
 		}
 		if !appliers[key.manager] && isList {
@@ -257,7 +257,7 @@ func addedSince(live *unstructured.Unstructured, c object.Change, then time.Time
 			continue
 		}
 		at, _ := entry["time"].(string) // in UTC and whole seconds; there is none after a scale
-		if (at == "" || at >= then.UTC().Format(time.RFC3339)) && has(entry["fieldsV1"], live.Object, c.Path) {
+		if (at == "" || at >= then.UTC().Format(time.RFC3339)) && has(live, entry, c.Path) {
 			return true
 		}
 	}

@@ -171,7 +171,7 @@ func ManagerOf(c object.Change, live *unstructured.Unstructured) string {
 // ownersOf returns the field managers, other than appliers, that own what c has set in live. A removal has none.
 func ownersOf(c object.Change, live *unstructured.Unstructured) (managers []string) {
 	for key, entry := range entries(live) {
-		if !c.Remove && key.subresource != "status" && !appliers[key.manager] && has(entry["fieldsV1"], live.Object, c.Path) {
+		if !c.Remove && key.subresource != "status" && !appliers[key.manager] && has(live, entry, c.Path) {
 			managers = append(managers, key.manager)
 		}
 	}

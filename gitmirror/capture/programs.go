@@ -44,7 +44,7 @@ func (k entryKey) reportsStatus() bool { return k.subresource == "status" && !is
 // writtenWithStatus reports whether a program has set what c has set in live, through /status.
 func writtenWithStatus(c object.Change, live *unstructured.Unstructured) bool {
 	for key, entry := range entries(live) {
-		if key.reportsStatus() && !c.Remove && has(entry["fieldsV1"], live.Object, c.Path) {
+		if key.reportsStatus() && !c.Remove && has(live, entry, c.Path) {
 			return true
 		}
 	}

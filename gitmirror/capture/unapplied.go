@@ -65,7 +65,7 @@ func HasEditor(live *unstructured.Unstructured) bool { return editorOf(live, nil
 // editorOf returns such a manager of the field, or "".
 func editorOf(live *unstructured.Unstructured, field object.Path) (manager string) {
 	for key, entry := range entries(live) {
-		if key.subresource != "status" && !appliers[key.manager] && !bookkeeping[key.manager] && has(entry["fieldsV1"], live.Object, field) {
+		if key.subresource != "status" && !appliers[key.manager] && !bookkeeping[key.manager] && has(live, entry, field) {
 			manager = max(manager, key.manager)
 		}
 	}

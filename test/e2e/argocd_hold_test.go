@@ -87,6 +87,19 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("5"))
 	})
 
+	It("keeps an edit of the only key of a ConfigMap that is made while gitmirror is down", Label("alone"), storyBound, func(ctx SpecContext) {
+		t, a := heldApplication(ctx, scene.Options{Name: "argo-down"})
+		Eventually(fieldOf, time.Minute).WithArguments(ctx, t.Name, "argocdtrigger/web", "{.status.lastHandledRequest.outcome}").Should(Equal("Current"))
+		Expect(world.StopGitmirror(false)).To(Succeed())
+		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap/settings", "--type=merge", "-p", `{"data":{"level":"trace"}}`)
+		runGitmirror(ctx)
+		Eventually(func() string { text, _ := world.Git.ReadFile(ctx, t.Name, "main", "apps/settings.yaml"); return text }, time.Minute, 100*time.Millisecond).
+			Should(ContainSubstring("trace"))
+		_, err := t.AwaitApplied(ctx, push(ctx, t, "More", map[string]string{"apps/more.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: more}}\n"}))
+		Expect(err).NotTo(HaveOccurred())
+		Expect(a.level(ctx)).To(Equal("trace"))
+	})
+
 	It("is not synced again for a commit that does not change its folder, because each sync runs its hooks", storyBound, func(ctx SpecContext) {
 		t, a := heldApplication(ctx, scene.Options{Name: "argo-shared"})
 		scaled(ctx, t, "3")
