@@ -174,11 +174,10 @@ func (s Seen) leavesDroppedEdit() bool {
 	if s.Branch.DroppedEdit.IsZero() || !s.asked() || s.unanswered() || !Applied(s.Handled.Outcome) {
 		return false
 	}
-	lastRun := s.Request.RequestedAt
-	if s.Handled.Outcome == v1alpha1.OutcomeCurrent && !s.Request.Reason.ChangesLive() && s.Operation != nil {
-		lastRun = s.Operation.RequestedAt
+	if s.Handled.Outcome == v1alpha1.OutcomeCurrent && !s.Request.Reason.ChangesLive() {
+		return s.Operation == nil || !s.Branch.DroppedEdit.Before(s.Operation.RequestedAt.Time)
 	}
-	return !s.Branch.DroppedEdit.Before(lastRun.Time)
+	return !s.Branch.DroppedEdit.Before(s.Request.RequestedAt.Time)
 }
 
 // nextTry reports whether the tip needs an apply, and the earliest time for it.

@@ -153,6 +153,8 @@ func TestDecide(t *testing.T) {
 		{"not over other edits", due(askedFor(v1alpha1.OutcomeSucceeded, 0, noon), dropped(0), editing), Decision{}},
 		{"not if the tip was applied since", due(askedFor(v1alpha1.OutcomeSucceeded, 0, noon), dropped(-time.Second)), Decision{}},
 		{"but if the applier did not run for that request", due(askedFor(v1alpha1.OutcomeCurrent, 0, noon), dropped(-time.Second)), ask(v1alpha1.ApplyRefusal)},
+		{"or has not run since the hold began",
+			due(askedFor(v1alpha1.OutcomeCurrent, 0, noon), dropped(-time.Second), func(s *Seen) { s.Operation = nil }), ask(v1alpha1.ApplyRefusal)},
 		{"unless it ran before", due(askedFor(v1alpha1.OutcomeCurrent, 0, noon), dropped(-2*time.Hour)), Decision{}},
 		{"or that request was to undo the edit",
 			due(askedFor(v1alpha1.OutcomeCurrent, 0, noon), dropped(-time.Second), func(s *Seen) { s.Request.Reason = v1alpha1.ApplyRefusal }), Decision{}},
