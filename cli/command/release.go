@@ -117,6 +117,9 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 	if err != nil {
 		return err
 	}
+	if len(work) > 0 {
+		warnUnwatched(ctx, reach, cmd.ErrOrStderr())
+	}
 	warnWaiting(ctx, reach, cmd.ErrOrStderr(), work)
 	blocked := warnBlocked(cmd.ErrOrStderr(), work)
 	if f.dryRun {

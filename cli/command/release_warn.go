@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 
+	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -32,6 +33,17 @@ func warnWaiting(ctx context.Context, c client.Client, out io.Writer, work []rel
 				printLine(out, fmt.Sprintf("warning: once it is handed back, %s may undo the edits that wait for Git: %d in GitTarget %s (%s)",
 					t.Applier(), target.Status.WaitingCount, client.ObjectKeyFromObject(&target), ready.Reason))
 			}
+		}
+	}
+}
+
+// warnUnwatched warns if the chart's gitmirror has no ready pod, because nothing then knows of the newest edits.
+func warnUnwatched(ctx context.Context, c client.Reader, out io.Writer) {
+	var list appsv1.DeploymentList
+	_ = c.List(ctx, &list, client.MatchingLabels{"app.kubernetes.io/name": "holdfast"}) // a hand-back needs no right to them
+	for _, d := range list.Items {
+		if d.Name == "holdfast-gitmirror" && d.Status.ReadyReplicas == 0 {
+			printLine(out, "warning: gitmirror does not run. Edits that were made since it stopped are not in Git, and an applier that is handed back undoes them")
 		}
 	}
 }
