@@ -20,8 +20,8 @@ var ownVersions = map[string][]string{
 	// Flux runs with the libraries of its release, because they decide how it applies.
 	"test/cluster/flux":    {"github.com/fluxcd/", "helm.sh/"},
 	"test/cluster/fluxcli": {"github.com/fluxcd/", "helm.sh/"},
-	// Helm needs a newer kyaml than the one with which Holdfast and Flux build folders.
-	"test/chart": {"sigs.k8s.io/kustomize/kyaml"},
+	// The newest Helm needs a newer kyaml than the one with which Holdfast and Flux build folders. Holdfast has Flux's Helm.
+	"test/chart": {"sigs.k8s.io/kustomize/kyaml", "helm.sh/"},
 }
 
 func TestAllModulesRequireTheSameVersions(t *testing.T) {

@@ -1,0 +1,73 @@
+package chart
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/template"
+	"time"
+)
+
+// stableFunctions replace the functions of templates whose result differs between two renders. Package helmvalues knows
+// the letters, the zeros and the year 1970 as placeholders.
+var stableFunctions = template.FuncMap{
+	"randAlpha":    letters,
+	"randAlphaNum": letters,
+	"randAscii":    letters,
+	"randNumeric":  func(count int) string { return strings.Repeat("0", max(count, 0)) },
+	"randBytes":    func(count int) string { return base64.StdEncoding.EncodeToString([]byte(letters(count))) },
+	"randInt":      func(least, _ int) int { return least },
+	"shuffle":      func(text string) string { return text },
+	"uuidv4":       func() string { return "00000000-0000-0000-0000-000000000000" },
+	"now":          func() time.Time { return time.Unix(0, 0).UTC() },
+	"ago":          func(any) string { return "0s" },
+
+	// Sprig returns these in the order of a Go map.
+	"keys":   sortedKeys,
+	"values": sortedValues,
+
+	// These have a salt or a new key. The result still follows the arguments, so that a change of them shows.
+	"bcrypt":                   digestOf,
+	"htpasswd":                 digestOf,
+	"encryptAES":               digestOf,
+	"genPrivateKey":            digestOf,
+	"genCA":                    certificateOf,
+	"genCAWithKey":             certificateOf,
+	"genSelfSignedCert":        certificateOf,
+	"genSelfSignedCertWithKey": certificateOf,
+	"genSignedCert":            certificateOf,
+	"genSignedCertWithKey":     certificateOf,
+	"buildCustomCert":          certificateOf,
+}
+
+func letters(count int) string { return strings.Repeat("x", max(count, 0)) }
+
+func digestOf(arguments ...any) string {
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, arguments...)))
+}
+
+// certificate has the fields of Sprig's type.
+type certificate struct{ Cert, Key string }
+
+func certificateOf(arguments ...any) certificate {
+	return certificate{Cert: digestOf(arguments...), Key: digestOf(arguments...)}
+}
+
+func sortedKeys(dicts ...map[string]any) []string {
+	keys := []string{}
+	for _, dict := range dicts {
+		keys = append(keys, slices.Sorted(maps.Keys(dict))...)
+	}
+	return keys
+}
+
+func sortedValues(dict map[string]any) []any {
+	values := []any{}
+	for _, key := range sortedKeys(dict) {
+		values = append(values, dict[key])
+	}
+	return values
+}
