@@ -19,6 +19,7 @@ import (
 func Check(root string, rules Rules) ([]string, error) {
 	var breaches []string
 	judged := map[string]bool{}
+	imported := graph{}
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -40,7 +41,7 @@ func Check(root string, rules Rules) ([]string, error) {
 		if !strings.HasSuffix(rel, ".go") || strings.HasSuffix(rel, "_test.go") {
 			return nil
 		}
-		found, core, err := rules.file(name, rel)
+		found, core, err := rules.file(name, rel, imported)
 		judged[core] = true
 		breaches = append(breaches, found...)
 		return err
@@ -53,6 +54,7 @@ func Check(root string, rules Rules) ([]string, error) {
 			breaches = append(breaches, fmt.Sprintf("%s: listed as a core, and there is no such file or folder with Go files", core))
 		}
 	}
+	breaches = append(breaches, rules.linked(imported)...)
 	slices.Sort(breaches)
 	return breaches, nil
 }
@@ -70,8 +72,8 @@ func skips(name, rel string) bool {
 	return err == nil
 }
 
-// file judges one file, and says which of the cores it belongs to ("" for none).
-func (r Rules) file(name, rel string) (breaches []string, core string, err error) {
+// file judges one file, and says which of the cores it belongs to ("" for none). It adds the file's imports to imported.
+func (r Rules) file(name, rel string, imported graph) (breaches []string, core string, err error) {
 	files := token.NewFileSet()
 	parsed, err := parser.ParseFile(files, name, nil, parser.SkipObjectResolution)
 	if err != nil {
@@ -87,6 +89,7 @@ func (r Rules) file(name, rel string) (breaches []string, core string, err error
 		if why := r.mayNotImport(rel, core, target); why != "" {
 			breaches = append(breaches, fmt.Sprintf("%s imports %s: %s", rel, target, why))
 		}
+		imported[path.Dir(rel)] = append(imported[path.Dir(rel)], target)
 		local := path.Base(target)
 		if spec.Name != nil {
 			local = spec.Name.Name

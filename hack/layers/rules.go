@@ -28,6 +28,9 @@ type Rules struct {
 	// named may import any. The longest name that fits counts.
 	Parts map[string][]string
 
+	// MayNotLink map a program's folder to an import path that it may not reach, not even through other packages of this module.
+	MayNotLink map[string]string
+
 	// BadNames are folder names that say nothing about what is inside.
 	BadNames []string
 }
@@ -89,6 +92,7 @@ var Holdfast = Rules{
 		"internal/argocd",
 		"internal/binding",
 		"internal/gate",
+		"internal/helmvalues",
 		"internal/marks",
 		"internal/object",
 		"internal/postbuild",
@@ -133,6 +137,7 @@ var Holdfast = Rules{
 	},
 	Owners: map[string]string{
 		"github.com/go-git": "internal/gitstore",
+		"helm.sh":           "internal/chart",
 	},
 	Shared: []string{"api", "internal/applier/applier.go", "internal/binding", "internal/report", "internal/status", "sidecar/hold"},
 	SharedMayNotImport: []string{
@@ -152,5 +157,6 @@ var Holdfast = Rules{
 		"gitmirror": {"api", "internal"},
 		"hack":      {},
 	},
-	BadNames: []string{"common", "helpers", "misc", "shared", "util", "utils"},
+	MayNotLink: map[string]string{"injector": "helm.sh", "sidecar": "helm.sh"},
+	BadNames:   []string{"common", "helpers", "misc", "shared", "util", "utils"},
 }
