@@ -23,8 +23,14 @@ const (
 	cpuOfProcess = 30 * time.Second
 	lifetime     = time.Minute // on the clock; a busy machine is no fault of the chart, so its end is no refusal
 	maxMemory    = 256 << 20
-	maxManifests = 16 << 20 // bytes of one render
 	atOnce       = 2
+)
+
+// Limits of what one render returns, because the caller has none.
+const (
+	maxManifests = 16 << 20 // bytes
+	maxFields    = 500_000
+	maxDepth     = 100
 )
 
 // MemoryOfRenders is how many bytes the processes of one Renderer may need together.
@@ -35,6 +41,9 @@ type Release struct {
 	Name      string
 	Namespace string
 	Revision  int
+
+	// IsUpgrade renders an upgrade. If the first render fails as one, all renders are installs. Some charts refuse an upgrade
+	// if lookup does not find their password.
 	IsUpgrade bool
 
 	// KubeVersion is the version of the cluster, such as v1.37.2. Empty: Helm's default.
@@ -99,6 +108,7 @@ func (r *Renderer) Open(ctx context.Context, team string, archive []byte, releas
 		c.Close()
 		return nil, fmt.Errorf("start to render the chart: %w", err)
 	}
+	context.AfterFunc(ctx, c.end) // other teams need not wait for a slow caller
 	c.requests, c.answers = requests, json.NewDecoder(answers)
 	if _, err := c.ask(request{Verb: verbLoad, Archive: archive, Release: release}); err != nil {
 		c.Close()

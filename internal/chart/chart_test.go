@@ -99,6 +99,7 @@ func TestATemplateSeesItsReleaseAndNothingElse(t *testing.T) {
 		want    string
 	}{
 		{"an upgrade", printing("{{.Release.IsUpgrade}} {{.Release.IsInstall}} {{.Release.Revision}}"), Release{IsUpgrade: true, Revision: 4}, "true false 4"},
+		{"an install if no upgrade works", printing(`{{if .Release.IsUpgrade}}{{fail "no password"}}{{end}}a`), Release{IsUpgrade: true}, "a"},
 		{"the names", printing("{{.Release.Namespace}}/{{.Release.Name}}"), Release{Namespace: "team"}, "team/shop"},
 		{"the cluster's version", printing("{{.Capabilities.KubeVersion.Minor}}"), Release{KubeVersion: "v1.33.4-gke.1"}, "33"},
 		{"the cluster's APIs", printing(`{{.Capabilities.APIVersions.Has "a.example/v1"}}`), Release{APIVersions: []string{"a.example/v1"}}, "true"},
@@ -186,6 +187,7 @@ func TestAChartIsRefusedWithoutItsValues(t *testing.T) {
 		{"a text that doubles", printing(`{{$a := "x"}}{{range until 30}}{{$a = cat $a $a}}{{end}}`), unusable, "more than 256 MiB"},
 		{"a map in itself", printing(`{{$a := dict}}{{$_ := set $a "a" $a}}{{$a}}`), unusable, "more than 256 MiB"},
 		{"a large result", printing(`{{repeat 17000000 "x"}}`), unusable, "more than 16 MiB"},
+		{"a deep result", files{"templates/a.yaml": `a: {{repeat 200 "["}}{{repeat 200 "]"}}`}, unusable, "100 levels"},
 		{"a $ref to an address", schema(`{"$ref": "` + server.URL + `/schema.json"}`), unusable, "$ref to an address"},
 		{"a $schema at an address", schema(`{"$schema": "` + server.URL + `/schema.json"}`), unusable, "$ref to an address"},
 		{"a $ref to a file", schema(`{"$ref": "file://` + file + `"}`), unusable, "$ref to an address"},

@@ -14,11 +14,11 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// Bounds of an outline. Its reader has no limits of its own.
+// Bounds of an outline. The search visits each of its values.
 const (
 	levelsBelowValues = 2 // how far a schema is followed below the maps that the values have
 	maxPaths          = 20000
-	maxDefaults       = 100000 // keys and scalars
+	maxDefaults       = 50000
 )
 
 func (l *loaded) outline(values map[string]any) (helmvalues.Outline, *helmvalues.Refusal) {
@@ -31,8 +31,8 @@ func (l *loaded) outline(values map[string]any) (helmvalues.Outline, *helmvalues
 	if errDefaults != nil || errMerged != nil {
 		return helmvalues.Outline{}, rejected("the values of a subchart are not a map")
 	}
-	if len(object.TextsOf(nil, defaults.AsMap())) > maxDefaults {
-		return helmvalues.Outline{}, unusable("it has more than %d values", maxDefaults)
+	if countFields(defaults.AsMap(), 0) > maxDefaults {
+		return helmvalues.Outline{}, unusable("its values have more than %d fields or %d levels", maxDefaults, maxDepth)
 	}
 	found := paths{}
 	found.addChart(l.schemas, chart, nil, merged)

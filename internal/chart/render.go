@@ -3,10 +3,8 @@ package chart
 import (
 	"bytes"
 	"encoding/json"
-	"maps"
 	"regexp"
 	"slices"
-	"sort"
 	"strings"
 
 	"helm.sh/helm/v4/pkg/chart/common"
@@ -15,11 +13,8 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	"helm.sh/helm/v4/pkg/engine"
-	releaseutil "helm.sh/helm/v4/pkg/release/v1/util"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
-	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // loaded is a chart in the process that renders it.
@@ -28,9 +23,10 @@ type loaded struct {
 	release      Release
 	capabilities *common.Capabilities
 	schemas      schemas
+	modeIsKnown  bool // a render has worked, so release.IsUpgrade stays
 
-	// parsed has the objects of the last render by their YAML. Most are the same in the next one.
-	parsed map[string][]json.RawMessage
+	// parsed has the templates of the last render by their text. Most are the same in the next one.
+	parsed map[string]manifests
 }
 
 func load(archive []byte, release Release) (*loaded, *helmvalues.Refusal) {
@@ -80,14 +76,28 @@ func copyOf(chart *helmchart.Chart) *helmchart.Chart {
 	return &out
 }
 
-// render does what an install or an upgrade does before its post-renderers.
+// render returns the objects of the release with these values.
 func (l *loaded) render(values map[string]any) ([]json.RawMessage, *helmvalues.Refusal) {
+	files, refusal := l.execute(values, l.release.IsUpgrade)
+	if refusal != nil && refusal.Code == helmvalues.Rejected && l.release.IsUpgrade && !l.modeIsKnown {
+		files, refusal = l.execute(values, false)
+		l.release.IsUpgrade = refusal != nil
+	}
+	if refusal != nil {
+		return nil, refusal
+	}
+	l.modeIsKnown = true
+	return l.objectsIn(files)
+}
+
+// execute does what an install or an upgrade does before its post-renderers. It returns the text of each template.
+func (l *loaded) execute(values map[string]any, isUpgrade bool) (map[string]string, *helmvalues.Refusal) {
 	chart, refusal := l.withSubcharts(values)
 	if refusal != nil {
 		return nil, refusal
 	}
 	options := common.ReleaseOptions{Name: l.release.Name, Namespace: l.release.Namespace, Revision: max(l.release.Revision, 1),
-		IsUpgrade: l.release.IsUpgrade, IsInstall: !l.release.IsUpgrade}
+		IsUpgrade: isUpgrade, IsInstall: !isUpgrade}
 	const skipValidation = true // Helm's validation follows $ref to files and addresses
 	top, err := valuesutil.ToRenderValuesWithSchemaValidation(chart, values, options, l.capabilities, skipValidation)
 	if err != nil {
@@ -103,7 +113,7 @@ func (l *loaded) render(values map[string]any) ([]json.RawMessage, *helmvalues.R
 	if err != nil {
 		return nil, rejected("%s fails", placeOf(chart, err))
 	}
-	return l.objectsIn(files)
+	return files, nil
 }
 
 // place finds a template and its line in an error of Helm.
@@ -120,71 +130,4 @@ func placeOf(chart *helmchart.Chart, err error) string {
 func hasTemplate(chart *helmchart.Chart, name string) bool {
 	return slices.ContainsFunc(chart.Templates, func(f *common.File) bool { return chart.ChartFullPath()+"/"+f.Name == name }) ||
 		slices.ContainsFunc(chart.Dependencies(), func(subchart *helmchart.Chart) bool { return hasTemplate(subchart, name) })
-}
-
-// objectsIn returns the objects in rendered templates, as JSON.
-func (l *loaded) objectsIn(files map[string]string) ([]json.RawMessage, *helmvalues.Refusal) {
-	var all []json.RawMessage
-	parsed := map[string][]json.RawMessage{}
-	size := 0
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if strings.HasSuffix(name, "NOTES.txt") {
-			continue
-		}
-		text := files[name]
-		objects, known := l.parsed[text]
-		if !known && len(text) <= maxManifests {
-			var err error
-			if objects, err = l.parse(text); err != nil {
-				return nil, rejected("%s does not render YAML objects", name)
-			}
-		}
-		for _, obj := range objects {
-			size += len(obj)
-		}
-		if max(size, len(text)) > maxManifests {
-			return nil, unusable("it renders more than %d MiB", maxManifests>>20)
-		}
-		parsed[text] = objects
-		all = append(all, objects...)
-	}
-	l.parsed = parsed
-	return all, nil
-}
-
-// parse returns the objects in one rendered template. A List counts as its items.
-func (l *loaded) parse(text string) ([]json.RawMessage, error) {
-	documents := releaseutil.SplitManifests(text)
-	names := slices.Collect(maps.Keys(documents))
-	sort.Sort(releaseutil.BySplitManifestsOrder(names))
-	var objects []json.RawMessage
-	for _, name := range names {
-		var document map[string]any
-		if err := utilyaml.Unmarshal([]byte(documents[name]), &document); err != nil {
-			return nil, err
-		}
-		items := []map[string]any{document}
-		if kind, _ := document["kind"].(string); strings.HasSuffix(kind, "List") && document["items"] != nil {
-			items = object.MapsOf(document["items"])
-		}
-		for _, item := range items {
-			if len(item) == 0 || isTest(item) && !l.release.Tests {
-				continue
-			}
-			encoded, err := json.Marshal(item)
-			if err != nil {
-				return nil, err
-			}
-			objects = append(objects, encoded)
-		}
-	}
-	return objects, nil
-}
-
-// testEvents matches the annotation of a hook that has no event but tests.
-var testEvents = regexp.MustCompile(`^(\s*test(-success|-failure)?\s*,?)+$`)
-
-func isTest(obj map[string]any) bool {
-	events, _ := object.MapOf(object.MapOf(obj["metadata"])["annotations"])["helm.sh/hook"].(string)
-	return testEvents.MatchString(events)
 }

@@ -69,7 +69,10 @@ func newGoal(release Release, edit Edit) (*goal, error) {
 			return nil, &Refusal{Code: NoValue, Field: c.Path}
 		}
 	}
-	g.steps = stepsBetween(g.base, tidy(final))
+	g.steps, err = stepsBetween(g.base, tidy(final))
+	if err != nil {
+		return nil, err
+	}
 	for _, s := range g.steps {
 		if addsAction(s.Old, s.Value) || len(actionsIn(s.Path.String())) > 0 {
 			return nil, &Refusal{Code: AddsTemplate, Field: s.field()}

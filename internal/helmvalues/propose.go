@@ -2,26 +2,31 @@ package helmvalues
 
 import (
 	"cmp"
-	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// rules propose writes for a step. Each has points for its candidates, and a bound on how many of them get a render.
+// rules propose writes for a step. Each has points for its candidates.
 var rules = []struct {
 	propose func(*proposer)
 	points  int
-	most    int
 }{
-	{(*proposer).images, 10, 8},
-	{(*proposer).equalValues, 8, 8},
-	{(*proposer).removals, 8, 8},
-	{(*proposer).texts, 6, 4},
-	{(*proposer).namedValues, 0, 8},
-	{(*proposer).items, 0, 10},
-	{(*proposer).wholeValues, -100, 2},
+	{(*proposer).images, 10},
+	{(*proposer).equalValues, 8},
+	{(*proposer).removals, 8},
+	{(*proposer).texts, 6},
+	{(*proposer).namedValues, 0},
+	{(*proposer).items, 0},
 }
+
+// How many candidates of a step get a render.
+const (
+	mostOfRule  = 8 // so that many equal values, such as true, leave room for the other rules
+	mostOfRules = 12
+	mostWhole   = 2
+)
 
 // candidate is a guess at the writes for a step.
 type candidate struct {
@@ -47,30 +52,37 @@ func candidates(outline Outline, values map[string]any, s step) []candidate {
 	p.subject = subjectOf(s, p.nodes)
 	var all []candidate
 	for _, rule := range rules {
-		p.found = nil
-		rule.propose(p)
-		found := ranked(p.found)
-		for _, c := range found[:min(len(found), rule.most)] {
+		for _, c := range best(mostOfRule, p.run(rule.propose)) {
 			all = append(all, candidate{writes: c.writes, score: c.score + rule.points})
 		}
 	}
-	return ranked(all)
+	return append(best(mostOfRules, all), best(mostWhole, p.run((*proposer).wholeValues))...)
 }
 
-// ranked sorts candidates by their score, and drops repeated ones.
-func ranked(all []candidate) []candidate {
+func (p *proposer) run(rule func(*proposer)) []candidate {
+	p.found = nil
+	rule(p)
+	return p.found
+}
+
+// best returns up to n different candidates, by their score.
+func best(n int, all []candidate) []candidate {
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
-	seen := map[string]bool{}
-	return slices.DeleteFunc(all, func(c candidate) bool {
-		text := fmt.Sprintf("%#v", c.writes)
-		repeated := seen[text]
-		seen[text] = true
-		return repeated
-	})
+	var chosen []candidate
+	for _, c := range all {
+		if len(chosen) < n && !slices.ContainsFunc(chosen, func(other candidate) bool { return reflect.DeepEqual(c.writes, other.writes) }) {
+			chosen = append(chosen, c)
+		}
+	}
+	return chosen
 }
 
 // add proposes changes of the merged values. Those that change nothing are left out.
 func (p *proposer) add(score int, changes ...object.Change) {
+	p.found = best(mostOfRule, p.found)
+	if len(p.found) == mostOfRule && score <= p.found[mostOfRule-1].score {
+		return // a write copies its list, which may be long
+	}
 	var writes []Write
 	for _, c := range changes {
 		old, _ := object.Lookup(p.merged, c.Path)
@@ -162,4 +174,53 @@ func (p *proposer) named(name string) []node {
 		}
 	}
 	return found
+}
+
+// structural are the keys of objects that charts do not name values after.
+var structural = []string{"spec", "template", "metadata", "jobTemplate"}
+
+// placesFor returns where the values may have a field. Such a place is named like a key of the field's path and has the
+// rest of the path below it, as limits.memory below resources.
+func (p *proposer) placesFor(field object.Path) []node {
+	var places []node
+	for i := len(field) - 1; i >= 0 && !field[i].InList(); i-- {
+		if slices.Contains(structural, field[i].Key) {
+			continue
+		}
+		for _, n := range p.named(field[i].Key) {
+			places = append(places, descend(n, field[i+1:])...)
+		}
+	}
+	return places
+}
+
+// beside returns places for a field in the maps of the values that have other keys of the field's own map.
+func (p *proposer) beside(field object.Path, siblings []string) []node {
+	var places []node
+	for _, n := range p.nodes {
+		own := object.MapOf(n.value)
+		shared := 0
+		for _, key := range siblings {
+			if own[key] != nil {
+				shared++
+			}
+		}
+		if shared > 0 && 2*shared >= min(len(own), len(siblings)) {
+			n.score = p.score(n, nil) + min(shared, 4)*forSibling
+			places = append(places, descend(n, field)...)
+		}
+	}
+	return places
+}
+
+// descend returns the place at some keys below a node, or none if a value on the way is no map.
+func descend(n node, keys object.Path) []node {
+	for _, key := range keys {
+		if n.value != nil && object.MapOf(n.value) == nil {
+			return nil
+		}
+		n.path, n.value = n.path.With(key), object.MapOf(n.value)[key.Key]
+		n.score++
+	}
+	return []node{n}
 }

@@ -15,6 +15,7 @@ const (
 	forForeignWord = -3 // each other word of the key
 	forForeignKey  = -3 // each parent without a word of the object
 	forImage       = 3  // each parent that also leads to the container's image
+	forSibling     = 3  // each key that a map shares with the field's map, up to four
 	forUser        = 2  // the user has set the value
 	forUnset       = -1 // only a template or a schema names the value
 	forGlobal      = -3
@@ -29,7 +30,7 @@ var synonyms = map[string]string{
 	"argument": "arg", "flag": "arg", "command": "arg", "option": "arg", "environment": "env",
 	"hostname": "host", "domain": "host", "fqdn": "host", "sha": "digest", "repo": "repository", "svc": "service",
 	"template": "pod", "configuration": "config", "conf": "config", "cm": "config", "setting": "config",
-	"loglevel": "level", "verbosity": "level", "v": "level",
+	"loglevel": "level", "verbosity": "level", "v": "level", "sidecar": "container",
 }
 
 var word = regexp.MustCompile(`[A-Z]+[a-z0-9]*|[a-z0-9]+`)

@@ -12,7 +12,7 @@ import (
 type Code string
 
 const (
-	// NoValue means that no value was found that decides Field.
+	// NoValue means that no value was found that decides Field. Detail is set if the edit is too large to search.
 	NoValue Code = "NoValue"
 
 	// Wider means that Values give the edit, but have SideEffects.
@@ -64,6 +64,9 @@ func (s SideEffect) String() string {
 func (r *Refusal) Error() string {
 	switch r.Code {
 	case NoValue:
+		if r.Detail != "" {
+			return r.Detail
+		}
 		return fmt.Sprintf("no value of the chart was found that decides %s", r.Field)
 	case Wider:
 		return fmt.Sprintf("a change of %s also changes %s", r.valueNames(), enumerate(r.SideEffects))

@@ -3,9 +3,6 @@ package helmvalues
 import (
 	"encoding/json"
 	"slices"
-	"strings"
-
-	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -16,7 +13,8 @@ const (
 	forOtherForm = -4 // a list for an empty map, a text for a number, and the like
 )
 
-// equalValues changes a value that is the old field, or the part of it that changes, as "info" in "--level=info".
+// equalValues changes a value that is the old field, or the part of it that changes, as "info" in "--level=info". It
+// also replaces a template that gives the old field.
 func (p *proposer) equalValues() {
 	old, new := textOf(p.Old), textOf(p.Value)
 	if old == "" || p.Remove {
@@ -32,6 +30,8 @@ func (p *proposer) equalValues() {
 		score := forPart
 		if text == old || object.SameMeaning(p.Path, n.value, p.Old) {
 			replacement, ok, score = new, true, 0
+		} else if mayRender(text, old) {
+			replacement, ok, score = new, true, 2*forOtherForm // after the rule that keeps the template
 		}
 		if !ok {
 			continue
@@ -57,108 +57,38 @@ func withTypeOf(old any, text string) any {
 	return value
 }
 
-// structural are the keys of objects that charts do not name values after.
-var structural = []string{"spec", "template", "metadata", "jobTemplate"}
-
-// namedValues sets a value that is named like a key of the field's path. The rest of the path goes below it, as
-// limits.memory below resources.
+// namedValues sets a value that is named like the field, or that is beside the values of the field's neighbours. It does
+// the same for a setting in a configuration file.
 func (p *proposer) namedValues() {
 	if p.Remove || len(p.added)+len(p.removed) > 0 {
 		return
 	}
-	p.setNamed(p.Path, p.Value)
-	if path, value, ok := settingIn(textOf(p.Old), textOf(p.Value)); ok {
-		p.setNamed(slices.Concat(p.Path, path), value)
-		p.setNamed(slices.Concat(keys("config"), path), value)
+	last := len(p.Path) - 1
+	parent, _ := object.Lookup(p.result, p.Path[:last])
+	places := p.placesFor(p.Path)
+	if slices.Contains(openMaps, lastKey(p.Path[:last])) {
+		places = append(places, p.beside(p.Path[last:], keysOf(object.MapOf(parent), nil))...)
 	}
 	if p.Path[0].Key == "data" {
-		p.setNamed(slices.Concat(keys("config"), p.Path[1:]), p.Value)
+		places = append(places, p.placesFor(slices.Concat(keys("config"), p.Path[1:]))...)
+	}
+	p.setScalar(places, p.Value)
+	if s, ok := settingIn(textOf(p.Old), textOf(p.Value)); ok {
+		p.setScalar(slices.Concat(p.placesFor(slices.Concat(p.Path, s.path)), p.placesFor(slices.Concat(keys("config"), s.path)),
+			p.beside(s.path, s.siblings)), s.value)
 	}
 }
 
-func (p *proposer) setNamed(path object.Path, value any) {
-	for i := len(path) - 1; i >= 0 && !path[i].InList(); i-- {
-		if slices.Contains(structural, path[i].Key) {
-			continue
-		}
-		rest := path[i+1:]
-		for _, n := range p.named(path[i].Key) {
-			isMap := object.MapOf(n.value) != nil
-			fits := isMap == (len(rest) > 0 || object.MapOf(value) != nil) && listOf(n.value) == nil
-			if fits || n.value == nil {
-				p.set(n.score+len(rest), slices.Concat(n.path, rest), value)
-			}
-		}
-	}
-}
+// openMaps are the maps of objects whose keys the user chooses.
+var openMaps = []string{"annotations", "data", "labels", "nodeSelector"}
 
-// items adds elements to a value that is named like their list. That value is a list, a map by name, or YAML in a text.
-// A changed variable or flag is tried too, because some charts let such a value replace their own.
-func (p *proposer) items() {
-	list, elements, score := p.list(), p.added, 0
-	if last := len(p.Path) - 1; last > 1 && p.Path[last-1].Name != "" && p.Path[last-2].Key == "env" && !p.Remove {
-		element, _ := object.Lookup(p.result, p.Path[:last])
-		list, elements = p.Path[:last-1], []any{element}
-	}
-	if len(elements) == 0 {
-		return
-	}
-	if p.Old != nil && listOf(p.Old) == nil {
-		score = forOtherForm
-	}
-	for _, n := range p.named(lastKey(list)) {
-		asList, asMap := n.score+score, n.score+score
-		switch value := n.value.(type) {
-		case nil:
-			p.set(asList, n.path, elements)
-			p.add(asMap-1, entriesOf(n.path, elements)...)
-		case []any:
-			p.set(asList, n.path, slices.Concat(value, elements))
-			if flag := textOf(elements[0]); len(elements) == 1 && strings.HasPrefix(flag, "--") {
-				p.set(asList+2*forOtherForm, n.path, append(slices.Clip(value), flag[2:]))
-			}
-			if len(value) == 0 {
-				p.add(asMap+2*forOtherForm, entriesOf(n.path, elements)...)
-			}
-		case map[string]any:
-			p.add(asMap, entriesOf(n.path, elements)...)
-			if len(value) == 0 {
-				p.set(asList+forOtherForm, n.path, elements)
-			}
-		case string:
-			text, err := yaml.Marshal(elements)
-			if err == nil && (value == "" || strings.HasSuffix(value, "\n")) {
-				p.set(asList+forOtherForm, n.path, value+string(text))
-			}
+// setScalar proposes a value for each place that has no map or list, unless the value is one too.
+func (p *proposer) setScalar(places []node, value any) {
+	for _, n := range places {
+		if textOf(value) == "" || object.MapOf(n.value) == nil && listOf(n.value) == nil {
+			p.set(n.score, n.path, value)
 		}
 	}
-}
-
-// entriesOf returns list elements as entries of the map at path: NAME: value for a variable, and k: v for --k=v. It
-// returns nil if an element has no name.
-func entriesOf(path object.Path, elements []any) []object.Change {
-	var entries []object.Change
-	for i := 0; i < len(elements); i++ {
-		name := itemName(elements[i])
-		if name == "" {
-			return nil
-		}
-		var value any
-		if fields := object.MapOf(object.Copy(elements[i])); fields != nil {
-			delete(fields, "name")
-			value = fields
-			if text, ok := fields["value"]; ok && len(fields) == 1 {
-				value = text
-			}
-		} else if i+1 < len(elements) && isValueOfFlag(elements[i], elements[i+1]) {
-			i++
-			value = elements[i]
-		} else {
-			_, value, _ = strings.Cut(textOf(elements[i]), "=")
-		}
-		entries = append(entries, object.Change{Path: path.With(object.Step{Key: name}), Value: value})
-	}
-	return entries
 }
 
 // removals removes the values that hold a removed field or element.
@@ -181,38 +111,6 @@ func (p *proposer) removals() {
 			p.set(score+1, n.path, zero)
 		}
 		p.add(score, object.Change{Path: n.path, Remove: true})
-	}
-}
-
-func (p *proposer) removeItems() {
-	name := wordsOf(lastKey(p.Path))
-	for _, n := range p.nodes {
-		var changes []object.Change
-		for _, element := range p.removed {
-			if _, has := object.MapOf(n.value)[itemName(element)]; has {
-				changes = append(changes, object.Change{Path: n.path.With(object.Step{Key: itemName(element)}), Remove: true})
-			}
-		}
-		rest := slices.DeleteFunc(slices.Clone(listOf(n.value)), func(held any) bool {
-			return slices.ContainsFunc(p.removed, func(element any) bool {
-				return object.SameValue(held, element) || itemName(held) != "" && itemName(held) == itemName(element)
-			})
-		})
-		if len(rest) < len(listOf(n.value)) {
-			changes = []object.Change{{Path: n.path, Value: rest}}
-		}
-		if len(changes) > 0 {
-			p.add(p.score(n, name), changes...)
-		}
-	}
-	if len(p.removed) == 1 { // a variable or a flag that the chart renders only if its own value is set
-		for _, n := range p.named(itemName(p.removed[0])) {
-			if n.value == true {
-				p.set(n.score+forOtherForm, n.path, false)
-			} else if textOf(n.value) != "" {
-				p.set(n.score+forOtherForm, n.path, "")
-			}
-		}
 	}
 }
 

@@ -44,6 +44,7 @@ func objectOf(t *testing.T, text string) map[string]any {
 
 func (e example) release(t *testing.T) Release {
 	functions := template.FuncMap{"json": compact, "hash": func(v any) string { return fmt.Sprintf("%064x", compact(v)) },
+		"tpl":  strings.NewReplacer("{{ name }}", "web").Replace,
 		"fail": func() (string, error) { return "", errors.New("fail") }}
 	chart := template.Must(template.New("").Delims("<", ">").Funcs(functions).Parse(e.chart))
 	defaults := parse(t, e.defaults)
@@ -142,6 +143,10 @@ func TestAScalarGoesToItsValue(t *testing.T) {
 			"resources: {limits: {cpu: 1m}}", container(""), "-resources"},
 		{"a default is removed by null", pod("nodeSelector: <json .nodeSelector>"), "nodeSelector: {os: linux}", "", pod(""), "nodeSelector.os=null"},
 		{"a flag that the API server omits", pod("hostNetwork: <.hostNetwork>"), "hostNetwork: true", "", pod(""), "hostNetwork=false"},
+		{"a new key beside its neighbours", "apiVersion: v1, kind: ConfigMap, data: <json .params>", "params: {a: b}, other: {c: d}", "",
+			"apiVersion: v1, kind: ConfigMap, data: {a: b, e: f}", "params.e='f'"},
+		{"a word of a template", `spec: {host: <json (tpl .host)>}`, "host: '{{ name }}.a.example'", "", "spec: {host: web.b.example}", "host='{{ name }}.b.example'"},
+		{"a whole template", `spec: {hosts: [<json (tpl .host)>]}`, "host: '{{ name }}.example'", "", "spec: {hosts: [shop.example]}", "host='shop.example'"},
 		{"one value for two fields", "spec: {a: <.size>, b: <.size>}", "size: 1", "", "spec: {a: 2, b: 2}", "size=2"},
 	})
 }
@@ -176,12 +181,15 @@ func TestElementsGoToAListOrAMap(t *testing.T) {
 		{"a map of variables, several at once", envMap, "env: {}", "env: {A: a, C: c}",
 			container("env: [{name: C, value: d}, {name: B, value: '1'}]"), "-env.A env.B='1' env.C='d'"},
 		{"a flag and its value in another place", argList, "extraArgs: []", "", container("args: [serve, --own=1, --port, '80']"), "extraArgs=['--port','80']"},
-		{"not before a flag that it overrides", argList, "extraArgs: []", "", container("args: [serve, --own=1, --own=2]"), "Wider…"},
+		{"not before a flag that it overrides", argList, "extraArgs: []", "", container("args: [serve, --own=1, --own=2]"), "NoValue…"},
 		{"a flag that the chart sets itself", argList, "extraArgs: []", "", container("args: [serve, --own=2]"), "NoValue…"},
 		{"a map of flags, several at once", argMap, "flags: {}", "flags: {a: 1, c: 3, d: 4}", container("args: [--c=5, --b=2]"),
 			"-flags.a flags.b='2' flags.c=5 -flags.d"},
 		{"a toleration after the defaults", pod("tolerations: <json .tolerations>"), "tolerations: [{key: a}]", "",
 			pod("tolerations: [{key: a}, {key: b}]"), "tolerations=[{'key':'a'},{'key':'b'}]"},
+		{"a list below a named map", container("securityContext: <json .securityContext>"), "securityContext: {runAsUser: 1}", "",
+			container("securityContext: {runAsUser: 1, capabilities: {drop: [ALL]}}"), "securityContext.capabilities.drop=['ALL']"},
+		{"a list that has the other elements", container("args: <json .startup>"), "startup: [a]", "", container("args: [a, b]"), "startup=['a','b']"},
 		{"without the API server's defaults", container("ports: <json .ports>"), "ports: []", "",
 			container("ports: [{name: http, containerPort: 80, protocol: TCP}]"), "ports=[{'containerPort':80,'name':'http'}]"},
 	})
@@ -192,7 +200,9 @@ func TestALineGoesToItsValue(t *testing.T) {
 	run(t, []example{
 		{"two lines with a value each", file(`a = <.a>\nb = <.b>\n`), "a: 1, b: 1", "", file(`a = 2\nb = 3\n`), "a=2 b=3"},
 		{"a line of a text", whole, `config: "a\nb\n"`, "", file(`own\na\nc\n`), `config='a\nc\n'`},
-		{"a new setting", file(`[web]\n<range $k, $v := .config.web><$k> = <$v>\n<end>`), "config: {web: {a: 1}}", "",
+		{"a new line of a text", whole, `config: "a\nb\n"`, "", file(`own\na\nc\nb\n`), `config='a\nc\nb\n'`},
+		{"a new setting of YAML", file(`<range $k, $v := .app><$k>: <$v>\n<end>`), "app: {a: 1}", "", file(`a: 1\nb: 2\n`), "app.b=2"},
+		{"a new setting in a section", file(`[web]\n<range $k, $v := .config.web><$k> = <$v>\n<end>`), "config: {web: {a: 1}}", "",
 			file(`[web]\na = 1\nb = 2\n`), "config.web.b='2'"},
 	})
 }
@@ -202,6 +212,8 @@ func TestAnEditIsRefusedWhole(t *testing.T) {
 	run(t, []example{
 		{"no value", "spec: {replicas: 1, a: <.a>}", "a: 1", "", "spec: {replicas: 2, a: 2}",
 			"NoValue: no value of the chart was found that decides spec.replicas"},
+		{"too many fields", "spec: {a: [<range 51>1, <end>]}", "", "", "spec: {a: [" + strings.Repeat("2, ", 51) + "]}",
+			"NoValue: the edit changes more than 50 fields"},
 		{"another field", "spec: {replicas: <.size>, minReadySeconds: <.size>}", "size: 1", "", "spec: {replicas: 2, minReadySeconds: 1}",
 			"Wider: a change of values.size also changes spec.minReadySeconds of Deployment web"},
 		{"another object", replicas + "metadata: {name: web<.size>}", "size: 1", "", "spec: {replicas: 2}",

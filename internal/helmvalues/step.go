@@ -1,6 +1,7 @@
 package helmvalues
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -42,11 +43,25 @@ func (s step) isIn(got, wanted map[string]any) bool {
 	}
 	value, _ := object.Lookup(got, s.list())
 	list := listOf(value)
-	return len(without(s.added, list)) == 0 && len(without(s.removed, list)) == len(s.removed)
+	if len(list) > maxElements || len(without(s.added, list)) > 0 || len(without(s.removed, list)) < len(s.removed) {
+		return false
+	}
+	for i, element := range list {
+		if holds(s.added, element) && !mayMove(list, i) && (i == 0 || !isValueOfFlag(list[i-1], element)) {
+			return false
+		}
+	}
+	return true
 }
 
+// Bounds of an edit. Each step costs a render and a copy of the object.
+const (
+	maxSteps = 50
+	maxLines = 10 // a text with more changed lines is one step
+)
+
 // stepsBetween returns the steps from one rendered object to another. A field that only gains or loses its default is none.
-func stepsBetween(base, final map[string]any) []step {
+func stepsBetween(base, final map[string]any) ([]step, error) {
 	var steps []step
 	bareBase, bareFinal := canonical(base), canonical(final)
 	for _, c := range differences(nil, base, final) {
@@ -57,6 +72,9 @@ func stepsBetween(base, final map[string]any) []step {
 			c.Value = bare
 		}
 		steps = append(steps, split(c)...)
+		if len(steps) > maxSteps {
+			return nil, &Refusal{Code: NoValue, Field: c.Path, Detail: fmt.Sprintf("the edit changes more than %d fields", maxSteps)}
+		}
 	}
 	result := base
 	for i := range steps {
@@ -64,7 +82,7 @@ func stepsBetween(base, final map[string]any) []step {
 		_, _ = object.Apply(result, steps[i].Change) // its path is from these objects
 		steps[i].result = result
 	}
-	return steps
+	return steps, nil
 }
 
 // split returns the steps of one difference.
@@ -85,15 +103,19 @@ func split(c object.Change) []step {
 func splitList(c object.Change) []step {
 	var steps []step
 	list, final := slices.Clone(listOf(c.Old)), listOf(c.Value)
+	if max(len(list), len(final)) > maxElements {
+		return []step{{Change: c}}
+	}
+	added := without(final, list)
 	for i, old := range list {
-		added := without(final, list)
 		j := slices.IndexFunc(added, func(new any) bool { return itemName(new) != "" && itemName(new) == itemName(old) })
 		if j >= 0 && !holds(final, old) {
 			list[i] = added[j]
+			added = slices.Delete(added, j, j+1)
 			steps = append(steps, split(object.Change{Path: c.Path.With(object.Step{Position: i + 1}), Old: old, Value: list[i]})...)
 		}
 	}
-	added, removed := without(final, list), without(list, final)
+	removed := without(list, final)
 	if len(removed) > 0 && len(added) > 0 {
 		rest := without(list, removed)
 		steps = append(steps, step{Change: object.Change{Path: c.Path, Old: list, Value: rest}, removed: removed})
@@ -112,6 +134,9 @@ func splitText(c object.Change) []step {
 	var steps []step
 	for i := range lines {
 		if lines[i] != final[i] {
+			if len(steps) == maxLines {
+				return []step{{Change: c}}
+			}
 			old := strings.Join(lines, "\n")
 			lines[i] = final[i]
 			steps = append(steps, step{Change: object.Change{Path: c.Path, Old: old, Value: strings.Join(lines, "\n")}})

@@ -3,6 +3,7 @@ package helmvalues
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -17,6 +18,15 @@ func actionsIn(value any) []string {
 		actions = append(actions, action.FindAllString(text.Text, -1)...)
 	}
 	return actions
+}
+
+// mayRender reports whether a value has actions, and text between them that is in a rendered line.
+func mayRender(value, line string) bool {
+	literals := action.Split(value, -1)
+	if len(literals) < 2 || strings.Contains(line, "\n") || !strings.HasSuffix(line, literals[len(literals)-1]) {
+		return false
+	}
+	return strings.HasPrefix(line, literals[0]) && !slices.ContainsFunc(literals, func(l string) bool { return !strings.Contains(line, l) })
 }
 
 // addsAction reports whether new has an action that old lacks, or has one more often.

@@ -54,6 +54,9 @@ func labelOf(old, new string) string {
 	return ""
 }
 
+// mostPlaces is how many places of one text are tried for a change.
+const mostPlaces = 3
+
 // hunk is the lines in which two texts differ.
 type hunk struct{ before, old, new, after []string }
 
@@ -83,8 +86,13 @@ func (p *proposer) texts() {
 		case text == "" && len(h.old) == 0 && (n.likeness(names[0]) > 0 || n.likeness(wordsOf("config")) > 0):
 			p.set(p.bestScore(n, names)+2*forOtherForm, n.path, strings.Join(h.new, "\n"))
 		case strings.Contains(text, "\n") || strings.Contains(text, "{{"):
-			for _, changed := range slices.Concat(h.applyTo(text), replaceWord(old, new, text)) {
+			for _, changed := range h.applyTo(text) {
 				p.set(p.bestScore(n, names), n.path, changed)
+			}
+			if len(h.old) == 1 && len(h.new) == 1 && h.old[0] != "" {
+				for _, changed := range replaceWord(h.old[0], h.new[0], text) {
+					p.set(p.bestScore(n, names)+forPart, n.path, changed)
+				}
 			}
 		}
 	}
@@ -102,7 +110,7 @@ func (h hunk) applyTo(text string) []string {
 	}
 	var results []string
 	lines := strings.Split(text, "\n")
-	for i := 0; i+len(old) <= len(lines) && len(results) < 4; i++ {
+	for i := 0; i+len(old) <= len(lines) && len(results) < mostPlaces; i++ {
 		if !slices.EqualFunc(lines[i:i+len(old)], old, func(a, b string) bool { return strings.TrimSpace(a) == strings.TrimSpace(b) }) {
 			continue
 		}
@@ -117,52 +125,65 @@ func (h hunk) applyTo(text string) []string {
 
 func indentOf(line string) string { return line[:len(line)-len(strings.TrimLeft(line, " \t"))] }
 
-// replaceWord returns a template with the word that differs between old and new, if it has that word once.
+// replaceWord returns a template with the words that differ between old and new, for each of the first places that have them.
 func replaceWord(old, new, template string) []string {
-	start := commonLength([]byte(old), []byte(new))
-	for !isBoundary(old, start) || start == len(old) && start > 0 {
+	start := min(commonLength([]byte(old), []byte(new)), len(old)-1)
+	for !isBoundary(old, start) {
 		start--
 	}
-	for end := start + 1; end <= len(old); end++ {
-		if isBoundary(old, end) && strings.HasSuffix(new[start:], old[end:]) {
-			if strings.Count(template, old[start:end]) != 1 {
-				return nil
-			}
-			return []string{strings.Replace(template, old[start:end], strings.TrimSuffix(new[start:], old[end:]), 1)}
+	end := start + 1
+	for !isBoundary(old, end) || !strings.HasSuffix(new[start:], old[end:]) {
+		end++
+	}
+	word, replacement := old[start:end], strings.TrimSuffix(new[start:], old[end:])
+	var results []string
+	for i := 0; i < len(template) && len(results) < mostPlaces; i++ {
+		if strings.HasPrefix(template[i:], word) && isBoundary(template, i) && isBoundary(template, i+len(word)) {
+			results = append(results, template[:i]+replacement+template[i+len(word):])
 		}
 	}
-	return nil
+	return results
 }
 
-// setting matches a line such as "timeout = 30", and section one such as "[server]".
+// setting is one entry of a configuration file.
+type setting struct {
+	path     object.Path
+	value    any
+	siblings []string // the names at the top of the file
+}
+
 var (
-	setting = regexp.MustCompile(`^\s*([\w.-]+)\s*[=: ]\s*(.*)$`)
-	section = regexp.MustCompile(`^\[(.+)\]$`)
+	settingLine = regexp.MustCompile(`^[ \t]*([\w.-]+)[ \t]*[=: ][ \t]*(.*)$`) // timeout = 30
+	sectionLine = regexp.MustCompile(`^\[(.+)\]$`)                             // [server]
 )
 
 // settingIn returns the one setting that a configuration file gains or changes. The file is YAML, JSON, or lines of
 // names and values.
-func settingIn(old, new string) (object.Path, any, bool) {
+func settingIn(old, new string) (setting, bool) {
 	if !strings.Contains(new, "\n") {
-		return nil, nil, false
+		return setting{}, false
 	}
 	var oldFile, newFile map[string]any
-	if yaml.Unmarshal([]byte(old), &oldFile) == nil && yaml.Unmarshal([]byte(new), &newFile) == nil {
+	if yaml.Unmarshal([]byte(old), &oldFile) == nil && yaml.Unmarshal([]byte(new), &newFile) == nil && newFile != nil {
 		changes := differences(nil, oldFile, newFile)
-		if len(changes) != 1 || changes[0].Remove || len(changes[0].Path) == 0 {
-			return nil, nil, false
+		if len(changes) != 1 || changes[0].Remove || len(changes[0].Path) == 0 || slices.ContainsFunc(changes[0].Path, object.Step.InList) {
+			return setting{}, false
 		}
-		return changes[0].Path, changes[0].Value, true
+		return setting{path: changes[0].Path, value: changes[0].Value, siblings: keysOf(oldFile, nil)}, true
 	}
 	h := hunkOf(old, new)
-	match := setting.FindStringSubmatch(strings.Join(h.new, "\n"))
+	match := settingLine.FindStringSubmatch(strings.Join(h.new, "\n"))
 	if match == nil {
-		return nil, nil, false
+		return setting{}, false
 	}
-	for _, line := range slices.Backward(h.before) {
-		if name := section.FindStringSubmatch(line); name != nil {
-			return keys(name[1], match[1]), match[2], true
+	s := setting{path: keys(match[1]), value: match[2]}
+	for _, line := range h.before {
+		if name := sectionLine.FindStringSubmatch(line); name != nil {
+			s.path = keys(name[1], match[1])
+			s.siblings = append(s.siblings, name[1])
+		} else if name := settingLine.FindStringSubmatch(line); name != nil && len(s.path) == 1 {
+			s.siblings = append(s.siblings, name[1])
 		}
 	}
-	return keys(match[1]), match[2], true
+	return s, true
 }
