@@ -65,7 +65,7 @@ func (l *loaded) parse(text string) (manifests, error) {
 	var all manifests
 	for _, name := range names {
 		var document map[string]any
-		if err := yaml.Unmarshal([]byte(documents[name]), &document); err != nil {
+		if err := yaml.Unmarshal([]byte(documents[name]+"\n"), &document); err != nil { // as Helm joins them
 			return all, err
 		}
 		items := []map[string]any{document}

@@ -42,6 +42,11 @@ func (p *proposer) items() {
 			if len(value) == 0 {
 				p.set(n.score+forOtherForm, n.path, elements)
 			}
+			for _, key := range keysOf(value, nil) { // a map with a part for each sort, as env.plain beside env.secret
+				if textOf(value[key]) == "" && listOf(value[key]) == nil && object.Has(p.defaults, n.path.With(object.Step{Key: key})) {
+					p.add(n.score+forOtherForm, entriesOf(n.path.With(object.Step{Key: key}), elements)...)
+				}
+			}
 		case string:
 			text, err := yaml.Marshal(elements)
 			if err == nil && (value == "" || strings.HasSuffix(value, "\n")) {

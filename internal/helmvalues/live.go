@@ -20,17 +20,17 @@ var placeholder = regexp.MustCompile(`^((?i:x{3,})$|0[0-]*$|1970)`)
 // Such a field shows that the release has values which the search does not know. A write could then replace a list from
 // a Secret, or copy its elements to Git.
 func firstDifference(rendered map[string]any, edit Edit, changes []object.Change) object.Path {
-	bare, before, after := canonical(rendered), canonical(edit.Before), canonical(edit.After)
-	owned, applied := fieldsOf(edit.Before, edit.Manager)
-	for _, d := range differences(nil, bare, before) {
-		isList := listOf(d.Old) != nil || listOf(d.Value) != nil || d.Path[len(d.Path)-1].InList()
+	spelled, before := tidy(rendered), tidy(edit.Before)
+	bare, after := canonical(rendered), canonical(edit.After)
+	managed := managedFieldsOf(edit)
+	for _, d := range differences(nil, bare, canonical(edit.Before)) {
+		carrier := carrierOf(d, changes)
 		switch {
-		case object.Same(bare, after, d.Path), isIncidental(d):
-		case isCarriedAlong(d, changes):
-			return d.Path
-		case owned != nil && !owns(owned, edit.Before, d.Path):
-		case d.Old == nil && !isList && !applied: // it may be a default, which only a server-side apply does not own
-		default:
+		case object.Same(spelled, before, d.Path): // a default that the chart spells out in part
+		case object.Same(bare, after, d.Path): // the values have the edit already
+		case isIncidental(d):
+		case managed.mayBeDefault(d) && len(d.Path) > len(carrier):
+		case carrier != nil, managed.applier == nil, ownership(managed.applier, edit.Before, d.Path) != unowned:
 			return d.Path
 		}
 	}
@@ -42,48 +42,88 @@ func isIncidental(d object.Change) bool {
 	if d.Remove && slices.Contains([]string{"", "0", "false"}, textOf(d.Old)) && listOf(d.Old) == nil && len(object.MapOf(d.Old)) == 0 {
 		return true // the API server drops most empty values
 	}
+	if old, isText := d.Old.(string); isText && d.Value != nil && strings.TrimRight(old, "\n") == strings.TrimRight(textOf(d.Value), "\n") {
+		return true // at the end of a template, the last line break depends on Helm's version and on post-renderers
+	}
 	if d.Path[0].Key == "metadata" && (lastKey(d.Path) == "namespace" || slices.Contains(helmMarks, lastKey(d.Path))) {
 		return true
 	}
 	return inMetadata(d.Path, "annotations") && (isHash(d.Old) && isHash(d.Value) || placeholder.MatchString(textOf(d.Old)))
 }
 
-// isCarriedAlong reports whether a difference is in a list or a text of which the edit changes only a part.
-func isCarriedAlong(d object.Change, changes []object.Change) bool {
-	return slices.ContainsFunc(changes, func(c object.Change) bool {
-		return !c.Remove && c.Touches(d) && (listOf(c.Old) != nil || strings.Contains(textOf(c.Old), "\n"))
-	})
-}
-
-// fieldsOf returns the sets of fields that a manager owns in a live object, and whether it uses server-side apply.
-func fieldsOf(live map[string]any, manager string) (sets []map[string]any, applied bool) {
-	for _, entry := range object.MapsOf(object.MapOf(live["metadata"])["managedFields"]) {
-		if entry["manager"] == manager {
-			sets = append(sets, object.MapOf(entry["fieldsV1"]))
-			applied = entry["operation"] == "Apply" && (applied || len(sets) == 1)
+// carrierOf returns the edited list or text that has a difference, or nil. Its new value may still have the parts that
+// the render lacks, such as a password in an address.
+func carrierOf(d object.Change, changes []object.Change) object.Path {
+	for _, c := range changes {
+		_, isText := c.Old.(string)
+		if !c.Remove && c.Touches(d) && (isText || listOf(c.Old) != nil) {
+			return c.Path
 		}
 	}
-	return sets, applied
+	return nil
 }
 
-// owns reports whether one of the sets has the field at p of a live value, or an atomic value around it.
-func owns(sets []map[string]any, live any, p object.Path) bool {
+// managedFields are the sets of fields that have an owner in a live object.
+type managedFields struct {
+	live         map[string]any
+	all, applier []map[string]any
+	updates      bool // the applier does not always use server-side apply, so it also owns the defaults
+}
+
+func managedFieldsOf(edit Edit) managedFields {
+	m := managedFields{live: edit.Before}
+	for _, entry := range object.MapsOf(object.MapOf(edit.Before["metadata"])["managedFields"]) {
+		set := object.MapOf(entry["fieldsV1"])
+		m.all = append(m.all, set)
+		if entry["manager"] == edit.Manager {
+			m.applier = append(m.applier, set)
+			m.updates = m.updates || entry["operation"] != "Apply"
+		}
+	}
+	return m
+}
+
+// mayBeDefault reports whether the API server may have added a field that the render lacks. An element of a list never is.
+func (m managedFields) mayBeDefault(d object.Change) bool {
+	if d.Old != nil || d.Path[len(d.Path)-1].InList() {
+		return false
+	}
+	if ownership(m.all, m.live, d.Path) == ownedAround || slices.ContainsFunc(d.Path, func(s object.Step) bool { return s.Position > 0 }) {
+		return true
+	}
+	return listOf(d.Value) == nil && (m.applier == nil || m.updates)
+}
+
+// owned says how sets of managed fields have a field.
+type owned int
+
+const (
+	unowned owned = iota
+	ownedItself
+	ownedAround // as a part of an atomic value, with its defaults
+)
+
+// ownership returns how the sets have the field at p of a live value.
+func ownership(sets []map[string]any, live any, p object.Path) owned {
+	if len(sets) == 0 {
+		return unowned
+	}
 	if len(p) == 0 {
-		return len(sets) > 0
+		return ownedItself
+	}
+	if !slices.ContainsFunc(sets, func(set map[string]any) bool { return len(set) > 0 }) {
+		return ownedAround
 	}
 	value, present := object.Lookup(live, p[:1])
 	var below []map[string]any
 	for _, set := range sets {
-		if len(set) == 0 {
-			return true
-		}
 		for member, fields := range set {
 			if member == "f:"+p[0].Key || p[0].InList() && present && selects(member, value) {
 				below = append(below, object.MapOf(fields))
 			}
 		}
 	}
-	return owns(below, value, p[1:])
+	return ownership(below, value, p[1:])
 }
 
 // selects reports whether a member of a set of fields, such as k:{"name":"web"}, stands for a list element.

@@ -35,7 +35,7 @@ type Edit struct {
 	Before, After map[string]any
 
 	// Manager is the applier's field manager. If Before has its managed fields, the first render may differ from Before
-	// in the fields that Manager does not own.
+	// in the fields that Manager does not own, except in an edited text or list.
 	Manager string
 }
 

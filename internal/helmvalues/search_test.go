@@ -180,6 +180,8 @@ func TestElementsGoToAListOrAMap(t *testing.T) {
 		{"a variable that the chart sets itself", envList, "extraEnvVars: []", "", container("env: [{name: OWN, value: b}]"), "NoValue…"},
 		{"a map of variables, several at once", envMap, "env: {}", "env: {A: a, C: c}",
 			container("env: [{name: C, value: d}, {name: B, value: '1'}]"), "-env.A env.B='1' env.C='d'"},
+		{"a map of variables by sort", strings.Replace(envMap, ".env", ".env.plain", 1), "env: {plain: null, hidden: null}", "",
+			container("env: [{name: A, value: a}]"), "env.plain.A='a'"},
 		{"a flag and its value in another place", argList, "extraArgs: []", "", container("args: [serve, --own=1, --port, '80']"), "extraArgs=['--port','80']"},
 		{"not before a flag that it overrides", argList, "extraArgs: []", "", container("args: [serve, --own=1, --own=2]"), "NoValue…"},
 		{"a flag that the chart sets itself", argList, "extraArgs: []", "", container("args: [serve, --own=2]"), "NoValue…"},
@@ -205,6 +207,11 @@ func TestALineGoesToItsValue(t *testing.T) {
 		{"a new setting in a section", file(`[web]\n<range $k, $v := .config.web><$k> = <$v>\n<end>`), "config: {web: {a: 1}}", "",
 			file(`[web]\na = 1\nb = 2\n`), "config.web.b='2'"},
 	})
+}
+
+func TestALiveTextMayLackItsLastLineBreak(t *testing.T) {
+	release := example{chart: file(`a\nb = <.b>\n`), defaults: "b: 1"}.release(t)
+	expect(t, outcome(Find(release, Edit{Before: objectOf(t, file(`a\nb = 1`)), After: objectOf(t, file(`a\nb = 2`))})), "b=2")
 }
 
 func TestAnEditIsRefusedWhole(t *testing.T) {
@@ -267,7 +274,7 @@ func TestAFailedRenderEndsTheSearch(t *testing.T) {
 
 func TestTheFirstRenderMustBeTheLiveObject(t *testing.T) {
 	e := example{defaults: "size: 1, list: [a]", chart: "metadata: {annotations: {sum: '<hash 1>', roll: xxxxx}}, " +
-		"spec: {size: <.size>, mode: a, list: <json .list>, env: [{name: A}]}"}
+		"spec: {size: <.size>, mode: a, list: <json .list>, env: [{name: A}], strategy: {type: RollingUpdate}}"}
 	owning := func(operation, fields string) string {
 		return "metadata: {managedFields: [{manager: helm, operation: " + operation + ", fieldsV1: {'f:spec': {" + fields + "}}}]}, "
 	}
@@ -280,8 +287,12 @@ func TestTheFirstRenderMustBeTheLiveObject(t *testing.T) {
 		{"one more element of a user", owning("Apply", `'f:env': {'k:{"name":"A"}': {}}`) + "spec: {env: [{name: A}, {name: B}]}", "size: 2", "size=2"},
 		{"one more field of an apply", owning("Apply", "'f:more': {}") + "spec: {more: a}", "size: 2", "Differs…"},
 		{"one more field of an update may be a default", owning("Update", "'f:more': {}") + "spec: {more: a}", "size: 2", "size=2"},
+		{"one more field in an atomic list may be a default", owning("Apply", "'f:env': {}") + "spec: {env: [{name: A, kind: a}]}", "size: 2", "size=2"},
+		{"one more element in an atomic list", owning("Apply", "'f:env': {}") + "spec: {env: [{name: A}, {name: B}]}", "size: 2", "Differs…"},
+		{"a default that the chart spells out in part", "spec: {strategy: {rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}}}", "size: 2", "size=2"},
 		{"a field of an autoscaler", owning("Apply", "'f:mode': {}") + "spec: {size: 5}", "size: 2", "size=2"},
 		{"a list whose other elements would go to Git", owning("Apply", "'f:mode': {}") + "spec: {list: [a, secret]}", "list: [a, secret, b]", "Differs…"},
+		{"a text whose other parts would go to Git", owning("Update", "'f:url': {}") + "spec: {url: secret@a}", "url: secret@b", "Differs…"},
 		{"values that have the edit already", "spec: {size: 5}", "size: 1", ""},
 	} {
 		t.Run(row.says, func(t *testing.T) {
