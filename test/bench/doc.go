@@ -102,6 +102,12 @@
 // How long gitmirror needs to find out which bytes an edit changes, in a folder that kustomize must build for it. A folder of 1,000
 // documents is compared with one of 100. There is no cluster in this part.
 //
+// # Helm
+//
+// From the start of gitmirror as the process of a chart until it has ended, and the values for an edit are found and proven. It is
+// compared with one `helm template` of the same archive, which `helm create` made. There is no cluster in this part. The command in
+// charts/ does the same for any chart, and counts the edits that get an answer.
+//
 // # A crowd
 //
 // As many operations at once as -at-once says, each of a trigger with a repository, a GitRepository and a Kustomization of its

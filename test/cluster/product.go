@@ -51,6 +51,11 @@ func (w *World) BuildCommand(ctx context.Context) (string, error) {
 	return w.path("bin/" + name), w.buildProgram(ctx, w.root, name, "./cli/holdfast")
 }
 
+// BuildGitmirror builds gitmirror and returns where the world has it.
+func (w *World) BuildGitmirror(ctx context.Context) (string, error) {
+	return w.ProgramPath(Gitmirror), w.buildProgram(ctx, w.root, Gitmirror, "./gitmirror")
+}
+
 func (w *World) startProduct(ctx context.Context, c component, pkg string, flags ...string) error {
 	if r := w.find(c.name); r != nil {
 		if !r.process.ended() {

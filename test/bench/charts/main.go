@@ -1,0 +1,210 @@
+// Command charts measures how many everyday edits Holdfast can write into the values of some charts, and how long it
+// takes. It needs no cluster. Each argument is a release: the folder of a chart with its subcharts, and optionally a
+// values file after a colon.
+//
+//	go -C test run ./bench/charts -helm "$(command -v helm)" /charts/podinfo /charts/podinfo:/values/prod.yaml
+//
+// `helm template` gives the objects that are edited, and judges each answer (judge.go). An answer is exact if the judge
+// agrees, and wrong if not. The exit code is 1 if one is wrong. The time of an answer includes the start of its process.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/internal/chart"
+	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/test/bench/stats"
+)
+
+const (
+	releaseName = "shop"
+	namespace   = "team"
+	kubeVersion = "v1.34.0"
+)
+
+type outcome string
+
+const (
+	exact outcome = "exact"
+	wider outcome = "wider"
+	none  outcome = "none"
+	wrong outcome = "wrong"
+)
+
+// measurement is one run of the command.
+type measurement struct {
+	helm     string
+	all      bool
+	dir      string // for temporary files
+	renderer *chart.Renderer
+
+	counts             map[string]map[outcome]int // by edit, by chart, and for all
+	answers, templates stats.Sample
+}
+
+func main() {
+	chart.ServeIfAsked()
+	m := &measurement{counts: map[string]map[outcome]int{}}
+	self, _ := os.Executable() // without it, the first render fails
+	flag.StringVar(&m.helm, "helm", "helm", "the helm program")
+	flag.BoolVar(&m.all, "all", false, "edit each object of a release, not only the main one of each kind")
+	program := flag.String("gitmirror", self, "the program that renders; gitmirror starts slower than this one")
+	flag.Parse()
+	m.renderer = chart.NewRenderer(*program)
+	if err := m.run(flag.Args()); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func (m *measurement) run(releases []string) (err error) {
+	if m.dir, err = os.MkdirTemp("", "charts"); err != nil {
+		return err
+	}
+	defer os.RemoveAll(m.dir)
+	for _, argument := range releases {
+		folder, file, _ := strings.Cut(argument, ":")
+		if err := m.measure(folder, file); err != nil {
+			return fmt.Errorf("%s: %w", argument, err)
+		}
+	}
+	fmt.Printf("\n%-40s %6s %6s %6s %6s\n", "", exact, wider, none, wrong)
+	for _, name := range slices.Sorted(maps.Keys(m.counts)) {
+		c := m.counts[name]
+		share := 100 * float64(c[exact]) / float64(c[exact]+c[wider]+c[none]+c[wrong])
+		fmt.Printf("%-40s %6d %6d %6d %6d %5.1f %%\n", name, c[exact], c[wider], c[none], c[wrong], share)
+	}
+	fmt.Printf("\nan answer: %s (p95 %s), helm template: %s (p95 %s), ratio of the medians: %.2f\n",
+		m.answers.Median(), m.answers.P95(), m.templates.Median(), m.templates.P95(), stats.Ratio(m.answers, m.templates))
+	if m.counts["all"][wrong] > 0 {
+		return errors.New("an answer is wrong")
+	}
+	return nil
+}
+
+// release is a chart with values, and what helm makes of them.
+type release struct {
+	name     string
+	archive  string // its file
+	values   map[string]any
+	objects  []map[string]any
+	unstable map[string]bool // the fields that differ between two renders
+}
+
+// measure makes all edits in one release.
+func (m *measurement) measure(folder, valuesFile string) error {
+	r, err := m.load(folder, valuesFile)
+	if err != nil {
+		return err
+	}
+	for _, id := range subjects(r.objects, m.all) {
+		states := []release{r} // and after each exact edit
+		for _, e := range editsOf[id.Kind] {
+			i := slices.IndexFunc(states, func(s release) bool { return e.madeIn(s.objects, id) != nil })
+			if i < 0 {
+				continue
+			}
+			result, next, err := m.try(states[i], e.name, e.madeIn(states[i].objects, id))
+			if err != nil {
+				return fmt.Errorf("%s: %w", e.name, err)
+			}
+			if result == exact {
+				states = append(states, next)
+			}
+			for _, name := range []string{"all", "chart " + r.name, "edit " + e.name} {
+				if m.counts[name] == nil {
+					m.counts[name] = map[outcome]int{}
+				}
+				m.counts[name][result]++
+			}
+		}
+	}
+	return nil
+}
+
+func (m *measurement) load(folder, valuesFile string) (release, error) {
+	r := release{name: filepath.Base(folder), values: map[string]any{}}
+	out, err := exec.Command(m.helm, "package", folder, "--destination", m.dir).CombinedOutput()
+	if err != nil {
+		return r, fmt.Errorf("helm package: %w: %s", err, out)
+	}
+	r.archive = strings.TrimSpace(string(out[strings.LastIndex(string(out), m.dir):]))
+	if valuesFile != "" {
+		text, err := os.ReadFile(valuesFile)
+		if err := errors.Join(err, yaml.Unmarshal(text, &r.values)); err != nil {
+			return r, err
+		}
+	}
+	again, errAgain := m.template(r)
+	r.objects, err = m.template(r)
+	r.unstable = map[string]bool{}
+	for _, field := range changedFields(flatten(r.objects), flatten(again)) {
+		r.unstable[field] = true
+	}
+	return r, errors.Join(err, errAgain)
+}
+
+// try searches the values for one edit, and has helm judge them. It returns the release with these values.
+func (m *measurement) try(r release, name string, after map[string]any) (outcome, release, error) {
+	id := object.IdentityOf(after)
+	begin := time.Now()
+	answer, err := m.search(r, helmvalues.Edit{Before: find(r.objects, id), After: after})
+	took := time.Since(begin)
+	m.answers = append(m.answers, took)
+	report := func(result outcome, detail any) {
+		fmt.Printf("%-5s %5d ms  %s %s/%s, %s: %.300s\n", result, took.Milliseconds(), r.name, id.Kind, id.Name, name, fmt.Sprint(detail))
+	}
+	if refusal, ok := errors.AsType[*helmvalues.Refusal](err); ok {
+		result := none
+		if refusal.Code == helmvalues.Wider {
+			result = wider
+		}
+		report(result, refusal)
+		return result, r, nil
+	}
+	if err != nil {
+		return none, r, err
+	}
+	next := r
+	next.values = helmvalues.Apply(r.values, answer.Writes)
+	if next.objects, err = m.template(next); err != nil {
+		report(wrong, err)
+		return wrong, r, nil
+	}
+	if fields := objections(r, after, next.objects); len(fields) > 0 {
+		report(wrong, fmt.Sprint(answer.Writes, fields))
+		return wrong, r, nil
+	}
+	report(exact, answer.Writes)
+	return exact, next, nil
+}
+
+func (m *measurement) search(r release, edit helmvalues.Edit) (helmvalues.Answer, error) {
+	archive, err := os.ReadFile(r.archive)
+	if err != nil {
+		return helmvalues.Answer{}, err
+	}
+	c, err := m.renderer.Open(context.Background(), namespace, archive, chart.Release{Name: releaseName, Namespace: namespace, KubeVersion: kubeVersion})
+	if err != nil {
+		return helmvalues.Answer{}, err
+	}
+	defer c.Close()
+	outline, err := c.Outline(r.values)
+	if err != nil {
+		return helmvalues.Answer{}, err
+	}
+	return helmvalues.Find(helmvalues.Release{Values: r.values, Outline: outline, Render: c.Render}, edit)
+}
