@@ -49,7 +49,7 @@ const (
 	ConditionEditsAccepted ConditionType = "EditsAccepted"
 
 	// ConditionEditsApplied on a GitTarget is False while the Kustomization overrides the value of an edit that is in
-	// Git. Only a GitTarget with a trigger has it.
+	// Git, or while the upgrade of a Helm release with an edit has failed. Only a GitTarget with a trigger has it.
 	ConditionEditsApplied ConditionType = "EditsApplied"
 
 	// ConditionApplyTriggerReady on a GitTarget is True when its trigger holds the applier of its folder.

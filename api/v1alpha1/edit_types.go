@@ -91,9 +91,13 @@ type CommittedEdit struct {
 	At metav1.Time `json:"at"`
 
 	// AppliedWith is the commit of the first operation that gitmirror saw apply the edit. Absent until then, and
-	// without a trigger.
+	// without a trigger. For an object that Helm makes, it is absent until the release is deployed.
 	// +optional
 	AppliedWith string `json:"appliedWith,omitempty"`
+
+	// Helm is set if Helm makes the object, so that the commit changes values.
+	// +optional
+	Helm *HelmEdit `json:"helm,omitempty"`
 
 	// Changed names the fields of the edit. Optional.
 	// +optional

@@ -60,6 +60,10 @@ type GitTargetSpec struct {
 	// +optional
 	Editors *Editors `json:"editors,omitempty"`
 
+	// Helm says what becomes of edits of the objects that a HelmRelease of Flux has installed.
+	// +optional
+	Helm GitTargetHelm `json:"helm,omitzero"`
+
 	// Suspend stops writing to Git. Edits wait until it is false again, and the trigger applies nothing new meanwhile.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`

@@ -57,6 +57,10 @@ type UndoneObject struct {
 	// +listType=atomic
 	// +optional
 	Fields []UndoneField `json:"fields,omitempty"`
+
+	// HelmRelease is set if the object gets its old values by an upgrade of this release.
+	// +optional
+	HelmRelease *NamespacedReference `json:"helmRelease,omitempty"`
 }
 
 // UndoneField is a field that an undo changes.

@@ -22,6 +22,12 @@ spec:
     serviceAccounts: [argocd/argocd-server]
     # Users whose writes are not committed, with * for any text. Default: none.
     excludedUsers: [backup-robot]
+  helm:
+    # true: an edit of an object that a HelmRelease of this folder has installed changes its values, and so runs the chart's
+    # hooks. Default: false.
+    writeValues: true
+    # true: also if the value changes other fields of the release. Default: false.
+    allowSideEffects: false
   # true: nothing is written to Git, and nothing is applied. Edits wait until it is false again. Default: false.
   suspend: false
   commit:

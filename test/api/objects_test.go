@@ -55,6 +55,7 @@ spec:
   allowedCommitRequests: {namespaceSelectors: [{matchLabels: {team: a}}]}
   deletions: Mirror
   onRefusal: Report
+  helm: {writeValues: true}
   applyTriggerRef: {kind: FluxTrigger, name: app}
 status:
   observedGeneration: 1

@@ -79,6 +79,7 @@ var providerRules = slices.Concat([]row{
 )
 
 var targetRules = slices.Concat([]row{
+	{"GitTarget", "spec.helm", "allowSideEffects needs writeValues", map[string]any{"writeValues": true, "allowSideEffects": true}, map[string]any{"allowSideEffects": true}, "allowSideEffects needs writeValues"},
 	{"GitTarget", "spec.branch", aBranch, "release/1.2", "-x", aBranch},
 	{"GitTarget", "spec.branch", aBranch, "feat/a_b-c", "a..b", aBranch},
 	{"GitTarget", "spec.branch", aBranch, "v1", "refs//heads", aBranch},

@@ -345,6 +345,26 @@ spec:
                             type: object
                           type: array
                           x-kubernetes-list-type: atomic
+                        helmRelease:
+                          description: HelmRelease is set if the object gets its old
+                            values by an upgrade of this release.
+                          properties:
+                            name:
+                              description: Name of the object.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                            namespace:
+                              description: Namespace of the object.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                          required:
+                          - name
+                          - namespace
+                          type: object
                         object:
                           description: Object that the undo changes.
                           properties:

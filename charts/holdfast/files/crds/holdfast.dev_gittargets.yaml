@@ -255,6 +255,25 @@ spec:
                 required:
                 - name
                 type: object
+              helm:
+                description: Helm says what becomes of edits of the objects that a
+                  HelmRelease of Flux has installed.
+                properties:
+                  allowSideEffects:
+                    description: |-
+                      AllowSideEffects also writes a value that changes other fields, objects or hooks of the same release. An editor of one
+                      object can then change those too. Default: such an edit is refused.
+                    type: boolean
+                  writeValues:
+                    description: |-
+                      WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease. Each edit then
+                      causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
+                    type: boolean
+                type: object
+                x-kubernetes-validations:
+                - message: allowSideEffects needs writeValues
+                  rule: '!has(self.allowSideEffects) || !self.allowSideEffects ||
+                    has(self.writeValues) && self.writeValues'
               kubeProviderRef:
                 default:
                   name: default
@@ -428,7 +447,7 @@ spec:
                     appliedWith:
                       description: |-
                         AppliedWith is the commit of the first operation that gitmirror saw apply the edit. Absent until then, and
-                        without a trigger.
+                        without a trigger. For an object that Helm makes, it is absent until the release is deployed.
                       type: string
                     at:
                       description: At is when the commit was pushed, UTC.
@@ -462,6 +481,167 @@ spec:
                         has lost the edit, as by a force push, UTC.
                       format: date-time
                       type: string
+                    helm:
+                      description: Helm is set if Helm makes the object, so that the
+                        commit changes values.
+                      properties:
+                        appliedWith:
+                          description: |-
+                            AppliedWith is the commit of the operation that has given the values to helm-controller. The edit itself is applied
+                            when the release is deployed.
+                          type: string
+                        document:
+                          description: 'Document is the object whose document has
+                            the values: the HelmRelease, or a ConfigMap of its valuesFrom.'
+                          properties:
+                            group:
+                              description: Group of the object. Optional.
+                              type: string
+                            kind:
+                              description: Kind of the object.
+                              type: string
+                            name:
+                              description: Name of the object.
+                              type: string
+                            namespace:
+                              description: Namespace of the object. Absent if it has
+                                none.
+                              type: string
+                          required:
+                          - kind
+                          - name
+                          type: object
+                        failure:
+                          description: Failure says what has become of the upgrade.
+                            Absent unless that has failed, and no later one is deployed.
+                          type: string
+                        release:
+                          description: Release is the HelmRelease of the object.
+                          properties:
+                            name:
+                              description: Name of the object.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                            namespace:
+                              description: Namespace of the object.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                          required:
+                          - name
+                          - namespace
+                          type: object
+                        undo:
+                          description: |-
+                            Undo is what changes in the cluster if the commit's change of the document is taken back. Absent if that is more than
+                            ten fields. An undo then needs the rights to change the document's object.
+                          items:
+                            description: UndoneObject is the part of an undo that
+                              is about one object.
+                            properties:
+                              action:
+                                description: 'Action is what the undo does: Delete
+                                  if the edit has created the object, and Create if
+                                  the edit has deleted it.'
+                                enum:
+                                - Create
+                                - Update
+                                - Delete
+                                type: string
+                              fields:
+                                description: Fields that an Update changes.
+                                items:
+                                  description: UndoneField is a field that an undo
+                                    changes.
+                                  properties:
+                                    path:
+                                      description: Path leads from the root of the
+                                        object to the field.
+                                      items:
+                                        description: FieldStep is one step of the
+                                          path to a field.
+                                        properties:
+                                          key:
+                                            description: Key in a map. Absent for
+                                              a step into a list.
+                                            type: string
+                                          name:
+                                            description: Name of an element in a list.
+                                              Absent for a step into a map.
+                                            type: string
+                                        type: object
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    remove:
+                                      description: Remove reports whether the edit
+                                        has added the field. Otherwise the field gets
+                                        its old value.
+                                      type: boolean
+                                  required:
+                                  - path
+                                  type: object
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              helmRelease:
+                                description: HelmRelease is set if the object gets
+                                  its old values by an upgrade of this release.
+                                properties:
+                                  name:
+                                    description: Name of the object.
+                                    maxLength: 253
+                                    minLength: 1
+                                    pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                    type: string
+                                  namespace:
+                                    description: Namespace of the object.
+                                    maxLength: 63
+                                    minLength: 1
+                                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                    type: string
+                                required:
+                                - name
+                                - namespace
+                                type: object
+                              object:
+                                description: Object that the undo changes.
+                                properties:
+                                  group:
+                                    description: Group of the object. Optional.
+                                    type: string
+                                  kind:
+                                    description: Kind of the object.
+                                    type: string
+                                  name:
+                                    description: Name of the object.
+                                    type: string
+                                  namespace:
+                                    description: Namespace of the object. Absent if
+                                      it has none.
+                                    type: string
+                                required:
+                                - kind
+                                - name
+                                type: object
+                            required:
+                            - action
+                            - object
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        values:
+                          description: Values are the first ten values that the commit
+                            changes for the object, such as resources.limits.memory.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - document
+                      - release
+                      type: object
                     note:
                       description: Note is what the commit's message says about the
                         edit, such as that a bot updates the edited line too.

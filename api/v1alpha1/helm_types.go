@@ -1,0 +1,54 @@
+package v1alpha1
+
+// GitTargetHelm says what becomes of edits of the objects that a HelmRelease of Flux has installed.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.allowSideEffects) || !self.allowSideEffects || has(self.writeValues) && self.writeValues",message="allowSideEffects needs writeValues"
+type GitTargetHelm struct {
+	// WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease. Each edit then
+	// causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
+	// +optional
+	WriteValues bool `json:"writeValues,omitempty"`
+
+	// AllowSideEffects also writes a value that changes other fields, objects or hooks of the same release. An editor of one
+	// object can then change those too. Default: such an edit is refused.
+	// +optional
+	AllowSideEffects bool `json:"allowSideEffects,omitempty"`
+}
+
+// HelmEdit says how a commit has an edit of an object that Helm makes.
+type HelmEdit struct {
+	// Release is the HelmRelease of the object.
+	Release NamespacedReference `json:"release"`
+
+	// Document is the object whose document has the values: the HelmRelease, or a ConfigMap of its valuesFrom.
+	Document ObjectReference `json:"document"`
+
+	// Values are the first ten values that the commit changes for the object, such as resources.limits.memory.
+	// +listType=atomic
+	// +optional
+	Values []string `json:"values,omitempty"`
+
+	// Undo is what changes in the cluster if the commit's change of the document is taken back. Absent if that is more than
+	// ten fields. An undo then needs the rights to change the document's object.
+	// +listType=atomic
+	// +optional
+	Undo []UndoneObject `json:"undo,omitempty"`
+
+	// AppliedWith is the commit of the operation that has given the values to helm-controller. The edit itself is applied
+	// when the release is deployed.
+	// +optional
+	AppliedWith string `json:"appliedWith,omitempty"`
+
+	// Failure says what has become of the upgrade. Absent unless that has failed, and no later one is deployed.
+	// +optional
+	Failure string `json:"failure,omitempty"`
+}
+
+// Reasons of edits of Helm releases.
+const (
+	// ReasonUpgradeFailed: the values of an edit are in Git and in the HelmRelease, and the upgrade with them has failed.
+	ReasonUpgradeFailed Reason = "UpgradeFailed"
+
+	// ReasonChartUnavailable: gitmirror cannot read a release or its chart, so it cannot find the values for an edit yet.
+	ReasonChartUnavailable Reason = "ChartUnavailable"
+)
