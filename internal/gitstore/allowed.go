@@ -60,6 +60,9 @@ func (h Hosts) check(scheme, host string, port int) error {
 	return &remoteError{kind: ErrHostNotAllowed, text: net.JoinHostPort(name, strconv.Itoa(port))}
 }
 
+// Allows reports whether the list allows the host of a URL.
+func (h Hosts) Allows(u *url.URL) bool { return h.checkURL(u) == nil }
+
 // checkURL is check for the URL of a request.
 func (h Hosts) checkURL(u *url.URL) error {
 	port, _ := strconv.Atoi(u.Port()) // 0 if there is none

@@ -19,6 +19,7 @@ type Intent struct {
 	Foreign  bool           // another applier has placed the object, so its document may be in another folder
 	Others   []string       // folders whose documents others write
 	Withheld bool           // the object had a secret that may be forgotten now, so it gets no new file
+	Values   *Values        // what gives the edit, if Helm makes the object; else nil
 }
 
 // Touches reports whether i and another intent about the same object change the same fields. One without changes is about all of it.
@@ -36,8 +37,9 @@ type Result struct {
 	Removed []object.Identity // those of Written whose document is removed
 	Refused []Refusal
 	Notes   []Note
+	Values  []WrittenValues // for those of Written that Helm makes
 
-	// Rehashed reports whether a generated object gets another name. Then the commit says more than is live.
+	// Rehashed reports whether a generated object gets another name, or a release other values. Then the commit says more than is live.
 	Rehashed bool
 }
 

@@ -78,6 +78,9 @@ func locate(s *render.Snapshot, in *Intent) *render.Object {
 // jobFor returns nil if there is nothing to write.
 func (p *plan) jobFor(in *Intent) (j *job, err error) {
 	o := locate(p.now, in)
+	if err := p.checkValues(in, o); err != nil {
+		return nil, err
+	}
 	switch {
 	case in.Object.Group == "" && in.Object.Kind == "Secret":
 		return nil, errSecret

@@ -77,7 +77,7 @@ func (f *Folder) Plan(r Reading, since *Folder, intents []Intent) (_ Result, err
 			return Result{}, fmt.Errorf("plan folder %s: %w", p.now.Folder, err)
 		}
 	}
-	intents = p.rejoin(intents)
+	intents = p.rejoin(p.inGit(intents))
 	result, err := p.run(intents)
 	if err == nil {
 		result.Notes = p.notes(intents)
@@ -99,6 +99,7 @@ type plan struct {
 	unrendered map[string][]byte // those that the view does not have yet
 	written    map[*Intent]*job
 	refused    map[*Intent]Refusal
+	ofValues   map[*Values]Intent // the intents of the objects that Helm makes
 }
 
 func newPlan(r Reading, now *render.Snapshot) *plan {
@@ -108,7 +109,7 @@ func newPlan(r Reading, now *render.Snapshot) *plan {
 	}
 	return &plan{Reading: r, view: view{now: now}, habits: map[object.Identity]string{}, affixes: map[affixKey]affixes{},
 		variables: postbuild.Variables{Substitution: r.Substitution, Unknown: unknown, Inline: r.Inline(), Source: r.Secrets},
-		files:     map[string][]byte{}, written: map[*Intent]*job{}, refused: map[*Intent]Refusal{}}
+		files:     map[string][]byte{}, written: map[*Intent]*job{}, refused: map[*Intent]Refusal{}, ofValues: map[*Values]Intent{}}
 }
 
 func (p *plan) run(intents []Intent) (Result, error) {
@@ -126,7 +127,7 @@ func (p *plan) run(intents []Intent) (Result, error) {
 		rounds[count[id]] = append(rounds[count[id]], &intents[i])
 		count[id]++
 	}
-	if len(rounds) > 1 && p.settleAtOnce(rounds) {
+	if len(rounds) > 1 && len(p.ofValues) == 0 && p.settleAtOnce(rounds) { // the values of several objects may share a document
 		rounds = nil
 	}
 	for _, round := range rounds {
@@ -150,6 +151,7 @@ func (p *plan) run(intents []Intent) (Result, error) {
 			_, hashed := render.Stem(j.object.Name)
 			result.Rehashed = result.Rehashed || hashed
 		}
+		in = p.addValues(&result, in)
 		if !named[in.Object] {
 			named[in.Object], result.Written = true, append(result.Written, in.Object)
 		}

@@ -64,6 +64,6 @@ func (p *plan) refuse(in *Intent, err error) error {
 			r.Changes[i].Said = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, said)))
 		}
 	}
-	p.refused[in] = r
+	p.refused[in] = p.aboutEdited(r)
 	return nil
 }

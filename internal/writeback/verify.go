@@ -100,7 +100,7 @@ func (d *draft) verifyJob(j *job, o *render.Object, after *view) error {
 		c := lacking[0]
 		return lost{inField(c.Path, Overridden.In(o.File, "a kustomization sets %s; change it there", c.Path)), after.now, o, c, lacks}
 	}
-	return d.checkBuilt(j, o, content)
+	return cmp.Or(checkEmptyValues(j, o, content), d.checkBuilt(j, o, content))
 }
 
 // differences returns what got lacks of want, apart from its identity and from what the API server drops.
