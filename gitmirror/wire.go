@@ -20,6 +20,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/controller"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/gitmirror/notice"
+	"github.com/holdfast-gitops/holdfast/gitmirror/release"
+	"github.com/holdfast-gitops/holdfast/internal/chart"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 )
@@ -78,6 +80,7 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, ports *authors.Port
 		EndWatches: func() { clusters.EndWatches() },
 		Metrics:    counts,
 	}
+	options.Charts = release.NewCharts(chart.NewRenderer(self), options.Build, s.artifacts)
 	m, mirroring := newMirror(mgr, options, types.NamespacedName{Namespace: s.namespace, Name: s.backup})
 	adviser := m.Adviser(ports.Wake)
 	if ports.Advise(adviser) {

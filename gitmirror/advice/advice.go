@@ -113,6 +113,9 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 	var verdict writeback.Verdict
 	known := false
 	if o != nil {
+		verdict, known = t.verdictOnValues(in, w, o)
+	}
+	if o != nil && !known {
 		verdict, known = o.Forecast.Judge(in, t.InHand || o.lacksEditsOf(in.Object.Reference(), b))
 	}
 	switch {

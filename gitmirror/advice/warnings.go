@@ -29,6 +29,7 @@ var causes = map[render.Code]string{
 	writeback.NoDocument: "the mirrored folder has no document of this object",
 	writeback.Unsafe:     "each apply would fail with this change",
 	render.Chart:         "Helm makes this object, so change the values of its release",
+	template:             "the chart could run {{ in a value as a template",
 	render.Remote:        "this object may come from another source than the mirrored folder",
 	render.Plugin:        "a plugin makes or changes the objects of the mirrored folder",
 	render.Unreadable:    "a file of the mirrored folder cannot be read",

@@ -77,9 +77,9 @@ func (r Reviewer) judgeEdits(edits []v1alpha1.CommittedEdit, m move, changes []v
 			oldTip = r.newerOf(e.Commit, m.since)
 		}
 		later := slices.DeleteFunc(slices.Clone(changes), func(c v1alpha1.PushedChange) bool {
-			return !render.SameObject(c.Object, e.Object) || c.At.Before(&e.At)
+			return !render.SameObject(c.Object, inGit(*e).Object) || c.At.Before(&e.At)
 		})
-		kept, err := r.keeps(*e, oldTip, m.tip, later)
+		kept, err := r.keeps(inGit(*e), oldTip, m.tip, later)
 		if err != nil {
 			return nil, err
 		}

@@ -66,6 +66,7 @@ type storedIntent struct {
 	Foreign  bool           `json:"Foreign,omitempty"`
 	Others   []string       `json:"Others,omitempty"`
 	Withheld bool           `json:"Withheld,omitempty"`
+	Values   *storedValues  `json:"Values,omitempty"`
 }
 
 type storedIdentity struct {
@@ -128,6 +129,7 @@ func storeIntent(in writeback.Intent) storedIntent {
 		Object: storedIdentity(in.Object), Resource: in.Resource, Whole: in.Whole,
 		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others, Withheld: in.Withheld,
 	}
+	out.Values = storeValues(in)
 	for _, c := range in.Changes {
 		change := storedChange{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}
 		for _, step := range c.Path {
@@ -175,6 +177,7 @@ func loadIntent(in storedIntent) writeback.Intent {
 		Object: object.Identity(in.Object), Resource: in.Resource, Whole: in.Whole,
 		Create: in.Create, Made: in.Made, Gone: in.Gone, Kept: in.Kept, Foreign: in.Foreign, Others: in.Others, Withheld: in.Withheld,
 	}
+	out.Values = loadValues(in.Values)
 	for _, c := range in.Changes {
 		change := object.Change{Value: c.Value, Remove: c.Remove, Old: c.Old, After: c.After, Keys: c.Keys, Said: c.Said}
 		for _, step := range c.Path {

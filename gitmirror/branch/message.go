@@ -41,7 +41,7 @@ func message(w Write, author Author, plan writeback.Result) string {
 			verb = "create"
 		}
 		verbs[verb] = true
-		lines = append(lines, oneLine(verb+" "+short(id)))
+		lines = append(lines, oneLine(verb+" "+short(id)+valuesSuffix(plan.ValuesOf(id))))
 		namespaces[id.Namespace] = true
 	}
 	subject, template := "update "+w.Folder, "{subject}"

@@ -41,11 +41,14 @@ func (r Reverts) Plan(asked v1alpha1.UndoRequest) (Undo, string, error) {
 	}
 	for _, e := range r.Committed {
 		if e.Commit == edit.Commit && (!u.Only || e.Object == edit.Object) {
-			u.Edited = append(u.Edited, object.Referred(e.Object))
+			u.Edited = append(u.Edited, object.Referred(inGit(e).Object))
+		}
+		if e.Commit == edit.Commit && e.Helm != nil {
+			u.Values = append(u.Values, e)
 		}
 	}
 	plan, err := r.revert(r.Tip, u)
-	u.Objects = plan.Objects
+	u.Objects = u.liveObjects(plan.Objects)
 	switch {
 	case err != nil:
 		return Undo{}, "", err
@@ -140,8 +143,8 @@ func (r Reverts) inTheWay(u Undo, history []string, change string) string {
 func (p *performer) planUndo(parent string, w Write) (writeback.Result, error) {
 	r := Reverts{Repository: p.repo, Planner: p.planner, Target: TargetSettings{Folder: w.Folder, Reading: w.Reading}}
 	plan, err := r.revert(parent, *w.Undo)
-	if err != nil || !reflect.DeepEqual(plan.Objects, w.Undo.Objects) {
+	if err != nil || !reflect.DeepEqual(w.Undo.liveObjects(plan.Objects), w.Undo.Objects) {
 		return writeback.Result{}, err
 	}
-	return plan.Result, nil
+	return w.Undo.namingEdited(plan.Result), nil
 }

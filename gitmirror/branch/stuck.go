@@ -26,6 +26,7 @@ func (s State) addStuck(targets map[types.NamespacedName]TargetState) {
 		}
 		places := map[object.Identity]int{}
 		add := func(in writeback.Intent) {
+			in = in.InGit() // an apply reaches an object of Helm only through the values
 			if _, known := places[in.Object]; !known {
 				places[in.Object], t.Stuck = len(t.Stuck), append(t.Stuck, StuckObject{Object: in.Object})
 			}

@@ -21,12 +21,13 @@ type Written struct {
 	Action v1alpha1.EditAction
 	Fields v1alpha1.ChangedFields
 	Note   string // names a bot that updates an edited line
+	Helm   *v1alpha1.HelmEdit
 }
 
 // writtenBy returns the first objects of a plan, as many as a status can name.
 func writtenBy(plan writeback.Result, intents []writeback.Intent) (written []Written) {
 	for _, id := range plan.Written[:min(len(plan.Written), v1alpha1.MaxCommittedEdits)] {
-		o := Written{Object: id, Action: v1alpha1.EditUpdate, Note: botNote(id, plan.Notes)}
+		o := Written{Object: id, Action: v1alpha1.EditUpdate, Note: botNote(id, plan.Notes), Helm: helmEdit(id, plan, intents)}
 		switch {
 		case slices.Contains(plan.Removed, id):
 			o.Action = v1alpha1.EditDelete
@@ -35,7 +36,7 @@ func writtenBy(plan writeback.Result, intents []writeback.Intent) (written []Wri
 		default:
 			// The name of a removed key need not be in Git: Flux may have filled it from a Secret. Reviewer then names the fields.
 			changes := acceptedChanges(id, intents, plan.Refused)
-			if !slices.ContainsFunc(changes, func(c object.Change) bool { return c.Remove }) {
+			if v := plan.ValuesOf(id); v != nil && !v.Private || !slices.ContainsFunc(changes, func(c object.Change) bool { return c.Remove }) {
 				o.Fields = fieldsOf(changes)
 			}
 		}
@@ -98,7 +99,7 @@ func (t *target) recordCommit(now time.Time, w *pending, commit string) {
 	for _, o := range w.written {
 		edits = append(edits, v1alpha1.CommittedEdit{
 			Object: o.Object.Reference(), Action: o.Action, Author: w.Author.User, Commit: commit, At: status.Moment(now),
-			Changed: &o.Fields, Note: o.Note,
+			Changed: &o.Fields, Note: o.Note, Helm: o.Helm,
 		})
 	}
 	t.committed = trail.Join(edits, t.committed)

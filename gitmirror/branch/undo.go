@@ -22,6 +22,8 @@ type Undo struct {
 	Edited   []object.Identity // as in writeback.Reversal
 	Only     bool              // the same
 	Evidence fact.Evidence     // what names the author of the undo
+
+	Values []v1alpha1.CommittedEdit // the edits of the commit that have changed values of Helm
 }
 
 // Results of a Save with an Undo, beside SaveCommitted.
@@ -156,6 +158,9 @@ func (s State) newestUnwritten(target types.NamespacedName, ref v1alpha1.ObjectR
 func Withdrawal(intents []writeback.Intent) (v1alpha1.UndoneObject, bool) {
 	first, last := intents[0], intents[len(intents)-1]
 	undone := v1alpha1.UndoneObject{Object: first.Object.Reference(), Action: v1alpha1.EditUpdate}
+	if last.Values != nil {
+		undone.HelmRelease = &last.Values.Release
+	}
 	switch {
 	case first.Made:
 		undone.Action = v1alpha1.EditDelete

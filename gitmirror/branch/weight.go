@@ -9,6 +9,9 @@ func weight(e Edit) int64 {
 	for _, c := range e.Intent.Changes {
 		n += perValue*int64(1+len(c.Path)) + valueWeight(c.Value) + valueWeight(c.Old)
 	}
+	if v := e.Intent.Values; v != nil {
+		n += valueWeight(v.Whole)
+	}
 	return n + valueWeight(e.Intent.Whole)
 }
 

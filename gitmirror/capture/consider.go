@@ -47,6 +47,9 @@ type Seen struct {
 	// Home is the namespace of the GitTarget, and Applier applies its folder. Applier is empty if it is not known.
 	Home    string
 	Applier v1alpha1.ApplierReference
+
+	// Helm reports whether the GitTarget writes the values of releases.
+	Helm bool
 }
 
 // Candidate is a change that is an edit unless an applier made it.
@@ -62,6 +65,7 @@ type Candidate struct {
 
 	intent   writeback.Intent
 	replayed bool
+	helm     bool // the object belongs to a HelmRelease, and the GitTarget writes values
 	writers  writers
 
 	// live is the newest state of the object. old is the one before a change, and nil if the object is new or deleted.
@@ -136,7 +140,7 @@ func Consider(s Seen) (Candidate, Skip) {
 	if len(c.intent.Changes) == 0 {
 		return Candidate{}, Unchanged
 	}
-	c.writers = writersBetween(s.Old, obj)
+	c.writers, c.helm = writersBetween(s.Old, obj), s.Helm && ReleaseOf(s.Old).Name != ""
 	return c, ""
 }
 

@@ -43,6 +43,8 @@ func Decide(c Candidate, f *fact.Fact) (Edit, Skip) {
 		return Edit{Intent: c.intent, Resync: true}, ""
 	case c.byApplier(f):
 		return Edit{}, WrittenByApplier
+	case c.byHelm(f):
+		return Edit{}, WrittenByOperator
 	case f == nil || c.mixed(f):
 		return Edit{Intent: c.intent}, ""
 	}

@@ -58,6 +58,7 @@ type Undone struct {
 	Fate   Fate
 	Since  time.Time
 	New    bool // the edit is Overtaken or Overridden, and Judge has not said so before
+	ByHelm bool // helm-controller has undone it, and no applier
 }
 
 // Branch is what is known of the branch that an edit goes to.
@@ -77,6 +78,7 @@ type Edits struct {
 type edited struct {
 	object object.Identity
 	change object.Change
+	values *writeback.Values // that give the edit, if Helm makes the object
 	gone   bool
 	at     time.Time
 	undone time.Time // since when the applier has had another value there; zero: it has not
@@ -89,13 +91,13 @@ func (k *edited) intent() writeback.Intent {
 	if k.gone {
 		return writeback.Intent{Object: k.object, Gone: true}
 	}
-	return writeback.Intent{Object: k.object, Changes: []object.Change{k.change}}
+	return writeback.Intent{Object: k.object, Changes: []object.Change{k.change}, Values: k.values}.InGit()
 }
 
 // Saw takes note of a change: an edit is remembered, and one that the applier alone made may undo earlier edits. It reports
 // whether an edit was undone or is live again.
 func (e *Edits) Saw(c Candidate, now time.Time) (turned bool) {
-	byApplier := c.writers.onlyAppliers()
+	byApplier := c.writers.onlyAppliers() || c.upgraded()
 	e.kept = slices.DeleteFunc(e.kept, func(k *edited) bool {
 		switch {
 		case k.object != c.intent.Object:
@@ -203,6 +205,9 @@ func (e *Edits) Judge(d Doubts) []Undone {
 			continue // it was live again meanwhile
 		}
 		k.fate, k.judged = FateOf(d.applied[i], d.tip[i], b.InHand), b
+		if k.fate == Overridden && k.values != nil {
+			k.fate = Superseded // helm-controller has the values, and the trail follows its upgrade
+		}
 		if k.fate == Overridden && b.Ended+clockSkew < k.undone.Unix() {
 			k.fate = Waiting // a later operation has undone it, and is not known yet
 		}
@@ -212,7 +217,7 @@ func (e *Edits) Judge(d Doubts) []Undone {
 		if k.undone.IsZero() {
 			return false
 		}
-		u := Undone{Object: k.object, Field: k.change.Path.String(), Fate: k.fate, Since: k.undone}
+		u := Undone{Object: k.object, Field: k.change.Path.String(), Fate: k.fate, Since: k.undone, ByHelm: k.values != nil}
 		if k.gone {
 			u.Field = Deleted
 		}

@@ -23,6 +23,7 @@ type Cluster struct {
 	UID     string        // of its namespace kube-system
 	Client  client.Client // without a cache
 	Objects dynamic.Interface
+	Served  discovery.DiscoveryInterface
 	Mapper  *Mapper
 	Schemas *Schemas
 	Streams *watch.Streams
@@ -46,12 +47,15 @@ func newCluster(config *rest.Config, scheme *runtime.Scheme, uid string, by *aut
 	}
 	ctx, end := context.WithCancel(context.Background())
 	return &Cluster{
-		UID: uid, Client: typed, Objects: objects, Authors: by, end: end,
+		UID: uid, Client: typed, Objects: objects, Served: documents, Authors: by, end: end,
 		Mapper:  &Mapper{New: func() (meta.RESTMapper, error) { return apiutil.NewDynamicRESTMapper(config, http) }},
 		Schemas: &Schemas{client: documents.RESTClient()},
 		Streams: watch.NewStreams(ctx, objects, changed),
 	}, nil
 }
+
+// Remote reports whether the cluster is another one than that of gitmirror.
+func (c *Cluster) Remote() bool { return c.connection != nil }
 
 // Err returns why the cluster cannot be reached, or nil.
 func (c *Cluster) Err() error {

@@ -256,7 +256,7 @@ func (s RequestSeen) applied(st v1alpha1.CommitRequestStatus) []metav1.Condition
 	case waits:
 		l.set(v1alpha1.ConditionApplied, s.awaited(st), "")
 	case op.Phase == v1alpha1.OperationSucceeded:
-		l.set(v1alpha1.ConditionApplied, Fault{}, "the commit is applied")
+		l.set(v1alpha1.ConditionApplied, s.deployment(st.Commit), "the commit is applied")
 	default:
 		l.set(v1alpha1.ConditionApplied, Fault{Reason: v1alpha1.ReasonApplyFailed, Message: op.Message}, "")
 	}

@@ -258,7 +258,7 @@ func editsCondition(l *list, s TargetSeen) Fault {
 		status.Clear(&l.conds, v1alpha1.ConditionEditsApplied)
 		return Fault{}
 	}
-	var f Fault
+	f := upgradeFault(s.Trail.Committed)
 	if len(s.Overridden) > 0 {
 		f = Fault{Reason: v1alpha1.ReasonEditOverridden, Message: "the applier sets other values than these edits, which are in Git: " + strings.Join(s.Overridden, ", ") +
 			"; change the value in the Kustomization (such as spec.images or spec.patches) or in the Application (spec.source), or set the field in Git to the value that the applier sets"}

@@ -41,6 +41,7 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []mirror.R
 		Withheld:    s.Target.Status.Withheld,
 		Suspended:   spec.Suspend || !conditions.Unsigned(s).None(),
 		KeepDeleted: spec.Deletions == v1alpha1.DeletionKeep,
+		Helm:        spec.Helm,
 
 		Editors: capture.Editors{Listed: spec.Editors, LeftOut: s.Target.Status.LeftOut},
 		Applier: applier,

@@ -164,8 +164,12 @@ func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, targ
 				case !apply.TakesCommits(*t.Reported()):
 					when = "when this trigger holds its applier, and neither the trigger nor its source is suspended or in a sync window"
 				}
+				by := "an apply"
+				if u.ByHelm {
+					by = "helm-controller"
+				}
 				r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditOvertaken, fmt.Sprintf(
-					"an apply has undone an edit of %s (%s), because the applied commit did not have the edit. The edit is in Git now and is applied again %s", u.Object, u.Field, when))
+					"%s has undone an edit of %s (%s), because the applied commit did not have the edit. The edit is in Git now and is applied again %s", by, u.Object, u.Field, when))
 			}
 		case capture.Overridden:
 			note := fmt.Sprintf("an edit of %s (%s) is in Git, but %s sets another value; see %s", u.Object, u.Field, t.Applier(), overrides(t))

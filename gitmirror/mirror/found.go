@@ -82,7 +82,7 @@ func (r *running) find(t *setup, q target.Search) ([]target.Found, error) {
 	}
 	found, notices := q.Edits(target.Commits{Applied: applied, Tried: tried, Own: own, Tip: newest}, r.snapshot.Load().Editors, start)
 	r.notify(r.ctx, notices)
-	return append(found, r.findDeleted(t, q, commit)...), nil
+	return slices.Concat(found, r.findInReleases(t, q, start), r.findDeleted(t, q, commit)), nil
 }
 
 // findDeleted returns the deletions that a Search finds. commit is gitmirror's newest one.

@@ -43,6 +43,7 @@ func (r *running) consider(sub *watch.Subscription, res Resource) {
 		if err != nil {
 			return // the target ended
 		}
+		r.handOver(res, ev.New)
 	}
 }
 

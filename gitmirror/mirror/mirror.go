@@ -14,6 +14,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/release"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
@@ -32,6 +33,7 @@ const (
 // Options configure a Mirror. All fields are required.
 type Options struct {
 	Build   render.Build
+	Charts  *release.Charts
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
 
@@ -99,6 +101,7 @@ func (m *Mirror) Start(ctx context.Context) error {
 	teller.Go(func() { m.tell(ctx) })
 	teller.Go(func() { m.sample(ctx, (*running).sampleTrail) })
 	teller.Go(func() { m.sample(ctx, func(r *running) { r.review(ctx) }) }) // a review may take many builds, so nothing waits for it
+	teller.Go(func() { m.sample(ctx, func(r *running) { r.followReleases(ctx) }) })
 	<-ctx.Done()
 	m.mu.Lock()
 	m.stopping = true

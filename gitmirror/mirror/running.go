@@ -33,6 +33,9 @@ type running struct {
 	memory  *memory
 	listed  listing // only listFiles uses it
 
+	following atomic.Bool               // followReleases is reading
+	forbidden atomic.Pointer[time.Time] // when handOver last met a missing right
+
 	ctx      context.Context
 	cancel   context.CancelFunc
 	waits    context.Context // of the waits for authors of edits from before the start; a stop ends it first
@@ -116,6 +119,9 @@ func (r *running) step(e target.Event) target.Effects {
 	}
 	if out.Check != nil {
 		r.mirror.lines.Go(func() { r.checkApply(t, *out.Check) })
+	}
+	if out.Trace != nil {
+		r.mirror.lines.Go(func() { r.trace(t, *out.Trace) })
 	}
 	if out.News {
 		r.mirror.news.Add(news{target: r.name})

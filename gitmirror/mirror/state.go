@@ -25,7 +25,7 @@ func (m *Mirror) State(name types.NamespacedName) (s State, ok bool) {
 // report returns the State. Only the owner calls it, so a change on its way is in hand, or the branch worker has it.
 func (r *running) report() State {
 	snap, inHand := r.branchState(), r.state.Snapshot().InHand
-	own, world := snap.Targets[r.name], r.world(snap)
+	own, world := r.withUntraced(snap), r.world(snap)
 	core := r.state.Report(time.Now(), world)
 	r.trail.Follow(own.Committed, own.WaitingCount)
 	s := State{

@@ -71,6 +71,8 @@ type Target struct {
 
 	Closed bool // the applier applies nothing from other folders but what kustomizations name
 
+	Helm v1alpha1.GitTargetHelm
+
 	Suspended   bool   // nothing is written to Git
 	KeepDeleted bool   // the documents of deleted objects stay
 	Confirmed   string // the value of the annotation confirm-deletions
@@ -91,7 +93,7 @@ func (t *Target) spec() target.Spec {
 	return target.Spec{
 		Name: t.Name, Resources: t.Resources, Triggered: t.Triggered, Unheld: t.Unheld, Compare: t.Compare,
 		Applied: t.Applied, Tried: t.Tried, AppliedAt: t.AppliedAt, Applier: t.Applier, ApplierAccount: t.ApplierAccount,
-		Spoke: t.Spoke, Editors: t.Editors.Listed, Ignored: t.Ignored, Drift: t.Drift,
+		Spoke: t.Spoke, Editors: t.Editors.Listed, Ignored: t.Ignored, Drift: t.Drift, Helm: t.Helm.WriteValues,
 		MayHaveSecrets: t.mayHaveSecrets(), Suspended: t.Suspended, KeepDeleted: t.KeepDeleted, Confirmed: t.Confirmed, Refused: t.Refused,
 	}
 }

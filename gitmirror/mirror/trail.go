@@ -52,7 +52,7 @@ func (m *Mirror) sample(ctx context.Context, f func(*running)) {
 func (r *running) sampleTrail() {
 	waiting := false
 	r.own(func() {
-		own := r.branchState().Targets[r.name]
+		own := r.withUntraced(r.branchState())
 		waiting = r.trail.Sample(own.Waiting, own.WaitingCount)
 	})
 	if r.listFiles() || waiting {
@@ -63,7 +63,7 @@ func (r *running) sampleTrail() {
 // newestTrail returns a copy of the trail. It reports false if the target has ended.
 func (r *running) newestTrail() (copied trail.Trail, ok bool) {
 	ok = r.own(func() {
-		own := r.branchState().Targets[r.name]
+		own := r.withUntraced(r.branchState())
 		r.trail.Follow(own.Committed, own.WaitingCount)
 		copied = r.trail
 	})

@@ -125,7 +125,9 @@ func (s *State) submitFound(e Answered, a capture.Authored) {
 	if by := a.By; by != nil {
 		edit = capture.Edit{Intent: in, Made: by.At, Username: by.Username, Impersonator: by.Impersonator, Evidence: by.Evidence()}
 	}
-	s.out.Found = append(s.out.Found, Edit{Edit: edit, Seen: e.Seen})
+	if !s.queueTrace(Edit{Edit: edit, Seen: e.Seen, before: s.beforeFound(e.Found)}, true) {
+		s.out.Found = append(s.out.Found, Edit{Edit: edit, Seen: e.Seen})
+	}
 }
 
 // submitFoundDeletion submits the deletion of a missing object. One without an author is refused, because the object may never

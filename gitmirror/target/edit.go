@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
@@ -31,6 +33,8 @@ type Edit struct {
 	capture.Edit
 	Seen    time.Time
 	Initial bool // the object existed before the start
+
+	before *unstructured.Unstructured // the live object before the edit; may be nil
 }
 
 // Changed says that a watch has brought a change. Its fields are the results of Spec.Consider.
@@ -73,7 +77,7 @@ func (e Attributed) fold(s *State) {
 	if skip == "" && s.tidies(c, edit.Intent) {
 		skip = capture.Unchanged
 	}
-	s.submit(Edit{Edit: edit, Seen: c.Seen, Initial: c.Initial}, skip)
+	s.submit(Edit{Edit: edit, Seen: c.Seen, Initial: c.Initial, before: c.Before()}, skip)
 }
 
 // Handed says that the branch worker has the edit of a change, or that there is none.
@@ -95,7 +99,9 @@ func (s *State) submit(edit Edit, skip capture.Skip) {
 	edit.Intent.Withheld = s.refusals.withholds(edit.Intent)
 	edit.Intent = s.spec.KeepingDeleted(edit.Intent)
 	edit.Made = cmp.Or(edit.Made, s.now.UTC())
-	s.out.Edits = append(s.out.Edits, edit)
+	if !s.queueTrace(edit, false) {
+		s.out.Edits = append(s.out.Edits, edit)
+	}
 }
 
 // admitOrFinish is admit, except that it also admits a program's removal of what an edit has added.

@@ -40,6 +40,7 @@ type Spec struct {
 	MayHaveSecrets bool
 	Suspended      bool
 	KeepDeleted    bool
+	Helm           bool // edits of the objects of HelmReleases become values
 	Confirmed      string
 	Refused        []v1alpha1.RefusedEdit // as the status has them now
 }
@@ -66,6 +67,7 @@ func (t Spec) WatchesNamespace(name string) bool {
 // Consider is capture.Consider with the settings of the target.
 func (t Spec) Consider(seen capture.Seen) (capture.Candidate, capture.Skip) {
 	seen.Ignored, seen.Home, seen.Applier = t.Ignored, t.Name.Namespace, t.Applier
+	seen.Helm = t.Helm
 	return capture.Consider(seen)
 }
 

@@ -29,6 +29,7 @@ type State struct {
 	overridden []string      // objects and fields of edits that the applier overrides
 
 	comparison comparison
+	traces     traces
 	refusals   refusals
 	folder     folder
 	told       told
@@ -59,6 +60,7 @@ type Effects struct {
 	Undone    []capture.Undone // answers Judged
 
 	Search   *Search           // to run in the background
+	Trace    *Trace            // the same; Traced and TraceEnded follow
 	AskAgain time.Time         // when to send the same Answered again; zero if it is settled
 	Check    *Check            // to run in the background
 	Deleted  *writeback.Intent // a deletion to remember for the plans of the branch worker
@@ -97,7 +99,7 @@ type Snapshot struct {
 
 // Snapshot returns the Snapshot. Later steps do not change it.
 func (s *State) Snapshot() Snapshot {
-	return Snapshot{InHand: s.inHand > 0, Editors: s.editors, Checked: s.checked}
+	return Snapshot{InHand: s.inHand > 0 || s.traces.inHand(), Editors: s.editors, Checked: s.checked}
 }
 
 // Set says that the target has these settings now.

@@ -35,6 +35,10 @@ func worded(edit standingEdit) standingEdit {
 }
 
 func editRefused(edit Refused) Notice {
+	if edit.Values != nil {
+		return notice(edit.Object, v1alpha1.ReasonEditRefused,
+			"an edit of %s by %s cannot be written to Git: %s (the next upgrade of the release may undo the edit)", edit.Object, edit.Author.Name, edit.Reason)
+	}
 	return notice(edit.Object, v1alpha1.ReasonEditRefused,
 		"an edit of %s by %s cannot be written to Git: %s (if Git has this object, the next apply undoes the edit)", edit.Object, edit.Author.Name, edit.Reason)
 }

@@ -26,6 +26,7 @@ type Trail struct {
 	joined       string    // the commit of the branch worker's newest edit that Committed has
 	reviewedEdit string    // joined, as of that review
 	reviewAt     time.Time // when the next one may begin
+	followed     following
 }
 
 // Follow adds the edits that the branch worker has committed. waiting is how many it has not.
@@ -53,7 +54,7 @@ func (t *Trail) Sample(waiting []v1alpha1.WaitingEdit, count int) bool {
 func (t *Trail) Unapplied() map[string]bool {
 	commits := map[string]bool{}
 	for _, edit := range t.Committed {
-		if edit.AppliedWith == "" && edit.DroppedAt == nil && !edit.Rewritten {
+		if edit.AppliedWith == "" && !awaitsUpgrade(edit) && edit.DroppedAt == nil && !edit.Rewritten {
 			commits[edit.Commit] = true
 		}
 	}
@@ -65,7 +66,7 @@ func (t *Trail) MarkApplied(commit string, found map[string]bool) {
 	t.Applied, t.Committed = commit, slices.Clone(t.Committed)
 	for i, edit := range t.Committed {
 		if found[edit.Commit] {
-			t.Committed[i].AppliedWith = commit
+			t.Committed[i] = withApply(edit, commit)
 		}
 	}
 }

@@ -1,0 +1,60 @@
+package branch
+
+import (
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// storedValues are writeback.Values in the journal. An older reader ignores them, and refuses the edit.
+type storedValues struct {
+	Release  storedName     `json:"Release"`
+	Document storedIntent   `json:"Document"`
+	Names    []string       `json:"Names,omitempty"`
+	Found    bool           `json:"Found,omitempty"`
+	Refusal  *storedRefusal `json:"Refusal,omitempty"`
+}
+
+type storedRefusal struct {
+	Code    string   `json:"Code"`
+	Keys    []string `json:"Keys,omitempty"`
+	Message string   `json:"Message"`
+}
+
+func storeValues(in writeback.Intent) *storedValues {
+	v := in.Values
+	if v == nil {
+		return nil
+	}
+	out := &storedValues{
+		Release:  storedName{Namespace: v.Release.Namespace, Name: v.Release.Name},
+		Document: storeIntent(writeback.Intent{Object: v.Document, Changes: v.Changes, Whole: v.Whole}),
+		Names:    v.Names, Found: v.Found,
+	}
+	if v.Refusal != nil {
+		out.Refusal = &storedRefusal{Code: string(v.Refusal.Code), Message: v.Refusal.Message}
+		for _, step := range v.Refusal.Path {
+			out.Refusal.Keys = append(out.Refusal.Keys, step.Key)
+		}
+	}
+	return out
+}
+
+func loadValues(v *storedValues) *writeback.Values {
+	if v == nil {
+		return nil
+	}
+	document := loadIntent(v.Document)
+	out := &writeback.Values{
+		Release:  v1alpha1.NamespacedReference{Namespace: v.Release.Namespace, Name: v.Release.Name},
+		Document: document.Object, Changes: document.Changes, Whole: document.Whole, Names: v.Names, Found: v.Found,
+	}
+	if v.Refusal != nil {
+		out.Refusal = &render.Problem{Code: render.Code(v.Refusal.Code), Message: v.Refusal.Message}
+		for _, key := range v.Refusal.Keys {
+			out.Refusal.Path = append(out.Refusal.Path, object.Step{Key: key})
+		}
+	}
+	return out
+}

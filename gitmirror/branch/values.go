@@ -1,0 +1,112 @@
+package branch
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// maxNamedValues is how many values of one object a commit message names.
+const maxNamedValues = 3
+
+// valuesSuffix returns what follows an object in a commit message, such as " (values.replicaCount)". v may be nil.
+func valuesSuffix(v *writeback.WrittenValues) string {
+	if v == nil || len(v.Names) == 0 {
+		return ""
+	}
+	var names []string
+	for _, name := range v.Names[:min(len(v.Names), maxNamedValues)] {
+		names = append(names, "values."+name)
+	}
+	if more := len(v.Names) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return " (" + strings.Join(names, ", ") + ")"
+}
+
+// helmEdit returns what a status says about the values that a plan changes for an object, or nil if it changes none.
+func helmEdit(id object.Identity, plan writeback.Result, intents []writeback.Intent) *v1alpha1.HelmEdit {
+	v := plan.ValuesOf(id)
+	if v == nil {
+		return nil
+	}
+	edit := &v1alpha1.HelmEdit{Release: v.Release, Document: v.Document.Reference(), Undo: undoOfValues(v.Document, plan, intents)}
+	for _, name := range v.Names[:min(len(v.Names), v1alpha1.MaxFields)] {
+		edit.Values = append(edit.Values, fmt.Sprintf("%.*s", maxFieldRunes, name))
+	}
+	return edit
+}
+
+// undoOfValues returns what happens to live objects if a plan's change of a document with values is taken back. It returns nil
+// if a status cannot say all of it, or if a user has edited the document's own object too.
+func undoOfValues(document object.Identity, plan writeback.Result, intents []writeback.Intent) []v1alpha1.UndoneObject {
+	var all []v1alpha1.UndoneObject
+	fields := 0
+	for _, in := range intents {
+		mine := render.SameObject(in.InGit().Object.Reference(), document.Reference())
+		v := plan.ValuesOf(in.Object)
+		switch {
+		case !mine, isRefused(in, plan.Refused):
+			continue
+		case in.Values == nil, v != nil && (v.Private || v.Document != document):
+			return nil
+		case v == nil, slices.ContainsFunc(all, func(o v1alpha1.UndoneObject) bool { return o.Object == in.Object.Reference() }):
+			continue
+		}
+		undone, _ := Withdrawal(slices.DeleteFunc(slices.Clone(intents), func(other writeback.Intent) bool {
+			return other.Object != in.Object || isRefused(other, plan.Refused)
+		}))
+		all, fields = append(all, undone), fields+len(undone.Fields)
+	}
+	if fields == 0 || fields > v1alpha1.MaxFields {
+		return nil
+	}
+	return all
+}
+
+// inGit returns an edit as one of the object whose document has it.
+func inGit(e v1alpha1.CommittedEdit) v1alpha1.CommittedEdit {
+	if e.Helm != nil {
+		e.Object, e.Changed = e.Helm.Document, nil
+	}
+	return e
+}
+
+// liveObjects returns what an Undo changes in the cluster. documents is what it changes in Git.
+func (u Undo) liveObjects(documents []v1alpha1.UndoneObject) []v1alpha1.UndoneObject {
+	var all []v1alpha1.UndoneObject
+	for _, document := range documents {
+		i := slices.IndexFunc(u.Values, func(e v1alpha1.CommittedEdit) bool { return render.SameObject(e.Helm.Document, document.Object) })
+		if i >= 0 && len(u.Values[i].Helm.Undo) > 0 {
+			all = append(all, u.Values[i].Helm.Undo...)
+		} else {
+			all = append(all, document)
+		}
+	}
+	return all
+}
+
+// namingEdited returns the plan of an Undo with the objects that Helm makes in the place of the documents with their values.
+func (u Undo) namingEdited(plan writeback.Result) writeback.Result {
+	documents := plan.Written
+	plan.Written = nil
+	for _, document := range documents {
+		before := len(plan.Written)
+		for _, e := range u.Values {
+			if render.SameObject(e.Helm.Document, document.Reference()) {
+				id := object.Referred(e.Object)
+				plan.Written, plan.Rehashed = append(plan.Written, id), true
+				plan.Values = append(plan.Values, writeback.WrittenValues{Object: id, Release: e.Helm.Release, Document: document, Names: e.Helm.Values})
+			}
+		}
+		if len(plan.Written) == before {
+			plan.Written = append(plan.Written, document)
+		}
+	}
+	return plan
+}

@@ -1,0 +1,187 @@
+package capture
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// These rules are for a GitTarget that writes values. There, helm-controller is to the objects of a release what an applier is to others.
+
+// helmController is the field manager and the user agent of Flux's helm-controller.
+const helmController = "helm-controller"
+
+// Before returns the live object before the change. It is nil for a new object and for a deleted one.
+func (c Candidate) Before() *unstructured.Unstructured { return c.old }
+
+// ReleaseOf returns the HelmRelease that has installed an object. Its name is empty for another object, and for the copy of one.
+func ReleaseOf(live *unstructured.Unstructured) v1alpha1.NamespacedReference {
+	if release := marks.Of(live).HelmRelease; release.Name != "" && !PlacedByFlux(live) && OwnedByHelm(live) != nil {
+		return release
+	}
+	return v1alpha1.NamespacedReference{}
+}
+
+// OwnedByHelm returns a function that reports whether helm-controller owns a field of live, or one below it. It returns nil if
+// helm-controller owns none.
+func OwnedByHelm(live *unstructured.Unstructured) func(object.Path) bool {
+	var sets []any
+	for key, entry := range entries(live) {
+		if key.manager == helmController && key.subresource == "" {
+			sets = append(sets, entry["fieldsV1"])
+		}
+	}
+	if len(sets) == 0 {
+		return nil
+	}
+	return func(p object.Path) bool {
+		return slices.ContainsFunc(sets, func(set any) bool { return has(set, live.Object, p) })
+	}
+}
+
+// upgraded reports whether the field managers show only helm-controller as the writer of a change.
+func (c Candidate) upgraded() bool {
+	return c.helm && slices.Equal(c.writers, writers{helmController})
+}
+
+// byHelm reports whether helm-controller made a change, also as the account that a HelmRelease names. f may be nil.
+func (c Candidate) byHelm(f *fact.Fact) bool {
+	if f == nil || !mayApply(f) {
+		return f == nil && c.upgraded()
+	}
+	return c.upgraded() || c.helm && len(c.writers) == 0 && strings.HasPrefix(f.UserAgent, helmController+"/")
+}
+
+// Traced notes the values that give an edit. A commit has the edit if it has them.
+func (e *Edits) Traced(in writeback.Intent) {
+	for _, k := range e.kept {
+		if k.object == in.Object && k.values == nil && slices.ContainsFunc(in.Changes, func(c object.Change) bool {
+			return slices.Equal(c.Path, k.change.Path) && object.SameValue(c.Value, k.change.Value)
+		}) {
+			k.values = in.Values
+		}
+	}
+}
+
+// deployedSince reports whether helm-controller has set all that a refused edit had set. Then the values have it by now.
+func deployedSince(refused writeback.Intent, live *unstructured.Unstructured) bool {
+	owned := OwnedByHelm(live)
+	return refused.Values != nil && owned != nil && !slices.ContainsFunc(refused.Changes, func(c object.Change) bool {
+		_, isList := c.Value.([]any)
+		_, isMap := c.Value.(map[string]any)
+		shared := (isList || isMap) && len(ownersOf(c, live)) > 1
+		return c.Remove || shared || !owned(c.Path)
+	})
+}
+
+// EditedSince reports whether another field manager than helm-controller and known operators may have written an object since then.
+func (e Editors) EditedSince(live *unstructured.Unstructured, then time.Time) bool {
+	return len(e.editorsSince(live, then)) > 0
+}
+
+// editorsSince returns the sets of fields of those managers.
+func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (sets []any) {
+	for key, entry := range entries(live) {
+		at, _ := entry["time"].(string) // in UTC and whole seconds; there is none after a scale
+		if e.mayEdit(key) && (at == "" || at >= then.UTC().Format(time.RFC3339)) {
+			sets = append(sets, entry["fieldsV1"])
+		}
+	}
+	return sets
+}
+
+// mayEdit reports whether an entry of managedFields may be that of an editor.
+func (e Editors) mayEdit(key entryKey) bool {
+	return key.subresource != "status" && !appliers[key.manager] && !bookkeeping[key.manager] && !e.excludesManager(key.manager)
+}
+
+// FoundInRelease returns what editors have set in an object since then, and what the chart does not give. A removal leaves no trace
+// among the field managers, so it is not found.
+func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unstructured, then time.Time, ignored []Ignored) (edits []object.Change) {
+	sets, ownedByHelm := e.editorsSince(live, then), OwnedByHelm(live)
+	var consider func(c object.Change)
+	consider = func(c object.Change) {
+		_, isList := c.Value.([]any)
+		added, isMap := c.Value.(map[string]any)
+		switch {
+		case c.Remove, object.Identifies(c.Path), object.Contains(c.Path, c.Value, c.Old) && c.Old != nil && !isList:
+		case !slices.ContainsFunc(sets, func(set any) bool { return has(set, live.Object, c.Path) }):
+		case isMap && ownedByHelm(c.Path):
+			for _, part := range object.Diff(map[string]any{}, added) {
+				part.Path = slices.Concat(c.Path, part.Path)
+				consider(part)
+			}
+		case isList && !object.Contains(c.Path, c.Value, c.Old), !ownedByHelm(c.Path):
+			edits = append(edits, c)
+		}
+	}
+	for _, c := range changesBetween(object.Sanitize(rendered), withoutAutoscaled(object.Sanitize(live.Object), live), live, ignored) {
+		consider(c)
+	}
+	return edits
+}
+
+// HandedToHelm returns the managedFields of a live object in which editors share no field with helm-controller. It reports
+// whether they shared one. A server-side apply removes only the fields that have no other owner, so a shared field would
+// outlast its value.
+func (e Editors) HandedToHelm(live *unstructured.Unstructured) (managed []any, shared bool) {
+	var applied map[string]any
+	for key, entry := range entries(live) {
+		if key == (entryKey{manager: helmController, operation: "Apply", apiVersion: live.GetAPIVersion()}) {
+			applied = object.MapOf(entry["fieldsV1"])
+		}
+	}
+	if applied == nil {
+		return nil, false
+	}
+	list, _, _ := unstructured.NestedFieldNoCopy(live.Object, "metadata", "managedFields")
+	for _, entry := range object.MapsOf(list) {
+		var key entryKey
+		key.manager, _ = entry["manager"].(string)
+		key.subresource, _ = entry["subresource"].(string)
+		if !e.mayEdit(key) || entry["apiVersion"] != live.GetAPIVersion() {
+			managed = append(managed, entry)
+			continue
+		}
+		rest, changed := withoutShared(object.MapOf(entry["fieldsV1"]), applied)
+		shared = shared || changed
+		if len(rest) > 0 {
+			entry = object.MapOf(object.Copy(entry))
+			entry["fieldsV1"] = rest
+			managed = append(managed, entry)
+		}
+	}
+	return managed, shared
+}
+
+// withoutShared returns a set of fields without those of another, and reports whether it had one. Both are in the form of fieldsV1.
+func withoutShared(own, other map[string]any) (rest map[string]any, changed bool) {
+	rest = map[string]any{}
+	for field, below := range own {
+		theirs, has := other[field].(map[string]any)
+		switch mine := object.MapOf(below); {
+		case !has || field == ".":
+			rest[field] = below
+		case len(mine) == 0:
+			changed = true
+		default:
+			left, shared := withoutShared(mine, theirs)
+			changed = changed || shared
+			if shared {
+				delete(left, ".") // else an element or a map would stay without its fields
+			}
+			if len(left) > 0 {
+				rest[field] = left
+			}
+		}
+	}
+	return rest, changed
+}

@@ -1,0 +1,38 @@
+package conditions
+
+import (
+	"fmt"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// upgradeFault returns the fault for the newest of the edits whose upgrade has failed.
+func upgradeFault(edits []v1alpha1.CommittedEdit) Fault {
+	for _, e := range edits {
+		if e.Helm != nil && e.Helm.Failure != "" {
+			return Fault{Reason: v1alpha1.ReasonUpgradeFailed, Message: fmt.Sprintf(
+				"the values have an edit of %s, and the upgrade of HelmRelease %s/%s %s; correct them in Git, or run holdfast undo --commit %.10s",
+				object.Referred(e.Object), e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure, e.Commit)}
+		}
+	}
+	return Fault{}
+}
+
+// deployment returns why a commit whose operation has succeeded does not count as applied, because it changes values of Helm.
+func (s RequestSeen) deployment(commit string) Fault {
+	if s.Target == nil {
+		return Fault{}
+	}
+	for _, e := range s.Target.Status.Committed {
+		if e.Commit != commit || e.Helm == nil || e.AppliedWith != "" {
+			continue
+		}
+		upgrade := fmt.Sprintf("the upgrade of HelmRelease %s/%s", e.Helm.Release.Namespace, e.Helm.Release.Name)
+		if e.Helm.Failure != "" {
+			return Fault{Reason: v1alpha1.ReasonUpgradeFailed, Message: upgrade + " " + e.Helm.Failure}
+		}
+		return Fault{Reason: v1alpha1.ReasonApplying, Message: "waiting for " + upgrade, Unknown: true}
+	}
+	return Fault{}
+}

@@ -1,0 +1,146 @@
+package mirror
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/release"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+)
+
+// handOverAgainAfter is how long a target leaves managedFields alone after the API server has forbidden a change of them.
+const handOverAgainAfter = 10 * time.Minute
+
+// releases returns the releases of the target's cluster, as the folder has them at the tip.
+func (r *running) releases(ctx context.Context, t *setup) (release.Releases, error) {
+	all := release.Releases{Charts: r.mirror.opts.Charts, Cluster: r.cluster, Team: r.name.Namespace, AllowSideEffects: t.Helm.AllowSideEffects}
+	if err := await(ctx, func() bool { return r.branchState().TipKnown }); err != nil {
+		return all, err
+	}
+	folder, err := branch.Render(t.repo, r.mirror.index.Renderer, r.branchState().Tip, t.settings())
+	all.Folder = folder
+	return all, err
+}
+
+// trace runs a Trace, and gives its edit to the branch worker.
+func (r *running) trace(t *setup, q target.Trace) {
+	ctx, cancel := context.WithTimeout(r.ctx, release.Within)
+	defer cancel()
+	var answer target.Traced
+	all, err := r.releases(ctx, t)
+	switch {
+	case err != nil:
+		answer.Err = err
+	case all.InFolder(q.Release):
+		answer.Values, answer.Err = all.Trace(ctx, q)
+	default:
+		answer.Elsewhere = r.tracedElsewhere(q)
+	}
+	r.send(answer)
+	r.send(target.TraceEnded{})
+}
+
+// tracedElsewhere reports whether another target of the cluster gets the edit, and has its HelmRelease.
+func (r *running) tracedElsewhere(q target.Trace) bool {
+	return slices.ContainsFunc(r.mirror.all(), func(other *running) bool {
+		if other == r || other.cluster.UID != r.cluster.UID {
+			return false
+		}
+		n := other.asNeighbour(other.target.Load())
+		return n.Helm && n.Mirrors(q.Intent) && n.Has(target.HelmRelease(q.Release))
+	})
+}
+
+// findInReleases returns the edits of the objects of Helm releases that a Search finds.
+func (r *running) findInReleases(t *setup, q target.Search, began time.Time) (found []target.Found) {
+	editors := r.snapshot.Load().Editors
+	for _, live := range q.OfReleases(editors) {
+		rendered, err := r.rendered(t, live)
+		if err != nil {
+			r.notify(r.ctx, []target.Notice{target.ReleaseUnread(capture.IdentityOf(live), err)})
+		}
+		found = append(found, q.EditsOfRelease(live, rendered, editors, began)...)
+	}
+	return found
+}
+
+// rendered returns what its chart gives for a live object, or nil if the folder does not have the HelmRelease.
+func (r *running) rendered(t *setup, live *unstructured.Unstructured) (map[string]any, error) {
+	ctx, cancel := context.WithTimeout(r.waits, release.Within)
+	defer cancel()
+	all, err := r.releases(ctx, t)
+	if err != nil || !all.InFolder(capture.ReleaseOf(live)) {
+		return nil, err
+	}
+	return all.Rendered(ctx, capture.ReleaseOf(live), capture.IdentityOf(live))
+}
+
+// followReleases starts the Traces that are due again, and reads the releases that have the values of edits.
+func (r *running) followReleases(ctx context.Context) {
+	var edits []v1alpha1.CommittedEdit
+	r.own(func() {
+		r.step(target.Ticked{})
+		edits = r.trail.Upgrading(time.Now())
+	})
+	if len(edits) == 0 || !r.following.CompareAndSwap(false, true) {
+		return
+	}
+	go func() { // a slow cluster must not delay the other targets
+		defer r.following.Store(false)
+		upgrades, err := release.Upgrades(ctx, r.cluster, edits)
+		if err != nil && ctx.Err() == nil {
+			r.mirror.opts.Log.Error(err, "cannot find out whether a release is deployed", "target", r.name)
+		}
+		for i, upgrade := range upgrades {
+			edit, changed := edits[i], false
+			r.own(func() { edit, changed = r.trail.TakeUpgrade(edit, upgrade) })
+			if changed {
+				r.mirror.news.Add(news{target: r.name})
+			}
+			if changed && edit.Helm.Failure != "" {
+				r.notify(ctx, []target.Notice{target.UpgradeFailed(edit)})
+			}
+		}
+	}()
+}
+
+// handOver leaves to helm-controller the fields of a live object that it shares with editors. live may be nil.
+func (r *running) handOver(res Resource, live *unstructured.Unstructured) {
+	if live == nil || !r.target.Load().Helm.WriteValues || capture.ReleaseOf(live).Name == "" {
+		return
+	}
+	forbidden := r.forbidden.Load()
+	managed, shared := r.snapshot.Load().Editors.HandedToHelm(live)
+	if !shared || forbidden != nil && time.Since(*forbidden) < handOverAgainAfter {
+		return
+	}
+	switch err := release.SetManagedFields(r.ctx, r.cluster, res.GroupVersionResource, live, managed); {
+	case apierrors.IsForbidden(err):
+		r.forbidden.Store(new(time.Now()))
+		if forbidden == nil {
+			r.notify(r.ctx, []target.Notice{target.FieldsShared(capture.IdentityOf(live))})
+		}
+	case err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err): // after a conflict, the watch brings the object again
+		r.mirror.opts.Log.Error(err, "cannot leave fields to helm-controller", "target", r.name, "object", capture.IdentityOf(live).String())
+	}
+}
+
+// withUntraced returns the target's part of a snapshot, in which the edits that wait for their values wait too. Only the owner calls it.
+func (r *running) withUntraced(snap branch.Snapshot) branch.TargetState {
+	own, untraced := snap.Targets[r.name], r.state.Untraced()
+	own.WaitingCount += len(untraced)
+	for _, edit := range untraced {
+		listed := slices.ContainsFunc(own.Waiting, func(other v1alpha1.WaitingEdit) bool { return other.Object == edit.Object })
+		if !listed && len(own.Waiting) < v1alpha1.MaxWaitingEdits {
+			own.Waiting = append(slices.Clip(own.Waiting), edit)
+		}
+	}
+	return own
+}

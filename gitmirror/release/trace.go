@@ -1,0 +1,249 @@
+package release
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// Within is how long a caller should allow for one Trace, with the wait for the chart's process.
+const Within = 90 * time.Second
+
+// Releases are the HelmReleases of a cluster, for one GitTarget. They are for one goroutine.
+type Releases struct {
+	Charts  *Charts
+	Cluster *cluster.Cluster
+	Folder  *render.Snapshot // of the GitTarget, at the newest commit
+	Team    string           // its charts run one at a time
+
+	AllowSideEffects bool
+}
+
+// InFolder reports whether the folder has a HelmRelease.
+func (r Releases) InFolder(name v1alpha1.NamespacedReference) bool {
+	return r.inFolder(target.HelmRelease(name)) != nil
+}
+
+func (r Releases) inFolder(id object.Identity) *render.Object {
+	o := r.Folder.Find(id)
+	if guessed := r.Folder.Guess(id); o == nil && len(guessed) == 1 {
+		o = guessed[0]
+	}
+	if o == nil || !o.PassesThrough(r.Folder.Folder) {
+		return nil
+	}
+	return o
+}
+
+// opened is a release whose chart runs.
+type opened struct {
+	*helmRelease
+	documents documents
+	search    helmvalues.Release
+	close     func()
+}
+
+// open starts the chart of a release, with the values of earlier edits. It returns a *render.Problem if it never could.
+func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, earlier []*writeback.Values) (*opened, error) {
+	if r.Cluster.Remote() {
+		return nil, render.Chart.In("", "Helm makes it, and gitmirror cannot get the charts of another cluster; change the values in Git")
+	}
+	h, d, err := read(ctx, r.Cluster, name)
+	switch {
+	case apierrors.IsNotFound(err):
+		return nil, render.Chart.In("", "Helm has made it, and its HelmRelease is not in the cluster")
+	case err != nil:
+		return nil, err
+	case h.Spec.KubeConfig != nil, len(h.Status.History) == 0:
+		return nil, render.Chart.In("", "it has the labels of a HelmRelease that has installed nothing in this cluster")
+	}
+	o := &opened{helmRelease: h, documents: d.withEarlier(earlier)}
+	values, err := o.documents.merged(ctx)
+	if err != nil {
+		return nil, err
+	}
+	loaded, err := r.Charts.open(ctx, r.Cluster, r.Team, h)
+	if err != nil {
+		return nil, err
+	}
+	o.close = loaded.Close
+	o.search = helmvalues.Release{Values: values, AllowSideEffects: r.AllowSideEffects, Render: func(values map[string]any) ([]map[string]any, error) {
+		objects, err := loaded.Render(values)
+		if err != nil {
+			return nil, err
+		}
+		return h.postRender(r.Charts.build, objects)
+	}}
+	o.search.Outline, err = loaded.Outline(values)
+	if err != nil {
+		loaded.Close()
+		return nil, err
+	}
+	return o, nil
+}
+
+// Rendered returns what the chart gives for an object, or nil if it gives no such object.
+func (r Releases) Rendered(ctx context.Context, name v1alpha1.NamespacedReference, id object.Identity) (map[string]any, error) {
+	o, err := r.open(ctx, name, nil)
+	if err != nil {
+		return nil, err
+	}
+	defer o.close()
+	objects, err := o.search.Render(o.search.Values)
+	for _, rendered := range objects {
+		own := object.IdentityOf(rendered)
+		if own.Name == id.Name && render.SameObject(own.Reference(), id.Reference()) && !helmvalues.IsHook(rendered) {
+			return rendered, nil
+		}
+	}
+	return nil, err
+}
+
+// Trace returns the values that give an edit, or that say why it is refused. After an error, another try may succeed.
+func (r Releases) Trace(ctx context.Context, q target.Trace) (*writeback.Values, error) {
+	values := &writeback.Values{Release: q.Release, Document: target.HelmRelease(q.Release)}
+	o, err := r.open(ctx, q.Release, q.Earlier)
+	if err == nil {
+		defer o.close()
+		err = r.trace(ctx, o, q, values)
+	}
+	if refusal, refused := errors.AsType[*helmvalues.Refusal](err); refused {
+		err = problemOf(refusal, o)
+	}
+	if problem, refused := errors.AsType[*render.Problem](err); refused {
+		values.Refusal = problem
+		return values, nil
+	}
+	return values, err
+}
+
+// trace fills in values. After a refusal with a value, they name the document that has it.
+func (r Releases) trace(ctx context.Context, o *opened, q target.Trace, values *writeback.Values) error {
+	edit := editOf(q.Before, q.Intent.Changes)
+	answer, err := helmvalues.Find(o.search, edit)
+	if differs(err) { // an upgrade may have come between the edit and now
+		edit, err = r.editNow(ctx, q)
+		if err == nil {
+			answer, err = helmvalues.Find(o.search, edit)
+		}
+	}
+	if differs(err) && o.upgrading() {
+		return fmt.Errorf("HelmRelease %s/%s is being upgraded", o.Namespace, o.Name)
+	}
+	if refusal, refused := errors.AsType[*helmvalues.Refusal](err); refused && len(refusal.Values) > 0 {
+		ref, found := o.documents.sourceOfAll([]helmvalues.Write{{Path: refusal.Values[0]}})
+		if id := object.IdentityOf(o.documents.configMaps[ref.Name]); found && r.inFolder(id) != nil {
+			values.Document = id
+			problem := problemOf(refusal, o)
+			problem.Path = dataPath(ref)
+			return problem
+		}
+	}
+	if err != nil || len(answer.Writes) == 0 {
+		return err
+	}
+	p, err := r.choose(ctx, o, edit, answer.Writes)
+	if err != nil {
+		return err
+	}
+	values.Document, values.Changes, values.Whole = object.IdentityOf(p.after), object.Diff(p.before, p.after), p.after
+	for _, w := range answer.Writes {
+		values.Names = append(values.Names, w.Path.String())
+	}
+	return nil
+}
+
+// choose returns the first place whose merged values give the edit.
+func (r Releases) choose(ctx context.Context, o *opened, edit helmvalues.Edit, writes []helmvalues.Write) (place, error) {
+	shared, err := sharedConfigMaps(ctx, r.Cluster, o.helmRelease)
+	if err != nil {
+		return place{}, err
+	}
+	mayWrite := func(name string) bool {
+		live := o.documents.configMaps[name]
+		inGit := r.inFolder(object.IdentityOf(live))
+		return inGit != nil && !inGit.Source.Sealed && !shared[name] && noticesChanges(live, inGit)
+	}
+	proven := helmvalues.Apply(o.search.Values, writes)
+	for _, p := range o.documents.places(writes, mayWrite) {
+		merged, err := o.documents.with(p.after).merged(ctx)
+		if err == nil && !object.SameValue(merged, proven) {
+			_, err = helmvalues.Prove(o.search, edit, merged)
+		}
+		if _, refused := errors.AsType[*helmvalues.Refusal](err); !refused {
+			return p, err
+		}
+	}
+	return place{}, writeback.Overridden.In("", "a ConfigMap of spec.valuesFrom sets values.%s, and Holdfast may not write it; change the value there", writes[0].Path)
+}
+
+func differs(err error) bool {
+	refusal, refused := errors.AsType[*helmvalues.Refusal](err)
+	return refused && refusal.Code == helmvalues.Differs
+}
+
+// editOf returns the edit that makes changes in a live object.
+func editOf(before *unstructured.Unstructured, changes []object.Change) helmvalues.Edit {
+	after := before.DeepCopy()
+	for _, c := range changes {
+		_, _ = object.Apply(after.Object, c) // if an upgrade has removed its place, the search finds no value
+	}
+	return helmvalues.Edit{Before: before.Object, After: after.Object, Manager: "helm-controller"}
+}
+
+// editNow returns an edit as one of the object that the cluster has now.
+func (r Releases) editNow(ctx context.Context, q target.Trace) (helmvalues.Edit, error) {
+	id := q.Intent.Object
+	resource := schema.GroupVersionResource{Group: id.Group, Version: id.Version, Resource: q.Intent.Resource}
+	live, err := r.Cluster.Objects.Resource(resource).Namespace(id.Namespace).Get(ctx, id.Name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return editOf(q.Before, q.Intent.Changes), nil
+	}
+	if err != nil {
+		return helmvalues.Edit{}, err
+	}
+	for _, c := range slices.Backward(q.Intent.Changes) {
+		if c.In(live.Object) {
+			_, _ = object.Apply(live.Object, object.Change{Path: c.Path, Value: c.Old, Remove: c.Old == nil}) // the object has that place
+		}
+	}
+	return editOf(live, q.Intent.Changes), nil
+}
+
+// problemOf words a refusal, with what to do. o may be nil.
+func problemOf(refusal *helmvalues.Refusal, o *opened) *render.Problem {
+	code, remedy := render.Chart, "change the values in Git"
+	switch refusal.Code {
+	case helmvalues.NoValue:
+		remedy = "set it with a value or with spec.postRenderers in Git"
+	case helmvalues.Wider:
+		code, remedy = writeback.SideEffect, "change the value in Git, or set spec.helm.allowSideEffects of the GitTarget"
+	case helmvalues.AddsTemplate:
+		code = writeback.Steering
+	case helmvalues.Differs:
+		if o != nil && o.failed() {
+			remedy = "the last upgrade has failed, so correct the values in Git, or take their last edit back with holdfast undo"
+		}
+	}
+	problem := code.In("", "%v; %s", refusal, remedy)
+	problem.Path = valuesPath
+	if len(refusal.Values) > 0 {
+		problem.Path = slices.Concat(valuesPath, refusal.Values[0])
+	}
+	return problem
+}

@@ -1,0 +1,260 @@
+package target
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// An edit of an object that Helm makes has one more step on its way: a Trace finds the values that give it. That runs a chart, so
+// it runs in the background, one Trace at a time for each target. Other edits do not wait for it.
+//
+//	Attributed ─► queued ─► Trace ─► Traced ─► (branch worker) ─► TraceEnded
+//	                 ▲                  │ failure
+//	                 └──────────────────┘
+
+const (
+	// maxUntraced bounds the edits that wait for a Trace.
+	maxUntraced = 1000
+	// traceAgainWithin is the longest pause after a failed Trace. After traceFor, the edit is refused.
+	traceAgainWithin = 15 * time.Second
+	traceFor         = 15 * time.Minute
+	// keepTraced is how long the values of an edit count for later edits of its object. The release has them long before.
+	keepTraced = time.Hour
+)
+
+// Trace asks for the values that give an edit.
+type Trace struct {
+	Intent  writeback.Intent
+	Release v1alpha1.NamespacedReference
+	Before  *unstructured.Unstructured // the live object before the edit
+	// Earlier are the values of edits that Before has, oldest first. The release may not have them yet.
+	Earlier []*writeback.Values
+}
+
+// untraced is an edit that waits for its Trace.
+type untraced struct {
+	Edit
+	release v1alpha1.NamespacedReference
+	found   bool // it is from before the start
+
+	failedAt time.Time // when its first Trace failed; zero if none has
+	againAt  time.Time
+}
+
+// traces is what a target knows of the edits of objects that Helm makes.
+type traces struct {
+	queue   []*untraced // oldest first
+	running *untraced   // until TraceEnded; may be nil
+	done    []Edit      // those with values, oldest first
+}
+
+// ready returns the queued edits that wait behind no failed edit of their release, or that have failed themselves.
+func (t traces) ready() (edits []*untraced) {
+	failing := map[v1alpha1.NamespacedReference]bool{}
+	for _, u := range t.queue {
+		if !failing[u.release] {
+			edits = append(edits, u)
+		}
+		failing[u.release] = failing[u.release] || !u.failedAt.IsZero()
+	}
+	return edits
+}
+
+// inHand reports whether an apply must wait for a Trace. It does not wait for a chart that cannot be read.
+func (t traces) inHand() bool {
+	isNew := func(u *untraced) bool { return u.failedAt.IsZero() }
+	return t.running != nil && isNew(t.running) || slices.ContainsFunc(t.ready(), isNew)
+}
+
+// Untraced returns the edits that wait for their values, oldest first.
+func (s *State) Untraced() []v1alpha1.WaitingEdit {
+	var edits []v1alpha1.WaitingEdit
+	for _, u := range s.traces.queue {
+		edits = append(edits, v1alpha1.WaitingEdit{Object: u.Intent.Object.Reference(), Author: u.Username, Since: status.Moment(u.Made)})
+	}
+	return edits
+}
+
+// queueTrace queues an edit if it needs values, and reports whether it does.
+func (s *State) queueTrace(edit Edit, found bool) bool {
+	if !s.spec.Helm || edit.before == nil || capture.ReleaseOf(edit.before).Name == "" {
+		return false
+	}
+	u := &untraced{Edit: edit, release: capture.ReleaseOf(edit.before), found: found}
+	if len(s.traces.queue) >= maxUntraced {
+		s.passOn(u, u.refusal(fmt.Sprintf("%d edits wait for their values already", maxUntraced)))
+		return true
+	}
+	s.traces.queue = append(s.traces.queue, u)
+	s.beginTrace()
+	return true
+}
+
+func (u *untraced) refusal(cause string) *writeback.Values {
+	return &writeback.Values{Release: u.release, Document: HelmRelease(u.release), Refusal: render.Chart.In("", "Helm makes it, and %s", cause)}
+}
+
+// HelmRelease returns the identity of a HelmRelease.
+func HelmRelease(name v1alpha1.NamespacedReference) object.Identity {
+	return object.Identity{Group: "helm.toolkit.fluxcd.io", Version: "v2", Kind: "HelmRelease", Namespace: name.Namespace, Name: name.Name}
+}
+
+// beginTrace asks for the Trace of the oldest edit that is due, unless one runs.
+func (s *State) beginTrace() {
+	ready := s.traces.ready()
+	i := slices.IndexFunc(ready, func(u *untraced) bool { return !s.now.Before(u.againAt) })
+	if i < 0 || s.traces.running != nil {
+		return
+	}
+	u := ready[i]
+	s.traces.running = u
+	s.traces.done = slices.DeleteFunc(s.traces.done, func(e Edit) bool { return s.now.Sub(e.Seen) > keepTraced })
+	s.out.Trace = &Trace{Intent: u.Intent, Release: u.release, Before: u.before}
+	for _, e := range s.traces.done {
+		if e.Intent.Object == u.Intent.Object && slices.ContainsFunc(e.Intent.Changes, func(c object.Change) bool { return isUndeployed(c, u.before) }) {
+			s.out.Trace.Earlier = append(s.out.Trace.Earlier, e.Intent.Values)
+		}
+	}
+}
+
+// isUndeployed reports whether a live object has a change that may not come from helm-controller.
+func isUndeployed(c object.Change, live *unstructured.Unstructured) bool {
+	_, isList := c.Value.([]any)
+	return c.In(live.Object) && (isList || !capture.OwnedByHelm(live)(c.Path))
+}
+
+// Traced answers a Trace. Its fields are all zero if the folder of no target has the HelmRelease.
+type Traced struct {
+	Values    *writeback.Values
+	Elsewhere bool  // the folder of another target has the HelmRelease
+	Err       error // another try may succeed
+}
+
+func (e Traced) fold(s *State) {
+	u := s.traces.running
+	if e.Err != nil && u.failedAt.IsZero() {
+		u.failedAt = s.now
+		s.tell(chartUnavailable(u.Intent.Object, e.Err))
+	}
+	switch waited := s.now.Sub(u.failedAt); {
+	case e.Err != nil && waited < traceFor:
+		u.againAt = s.now.Add(min(max(waited/2, time.Second), traceAgainWithin))
+		return
+	case e.Err != nil:
+		s.passOn(u, u.refusal(fmt.Sprintf("its values could not be found for %.0f minutes: %v", traceFor.Minutes(), e.Err)))
+	case e.Elsewhere:
+		s.out.Skipped = capture.AppliedElsewhere
+		s.edits.Refuse(u.Intent)
+	default:
+		s.passOn(u, e.Values)
+	}
+	s.traces.queue = slices.DeleteFunc(s.traces.queue, func(other *untraced) bool { return other == u })
+}
+
+// passOn gives an edit to the branch worker. values may be nil.
+func (s *State) passOn(u *untraced, values *writeback.Values) {
+	edit := u.Edit
+	edit.before = nil
+	if values != nil {
+		own := *values
+		own.Found = u.found
+		edit.Intent.Values = &own
+		s.edits.Traced(edit.Intent)
+	}
+	if values != nil && len(values.Changes) > 0 {
+		s.traces.done = append(s.traces.done[max(0, len(s.traces.done)-maxUntraced):], edit)
+	}
+	if u.found {
+		s.out.Found = append(s.out.Found, edit)
+	} else {
+		s.out.Edits = append(s.out.Edits, edit)
+	}
+}
+
+// TraceEnded says that the branch worker has the edit of a Traced, or that there is none.
+type TraceEnded struct{}
+
+func (TraceEnded) fold(s *State) {
+	s.traces.running = nil
+	s.beginTrace()
+	s.out.News = !s.traces.inHand()
+}
+
+// Ticked says that time has passed, so that a failed Trace may be due again.
+type Ticked struct{}
+
+func (Ticked) fold(s *State) {
+	if !s.stopping {
+		s.beginTrace()
+	}
+}
+
+// beforeFound returns the live object of a release as it was before the edits that a Search has found; nil for another object.
+func (s *State) beforeFound(f Found) *unstructured.Unstructured {
+	if !s.spec.Helm || capture.ReleaseOf(f.Object).Name == "" {
+		return nil
+	}
+	before := f.Object.DeepCopy()
+	for _, c := range slices.Backward(f.Intent.Changes) {
+		_, _ = object.Apply(before.Object, object.Change{Path: c.Path, Value: c.Old, Remove: c.Old == nil}) // the change came from this object
+	}
+	return before
+}
+
+// OfReleases returns the live objects of Helm releases that an editor may have written since the last apply.
+func (q Search) OfReleases(editors capture.Editors) (objects []*unstructured.Unstructured) {
+	for _, live := range q.Live.Objects {
+		if q.Spec.Helm && capture.ReleaseOf(live).Name != "" && editors.EditedSince(live, q.Spec.AppliedAt) && !wasRefused(q.Spec.Refused, live) {
+			objects = append(objects, live)
+		}
+	}
+	return objects
+}
+
+// EditsOfRelease is Edits for one of OfReleases. rendered is what the chart gives for it, and may be nil.
+func (q Search) EditsOfRelease(live *unstructured.Unstructured, rendered map[string]any, editors capture.Editors, began time.Time) []Found {
+	if rendered == nil {
+		return nil
+	}
+	id, changes := capture.IdentityOf(live), editors.FoundInRelease(rendered, live, q.Spec.AppliedAt, q.Spec.Ignored)
+	if len(changes) == 0 {
+		return nil
+	}
+	intent := writeback.Intent{Object: id, Resource: q.Live.Resources[id].Resource, Changes: changes, Whole: object.Sanitize(live.Object)}
+	return []Found{{Object: live, Intent: intent, Written: capture.WrittenAt(live, began)}}
+}
+
+func chartUnavailable(id object.Identity, err error) Notice {
+	return notice(id, v1alpha1.ReasonChartUnavailable, "an edit of %s waits for up to %.0f minutes, because its values cannot be found now: %v", id, traceFor.Minutes(), err)
+}
+
+// ReleaseUnread returns the Notice for an object that a Search cannot compare with its chart.
+func ReleaseUnread(id object.Identity, err error) Notice {
+	return notice(id, v1alpha1.ReasonChartUnavailable,
+		"%s may have been edited while gitmirror did not run, and cannot be compared with its chart: %v. Set such an edit in the values", id, err)
+}
+
+// UpgradeFailed returns the Notice for an edit whose Helm has a Failure.
+func UpgradeFailed(e v1alpha1.CommittedEdit) Notice {
+	id := object.Referred(e.Object)
+	return notice(id, v1alpha1.ReasonUpgradeFailed,
+		"an edit of %s is in commit %.10s, and the upgrade of HelmRelease %s/%s %s. The HelmRelease says why; holdfast undo takes the edit out of the values",
+		id, e.Commit, e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure)
+}
+
+// FieldsShared returns the Notice for an object whose managedFields gitmirror may not change.
+func FieldsShared(id object.Identity) Notice {
+	return notice(id, v1alpha1.ReasonFieldLeft,
+		"an editor and helm-controller both own fields of %s, and gitmirror may not change that. So git revert leaves a field that an edit has added; "+
+			"use holdfast undo, or set helm.handOverFields in Holdfast's chart", id)
+}
