@@ -29,10 +29,11 @@ const (
 // Applier is what a Kustomization or an Application says about itself.
 type Applier struct {
 	v1alpha1.ApplierReference
-	Labels  map[string]string
-	Source  binding.Source
-	Applied []AppliedKind
-	Parent  v1alpha1.ApplierReference // what applies or generates it; empty if nothing does
+	Labels   map[string]string
+	Source   binding.Source
+	Applied  []AppliedKind
+	Released []AppliedKind             // by its HelmReleases
+	Parent   v1alpha1.ApplierReference // what applies or generates it; empty if nothing does
 
 	Obstacle      *install.Problem // why it cannot be held; nil if its own spec allows it
 	ParentDecides bool             // the parent writes the field by which the holder would hold it

@@ -119,6 +119,10 @@ func kustomizations(ctx context.Context, c client.Client, namespace string) (all
 		if client.IgnoreNotFound(err) != nil {
 			a.Obstacle = install.Problemf("its GitRepository cannot be read: %v", err)
 		}
+		a.Released, err = releasedKinds(ctx, c, &k)
+		if err != nil && a.Obstacle == nil {
+			a.Obstacle = install.Problemf("%v", err)
+		}
 		if k.DeletionTimestamp.IsZero() {
 			all = append(all, a)
 		}

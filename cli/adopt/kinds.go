@@ -17,7 +17,7 @@ import (
 type Mirrored struct {
 	install.Scope
 	kind     schema.GroupVersionKind
-	optional bool // it is only mirrored as an everyday kind, so a missing right leaves it out
+	optional bool // it is only mirrored as an everyday kind or for a HelmRelease, so a missing right leaves it out
 }
 
 // everyday are the resources that people create with kubectl. Claims and Jobs are not among them: Git should neither prune the
@@ -112,6 +112,14 @@ func namespacesOf(mirrored []Mirrored) []string {
 		}
 	}
 	return all
+}
+
+// makeOptional marks the resources that are mirrored only for HelmReleases. A chart may have kinds that gitmirror may not read.
+func (a *Adoption) makeOptional(mapper meta.RESTMapper, o Options) {
+	own, _ := chooseKinds(a.applier.Applied, mapper, o)
+	for i, m := range a.Mirrored {
+		a.Mirrored[i].optional = !slices.ContainsFunc(own, func(needed Mirrored) bool { return needed.Scope == m.Scope && !needed.optional })
+	}
 }
 
 // dropOptional leaves out those of the scopes that are only mirrored as everyday kinds, and notes why.

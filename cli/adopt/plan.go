@@ -165,7 +165,8 @@ func (p *planner) plan(a *Adoption) {
 		a.Branch = cmp.Or(p.Branch, a.Branch)
 	}
 	if applier.Obstacle == nil {
-		a.Mirrored, a.LeftOut = chooseKinds(applier.Applied, p.Mapper, p.Options)
+		a.Mirrored, a.LeftOut = chooseKinds(slices.Concat(applier.Applied, applier.Released), p.Mapper, p.Options)
+		a.makeOptional(p.Mapper, p.Options)
 	}
 	if problem := p.obstacle(a, i >= 0); problem != nil {
 		a.end(Skipped, problem)

@@ -48,6 +48,7 @@ func (a *Applier) verdict(f writeback.Finding, clusterScoped bool) Object {
 		o.Refusal = &Cause{Code: NotHeld, File: a.File, Message: "its applier cannot be held"}
 	default:
 		o.Condition = adopt.WhyLeftOut(kind, clusterScoped, adopt.Options{})
+		o.Values = kind == adopt.HelmRelease
 		for _, r := range f.Except {
 			o.Except = append(o.Except, Cause{r.Code, r.File, r.Changes[0].Path.String(), r.Reason})
 		}

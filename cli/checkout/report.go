@@ -47,6 +47,9 @@ type Object struct {
 	Refusal   *Cause  `json:"refusal,omitempty"` // nil: it is writable
 	Except    []Cause `json:"except,omitempty"`
 	Condition string  `json:"condition,omitempty"` // what holdfast adopt needs to mirror it
+
+	// Values is set for a HelmRelease. Edits of its objects can be written as values, where the chart has one.
+	Values bool `json:"values,omitempty"`
 }
 
 func (o Object) String() string {

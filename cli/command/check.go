@@ -138,6 +138,9 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 			why, _, _ := strings.Cut(strings.Replace(c.Message, c.Field, "it", 1), "; ")
 			verdict, separator = fmt.Sprintf("%s%s%s (%s)", verdict, separator, c.Field, why), ", "
 		}
+		if o.Values {
+			verdict += "; edits of its objects become values, and are not counted"
+		}
 		printLine(out, fmt.Sprintf("%s%s: %s: %s", indent, shown(o.File), o, verdict))
 	}
 }

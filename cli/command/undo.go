@@ -187,8 +187,14 @@ func (u *undoing) takeBack(ctx context.Context, asked v1alpha1.UndoRequest, live
 		return fmt.Errorf("the undo is not applied: %s; set the old values with kubectl, and then run holdfast save %s --apply --allow-empty",
 			oneLine(applied.Message), u.gitTarget)
 	default:
-		ctx, cancel = context.WithTimeout(ctx, seenWithin)
-		defer cancel()
+		upgrading, err := live.upgradeReleases(ctx, u.client, u.out)
+		if err != nil {
+			return err
+		}
+		if !upgrading {
+			ctx, cancel = context.WithTimeout(ctx, seenWithin)
+			defer cancel()
+		}
 	}
 	if err := live.settle(ctx, u.client, u.out); err != nil {
 		return err

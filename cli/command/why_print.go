@@ -38,6 +38,7 @@ func printFinding(out io.Writer, f why.Finding) {
 	if f.GitTarget != "" {
 		line("GitTarget", f.GitTarget+", branch "+f.Branch)
 	}
+	line("release", f.HelmRelease)
 	line("file", f.File)
 	if f.Since != nil {
 		line("edit", fmt.Sprintf("by %s, at %s", cmp.Or(f.Author, "unknown"), utc(*f.Since)))
@@ -81,6 +82,9 @@ func printHistory(out io.Writer, f why.Finding) {
 		if c.MoreFields > 0 {
 			fmt.Fprintf(out, "      and %d more\n", c.MoreFields)
 		}
+		if len(c.Values) > 0 {
+			printLine(out, "      values: "+strings.Join(c.Values, ", "))
+		}
 		if c.Note != "" {
 			printLine(out, "      note: "+c.Note)
 		}
@@ -99,6 +103,8 @@ func applyOf(c why.Change, f why.Finding) string {
 		return "dropped from the branch"
 	case e.Rewritten:
 		return "rewritten into another commit"
+	case e.Helm != nil && e.Helm.AppliedWith != "" && e.AppliedWith == "":
+		return "the upgrade " + cmp.Or(e.Helm.Failure, "has not ended")
 	case op != nil && op.FinishedAt != nil:
 		return fmt.Sprintf("%s, with %.10s (%s)", utc(*op.FinishedAt), e.AppliedWith, cmp.Or(string(op.Reason), "no request"))
 	case e.AppliedWith != "":

@@ -51,8 +51,11 @@ func Examine(f Facts) []Check {
 		check func() Check
 	}{
 		{"versions", f.versions}, {"kinds", f.kinds}, {"programs", f.programs}, {"label", f.label}, {"holder", f.holder},
-		{"rights", f.rights}, {"clusters", f.clusters}, {"authors", f.authors}, {"git", f.git}, {"rules", f.rules}, {"teams", f.teams},
+		{"rights", f.rights}, {"clusters", f.clusters}, {"authors", f.authors}, {"git", f.git}, {"rules", f.rules}, {"helm", f.helm}, {"teams", f.teams},
 	} {
+		if one.name == "helm" && f.Helm == nil {
+			continue
+		}
 		c := one.check()
 		if len(c.Problems) > 0 {
 			c.Verdict, c.Summary = cmp.Or(c.Verdict, Failed), ""

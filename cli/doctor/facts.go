@@ -28,6 +28,7 @@ type Facts struct {
 	Lacking    []Lacking
 	Unreadable []install.Scope // that WatchRules name, and gitmirror may not read
 	Access     *Access         // nil if the user may not read it
+	Helm       *Helm           // nil unless edits of HelmReleases become values
 
 	KubeProviders []v1alpha1.KubeProvider
 	GitProviders  []v1alpha1.GitProvider

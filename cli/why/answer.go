@@ -43,6 +43,9 @@ type Finding struct {
 	Branch    string `json:"branch,omitempty"`
 	File      string `json:"file,omitempty"`
 
+	// HelmRelease is a namespace and a name. It is set if edits of the object become values of that release.
+	HelmRelease string `json:"helmRelease,omitempty"`
+
 	// Trigger names the trigger of the GitTarget. Without one, no operation applies an edit.
 	Trigger string `json:"trigger,omitempty"`
 
@@ -89,6 +92,9 @@ type Change struct {
 	Commit string              `json:"commit"`
 
 	v1alpha1.ChangedFields `json:",inline"`
+
+	// Values are those that an edit of an object of Helm has changed.
+	Values []string `json:"values,omitempty"`
 
 	// Note, Rewritten and DroppedAt are as in v1alpha1.CommittedEdit.
 	Note      string       `json:"note,omitempty"`

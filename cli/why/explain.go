@@ -164,6 +164,7 @@ func (q Question) reportedBy(m Mirror) Finding {
 		Edits: q.editsIn(m), Events: q.eventsIn(m),
 	}
 	f.History = q.historyOf(f.Edits, t.Status.Changes)
+	q.addRelease(t, &f)
 	dropped := droppedEdit(f.History)
 	if ref := t.Spec.ApplyTriggerRef; ref != nil {
 		f.Trigger = ref.Name

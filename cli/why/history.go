@@ -21,6 +21,9 @@ func (q Question) historyOf(edits []Edit, changes []v1alpha1.PushedChange) (hist
 			At: e.At, Source: FromEdit, Author: e.Author, Action: e.Action, Commit: e.Commit, ChangedFields: e.ChangedFields(),
 			Note: e.Note, Rewritten: e.Rewritten, DroppedAt: e.DroppedAt,
 		}
+		if e.Helm != nil {
+			own.Values = e.Helm.Values
+		}
 		for len(changes) > 0 && isNewer(changes[0], e) {
 			history, changes = append(history, pushed(changes[0])), changes[1:]
 		}

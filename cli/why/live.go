@@ -67,6 +67,8 @@ func (q Question) judgeLive(m Mirror, f Finding) (State, *Reason) {
 		return Mirrored, nil
 	}
 	switch skip := whyNoFile(seen, m.Target); {
+	case f.HelmRelease != "":
+		return Unknown, NotReported.because("its edits become values if the folder has its HelmRelease, which the status does not name")
 	case skip == capture.AppliedElsewhere: // of the objects in the GitTarget's own namespace, only those of Helm
 		return NotMirrored, Code(render.Chart).because("Helm makes it, so it has no document")
 	case filesCut && skip != capture.Derived && skip != capture.OneOff:

@@ -1,0 +1,54 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/fluxcd/pkg/apis/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
+)
+
+// upgradeReleases has each HelmRelease upgraded whose objects still have edited values after the apply, and reports whether there
+// is one. If helm-controller never got the values of an edit, it sees no change in their undo.
+func (all editedObjects) upgradeReleases(ctx context.Context, c client.Client, out io.Writer) (bool, error) {
+	var asked []v1alpha1.NamespacedReference
+	for _, o := range all {
+		if o.HelmRelease == nil || o.hidden || slices.Contains(asked, *o.HelmRelease) {
+			continue
+		}
+		live, err := readObject(ctx, c, o.Object)
+		if err != nil {
+			return false, err
+		}
+		if o.unrestored(live) == "" {
+			continue
+		}
+		name := *o.HelmRelease
+		if err := forceUpgrade(ctx, c, name); err != nil {
+			return false, fmt.Errorf("the edit is not in Git any more, and stays live until the next upgrade; set the old values with kubectl, "+
+				"or have a user run: flux reconcile helmrelease %s -n %s --force: %w", name.Name, name.Namespace, err)
+		}
+		printLine(out, fmt.Sprintf("Asked for an upgrade of HelmRelease %s/%s.", name.Namespace, name.Name))
+		asked = append(asked, name)
+	}
+	return len(asked) > 0, nil
+}
+
+// forceUpgrade does what flux reconcile helmrelease --force does.
+func forceUpgrade(ctx context.Context, c client.Client, name v1alpha1.NamespacedReference) error {
+	release := &unstructured.Unstructured{}
+	release.SetGroupVersionKind(adopt.HelmRelease.WithVersion("v2"))
+	release.SetNamespace(name.Namespace)
+	release.SetName(name.Name)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%[3]q,%[2]q:%[3]q}}}`,
+		meta.ReconcileRequestAnnotation, meta.ForceRequestAnnotation, time.Now().Format(time.RFC3339Nano))
+	return c.Patch(ctx, release, client.RawPatch(types.MergePatchType, patch), client.FieldOwner(v1alpha1.UndoFieldManager))
+}

@@ -1,0 +1,76 @@
+package doctor
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/holdfast-gitops/holdfast/cli/install"
+)
+
+// The names of the chart's objects for Helm releases.
+const (
+	chartsPolicy = "holdfast-charts"
+	fieldsRole   = "holdfast-gitmirror-fields"
+)
+
+// artifactPorts are the number and the name of the port on which source-controller serves artifacts.
+var artifactPorts = []intstr.IntOrString{intstr.FromInt32(9090), intstr.FromString("http")}
+
+// Helm is what decides whether edits of Helm releases can become values.
+type Helm struct {
+	Source   metav1.ObjectMeta            // of the pods of source-controller; zero if none is found
+	Policies []networkingv1.NetworkPolicy // in their namespace
+}
+
+// helm checks that gitmirror can get charts, and can leave fields to helm-controller.
+func (f Facts) helm() Check {
+	if f.Gitmirror == nil {
+		return skipped("gitmirror is not installed")
+	}
+	c := Check{Summary: "no NetworkPolicy keeps gitmirror from source-controller, and it may leave fields to helm-controller"}
+	isolating := slices.DeleteFunc(slices.Clone(f.Helm.Policies), func(p networkingv1.NetworkPolicy) bool {
+		return !slices.Contains(p.Spec.PolicyTypes, networkingv1.PolicyTypeIngress) || !selects(&p.Spec.PodSelector, f.Helm.Source.Labels)
+	})
+	switch {
+	case len(isolating) == 1 && isolating[0].Name == chartsPolicy:
+		c.add(install.Problemf("the NetworkPolicy %s is the only one for source-controller, so Flux cannot reach its own sources", chartsPolicy).
+			Mend("remove it", f.release().Upgrade("networkPolicy.charts=false")))
+	case len(isolating) > 0 && !slices.ContainsFunc(isolating, f.admitsGitmirror):
+		c.add(install.Problemf("the NetworkPolicy %s/%s keeps gitmirror from the charts of source-controller, so edits of Helm releases do not reach Git",
+			isolating[0].Namespace, isolating[0].Name).Mend("admit gitmirror", f.release().Upgrade("networkPolicy.charts=true")))
+	}
+	bindsFields := func(b rbacv1.ClusterRoleBinding) bool { return b.RoleRef.Name == fieldsRole }
+	if len(c.Problems) == 0 && f.Access != nil && !slices.ContainsFunc(f.Access.ClusterRoleBindings, bindsFields) {
+		c.warn(install.Problemf("git revert leaves a field that a live edit has added to an object of a Helm release").
+			Mend("let gitmirror leave such fields to helm-controller", f.release().Upgrade("helm.handOverFields=true")))
+	}
+	return c
+}
+
+// admitsGitmirror reports whether a policy may let gitmirror download artifacts. Of its namespace, only the name is known.
+func (f Facts) admitsGitmirror(p networkingv1.NetworkPolicy) bool {
+	isArtifactPort := func(port networkingv1.NetworkPolicyPort) bool {
+		return port.Port == nil || port.EndPort != nil || slices.Contains(artifactPorts, *port.Port)
+	}
+	isGitmirror := func(peer networkingv1.NetworkPolicyPeer) bool {
+		inNamespace := p.Namespace == f.Gitmirror.Namespace
+		if peer.NamespaceSelector != nil {
+			inNamespace = selects(peer.NamespaceSelector, map[string]string{corev1.LabelMetadataName: f.Gitmirror.Namespace})
+		}
+		return peer.IPBlock != nil || inNamespace && (peer.PodSelector == nil || selects(peer.PodSelector, f.Gitmirror.Spec.Template.Labels))
+	}
+	return slices.ContainsFunc(p.Spec.Ingress, func(rule networkingv1.NetworkPolicyIngressRule) bool {
+		return (len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, isArtifactPort)) && (len(rule.From) == 0 || slices.ContainsFunc(rule.From, isGitmirror))
+	})
+}
+
+func selects(selector *metav1.LabelSelector, set labels.Set) bool {
+	parsed, err := metav1.LabelSelectorAsSelector(selector)
+	return err == nil && parsed.Matches(set)
+}
