@@ -251,6 +251,14 @@ gate:
   # Application with its objects. The parent's apply then fails. Without it, one commit can pass the gate by.
   fence: false
 
+helm:
+  # -- The only hosts from which gitmirror takes the charts of HelmReleases, such as
+  # `source-controller.flux-system.svc.cluster.local`. Set it if teams may write the status of Flux's sources. Default: all.
+  artifactHosts: []
+  # -- Let gitmirror change who owns a field in the objects of HelmReleases. A ValidatingAdmissionPolicy keeps it from changing
+  # anything else. Without this right, `git revert` leaves a field that a live edit has added.
+  handOverFields: false
+
 statusPolicy:
   # -- Install the ValidatingAdmissionPolicy that lets only gitmirror and the holders write the statuses of Holdfast's kinds.
   # Without it, an administrator of a namespace can hold the appliers of other teams.
@@ -305,6 +313,9 @@ networkPolicy:
   # namespaces already have policies for all pods, as flux install and Argo CD's own manifests create them, but not the chart argo-cd. Otherwise this
   # first policy blocks all other connections.
   holder: false
+  # -- Allow connections from gitmirror to source-controller, for the charts of HelmReleases. Turn it on only if Flux's namespace
+  # already has a policy for all pods, as flux install creates it. Otherwise this first policy cuts Flux off from its sources.
+  charts: false
   # -- Clients that may read metrics, as a list of NetworkPolicyPeers. Default: all.
   metricsFrom: []
   apiServer:

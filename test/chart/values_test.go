@@ -88,6 +88,7 @@ var others = map[string]any{
 	"gitmirror.reads.namespaces":              []any{"team-z"},
 	"gitmirror.allowedHosts":                  []any{"git.example.org"},
 	"gitmirror.authors":                       "admission",
+	"helm.artifactHosts":                      []any{"source-controller.example"},
 	"gitmirror.admission.namespaces":          []any{"team-z"},
 	"gitmirror.admission.resources":           []any{"configmaps"},
 	"gitmirror.audit.service.type":            "LoadBalancer",

@@ -35,5 +35,13 @@ spec:
       {{- with include "holdfast.peers" (dict "field" "to" "peers" .git.peers) | trim }}
       {{- . | nindent 6 }}
       {{- end }}
+    {{- if $.Values.flux.enabled }}
+    - {{ include "holdfast.ports" (list 9090) | nindent 6 | trim }}
+      to:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: {{ include "holdfast.flux.namespace" $ | quote }}}
+          podSelector:
+            matchLabels: {app: source-controller}
+    {{- end }}
 {{- end }}
 {{- end }}

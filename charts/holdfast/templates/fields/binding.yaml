@@ -1,0 +1,9 @@
+{{- if (.Values.helm).handOverFields }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-gitmirror-fields" "component" "gitmirror") | nindent 2 }}
+spec:
+  policyName: holdfast-gitmirror-fields
+  validationActions: [Deny]
+{{- end }}
