@@ -26,7 +26,7 @@ func fluxControllers(root string) []buildcache.Program {
 }
 
 // Build puts the upstream programs of such a world into the cache, without starting them. Unless the world is that of the
-// demo, it also builds helm, flux and Argo CD.
+// demo, it also builds helm, flux, Argo CD and helm-controller.
 func Build(ctx context.Context, o Options) error {
 	root, err := findCheckout()
 	if err != nil {

@@ -37,13 +37,13 @@ func clients(root string) map[string]buildcache.Program {
 	}
 }
 
-// buildOnDemand puts the command lines and Argo CD into the cache.
+// buildOnDemand puts the command lines, Argo CD and helm-controller into the cache.
 func buildOnDemand(ctx context.Context, root string, out io.Writer) error {
 	cache, err := openCache(out)
 	if err != nil {
 		return err
 	}
-	for _, p := range append(slices.Collect(maps.Values(clients(root))), argoCD(root)) {
+	for _, p := range append(slices.Collect(maps.Values(clients(root))), argoCD(root), helmController(root)) {
 		if _, err := cache.Get(ctx, p); err != nil {
 			return err
 		}

@@ -36,6 +36,7 @@ type Options struct {
 	Editors *v1alpha1.Editors        // of the target
 	Drift   v1alpha1.DriftCorrection // of the trigger
 	Prompt  bool                     // the trigger has pushDelay and onPush as holdfast adopt sets them
+	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
 	Spoke   *Spoke                   // nil: the team's objects are in the cluster of Holdfast
 
 	// Tenant is the ServiceAccount as which Flux applies, in a namespace that exists already. Flux's objects are then in that
@@ -157,6 +158,7 @@ func (t *Team) Holdfast() []client.Object {
 	in := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: t.Name, Name: name} }
 	target := &v1alpha1.GitTarget{ObjectMeta: in("web"), Spec: v1alpha1.GitTargetSpec{
 		GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: t.Path, Editors: t.Editors,
+		Helm:   v1alpha1.GitTargetHelm{WriteValues: t.Helm},
 		Commit: v1alpha1.GitTargetCommit{IdleTimeout: &metav1.Duration{Duration: t.Idle}},
 	}}
 	common := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{Duration: t.Quiet}, DriftCorrection: t.Drift}
@@ -190,10 +192,10 @@ func (t *Team) Holdfast() []client.Object {
 		target,
 		&v1alpha1.WatchRule{ObjectMeta: in("web"), Spec: v1alpha1.WatchRuleSpec{
 			GitTargetRef: v1alpha1.LocalReference{Name: "web"},
-			Rules: []v1alpha1.ResourceRule{
+			Rules: append([]v1alpha1.ResourceRule{
 				{APIGroups: []string{"apps"}, Resources: []string{"deployments"}},
 				{APIGroups: []string{""}, Resources: []string{"configmaps"}},
-			},
+			}, t.releaseRules()...),
 		}},
 		trigger,
 	}

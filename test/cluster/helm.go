@@ -1,0 +1,98 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster/buildcache"
+)
+
+// HelmController is the component of Flux that installs charts. Only a world that asks for it has it.
+const HelmController = "helm-controller"
+
+const (
+	helmControllerModule = "github.com/fluxcd/helm-controller"
+	helmControllerUser   = "system:serviceaccount:flux-system:helm-controller"
+)
+
+func helmController(root string) buildcache.Program {
+	return buildcache.Program{Name: HelmController, Dir: filepath.Join(root, "test", "cluster", "flux"), Package: helmControllerModule, LDFlags: "-s -w"}
+}
+
+// StartHelmController installs the kind HelmRelease and starts helm-controller, unless that runs already. It builds the program if
+// the cache has none.
+func (w *World) StartHelmController(ctx context.Context) error {
+	if w.find(HelmController) != nil {
+		return nil
+	}
+	cache, err := openCache(w.options.Out)
+	if err != nil {
+		return err
+	}
+	built, err := cache.Get(ctx, helmController(w.root))
+	if err != nil {
+		return err
+	}
+	if err := (binaries{HelmController: built}).linkInto(w.path("bin")); err != nil {
+		return err
+	}
+	if err := w.installHelmController(ctx); err != nil {
+		return fmt.Errorf("install helm-controller: %w", err)
+	}
+	ports, err := w.ports.more(2)
+	if err != nil {
+		return err
+	}
+	return w.run(ctx, w.flux(HelmController, helmControllerUser, ports[0], ports[1]))
+}
+
+// AllowHandOver gives gitmirror what helm.handOverFields of the chart gives it.
+func (w *World) AllowHandOver(ctx context.Context) error {
+	objects, err := w.Helm(ctx, Admin, "template", "holdfast", filepath.Join(w.root, "charts", "holdfast"), "--namespace", HoldfastNamespace,
+		"--set=helm.handOverFields=true", "--show-only=templates/fields/*.yaml")
+	if err != nil {
+		return err
+	}
+	if err := w.Apply(ctx, strings.ReplaceAll(objects, "system:serviceaccount:"+HoldfastNamespace+":holdfast-gitmirror", GitmirrorUser)); err != nil {
+		return err
+	}
+	return w.bind(ctx, "", "holdfast-gitmirror-fields", "ClusterRole", GitmirrorUser)
+}
+
+// helmAccess lets team leads operate HelmReleases by hand.
+const helmAccess = `
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: helm-edit}
+rules:
+- {apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases], verbs: [get, list, watch, update, patch]}
+`
+
+// installHelmController installs the kind and the access of helm-controller.
+func (w *World) installHelmController(ctx context.Context) error {
+	dirs, err := moduleDirs(ctx, helmController(w.root).Dir, helmControllerModule)
+	if err != nil {
+		return err
+	}
+	kinds, err := readFolder(filepath.Join(dirs[0], "config", "crd", "bases"))
+	if err != nil {
+		return err
+	}
+	if err := w.apply(ctx, kinds); err != nil {
+		return err
+	}
+	if err := w.waitEstablished(ctx, kinds[0].GetName()); err != nil {
+		return err
+	}
+	if err := w.Apply(ctx, helmAccess); err != nil {
+		return err
+	}
+	for user, role := range map[string]string{helmControllerUser: "cluster-admin", Alice: "helm-edit", Bob: "helm-edit"} {
+		if err := w.bind(ctx, "", role, "ClusterRole", user); err != nil {
+			return err
+		}
+	}
+	return w.AddUser(helmControllerUser)
+}
