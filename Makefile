@@ -57,6 +57,7 @@ help: ## Print this help
 	@echo 'Settings, given as make NAME=value or in the environment:'
 	@echo '  ONCE=1             demo: end after the story, with exit 0 only if every step held'
 	@echo '  APPLIER=argocd     demo: with Argo CD in the place of Flux; needs redis-server'
+	@echo '  APPLIER=helm       demo: edits of a Helm release, with the helm-controller of Flux'
 	@echo '  APPLIER=none       demo: holdfast gitops in an empty cluster, without Flux or Argo CD'
 	@echo '  PINNED=1           demo, test: compile the pinned etcd and Kubernetes, although micromamba could fetch them'
 	@echo '  INSTALL=1          test, test-all: install missing Debian packages first, and fail if a test is skipped; needs root'

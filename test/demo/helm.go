@@ -1,0 +1,149 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/cluster/chartserver"
+	"github.com/holdfast-gitops/holdfast/test/scene"
+)
+
+// helmStory is the demo of edits of a Helm release.
+type helmStory struct {
+	*story
+	charts *chartserver.Server
+}
+
+func runHelm(ctx context.Context, once bool) (err error) {
+	fmt.Println("Holdfast demo: a real API server, the real Flux with helm-controller, and servers for Git and charts, all on this machine's loopback.")
+	fmt.Println("There is no controller manager and no kubelet, so no container runs. Deployments only exist in the API.")
+	w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, WithoutAudit: true}.ForDemo())
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, w.Stop()) }()
+	if err := w.StartHelmController(ctx); err != nil {
+		return err
+	}
+	charts, err := chartserver.Start(scene.ChartName, scene.ChartVersion, scene.Chart(""))
+	if err != nil {
+		return err
+	}
+	defer charts.Close()
+	s := helmStory{&story{ctx: ctx, world: w, applier: "Flux", trigger: "fluxtrigger"}, charts}
+	fmt.Println("\nTo run the commands below in another terminal:")
+	see("export KUBECONFIG=%s; alias kubectl=%s", quoted(w.Kubeconfig(cluster.Alice)), quoted(quoted(w.KubectlPath())))
+	for _, tell := range []func() error{s.install, s.begin, s.hold, s.raise, s.add, s.takeBack, s.refuse} {
+		if err := tell(); err != nil {
+			return fmt.Errorf("%w\nlogs of the last moments:\n--- helm-controller\n%s\n--- gitmirror\n%s", err, w.LogTail(cluster.HelmController), w.LogTail(cluster.Gitmirror))
+		}
+	}
+	s.figures()
+	if once {
+		fmt.Println("\nAll steps succeeded.")
+		return nil
+	}
+	s.leaveRunning()
+	<-ctx.Done()
+	fmt.Println("\nStopping everything.")
+	return nil
+}
+
+func (s helmStory) install() error {
+	return s.timed("A team's repository has a HelmRelease, which Flux installs", func() (err error) {
+		s.team, err = scene.New(s.ctx, s.world, scene.Options{
+			Name: "team-a", Quiet: quiet, Prompt: true, Idle: time.Second, NoHold: true, Helm: true,
+			Files: map[string]string{"apps/charts.yaml": scene.HelmRepository(s.charts.URL), "apps/release.yaml": scene.Release(scene.FromHelmRepository + scene.Values)},
+		})
+		if err != nil {
+			return err
+		}
+		if err := s.team.AwaitInstalled(s.ctx); err != nil {
+			return err
+		}
+		see("kubectl -n team-a get helmreleases,deployments")
+		s.had = []string{"1"}
+		s.replicas, err = s.team.Witness(s.ctx, appsv1.SchemeGroupVersion.WithKind("Deployment"), "web", "spec", "replicas")
+		return err
+	})
+}
+
+// edit runs a kubectl command as Alice, shows its commit, and waits for the upgrade. The commit's subject must name the value.
+func (s helmStory) edit(command, value string) error {
+	before, err := s.world.Git.Head(s.ctx, s.team.Name, "main")
+	if err != nil {
+		return err
+	}
+	if err := s.alice(command); err != nil {
+		return err
+	}
+	c, err := s.team.AwaitCommit(s.ctx, before, cluster.Alice)
+	if err != nil {
+		return err
+	}
+	if !strings.HasSuffix(firstLine(c.Message), "("+value+")") {
+		return fmt.Errorf("her commit does not name %s: %s", value, c.Message)
+	}
+	if err := s.showCommit(c.Hash); err != nil {
+		return err
+	}
+	if err := s.team.AwaitDeployed(s.ctx, c.Hash); err != nil {
+		return err
+	}
+	say("helm-controller has upgraded the release with these values.")
+	return nil
+}
+
+// holdfast shows a command that Alice runs, with its output.
+func (s helmStory) holdfast(command string) error {
+	see("%s -n team-a %s", quoted(s.command), command)
+	out, err := s.asAlice(s.ctx, s.command, strings.Fields("-n team-a "+command)...)
+	sayLines(out)
+	return err
+}
+
+func (s helmStory) raise() error {
+	return s.timed("Alice raises a limit with kubectl. Her commit changes the value that decides it", func() error {
+		return s.edit("set resources deployment/web --limits=memory=512Mi", "values.resources.limits.memory")
+	})
+}
+
+func (s helmStory) add() error {
+	return s.timed("She adds a variable. Holdfast finds the value that this chart has for it", func() error {
+		return errors.Join(s.edit("set env deployment/web DEBUG=1", "values.extraEnv"), s.holdfast("why deployment/web"))
+	})
+}
+
+func (s helmStory) takeBack() error {
+	return s.timed("She takes the variable back, in the values and in the cluster", func() error {
+		if err := s.holdfast("undo deployment/web --yes"); err != nil {
+			return err
+		}
+		live, err := s.world.Field(s.ctx, s.team.Name, "deployment/web", "{..env[*].name} {..limits.memory}")
+		if err == nil && live != "SCHEMA_VERSION 512Mi" {
+			return fmt.Errorf("the Deployment has %s", live)
+		}
+		return err
+	})
+}
+
+func (s helmStory) refuse() error {
+	return s.timed("The value of the Service's port changes the Ingress too, so that edit is refused", func() error {
+		const patch = `[{"op":"replace","path":"/spec/ports/0/port","value":8000}]`
+		see("kubectl -n team-a patch service/web --type=json -p '%s'", patch)
+		if _, err := s.world.Kubectl(s.ctx, cluster.Alice, "-n", s.team.Name, "patch", "service/web", "--type=json", "-p", patch); err != nil {
+			return err
+		}
+		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonEditRefused, "web")
+		say("Event EditRefused: %s", message)
+		return err
+	})
+}
