@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -14,9 +13,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/release"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
-
-// handOverAgainAfter is how long a target leaves managedFields alone after the API server has forbidden a change of them.
-const handOverAgainAfter = 10 * time.Minute
 
 // releases returns the releases of the target's cluster, as the folder has them at the tip.
 func (r *running) releases(ctx context.Context, t *setup) (release.Releases, error) {
@@ -113,23 +109,14 @@ func (r *running) followReleases(ctx context.Context) {
 
 // handOver leaves to helm-controller the fields of a live object that it shares with editors. live may be nil.
 func (r *running) handOver(res Resource, live *unstructured.Unstructured) {
-	if live == nil || !r.target.Load().Helm.WriteValues || capture.ReleaseOf(live).Name == "" {
+	if live == nil || !r.target.Load().Helm.WriteValues {
 		return
 	}
-	forbidden := r.forbidden.Load()
-	managed, shared := r.snapshot.Load().Editors.HandedToHelm(live)
-	if !shared || forbidden != nil && time.Since(*forbidden) < handOverAgainAfter {
-		return
-	}
-	switch err := release.SetManagedFields(r.ctx, r.cluster, res.GroupVersionResource, live, managed); {
-	case apierrors.IsForbidden(err):
-		r.forbidden.Store(new(time.Now()))
-		if forbidden == nil {
-			r.notify(r.ctx, []target.Notice{target.FieldsShared(capture.IdentityOf(live))})
-		}
-	case err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err): // after a conflict, the watch brings the object again
+	notices, err := r.fields.HandOver(r.ctx, r.cluster, res.GroupVersionResource, live, r.snapshot.Load().Editors)
+	if err != nil {
 		r.mirror.opts.Log.Error(err, "cannot leave fields to helm-controller", "target", r.name, "object", capture.IdentityOf(live).String())
 	}
+	r.notify(r.ctx, notices)
 }
 
 // withUntraced returns the target's part of a snapshot, in which the edits that wait for their values wait too. Only the owner calls it.

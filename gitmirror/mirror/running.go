@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/release"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
@@ -33,8 +34,8 @@ type running struct {
 	memory  *memory
 	listed  listing // only listFiles uses it
 
-	following atomic.Bool               // followReleases is reading
-	forbidden atomic.Pointer[time.Time] // when handOver last met a missing right
+	following atomic.Bool // followReleases is reading
+	fields    release.Fields
 
 	ctx      context.Context
 	cancel   context.CancelFunc

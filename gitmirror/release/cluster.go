@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -152,18 +151,4 @@ func digestOf(ctx context.Context, h *helmRelease, d documents) string {
 		return ""
 	}
 	return chartutil.DigestValues(attempted.Algorithm(), values).String()
-}
-
-// SetManagedFields replaces the managedFields of a live object, unless that has changed. gitmirror's role lacks the right;
-// helm.handOverFields of the chart grants it.
-func SetManagedFields(ctx context.Context, in *cluster.Cluster, resource schema.GroupVersionResource, live *unstructured.Unstructured, managed []any) error {
-	ctx, cancel := context.WithTimeout(ctx, requestWithin)
-	defer cancel()
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": live.GetResourceVersion(), "managedFields": managed}})
-	if err != nil {
-		return err
-	}
-	_, err = in.Objects.Resource(resource).Namespace(live.GetNamespace()).
-		Patch(ctx, live.GetName(), types.MergePatchType, patch, metav1.PatchOptions{FieldManager: v1alpha1.MirrorFieldManager})
-	return err
 }

@@ -51,6 +51,9 @@ type untraced struct {
 	againAt  time.Time
 }
 
+// isNew reports whether no Trace of the edit has failed.
+func (u *untraced) isNew() bool { return u.failedAt.IsZero() }
+
 // traces is what a target knows of the edits of objects that Helm makes.
 type traces struct {
 	queue   []*untraced // oldest first
@@ -65,15 +68,14 @@ func (t traces) ready() (edits []*untraced) {
 		if !failing[u.release] {
 			edits = append(edits, u)
 		}
-		failing[u.release] = failing[u.release] || !u.failedAt.IsZero()
+		failing[u.release] = failing[u.release] || !u.isNew()
 	}
 	return edits
 }
 
 // inHand reports whether an apply must wait for a Trace. It does not wait for a chart that cannot be read.
 func (t traces) inHand() bool {
-	isNew := func(u *untraced) bool { return u.failedAt.IsZero() }
-	return t.running != nil && isNew(t.running) || slices.ContainsFunc(t.ready(), isNew)
+	return t.running != nil && t.running.isNew() || slices.ContainsFunc(t.ready(), (*untraced).isNew)
 }
 
 // Untraced returns the edits that wait for their values, oldest first.
@@ -109,10 +111,13 @@ func HelmRelease(name v1alpha1.NamespacedReference) object.Identity {
 	return object.Identity{Group: "helm.toolkit.fluxcd.io", Version: "v2", Kind: "HelmRelease", Namespace: name.Namespace, Name: name.Name}
 }
 
-// beginTrace asks for the Trace of the oldest edit that is due, unless one runs.
+// beginTrace asks for the Trace of the oldest new edit, or else of the oldest that is due again, unless one runs.
 func (s *State) beginTrace() {
 	ready := s.traces.ready()
-	i := slices.IndexFunc(ready, func(u *untraced) bool { return !s.now.Before(u.againAt) })
+	i := slices.IndexFunc(ready, (*untraced).isNew)
+	if i < 0 {
+		i = slices.IndexFunc(ready, func(u *untraced) bool { return !s.now.Before(u.againAt) })
+	}
 	if i < 0 || s.traces.running != nil {
 		return
 	}
@@ -142,7 +147,7 @@ type Traced struct {
 
 func (e Traced) fold(s *State) {
 	u := s.traces.running
-	if e.Err != nil && u.failedAt.IsZero() {
+	if e.Err != nil && u.isNew() {
 		u.failedAt = s.now
 		s.tell(chartUnavailable(u.Intent.Object, e.Err))
 	}
