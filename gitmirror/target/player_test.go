@@ -106,6 +106,14 @@ func (p *player) play(words []string) Effects {
 		doubts := p.state.Doubts(capture.Branch{Applied: first, Ended: p.now.Unix(), Tip: p.tip, InHand: second != ""})
 		doubts.Ask(p.says)
 		return p.step(Judged{Doubts: doubts})
+	case "traced": // [failed | elsewhere]
+		return p.step(p.traced(first))
+	case "trace-ended":
+		return p.step(TraceEnded{})
+	case "tick": // [DURATION] later
+		pause, _ := time.ParseDuration(first)
+		p.now = p.now.Add(pause)
+		return p.step(Ticked{})
 	default:
 		p.Fatalf("unknown command %q", words)
 	}
@@ -156,6 +164,8 @@ func (p *player) set(settings []string) Effects {
 			p.spec.Confirmed = value
 		case "editors":
 			p.spec.Editors = &v1alpha1.Editors{}
+		case "helm":
+			p.spec.Helm = true
 		case "versioned":
 			p.spec.Resources[0].Served = "v1 v2"
 		default:
@@ -238,6 +248,9 @@ func (p *player) write(assignment, manager string) capture.Seen {
 		"manager": cmp.Or(manager, "kubectl"), "operation": "Update", "time": p.now.Format(time.RFC3339),
 		"fieldsV1": map[string]any{"f:data": map[string]any{"f:value": map[string]any{}}},
 	}}
+	if manager == helm || seen.Old != nil && capture.ReleaseOf(seen.Old).Name != "" {
+		asReleased(seen.New)
+	}
 	p.live[name] = seen.New
 	return seen
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 )
 
 var update = flag.Bool("update", false, "rewrite the stories in testdata")
@@ -72,6 +74,9 @@ func effectsOf(out Effects) string {
 	add(out.Await != nil, "await author")
 	add(out.Search != nil, "search")
 	add(!out.AskAgain.IsZero(), "ask again")
+	if out.Trace != nil {
+		add(true, "trace %s after %d", editOf(Edit{Edit: capture.Edit{Intent: out.Trace.Intent}}), len(out.Trace.Earlier))
+	}
 	if out.Check != nil {
 		add(true, "check %s..%s", out.Check.Before, out.Check.Applied)
 	}
@@ -107,6 +112,12 @@ func editOf(edit Edit) string {
 	default:
 		text += fmt.Sprint("=", in.Changes[0].Value)
 	}
+	if in.Values != nil {
+		text += " as values"
+	}
+	if in.Values != nil && in.Values.Refusal != nil {
+		text += " refused"
+	}
 	if in.Withheld {
 		text += " withheld"
 	}
@@ -128,6 +139,7 @@ func (p *player) knowledge() string {
 	}
 	add(report.Blind, "blind")
 	add(s.Snapshot().InHand, "in-hand")
+	add(len(s.Untraced()) > 0, "untraced=%d", len(s.Untraced()))
 	add(report.PathErr != "", "error=%s", report.PathErr)
 	for _, edit := range s.standing(p.world(), report.Blind) {
 		add(true, "%s:%s", strings.TrimPrefix(edit.Object, "ConfigMap shop/"), edit.state)

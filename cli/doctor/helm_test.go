@@ -1,0 +1,38 @@
+package doctor
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"sigs.k8s.io/yaml"
+)
+
+func TestTheCheckOfHelmNamesTheValueToSet(t *testing.T) {
+	const (
+		ofFlux = `{metadata: {namespace: flux-system, name: allow-egress}, spec: {policyTypes: [Ingress], ingress: [{from: [{podSelector: {}}]}]}},
+  {metadata: {namespace: flux-system, name: allow-scraping}, spec: {policyTypes: [Ingress], ingress: [{from: [{namespaceSelector: {}}], ports: [{port: 8080}]}]}}`
+		ofChart = `{metadata: {namespace: flux-system, name: holdfast-charts}, spec: {policyTypes: [Ingress],
+  ingress: [{from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ops}}}], ports: [{port: 9090}]}]}}`
+		ofOtherPods = `{spec: {podSelector: {matchLabels: {app: other}}, policyTypes: [Ingress]}}`
+	)
+	for _, row := range []struct{ rule, policies, role, want string }{
+		{"no policy", "", fieldsRole, ""},
+		{"one for other pods", ofOtherPods, fieldsRole, ""},
+		{"those of flux install", ofFlux, fieldsRole, "networkPolicy.charts=true"},
+		{"with that of the chart", ofFlux + "," + ofChart, fieldsRole, ""},
+		{"only that of the chart", ofChart, fieldsRole, "networkPolicy.charts=false"},
+		{"no right to hand fields over", "", "view", "helm.handOverFields=true"},
+	} {
+		f := healthy()
+		f.Helm, f.Access = &Helm{}, &Access{ClusterRoleBindings: []rbacv1.ClusterRoleBinding{{RoleRef: rbacv1.RoleRef{Name: row.role}}}}
+		if err := yaml.UnmarshalStrict([]byte("["+row.policies+"]"), &f.Helm.Policies); err != nil {
+			t.Fatal(err)
+		}
+		problems := f.helm().Problems
+		if got := fmt.Sprintf("%+v", problems); (len(problems) == 0) != (row.want == "") || !strings.Contains(got, row.want) {
+			t.Errorf("%s: %s, want %q", row.rule, got, row.want)
+		}
+	}
+}
