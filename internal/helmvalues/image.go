@@ -70,7 +70,7 @@ func (p *proposer) nameChanges(tag node, old, new image) [][]object.Change {
 		return nil
 	}
 	var ways [][]object.Change
-	if rest, ok := replacePart(old.name, new.name, textOf(repository.value)); ok {
+	if rest, ok := changeOf(old.name, new.name).replacement(textOf(repository.value)); ok {
 		ways = append(ways, []object.Change{{Path: repository.path, Value: rest}})
 	}
 	if registry, ok := p.sibling(tag, "registry"); ok {
@@ -86,7 +86,7 @@ func (p *proposer) nameChanges(tag node, old, new image) [][]object.Change {
 func (p *proposer) versionChanges(tag node, old, new image) [][]object.Change {
 	var newTag []object.Change
 	if text := parseImage(":" + textOf(tag.value)).tag; old.tag != new.tag || text != textOf(tag.value) {
-		value, ok := replacePart(old.tag, new.tag, text) // the chart may add a prefix or a suffix
+		value, ok := changeOf(old.tag, new.tag).replacement(text) // the chart may add a prefix or a suffix
 		if !ok {
 			value = new.tag
 		}

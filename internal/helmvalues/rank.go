@@ -123,7 +123,7 @@ func unsetNode(merged map[string]any, p object.Path) (node, bool) {
 func (n node) below(step object.Step, name string, value any) node {
 	child := node{path: n.path.With(step), value: value, words: n.words, score: n.score}
 	if name != "" || !step.InList() {
-		child.words = append(slices.Clip(n.words), wordsOf(name))
+		child.words = slices.Concat(n.words, [][]string{wordsOf(name)})
 	}
 	if object.MapOf(n.value)["enabled"] == false {
 		child.score += forDisabled

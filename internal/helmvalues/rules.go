@@ -20,13 +20,13 @@ func (p *proposer) equalValues() {
 	if old == "" || p.Remove {
 		return
 	}
-	names := p.names()
+	names, change := p.names(), changeOf(old, new)
 	for _, n := range p.nodes {
 		text := textOf(n.value)
 		if text == "" {
 			continue
 		}
-		replacement, ok := replacePart(old, new, text)
+		replacement, ok := change.replacement(text)
 		score := forPart
 		if text == old || object.SameMeaning(p.Path, n.value, p.Old) {
 			replacement, ok, score = new, true, 0

@@ -62,7 +62,7 @@ func (g *goal) solve(from attempt, i int) (attempt, error) {
 		}
 		rendered, err := render(g.release, values)
 		if rejected := rejection(err); rejected != nil {
-			if n == 0 { // the likeliest value explains more than "no value"
+			if n == 0 && c.score >= forName { // a likely value explains more than "no value"
 				refusal = &Refusal{Code: Rejected, Field: step.field(), Values: pathsOf(c.writes), Detail: rejected.Detail}
 			}
 			continue

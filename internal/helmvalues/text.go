@@ -11,27 +11,34 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// replacePart returns what a part of the text old has become in new, if all else has stayed. The part must not begin or
-// end inside a number, or inside a word.
-func replacePart(old, new, part string) (string, bool) {
-	if part == "" {
+// textChange is two texts, with the number of bytes that they share at each end. The two ends may overlap.
+type textChange struct {
+	old, new       string
+	prefix, suffix int
+}
+
+func changeOf(old, new string) textChange {
+	a, b := []byte(old), []byte(new)
+	prefix := commonLength(a, b)
+	slices.Reverse(a)
+	slices.Reverse(b)
+	return textChange{old: old, new: new, prefix: prefix, suffix: commonLength(a, b)}
+}
+
+// replacement returns what a part of the old text has become, if all else has stayed. The part must not begin or end
+// inside a number or a word.
+func (c textChange) replacement(part string) (string, bool) {
+	growth := len(c.new) - len(c.old)
+	if part == "" || len(part)+growth < 0 {
 		return "", false
 	}
-	for from := 0; ; from++ {
-		i := strings.Index(old[from:], part)
-		if i < 0 {
-			return "", false
-		}
-		from += i
-		rest, hasPrefix := strings.CutPrefix(new, old[:from])
-		if !hasPrefix {
-			return "", false
-		}
-		rest, hasSuffix := strings.CutSuffix(rest, old[from+len(part):])
-		if hasSuffix && isBoundary(old, from) && isBoundary(old, from+len(part)) {
-			return rest, true
+	for start := max(len(c.old)-c.suffix-len(part), 0); start <= c.prefix; start++ {
+		end := start + len(part)
+		if strings.HasPrefix(c.old[start:], part) && isBoundary(c.old, start) && isBoundary(c.old, end) {
+			return c.new[start : end+growth], true
 		}
 	}
+	return "", false
 }
 
 func isBoundary(text string, i int) bool {
@@ -39,7 +46,7 @@ func isBoundary(text string, i int) bool {
 		return true
 	}
 	a, b := rune(text[i-1]), rune(text[i])
-	return !(unicode.IsDigit(a) && unicode.IsDigit(b)) && !(unicode.IsLetter(a) && unicode.IsLetter(b))
+	return !(unicode.IsDigit(a) && unicode.IsDigit(b) || unicode.IsLetter(a) && unicode.IsLetter(b))
 }
 
 // label finds the name before the value at the end of a text, as in "--level=in" or `"timeout": 3`.

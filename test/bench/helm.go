@@ -51,12 +51,13 @@ func (b *bench) helm(ctx context.Context) error {
 	renderer := chart.NewRenderer(gitmirror)
 	container := object.Path{{Key: "spec"}, {Key: "template"}, {Key: "spec"}, {Key: "containers"}, {Name: "web"}}
 	amounts := map[string]any{"cpu": "1", "memory": "1Gi"}
+	resources := map[string]any{"limits": amounts, "requests": amounts}
 	for _, edit := range []struct {
 		name   string
 		change object.Change
 	}{
 		{"an image", object.Change{Path: container.With(object.Step{Key: "image"}), Value: "nginx:2"}},
-		{"four resources", object.Change{Path: container.With(object.Step{Key: "resources"}), Value: map[string]any{"limits": amounts, "requests": amounts}}},
+		{"four resources", object.Change{Path: container.With(object.Step{Key: "resources"}), Value: resources}},
 	} {
 		what := "the values for " + edit.name
 		search := func(ctx context.Context) (time.Duration, error) {

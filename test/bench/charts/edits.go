@@ -90,7 +90,8 @@ var workloadEdits = []edit{
 		arguments, _ := container(o)[argumentsKey(o)].([]any)
 		for i, argument := range slices.Backward(arguments) {
 			text, _ := argument.(string)
-			if name, value, ok := strings.Cut(text, "="); ok && strings.HasPrefix(name, "-") && !strings.Contains(value, "$(") && !strings.Contains(name, addedName) {
+			name, value, ok := strings.Cut(text, "=")
+			if ok && strings.HasPrefix(name, "-") && !strings.Contains(value, "$(") && !strings.Contains(name, addedName) {
 				arguments[i] = name + "=" + another(value)
 				return
 			}
