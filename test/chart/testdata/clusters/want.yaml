@@ -572,6 +572,13 @@ rules:
     - list
     - watch
   - apiGroups:
+    - helm.toolkit.fluxcd.io
+    resources:
+    - helmreleases
+    verbs:
+    - get
+    - list
+  - apiGroups:
     - holdfast.dev
     resources:
     - argocdtriggers
@@ -618,6 +625,14 @@ rules:
     - kustomize.toolkit.fluxcd.io
     resources:
     - kustomizations
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - externalartifacts
+    - helmcharts
+    - ocirepositories
     verbs:
     - get
   - apiGroups:
@@ -1539,6 +1554,13 @@ spec:
         - {protocol: TCP, port: 443}
         - {protocol: TCP, port: 80}
         - {protocol: TCP, port: 22}
+    - ports:
+        - {protocol: TCP, port: 9090}
+      to:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: "flux-system"}
+          podSelector:
+            matchLabels: {app: source-controller}
 # ==== network/networkpolicy-injector.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

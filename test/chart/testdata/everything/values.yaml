@@ -72,6 +72,7 @@ monitoring:
 networkPolicy:
   enabled: true
   holder: true
+  charts: true
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
   apiServer: {peers: [{ipBlock: {cidr: 10.0.0.1/32}}], ports: [6443]}
   git: {peers: [{ipBlock: {cidr: 192.0.2.0/24}}], ports: [443, 3128]}
@@ -83,3 +84,4 @@ uninstall:
   nodeSelector: {kubernetes.io/os: linux}
   tolerations: [{operator: Exists}]
 gate: {fence: true}
+helm: {artifactHosts: [source-controller.flux-system.svc.cluster.local], handOverFields: true}

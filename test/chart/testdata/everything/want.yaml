@@ -396,6 +396,124 @@ spec:
       valueExpression: >-
         (variables.resumes || variables.unmarks) && !variables.holder && variables.breakGlass
         ? request.userInfo.username + ': ' + variables.annotations['holdfast.dev/break-glass'] : ''
+# ==== fields/binding.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-gitmirror-fields"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+spec:
+  policyName: holdfast-gitmirror-fields
+  validationActions: [Deny]
+# ==== fields/clusterrole.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "holdfast-gitmirror-fields"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+rules:
+  - {apiGroups: [""], resources: [configmaps, serviceaccounts, services], verbs: [patch]}
+  - {apiGroups: [apps], resources: [daemonsets, deployments, statefulsets], verbs: [patch]}
+  - {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [patch]}
+  - {apiGroups: [batch], resources: [cronjobs], verbs: [patch]}
+  - {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [patch]}
+  - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [patch]}
+# ==== fields/clusterrolebinding.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "holdfast-gitmirror-fields"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: holdfast-gitmirror-fields
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-gitmirror
+# ==== fields/policy.yaml
+# RBAC cannot limit a patch to one field.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "holdfast-gitmirror-fields"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["", apps, autoscaling, batch, networking.k8s.io, policy]
+        apiVersions: ["*"]
+        operations: [UPDATE]
+        resources:
+          - configmaps
+          - cronjobs
+          - daemonsets
+          - deployments
+          - horizontalpodautoscalers
+          - ingresses
+          - networkpolicies
+          - poddisruptionbudgets
+          - serviceaccounts
+          - services
+          - statefulsets
+  matchConditions:
+    - name: by-gitmirror
+      expression: request.userInfo.username == 'system:serviceaccount:holdfast-system:holdfast-gitmirror'
+  variables:
+    - {name: before, expression: dyn(oldObject)}
+    - {name: after, expression: dyn(object)}
+  validations:
+    - expression: >-
+        has(variables.before.metadata.labels) && 'helm.toolkit.fluxcd.io/name' in variables.before.metadata.labels &&
+        size(variables.after) == size(variables.before) &&
+        variables.after.all(key, key == 'metadata' || key in variables.before && variables.after[key] == variables.before[key]) &&
+        size(variables.after.metadata) == size(variables.before.metadata) &&
+        variables.after.metadata.all(key, key == 'managedFields' ||
+          key in variables.before.metadata && variables.after.metadata[key] == variables.before.metadata[key])
+      reason: Forbidden
+      message: gitmirror may change only metadata.managedFields, and only in an object of a HelmRelease
 # ==== gate/binding.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -559,6 +677,13 @@ rules:
     - list
     - watch
   - apiGroups:
+    - helm.toolkit.fluxcd.io
+    resources:
+    - helmreleases
+    verbs:
+    - get
+    - list
+  - apiGroups:
     - holdfast.dev
     resources:
     - argocdtriggers
@@ -605,6 +730,14 @@ rules:
     - kustomize.toolkit.fluxcd.io
     resources:
     - kustomizations
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - externalartifacts
+    - helmcharts
+    - ocirepositories
     verbs:
     - get
   - apiGroups:
@@ -714,6 +847,7 @@ spec:
             - --data-size=5Gi
             - --memory-limit=$(MEMORY_LIMIT)
             - "--allowed-hosts=github.com,*.example.org:443,[2001:db8::1]"
+            - "--artifact-hosts=source-controller.flux-system.svc.cluster.local"
             - --notice-bind-address=:9292
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
@@ -1796,6 +1930,37 @@ spec:
   podMetricsEndpoints:
     - port: http-metrics
       interval: 1m
+# ==== network/networkpolicy-charts.yaml
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: "holdfast-charts"
+  namespace: "flux-system"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+spec:
+  podSelector:
+    matchLabels: {app: source-controller}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - {protocol: TCP, port: 9090}
+      from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: "holdfast-system"}
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: holdfast
+              app.kubernetes.io/component: gitmirror
 # ==== network/networkpolicy-gitmirror.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -1855,6 +2020,13 @@ spec:
       to:
         - ipBlock:
             cidr: 192.0.2.0/24
+    - ports:
+        - {protocol: TCP, port: 9090}
+      to:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: "flux-system"}
+          podSelector:
+            matchLabels: {app: source-controller}
 # ==== network/networkpolicy-holder.yaml
 ---
 apiVersion: networking.k8s.io/v1

@@ -261,6 +261,13 @@ rules:
     - list
     - watch
   - apiGroups:
+    - helm.toolkit.fluxcd.io
+    resources:
+    - helmreleases
+    verbs:
+    - get
+    - list
+  - apiGroups:
     - holdfast.dev
     resources:
     - argocdtriggers
@@ -307,6 +314,14 @@ rules:
     - kustomize.toolkit.fluxcd.io
     resources:
     - kustomizations
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - externalartifacts
+    - helmcharts
+    - ocirepositories
     verbs:
     - get
   - apiGroups:
