@@ -61,13 +61,20 @@ func (w *World) AllowHandOver(ctx context.Context) error {
 	return w.bind(ctx, "", "holdfast-gitmirror-fields", "ClusterRole", GitmirrorUser)
 }
 
-// helmAccess lets team leads operate HelmReleases by hand.
+// helmAccess lets team leads operate HelmReleases by hand. helm-view is what flux install adds to the role view.
 const helmAccess = `
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: helm-edit}
 rules:
 - {apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases], verbs: [get, list, watch, update, patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: helm-view}
+rules:
+- {apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases], verbs: [get, list, watch]}
+- {apiGroups: [source.toolkit.fluxcd.io], resources: [helmrepositories, ocirepositories], verbs: [get, list, watch]}
 `
 
 // installHelmController installs the kind and the access of helm-controller.
@@ -89,7 +96,7 @@ func (w *World) installHelmController(ctx context.Context) error {
 	if err := w.Apply(ctx, helmAccess); err != nil {
 		return err
 	}
-	for user, role := range map[string]string{helmControllerUser: "cluster-admin", Alice: "helm-edit", Bob: "helm-edit"} {
+	for user, role := range map[string]string{helmControllerUser: "cluster-admin", Alice: "helm-edit", Bob: "helm-edit", GitmirrorUser: "helm-view"} {
 		if err := w.bind(ctx, "", role, "ClusterRole", user); err != nil {
 			return err
 		}

@@ -21,6 +21,9 @@ import (
 
 const releaseFile = "apps/release.yaml"
 
+// releaseBound is storyBound without the time of BeforeAll, which may build helm-controller.
+const releaseBound = NodeTimeout(storyBound)
+
 // servedChart serves the chart of package scene for the length of a story.
 func servedChart(files map[string]string) *chartserver.Server {
 	GinkgoHelper()
@@ -95,7 +98,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(world.AllowHandOver(ctx)).To(Succeed())
 	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("becomes a value with the commands of its page, after holdfast adopt and with default flags", storyBound, func(ctx SpecContext) {
+	It("becomes a value with the commands of its page, after holdfast adopt and with default flags", releaseBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := team(ctx, scene.Options{Name: "helm-docs", Files: releaseOfRepository(scene.Values), NoHold: true})
 		Expect(t.AwaitInstalled(ctx)).To(Succeed())
@@ -121,7 +124,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(filesAtTip(ctx, t)).To(Equal(files))
 	})
 
-	It("is a small diff for each kind of edit, causes no second rollout, and goes with git revert", storyBound, func(ctx SpecContext) {
+	It("is a small diff for each kind of edit, causes no second rollout, and goes with git revert", releaseBound, func(ctx SpecContext) {
 		files := scene.Chart("charts/shop/")
 		files[releaseFile] = scene.Release(`  chart:
     spec: {chart: ./charts/shop, sourceRef: {kind: GitRepository, name: helm-kinds, namespace: flux-system}}
@@ -167,7 +170,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(messaged(ctx, t, "update ")).To(And(HaveLen(9), HaveEach(HaveField("AuthorEmail", cluster.Alice))))
 	})
 
-	It("goes to the overlay of a base, sees earlier edits that are not deployed, and is undone by a user without rights to the HelmRelease", storyBound, func(ctx SpecContext) {
+	It("goes to the overlay of a base, sees earlier edits that are not deployed, and is undone by a user without rights to the HelmRelease", releaseBound, func(ctx SpecContext) {
 		files := map[string]string{
 			"base/release.yaml": scene.Release("  chartRef: {kind: OCIRepository, name: shop}\n" + scene.Values),
 			"base/chart.yaml": fmt.Sprintf(`{apiVersion: source.toolkit.fluxcd.io/v1, kind: OCIRepository, metadata: {name: shop},
@@ -193,7 +196,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(liveField(ctx, t.Name, "deployment/web", firstContainer+".resources}")).To(MatchJSON(`{"limits":{"memory":"256Mi"}}`))
 	})
 
-	It("goes to the file of a generator, behind post-renderers, and is refused with what to change", storyBound, func(ctx SpecContext) {
+	It("goes to the file of a generator, behind post-renderers, and is refused with what to change", releaseBound, func(ctx SpecContext) {
 		files := releaseOfRepository(`  valuesFrom:
     - {kind: ConfigMap, name: values}
     - {kind: Secret, name: values, optional: true}
@@ -235,7 +238,7 @@ configMapGenerator:
 		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "gittargets,events", "-o", "yaml")).NotTo(ContainSubstring("from-the-secret"))
 	})
 
-	It("comes back at once if drift detection undoes it, and outlives a kill of gitmirror", storyBound, func(ctx SpecContext) {
+	It("comes back at once if drift detection undoes it, and outlives a kill of gitmirror", releaseBound, func(ctx SpecContext) {
 		t := releasedTeam(ctx, scene.Options{Name: "helm-drift", Idle: time.Hour, Quiet: 10 * time.Minute,
 			Files: releaseOfRepository("  driftDetection: {mode: enabled}\n" + scene.Values)})
 		before := head(ctx, t)
@@ -263,7 +266,7 @@ configMapGenerator:
 		Expect(liveField(ctx, t.Name, "deployment/web", replicasImageAndVariables)).To(Equal("3 registry.example/web:2.0 SCHEMA_VERSION LATE"))
 	})
 
-	It("is not applied if its upgrade is rolled back, until holdfast undo takes it out of the values", storyBound, func(ctx SpecContext) {
+	It("is not applied if its upgrade is rolled back, until holdfast undo takes it out of the values", releaseBound, func(ctx SpecContext) {
 		files := releaseOfRepository("  rollback: {disableWait: true}\n" + scene.Values)
 		files[releaseFile] = strings.Replace(files[releaseFile], "upgrade: {disableWait: true}", "upgrade: {timeout: 1s, remediation: {remediateLastFailure: true}}", 1)
 		t := releasedTeam(ctx, scene.Options{Name: "helm-failed", Files: files})
@@ -279,7 +282,7 @@ configMapGenerator:
 		awaitExactly(ctx, t, "gittarget/web", `{.status.conditions[?(@.type=="EditsApplied")].status}`, "True")
 	})
 
-	It("waits while source-controller is down", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("waits while source-controller is down", Label("soak"), releaseBound, func(ctx SpecContext) {
 		chart := scene.Chart("")
 		chart["README.md"] = "No other story has this archive, so gitmirror must download it.\n"
 		t := releasedTeam(ctx, scene.Options{Name: "helm-waits", Files: map[string]string{
