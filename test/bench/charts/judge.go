@@ -68,7 +68,7 @@ func objections(r release, after map[string]any, rendered []map[string]any) []st
 	want, got := flatten(edited), flatten(rendered)
 	return slices.DeleteFunc(changedFields(want, got), func(field string) bool {
 		isChecksum := strings.Contains(field, "/annotations/") && checksum.MatchString(want[field]) && checksum.MatchString(got[field])
-		label := strings.Trim(got[field], `"`)
+		label, _, _ := strings.Cut(strings.Trim(got[field], `"`), "_sha256") // a label cannot have the @ of a digest
 		isVersion := strings.HasSuffix(field, "/labels/app.kubernetes.io/version") && label != "" && strings.Contains(image, label)
 		isDefault := strings.HasSuffix(field, "/spec/externalTrafficPolicy") && want[field] == "" && got[field] == `"Cluster"`
 		return r.unstable[field] || isChecksum || isVersion || isDefault
