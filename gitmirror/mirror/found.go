@@ -12,7 +12,11 @@ import (
 // compare runs a Search, and waits for the authors of what it finds. If the mirror stops before, the next start finds the edits again.
 func (r *running) compare(t *setup, q target.Search) {
 	inJournal := func(id object.Identity) bool { return r.branch.worker.RestoredDeletion(r.name, id) }
-	findings, err := q.Run(r.commits(t), r.snapshot.Load().Editors, inJournal, time.Now())
+	began := time.Now()
+	findings, err := q.Run(r.commits(t), r.snapshot.Load().Editors, inJournal, began)
+	if err == nil {
+		findings.Found = append(findings.Found, r.findInReleases(t, q, began)...)
+	}
 	if findings.Unread != nil {
 		r.mirror.opts.Log.Info("the commit that was applied last cannot be read, for example after a force push; edits made since then are compared with the newest commit",
 			"target", r.name, "commit", t.Applied, "cause", findings.Unread.Error())

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/release"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
@@ -32,6 +33,9 @@ type running struct {
 	sources sync.WaitGroup // the goroutines that feed the queue
 	memory  *memory
 	listed  listing // only listFiles uses it
+
+	following atomic.Bool // followReleases is reading
+	fields    release.Fields
 
 	ctx      context.Context
 	cancel   context.CancelFunc
@@ -116,6 +120,9 @@ func (r *running) step(e target.Event) target.Effects {
 	}
 	if out.Check != nil {
 		r.mirror.lines.Go(func() { r.checkApply(t, *out.Check) })
+	}
+	if out.Trace != nil {
+		r.mirror.lines.Go(func() { r.trace(t, *out.Trace) })
 	}
 	if out.News {
 		r.mirror.news.Add(news{target: r.name})

@@ -28,6 +28,9 @@ type Rules struct {
 	// named may import any. The longest name that fits counts.
 	Parts map[string][]string
 
+	// MayNotLink map a program's folder to an import path that it may not reach, not even through other packages of this module.
+	MayNotLink map[string]string
+
 	// BadNames are folder names that say nothing about what is inside.
 	BadNames []string
 }
@@ -48,6 +51,7 @@ var Holdfast = Rules{
 		"cli/adopt/provider.go",
 		"cli/doctor/checks.go",
 		"cli/doctor/facts.go",
+		"cli/doctor/helm.go",
 		"cli/doctor/holders.go",
 		"cli/doctor/mirror.go",
 		"cli/doctor/teams.go",
@@ -78,10 +82,13 @@ var Holdfast = Rules{
 		"gitmirror/branch/trail.go",
 		"gitmirror/branch/undo.go",
 		"gitmirror/branch/undoplan.go",
+		"gitmirror/branch/values.go",
 		"gitmirror/branch/weight.go",
 		"gitmirror/branch/window.go",
 		"gitmirror/capture",
 		"gitmirror/conditions",
+		"gitmirror/release/documents.go",
+		"gitmirror/release/helmrelease.go",
 		"gitmirror/secrets",
 		"gitmirror/target",
 		"gitmirror/trail",
@@ -90,6 +97,7 @@ var Holdfast = Rules{
 		"internal/argocd",
 		"internal/binding",
 		"internal/gate",
+		"internal/helmvalues",
 		"internal/marks",
 		"internal/object",
 		"internal/postbuild",
@@ -134,6 +142,7 @@ var Holdfast = Rules{
 	},
 	Owners: map[string]string{
 		"github.com/go-git": "internal/gitstore",
+		"helm.sh":           "internal/chart",
 	},
 	Shared: []string{"api", "internal/applier/applier.go", "internal/binding", "internal/report", "internal/status", "sidecar/hold"},
 	SharedMayNotImport: []string{
@@ -153,5 +162,6 @@ var Holdfast = Rules{
 		"gitmirror": {"api", "internal"},
 		"hack":      {},
 	},
-	BadNames: []string{"common", "helpers", "misc", "shared", "util", "utils"},
+	MayNotLink: map[string]string{"injector": "helm.sh", "sidecar": "helm.sh"},
+	BadNames:   []string{"common", "helpers", "misc", "shared", "util", "utils"},
 }
