@@ -121,7 +121,7 @@ var place = regexp.MustCompile(`([^\s():"]+):(\d+)`)
 
 // placeOf returns where a render failed. The rest of the error may have values.
 func placeOf(chart *helmchart.Chart, err error) string {
-	if match := place.FindStringSubmatch(err.Error()); match != nil && hasTemplate(chart, match[1]) {
+	if match := place.FindStringSubmatch(err.Error()); len(match) > 1 && hasTemplate(chart, match[1]) {
 		return match[0]
 	}
 	return "a template"
