@@ -93,6 +93,16 @@ func (h *helmRelease) configMaps() (refs []fluxmeta.ValuesReference) {
 	return refs
 }
 
+// mayBeHidden reports whether a Secret of valuesFrom comes after a ConfigMap, and so may set the same values.
+func (h *helmRelease) mayBeHidden(configMap string) bool {
+	hidden, found := false, false
+	for _, ref := range h.Spec.ValuesFrom {
+		found = found || ref.Kind == "ConfigMap" && ref.Name == configMap
+		hidden = hidden || found && ref.Kind == "Secret" && ref.TargetPath == ""
+	}
+	return hidden
+}
+
 func (h *helmRelease) hasSecrets() bool { return len(h.configMaps()) < len(h.Spec.ValuesFrom) }
 
 // upgrading reports whether helm-controller has still to act on the spec, or is doing so.

@@ -41,3 +41,18 @@ func TestWhatHasBecomeOfTheValues(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterSecretMayHideTheValuesOfAConfigMap(t *testing.T) {
+	const configMap = "{kind: ConfigMap, name: values}"
+	for valuesFrom, want := range map[string]bool{
+		configMap: false,
+		configMap + ", {kind: Secret, name: keys}":                       true,
+		"{kind: Secret, name: keys}, " + configMap:                       false,
+		configMap + ", {kind: Secret, name: keys, targetPath: password}": false,
+	} {
+		h, err := parse(&unstructured.Unstructured{Object: decoded(t, "{spec: {valuesFrom: ["+valuesFrom+"]}}")})
+		if err != nil || h.mayBeHidden("values") != want {
+			t.Errorf("%s: want %t, error %v", valuesFrom, want, err)
+		}
+	}
+}
