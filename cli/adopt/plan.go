@@ -79,6 +79,9 @@ type Adoption struct {
 	LeftOut    []string   `json:"leftOut,omitempty"`
 	NewFiles   []string   `json:"newFiles,omitempty"` // the live objects that get a file
 
+	// WritesValues reports whether the applier has HelmReleases, whose values a new GitTarget will write.
+	WritesValues bool `json:"writesValues,omitempty"`
+
 	// SharedWith names the other appliers that the repository declares for the folder. They would apply each edit too.
 	SharedWith []string `json:"sharedWith,omitempty"`
 
@@ -167,6 +170,7 @@ func (p *planner) plan(a *Adoption) {
 	if applier.Obstacle == nil {
 		a.Mirrored, a.LeftOut = chooseKinds(slices.Concat(applier.Applied, applier.Released), p.Mapper, p.Options)
 		a.makeOptional(p.Mapper, p.Options)
+		a.WritesValues = len(applier.Released) > 0 && i < 0
 	}
 	if problem := p.obstacle(a, i >= 0); problem != nil {
 		a.end(Skipped, problem)

@@ -44,6 +44,9 @@ func printPlanned(out io.Writer, all []*adopt.Adoption) {
 			line("mirrors", strings.Join(append(resources, m.String()), ", "))
 			resources = nil
 		}
+		if a.WritesValues {
+			line("helm", "an edit of a release's object becomes a value. That causes an upgrade, which runs the chart's hooks")
+		}
 		if len(a.LeftOut) > 0 {
 			line("left out", strings.Join(a.LeftOut, ", "))
 		}
