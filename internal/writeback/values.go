@@ -107,12 +107,17 @@ func (p *plan) checkValues(in *Intent, o *render.Object) error {
 // fileOfValue returns the file that says most of a path in an object.
 func (p *plan) fileOfValue(o *render.Object, at object.Path) string {
 	file, most := o.File, 0
-	if o.Generated || o.Problem != nil || o.Source.Sealed {
+	if o.Problem != nil || o.Source.Sealed {
 		return file
 	}
 	for _, s := range p.newDraft().newEditor(&job{object: o}, way{}).sources {
-		if depth, _ := s.says(at); depth > most && s.file != "" {
-			file, most = s.file, depth
+		depth, _ := s.says(at)
+		if depth <= most || s.file == "" {
+			continue
+		}
+		file, most = s.file, depth
+		if g, generates := s.writer.(generator); generates && depth == len(at) {
+			file = g.find(at[1].Key).file
 		}
 	}
 	return file

@@ -72,6 +72,12 @@ func TestRefusedValuesAreAboutTheEditedObject(t *testing.T) {
 		v.Changes, v.Whole = nil, nil
 		v.Refusal = &render.Problem{Code: SideEffect, Path: object.Path{{Key: "spec"}, {Key: "values"}, {Key: "replicas"}}}
 	})
+	generated := scaled(func(v *Values) {
+		v.Document, v.Changes, v.Whole = object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "values"}, nil, nil
+		v.Refusal = &render.Problem{Code: SideEffect, Path: object.Path{{Key: "data"}, {Key: "values.yaml"}}}
+	})
+	ofGenerator := rendertest.Files{"prod/values.yaml": "replicas: 1\n",
+		"prod/kustomization.yaml": "configMapGenerator: [{name: values, namespace: shop, files: [values.yaml], options: {disableNameSuffixHash: true}}]\n"}
 	asFound := scaled(func(*Values) {})
 	for _, row := range []struct {
 		rule  string
@@ -84,6 +90,7 @@ func TestRefusedValuesAreAboutTheEditedObject(t *testing.T) {
 		{"the value is a variable", releaseWith("    replicas: ${REPLICAS}\n"), asFound, Variable, "prod/release.yaml"},
 		{"the search names the base", overlayOfRelease("    replicas: 1\n", "    zone: eu\n"), wider, SideEffect, "base/release.yaml"},
 		{"the search names the patch", overlayOfRelease("    replicas: 2\n", "    replicas: 1\n"), wider, SideEffect, "prod/values.yaml"},
+		{"the search names the file of a generator", ofGenerator, generated, SideEffect, "prod/values.yaml"},
 		{"a push wins against an edit from before the start", releaseWith("    replicas: 2\n"), scaled(func(v *Values) { v.Found = true }), Overtaken, "prod/release.yaml"},
 	} {
 		got := planOf(t, Reading{Settings: render.Settings{Substitution: v1alpha1.SubstitutionAlways}}, row.files, row.in)
