@@ -14,6 +14,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // upgradeReleases has each HelmRelease upgraded whose objects still have edited values after the apply, and reports whether there
@@ -40,6 +42,11 @@ func (all editedObjects) upgradeReleases(ctx context.Context, c client.Client, o
 		asked = append(asked, name)
 	}
 	return len(asked) > 0, nil
+}
+
+// deployed reports whether a field has what its release gives. After a rollback, it had the old value before the undo already.
+func (o editedObject) deployed(live *unstructured.Unstructured, field v1alpha1.UndoneField) bool {
+	return o.HelmRelease != nil && capture.SetByHelm(live, object.PathIn(live.Object, field))
 }
 
 // forceUpgrade does what flux reconcile helmrelease --force does.

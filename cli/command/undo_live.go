@@ -163,6 +163,9 @@ func (o editedObject) unrestored(live *unstructured.Unstructured) string {
 		return object.Referred(o.Object).String()
 	}
 	for _, field := range o.Fields {
+		if o.deployed(live, field) {
+			continue
+		}
 		if at := object.PathOf(field); !field.Remove && o.before != nil && object.Same(o.before.Object, live.Object, at) {
 			return fmt.Sprintf("%s of %s", at, object.Referred(o.Object))
 		}

@@ -73,13 +73,17 @@ func (e *Edits) Traced(in writeback.Intent) {
 
 // deployedSince reports whether helm-controller has set all that a refused edit had set. Then the values have it by now.
 func deployedSince(refused writeback.Intent, live *unstructured.Unstructured) bool {
+	return refused.Values != nil && !slices.ContainsFunc(refused.Changes, func(c object.Change) bool { return c.Remove || !SetByHelm(live, c.Path) })
+}
+
+// SetByHelm reports whether a field of a live object has the value that helm-controller has applied last.
+func SetByHelm(live *unstructured.Unstructured, field object.Path) bool {
+	value, _ := object.Lookup(live.Object, field)
+	_, isList := value.([]any)
+	_, isMap := value.(map[string]any)
+	shared := (isList || isMap) && len(ownersOf(object.Change{Path: field, Value: value}, live)) > 1
 	owned := OwnedByHelm(live)
-	return refused.Values != nil && owned != nil && !slices.ContainsFunc(refused.Changes, func(c object.Change) bool {
-		_, isList := c.Value.([]any)
-		_, isMap := c.Value.(map[string]any)
-		shared := (isList || isMap) && len(ownersOf(c, live)) > 1
-		return c.Remove || shared || !owned(c.Path)
-	})
+	return owned != nil && owned(field) && !shared
 }
 
 // EditedSince reports whether another field manager than helm-controller and known operators may have written an object since then.

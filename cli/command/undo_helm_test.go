@@ -1,0 +1,27 @@
+package command
+
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+func TestAFieldThatARollbackHasRestoredNeedsNoUpgrade(t *testing.T) {
+	for manager, restored := range map[string]bool{"helm-controller": true, "kubectl": false} {
+		live := &unstructured.Unstructured{}
+		text := `{metadata: {managedFields: [{manager: ` + manager + `, fieldsV1: {"f:data": {"f:a": {}}}}]}, data: {a: b}}`
+		if err := yaml.Unmarshal([]byte(text), &live.Object); err != nil {
+			t.Fatal(err)
+		}
+		o := editedObject{before: live, UndoneObject: v1alpha1.UndoneObject{
+			Action: v1alpha1.EditUpdate, HelmRelease: &v1alpha1.NamespacedReference{Name: "web"},
+			Fields: []v1alpha1.UndoneField{{Path: []v1alpha1.FieldStep{{Key: "data"}, {Key: "a"}}}},
+		}}
+		if left := o.unrestored(live); (left == "") != restored {
+			t.Errorf("a field of %s: %q is left", manager, left)
+		}
+	}
+}
