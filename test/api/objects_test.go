@@ -66,6 +66,8 @@ status:
   waitingCount: 2
   waiting: [{object: {kind: ConfigMap, name: app}, author: alice, since: "2030-01-02T03:04:05Z"}]
   committed: [{object: {kind: ConfigMap, name: app}, action: Update, author: alice, commit: c0ffee, at: "2030-01-02T03:04:05Z", appliedWith: c0ffee,
+    helm: {release: {namespace: team-a, name: app}, document: {kind: HelmRelease, name: app}, values: [level], appliedWith: c0ffee, failure: has failed,
+      undo: [{object: {kind: ConfigMap, name: app}, action: Update, fields: [{path: [{key: data}]}], helmRelease: {namespace: team-a, name: app}}]},
     changed: {fields: [data.level], moreFields: 1}, note: a bot updates it, rewritten: true, droppedAt: "2030-01-02T03:04:05Z"}]
   changes: [{object: {kind: ConfigMap, name: app}, action: Update, author: bob, commit: decade, at: "2030-01-02T03:04:05Z", liveEdit: true, after: c0ffee,
     fields: [data.level], moreFields: 1}]
@@ -110,7 +112,8 @@ spec:
   undo: {object: {group: apps, kind: Deployment, namespace: team-a, name: web}, commit: decade0, dryRun: true, edit: w-1}
 status:
   undo: {edit: w-1, commit: decade0, author: bob,
-    objects: [{object: {kind: ConfigMap, name: app}, action: Update, fields: [{path: [{key: data}, {name: app}], remove: true}]}]}
+    objects: [{object: {kind: ConfigMap, name: app}, action: Update, fields: [{path: [{key: data}, {name: app}], remove: true}],
+      helmRelease: {namespace: team-a, name: app}}]}
   observedGeneration: 1
   author: alice
   impersonator: admin
