@@ -11,7 +11,10 @@ import (
 )
 
 // ChartName and ChartVersion are those of Chart.
-const ChartName, ChartVersion = "shop", "1.0.0"
+const (
+	ChartName    = "shop"
+	ChartVersion = "1.0.0"
+)
 
 //go:embed shop
 var shop embed.FS
