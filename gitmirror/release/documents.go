@@ -149,3 +149,9 @@ func noticesChanges(configMap map[string]any, inGit *render.Object) bool {
 	_, hashed := render.Stem(inGit.Name)
 	return label == "Enabled" || inGit.Generated && hashed
 }
+
+// isOwnText reports whether a folder has the document of a ConfigMap in the clear. A patch of one in a base would copy all its
+// values, and hide later pushes to them.
+func isOwnText(inGit *render.Object, folder string) bool {
+	return !inGit.Source.Sealed && render.Within(folder, inGit.File)
+}

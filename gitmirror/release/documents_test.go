@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
@@ -71,5 +72,22 @@ func TestEarlierEditsCountAmongTheMergedValues(t *testing.T) {
 	got, err := d.withEarlier([]*writeback.Values{earlier}).merged(t.Context())
 	if err != nil || !object.SameValue(got, decoded(t, "{a: 2, b: 1, c: 9}")) {
 		t.Errorf("%v, %v", got, err)
+	}
+}
+
+func TestOnlyAConfigMapOfTheFolderItselfIsWritten(t *testing.T) {
+	for _, row := range []struct {
+		file         string
+		sealed, want bool
+	}{
+		{"apps/prod/values.yaml", false, true},
+		{"apps/prod/values.yaml", true, false},
+		{"apps/base/values.yaml", false, false},
+	} {
+		inGit := &render.Object{File: row.file}
+		inGit.Source.Sealed = row.sealed
+		if got := isOwnText(inGit, "apps/prod"); got != row.want {
+			t.Errorf("%+v: got %t", row, got)
+		}
 	}
 }

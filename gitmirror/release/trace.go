@@ -177,7 +177,7 @@ func (r Releases) choose(ctx context.Context, o *opened, edit helmvalues.Edit, w
 	mayWrite := func(name string) bool {
 		live := o.documents.configMaps[name]
 		inGit := r.inFolder(object.IdentityOf(live))
-		return inGit != nil && !inGit.Source.Sealed && !shared[name] && !o.mayBeHidden(name) && noticesChanges(live, inGit)
+		return inGit != nil && isOwnText(inGit, r.Folder.Folder) && !shared[name] && !o.mayBeHidden(name) && noticesChanges(live, inGit)
 	}
 	proven := helmvalues.Apply(o.search.Values, writes)
 	for _, p := range o.documents.places(writes, mayWrite) {

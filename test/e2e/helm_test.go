@@ -201,8 +201,8 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 
 	It("goes to the file of a generator, behind post-renderers, and is refused with what to change", releaseBound, func(ctx SpecContext) {
 		files := releaseOfRepository(`  valuesFrom:
-    - {kind: ConfigMap, name: values}
     - {kind: Secret, name: values, optional: true}
+    - {kind: ConfigMap, name: values}
   commonMetadata: {labels: {team: shop}}
   postRenderers:
     - kustomize: {images: [{name: registry.example/web, newName: mirror.example/web}]}
