@@ -136,10 +136,10 @@ func (s helmStory) takeBack() error {
 }
 
 func (s helmStory) refuse() error {
-	return s.timed("The value of the Service's port changes the Ingress too, so that edit is refused", func() error {
-		const patch = `[{"op":"replace","path":"/spec/ports/0/port","value":8000}]`
-		see("kubectl -n team-a patch service/web --type=json -p '%s'", patch)
-		if _, err := s.world.Kubectl(s.ctx, cluster.Alice, "-n", s.team.Name, "patch", "service/web", "--type=json", "-p", patch); err != nil {
+	return s.timed("The chart has no value for minReadySeconds, so that edit is refused", func() error {
+		const patch = `{"spec":{"minReadySeconds":5}}`
+		see("kubectl -n team-a patch deployment/web -p '%s'", patch)
+		if _, err := s.world.Kubectl(s.ctx, cluster.Alice, "-n", s.team.Name, "patch", "deployment/web", "-p", patch); err != nil {
 			return err
 		}
 		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonEditRefused, "web")
