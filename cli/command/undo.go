@@ -183,6 +183,9 @@ func (u *undoing) takeBack(ctx context.Context, asked v1alpha1.UndoRequest, live
 		return fmt.Errorf("the undo is not applied yet, and holdfast status %s says why: %w", u.gitTarget, err)
 	case applied.Reason == string(v1alpha1.ReasonApplyTriggerNotFound):
 		printLine(u.errs, applied.Message)
+	case applied.Reason == string(v1alpha1.ReasonUpgradeFailed):
+		return fmt.Errorf("the undo is not applied: %s; set the old values with kubectl, and then run flux reconcile helmrelease --force for it",
+			oneLine(applied.Message))
 	case applied.Status == metav1.ConditionFalse:
 		return fmt.Errorf("the undo is not applied: %s; set the old values with kubectl, and then run holdfast save %s --apply --allow-empty",
 			oneLine(applied.Message), u.gitTarget)
