@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// stableFunctions replace the functions of templates whose result differs between two renders. Package helmvalues knows
-// the letters, the zeros and the year 1970 as placeholders.
+// stableFunctions replace the functions of templates whose result differs between two renders. They return the letter x,
+// zeros or the year 1970, and package helmvalues ignores such a value in an annotation.
 var stableFunctions = template.FuncMap{
 	"randAlpha":    letters,
 	"randAlphaNum": letters,

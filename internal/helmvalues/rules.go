@@ -51,7 +51,8 @@ func withTypeOf(old any, text string) any {
 	if _, isText := old.(string); isText || json.Unmarshal([]byte(text), &value) != nil {
 		return text
 	}
-	if value = object.Copy(value); textOf(value) != text {
+	value = object.Copy(value)
+	if textOf(value) != text {
 		return text
 	}
 	return value

@@ -46,14 +46,7 @@ func runHelm(ctx context.Context, once bool) (err error) {
 			return fmt.Errorf("%w\nlogs of the last moments:\n--- helm-controller\n%s\n--- gitmirror\n%s", err, w.LogTail(cluster.HelmController), w.LogTail(cluster.Gitmirror))
 		}
 	}
-	s.figures()
-	if once {
-		fmt.Println("\nAll steps succeeded.")
-		return nil
-	}
-	s.leaveRunning()
-	<-ctx.Done()
-	fmt.Println("\nStopping everything.")
+	s.finish(once)
 	return nil
 }
 
