@@ -134,6 +134,10 @@ type CommitRequestStatus struct {
 	// +optional
 	Branch string `json:"branch,omitempty"`
 
+	// PullRequestURL is the address of the pull request that has the author's edits. Branch is then its review branch.
+	// +optional
+	PullRequestURL string `json:"pullRequestURL,omitempty"`
+
 	// Undo says what spec.undo changes. It is absent until the author's rights are reviewed.
 	// +optional
 	Undo *UndoPlan `json:"undo,omitempty"`

@@ -58,6 +58,11 @@ type Clearance struct {
 	// +optional
 	Obstacle string `json:"obstacle,omitempty"`
 
+	// Reason is WaitingForReview if the obstacle is a pull request. The holder then refuses a user's request, because a
+	// review can take days.
+	// +optional
+	Reason Reason `json:"reason,omitempty"`
+
 	// Token is new each time that an obstacle ends. The holder fetches the branch after it has seen the token.
 	// +optional
 	Token string `json:"token,omitempty"`

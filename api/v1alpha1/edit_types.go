@@ -99,6 +99,10 @@ type CommittedEdit struct {
 	// +optional
 	Helm *HelmEdit `json:"helm,omitempty"`
 
+	// Review is set if the commit went to a review branch.
+	// +optional
+	Review *EditReview `json:"review,omitempty"`
+
 	// Changed names the fields of the edit. Optional.
 	// +optional
 	Changed *ChangedFields `json:"changed,omitempty"`

@@ -30,6 +30,11 @@ type GitProviderSpec struct {
 	// +optional
 	NoticeSecretRef *LocalReference `json:"noticeSecretRef,omitempty"`
 
+	// API says how gitmirror opens pull requests, for GitTargets with spec.pullRequest. Most hosts need no setting. The token
+	// is that of secretRef; over SSH, add the key bearerToken there.
+	// +optional
+	API HostAPI `json:"api,omitzero"`
+
 	// AllowedBranches are the branches that GitTargets may write: names, or globs such as release/*. A * does not match
 	// a slash. Default: main.
 	// +kubebuilder:validation:MinItems=1

@@ -64,6 +64,11 @@ type GitTargetSpec struct {
 	// +optional
 	Helm GitTargetHelm `json:"helm,omitzero"`
 
+	// PullRequest makes gitmirror propose edits in a pull request against Branch, instead of pushing to it. An edit stays
+	// live until its request is merged or closed. An empty value, {}, turns this on.
+	// +optional
+	PullRequest *GitTargetPullRequest `json:"pullRequest,omitempty"`
+
 	// Suspend stops writing to Git. Edits wait until it is false again, and the trigger applies nothing new meanwhile.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
@@ -218,6 +223,14 @@ type GitTargetStatus struct {
 	Refused []RefusedEdit `json:"refused,omitempty"`
 
 	EditTrail `json:",inline"`
+
+	// PullRequest is the open request with the edits that are in review. Absent if there is none.
+	// +optional
+	PullRequest *PullRequest `json:"pullRequest,omitempty"`
+
+	// LastPullRequest is the newest request that has ended.
+	// +optional
+	LastPullRequest *PullRequest `json:"lastPullRequest,omitempty"`
 
 	// Withheld are the live objects that get no file, because they had a value that may come from a Secret or an encrypted file.
 	// +listType=atomic

@@ -101,6 +101,7 @@ var Holdfast = Rules{
 		"internal/marks",
 		"internal/object",
 		"internal/postbuild",
+		"internal/pullrequest",
 		"internal/render",
 		"internal/writeback",
 		"internal/yamledit",

@@ -278,6 +278,10 @@ spec:
                   the conditions describe.
                 format: int64
                 type: integer
+              pullRequestURL:
+                description: PullRequestURL is the address of the pull request that
+                  has the author's edits. Branch is then its review branch.
+                type: string
               retentionSet:
                 description: RetentionSet reports whether gitmirror has set the annotation
                   holdfast.dev/delete-after. It does not set it again.

@@ -280,6 +280,11 @@ spec:
                     description: Obstacle says why the holder must wait. Absent if
                       it may go on.
                     type: string
+                  reason:
+                    description: |-
+                      Reason is WaitingForReview if the obstacle is a pull request. The holder then refuses a user's request, because a
+                      review can take days.
+                    type: string
                   spare:
                     description: Spare are objects with edits that cannot be pushed.
                       The run skips them.

@@ -70,6 +70,28 @@ spec:
                 minItems: 1
                 type: array
                 x-kubernetes-list-type: set
+              api:
+                description: |-
+                  API says how gitmirror opens pull requests, for GitTargets with spec.pullRequest. Most hosts need no setting. The token
+                  is that of secretRef; over SSH, add the key bearerToken there.
+                properties:
+                  kind:
+                    description: |-
+                      Kind of the host. Forgejo counts as Gitea. With Other, gitmirror pushes review branches, and people open the requests.
+                      Default: gitmirror asks the host.
+                    enum:
+                    - GitHub
+                    - GitLab
+                    - Gitea
+                    - Other
+                    type: string
+                  url:
+                    description: 'URL of the API''s root, such as https://git.example.org/api/v1.
+                      Default: the usual place at the repository''s host.'
+                    maxLength: 1024
+                    pattern: ^https?://[^\s@?#]+$
+                    type: string
+                type: object
               commit:
                 default: {}
                 description: Commit says how commits to this repository are made.

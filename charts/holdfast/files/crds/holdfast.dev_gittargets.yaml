@@ -335,6 +335,31 @@ spec:
                   rule: self == '.' || (self.matches('^[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*$')
                     && self.split('/').all(s, s != '.' && s != '..' && s.lowerAscii()
                     != '.git'))
+              pullRequest:
+                description: |-
+                  PullRequest makes gitmirror propose edits in a pull request against Branch, instead of pushing to it. An edit stays
+                  live until its request is merged or closed. An empty value, {}, turns this on.
+                properties:
+                  labels:
+                    description: Labels of a new request.
+                    items:
+                      maxLength: 100
+                      minLength: 1
+                      type: string
+                    maxItems: 20
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  reviewers:
+                    description: Reviewers of a new request, by their usernames at
+                      the host. A team of GitHub or Gitea is written as organisation/team.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      type: string
+                    maxItems: 15
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               suspend:
                 description: Suspend stops writing to Git. Edits wait until it is
                   false again, and the trigger applies nothing new meanwhile.
@@ -665,6 +690,33 @@ spec:
                       - kind
                       - name
                       type: object
+                    review:
+                      description: Review is set if the commit went to a review branch.
+                      properties:
+                        branch:
+                          description: Branch of the pull request.
+                          type: string
+                        mergedIn:
+                          description: MergedIn is a commit of the GitTarget's branch
+                            that has the merge. Absent unless State is Merged.
+                          type: string
+                        state:
+                          description: State of the pull request. It is Obsolete if
+                            the request is open, and has no edit of the object any
+                            more.
+                          enum:
+                          - Open
+                          - Merged
+                          - Closed
+                          - Obsolete
+                          type: string
+                        url:
+                          description: URL of the pull request. Optional.
+                          type: string
+                      required:
+                      - branch
+                      - state
+                      type: object
                     rewritten:
                       description: Rewritten is true if the branch has the edit in
                         another commit now, as after a rebase or a squash.
@@ -778,6 +830,112 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              lastPullRequest:
+                description: LastPullRequest is the newest request that has ended.
+                properties:
+                  branch:
+                    description: Branch has the commits of the edits. Its name is
+                      never used again.
+                    type: string
+                  commit:
+                    description: Commit is the head of the review branch. After the
+                      end, it is the tip that the GitTarget's branch had then.
+                    type: string
+                  message:
+                    description: Message says what a person must do, such as to open
+                      the request or to resolve a conflict. Optional.
+                    type: string
+                  number:
+                    description: Number of the request. Absent until it is opened,
+                      and if gitmirror does not know the host's API.
+                    format: int64
+                    type: integer
+                  objectCount:
+                    description: ObjectCount is how many live objects have edits that
+                      the GitTarget's branch lacks, or lacked at the end.
+                    format: int32
+                    type: integer
+                  objects:
+                    description: Objects are the first 200 of them. For an object
+                      that Helm makes, this names the object that has the values.
+                    items:
+                      description: ReviewedObject is an object with edits in a pull
+                        request.
+                      properties:
+                        action:
+                          description: Action is what the edits together do to its
+                            document.
+                          enum:
+                          - Create
+                          - Update
+                          - Delete
+                          type: string
+                        authors:
+                          description: Authors are the usernames of the first ten
+                            editors.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        fields:
+                          description: |-
+                            Fields are the first ten, such as spec.replicas. Absent if the whole object was created or deleted, and if its
+                            document is encrypted or cannot be built.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        moreFields:
+                          description: MoreFields is how many others there are.
+                          format: int32
+                          type: integer
+                        object:
+                          description: Object with the edits.
+                          properties:
+                            group:
+                              description: Group of the object. Optional.
+                              type: string
+                            kind:
+                              description: Kind of the object.
+                              type: string
+                            name:
+                              description: Name of the object.
+                              type: string
+                            namespace:
+                              description: Namespace of the object. Absent if it has
+                                none.
+                              type: string
+                          required:
+                          - kind
+                          - name
+                          type: object
+                      required:
+                      - action
+                      - object
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  since:
+                    description: Since is when the request got its State, UTC.
+                    format: date-time
+                    type: string
+                  state:
+                    description: State of the request.
+                    enum:
+                    - Open
+                    - Merged
+                    - Closed
+                    - Obsolete
+                    type: string
+                  url:
+                    description: URL of the request's page. It is absent if Number
+                      is.
+                    type: string
+                required:
+                - branch
+                - since
+                - state
+                type: object
               leftOut:
                 description: LeftOut are the first 100 service accounts and users
                   that have written mirrored objects and are no editors.
@@ -811,6 +969,113 @@ spec:
                   the conditions describe.
                 format: int64
                 type: integer
+              pullRequest:
+                description: PullRequest is the open request with the edits that are
+                  in review. Absent if there is none.
+                properties:
+                  branch:
+                    description: Branch has the commits of the edits. Its name is
+                      never used again.
+                    type: string
+                  commit:
+                    description: Commit is the head of the review branch. After the
+                      end, it is the tip that the GitTarget's branch had then.
+                    type: string
+                  message:
+                    description: Message says what a person must do, such as to open
+                      the request or to resolve a conflict. Optional.
+                    type: string
+                  number:
+                    description: Number of the request. Absent until it is opened,
+                      and if gitmirror does not know the host's API.
+                    format: int64
+                    type: integer
+                  objectCount:
+                    description: ObjectCount is how many live objects have edits that
+                      the GitTarget's branch lacks, or lacked at the end.
+                    format: int32
+                    type: integer
+                  objects:
+                    description: Objects are the first 200 of them. For an object
+                      that Helm makes, this names the object that has the values.
+                    items:
+                      description: ReviewedObject is an object with edits in a pull
+                        request.
+                      properties:
+                        action:
+                          description: Action is what the edits together do to its
+                            document.
+                          enum:
+                          - Create
+                          - Update
+                          - Delete
+                          type: string
+                        authors:
+                          description: Authors are the usernames of the first ten
+                            editors.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        fields:
+                          description: |-
+                            Fields are the first ten, such as spec.replicas. Absent if the whole object was created or deleted, and if its
+                            document is encrypted or cannot be built.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        moreFields:
+                          description: MoreFields is how many others there are.
+                          format: int32
+                          type: integer
+                        object:
+                          description: Object with the edits.
+                          properties:
+                            group:
+                              description: Group of the object. Optional.
+                              type: string
+                            kind:
+                              description: Kind of the object.
+                              type: string
+                            name:
+                              description: Name of the object.
+                              type: string
+                            namespace:
+                              description: Namespace of the object. Absent if it has
+                                none.
+                              type: string
+                          required:
+                          - kind
+                          - name
+                          type: object
+                      required:
+                      - action
+                      - object
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  since:
+                    description: Since is when the request got its State, UTC.
+                    format: date-time
+                    type: string
+                  state:
+                    description: State of the request.
+                    enum:
+                    - Open
+                    - Merged
+                    - Closed
+                    - Obsolete
+                    type: string
+                  url:
+                    description: URL of the request's page. It is absent if Number
+                      is.
+                    type: string
+                required:
+                - branch
+                - since
+                - state
+                type: object
               refused:
                 description: Refused are the newest 20 of these objects, newest first.
                 items:

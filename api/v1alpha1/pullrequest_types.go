@@ -1,0 +1,166 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// Reasons about pull requests.
+const (
+	// ReasonInReview on a GitTarget means that live edits wait for the merge of a pull request.
+	ReasonInReview Reason = "InReview"
+
+	// ReasonWaitingForReview on a trigger means that an apply waits, because it would undo an edit that is in review.
+	ReasonWaitingForReview Reason = "WaitingForReview"
+
+	// ReasonPullRequestFailed means that gitmirror cannot open, read or update a pull request. Its edits stay live.
+	ReasonPullRequestFailed Reason = "PullRequestFailed"
+
+	// ReasonPullRequestMerged is the Event for a pull request whose edits need no review any more.
+	ReasonPullRequestMerged Reason = "PullRequestMerged"
+
+	// ReasonPullRequestClosed is the Event for edits that are taken back, because their pull request was closed.
+	ReasonPullRequestClosed Reason = "PullRequestClosed"
+)
+
+// GitTargetPullRequest says how the pull requests of a GitTarget look.
+type GitTargetPullRequest struct {
+	// Labels of a new request.
+	// +kubebuilder:validation:MaxItems=20
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=100
+	// +listType=atomic
+	// +optional
+	Labels []string `json:"labels,omitempty"`
+
+	// Reviewers of a new request, by their usernames at the host. A team of GitHub or Gitea is written as organisation/team.
+	// +kubebuilder:validation:MaxItems=15
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=200
+	// +listType=atomic
+	// +optional
+	Reviewers []string `json:"reviewers,omitempty"`
+}
+
+// ReviewState says how far a pull request has come.
+// +kubebuilder:validation:Enum=Open;Merged;Closed;Obsolete
+type ReviewState string
+
+// Values of ReviewState.
+const (
+	// ReviewOpen means that the edits are live, and that only the review branch has them.
+	ReviewOpen ReviewState = "Open"
+
+	// ReviewMerged means that the GitTarget's branch has the edits, or the reviewer's version of them.
+	ReviewMerged ReviewState = "Merged"
+
+	// ReviewClosed means that the request was closed, or its branch deleted. An apply takes the edits back.
+	ReviewClosed ReviewState = "Closed"
+
+	// ReviewObsolete means that nothing was left to merge: the edits cancel out, or a push has brought their values.
+	ReviewObsolete ReviewState = "Obsolete"
+)
+
+// PullRequest is a review branch with its request at the host.
+type PullRequest struct {
+	// Branch has the commits of the edits. Its name is never used again.
+	Branch string `json:"branch"`
+
+	// State of the request.
+	State ReviewState `json:"state"`
+
+	// Number of the request. Absent until it is opened, and if gitmirror does not know the host's API.
+	// +optional
+	Number int64 `json:"number,omitempty"`
+
+	// URL of the request's page. It is absent if Number is.
+	// +optional
+	URL string `json:"url,omitempty"`
+
+	// Since is when the request got its State, UTC.
+	Since metav1.Time `json:"since"`
+
+	// Commit is the head of the review branch. After the end, it is the tip that the GitTarget's branch had then.
+	// +optional
+	Commit string `json:"commit,omitempty"`
+
+	// ObjectCount is how many live objects have edits that the GitTarget's branch lacks, or lacked at the end.
+	// +optional
+	ObjectCount int32 `json:"objectCount,omitempty"`
+
+	// Objects are the first 200 of them. For an object that Helm makes, this names the object that has the values.
+	// +listType=atomic
+	// +optional
+	Objects []ReviewedObject `json:"objects,omitempty"`
+
+	// Message says what a person must do, such as to open the request or to resolve a conflict. Optional.
+	// +optional
+	Message string `json:"message,omitempty"`
+}
+
+// String names the request in a message: by its address, or else by its branch.
+func (p PullRequest) String() string {
+	if p.URL == "" {
+		return "the review branch " + p.Branch
+	}
+	return "pull request " + p.URL
+}
+
+// ReviewedObject is an object with edits in a pull request.
+type ReviewedObject struct {
+	// Object with the edits.
+	Object ObjectReference `json:"object"`
+
+	// Action is what the edits together do to its document.
+	Action EditAction `json:"action"`
+
+	// Authors are the usernames of the first ten editors.
+	// +listType=atomic
+	// +optional
+	Authors []string `json:"authors,omitempty"`
+
+	ChangedFields `json:",inline"`
+}
+
+// EditReview says what has become of an edit that was committed to a review branch.
+type EditReview struct {
+	// Branch of the pull request.
+	Branch string `json:"branch"`
+
+	// State of the pull request. It is Obsolete if the request is open, and has no edit of the object any more.
+	State ReviewState `json:"state"`
+
+	// URL of the pull request. Optional.
+	// +optional
+	URL string `json:"url,omitempty"`
+
+	// MergedIn is a commit of the GitTarget's branch that has the merge. Absent unless State is Merged.
+	// +optional
+	MergedIn string `json:"mergedIn,omitempty"`
+}
+
+// InReview reports whether the edit waits for the merge of a pull request.
+func (e CommittedEdit) InReview() bool { return e.Review != nil && e.Review.State == ReviewOpen }
+
+// HostKind is the product that a Git host runs.
+// +kubebuilder:validation:Enum=GitHub;GitLab;Gitea;Other
+type HostKind string
+
+// Values of HostKind.
+const (
+	HostGitHub HostKind = "GitHub"
+	HostGitLab HostKind = "GitLab"
+	HostGitea  HostKind = "Gitea"
+	HostOther  HostKind = "Other"
+)
+
+// HostAPI says how gitmirror reaches the API of a Git host.
+type HostAPI struct {
+	// Kind of the host. Forgejo counts as Gitea. With Other, gitmirror pushes review branches, and people open the requests.
+	// Default: gitmirror asks the host.
+	// +optional
+	Kind HostKind `json:"kind,omitempty"`
+
+	// URL of the API's root, such as https://git.example.org/api/v1. Default: the usual place at the repository's host.
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:Pattern=`^https?://[^\s@?#]+$`
+	// +optional
+	URL string `json:"url,omitempty"`
+}

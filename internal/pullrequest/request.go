@@ -1,0 +1,50 @@
+// Package pullrequest says what a pull request is on every host, and words its title and text. It calls no host; package forge does.
+package pullrequest
+
+import (
+	"errors"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// ErrNoAPI means that the host has no API that Holdfast knows, or that the credentials have no token for it. A person must open
+// the request.
+var ErrNoAPI = errors.New("gitmirror cannot open pull requests on this host")
+
+// LimitError means that the host wants no call before a time.
+type LimitError struct{ Until time.Time }
+
+func (*LimitError) Error() string { return "the host limits the rate of calls" }
+
+// Request is a pull request as its host reports it.
+type Request struct {
+	Number int64
+	URL    string               // of its page
+	Branch string               // that it proposes, also if that branch is deleted
+	State  v1alpha1.ReviewState // Open, Merged or Closed
+	Title  string
+	Body   string
+
+	// HeadRef keeps the commit that was merged or closed, whatever is pushed to Branch later. An example is refs/pull/7/head.
+	HeadRef string
+	// MergeCommit is a commit that the merge has put on the base branch. It is empty if the host names none.
+	MergeCommit string
+	// Warning says why a request that was just opened lacks a label or a reviewer. Optional.
+	Warning string
+}
+
+// Draft is a request to open.
+type Draft struct {
+	Branch, Base string
+	Title, Body  string
+	Labels       []string
+	Reviewers    []string
+}
+
+// Summary is what the text of a request says.
+type Summary struct {
+	Target string // the GitTarget, as namespace/name
+	Folder string
+	Edits  []v1alpha1.ReviewedObject
+}
