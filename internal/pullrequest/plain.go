@@ -1,0 +1,71 @@
+package pullrequest
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+// activeSyntax matches text that a host acts on. A blank between the two groups makes it plain. Markdown's escapes would not
+// do, because a squash copies the text into a commit message, where hosts ignore them.
+var activeSyntax = []*regexp.Regexp{
+	regexp.MustCompile(`((?:^|[^a-zA-Z0-9])@)(\S)`),                 // a mention, but not an author's email address
+	regexp.MustCompile(`([#!$])(\d)`),                               // an issue, a request or a snippet
+	regexp.MustCompile(`(\B[%~])([\w"])`),                           // a milestone or a label of GitLab
+	regexp.MustCompile(`(&)(\d|#|\w+;)`),                            // an epic of GitLab, or an HTML entity
+	regexp.MustCompile(`(?i)(\bG[HL]-)(\d)`),                        // an issue
+	regexp.MustCompile(`(?i)(\[)([a-z_]+:|\[)`),                     // [issue:1] and [[page]] of GitLab
+	regexp.MustCompile(`(?i)(\[)((?:skip|no)[ _-]|\w+[ _-]skip\])`), // [skip ci]
+	regexp.MustCompile(`(:)(//)`),                                   // a URL
+	regexp.MustCompile(`(?i)(www)(\.)`),                             // a URL without a scheme
+	regexp.MustCompile(`(\])(\()`),                                  // a link or an image of Markdown
+	regexp.MustCompile(`(<)([a-zA-Z/!?])`),                          // HTML, and so the marks of a body
+}
+
+// closesTicket matches a keyword with which GitLab closes a ticket of another tracker, as in "fixes OPS-12".
+var closesTicket = regexp.MustCompile(`\b((?i:(?:clos|fix|resolv|implement)\w*:? (?:issues? )?))([A-Z][A-Z0-9_]+-\d+)`)
+
+// plain returns a user's text on one line, in a form that no host acts on.
+func plain(text string) string {
+	text = oneLine(strings.Map(func(r rune) rune {
+		switch {
+		case r == '`':
+			return '\''
+		case !unicode.IsPrint(r):
+			return ' '
+		}
+		return r
+	}, text))
+	for range 2 { // matches can overlap, as in @@bob, and one rule's blank can start a match of another
+		for _, syntax := range activeSyntax {
+			text = syntax.ReplaceAllString(text, "$1 $2")
+		}
+	}
+	return closesTicket.ReplaceAllString(text, "$1($2)")
+}
+
+// quote returns a user's text as a bounded code span of Markdown.
+func quote(text string) string {
+	text = plain(text)
+	if text == "" {
+		return "?" // an empty span would open one that ends in a later name
+	}
+	return "`" + shorten(text, maxName) + "`"
+}
+
+func quoteAll(texts []string) []string {
+	var quoted []string
+	for _, text := range texts {
+		quoted = append(quoted, quote(text))
+	}
+	return quoted
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+func shorten(text string, maxBytes int) string {
+	if len(text) <= maxBytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxBytes], "") + "…"
+}
