@@ -15,15 +15,20 @@ type pause struct{ until atomic.Pointer[time.Time] }
 
 // note keeps the Retry-After of an answer, which is in seconds or a date.
 func (p *pause) note(answer *http.Response, now time.Time) {
-	value, wait := answer.Header.Get("Retry-After"), time.Duration(0)
+	if wait := RetryAfter(answer.Header, now); wait > 0 {
+		p.until.Store(new(now.Add(min(wait, maxPause))))
+	}
+}
+
+// RetryAfter returns how long a server asks its client to wait. It is not positive if the server asks for no pause.
+func RetryAfter(header http.Header, now time.Time) time.Duration {
+	value, wait := header.Get("Retry-After"), time.Duration(0)
 	if seconds, err := strconv.ParseUint(value, 10, 32); err == nil {
 		wait = time.Duration(seconds) * time.Second
 	} else if at, err := http.ParseTime(value); err == nil {
 		wait = at.Sub(now)
 	}
-	if wait > 0 {
-		p.until.Store(new(now.Add(min(wait, maxPause))))
-	}
+	return wait
 }
 
 // check returns an error while the pause lasts.

@@ -1,0 +1,78 @@
+package forge
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+)
+
+var (
+	commitHash = regexp.MustCompile(`^[0-9a-f]{40}$`)
+	plainURL   = regexp.MustCompile(`^https?://[\w.:-]{1,255}/[\w./-]{1,500}$`)
+)
+
+// site is where the pages of a repository are.
+type site struct {
+	url     string // of the repository's page, going by the URL for Git
+	project string // such as team/apps
+}
+
+// checked returns a request of a host with only those values that may go into a status. folder has the pages of requests.
+//
+// The reported URL counts if it is plain and names this request. It may name another server, because gitmirror often reaches a
+// host under a name or a port that browsers do not.
+func (s site) checked(request pullrequest.Request, folder string) (pullrequest.Request, error) {
+	if request.Number <= 0 || request.State == "" {
+		return pullrequest.Request{}, errUnexpected
+	}
+	page := fmt.Sprintf("/%s/%d", folder, request.Number)
+	if !plainURL.MatchString(request.URL) || !strings.HasSuffix(strings.ToLower(request.URL), strings.ToLower("/"+s.project+page)) {
+		request.URL = s.url + page
+	}
+	if request.State != v1alpha1.ReviewMerged || !commitHash.MatchString(request.MergeCommit) {
+		request.MergeCommit = "" // before a merge, GitHub names a test commit
+	}
+	return request, nil
+}
+
+// convertAll converts each answer of a list.
+func convertAll[T any](answers []T, convert func(T) (pullrequest.Request, error)) ([]pullrequest.Request, error) {
+	var requests []pullrequest.Request
+	for _, answer := range answers {
+		request, err := convert(answer)
+		if err != nil {
+			return nil, err
+		}
+		requests = append(requests, request)
+	}
+	return requests, nil
+}
+
+// checkTaken returns an error that names the wanted labels or reviewers that a host has not taken, or nil.
+func checkTaken(field string, wanted, taken []string) error {
+	var missing []string
+	for _, name := range wanted {
+		if !slices.ContainsFunc(taken, func(other string) bool { return strings.EqualFold(name, other) }) {
+			missing = append(missing, name)
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the host does not take %q of spec.pullRequest.%s; check these names at the host", missing, field)
+}
+
+// protectionOf reads the answer of a host that says whether this account can push. A missing field is nil.
+func protectionOf(protected, canPush *bool) (pullrequest.Protection, error) {
+	switch {
+	case protected == nil || canPush == nil:
+		return "", errUnexpected
+	case *protected && !*canPush:
+		return pullrequest.Protected, nil
+	}
+	return pullrequest.Unprotected, nil
+}

@@ -1,0 +1,209 @@
+package forge
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+)
+
+const (
+	maxAnswer    = 8 << 20 // bytes of one answer
+	maxPages     = 20
+	maxItems     = 100         // of one list in an answer; no page that is asked for has more
+	defaultPause = time.Minute // after a rate limit that names no end
+	maxPause     = time.Hour   // so that a wrong header does not stop a repository for good
+)
+
+// ErrRefused means that the API refuses the token, or hides from it what was asked for.
+var ErrRefused = errors.New("the host's API refuses the token")
+
+var (
+	errUnexpected = errors.New("the answer is not that of the host's API; check spec.api of the GitProvider")
+	errTooLarge   = errors.New("the answer is too large to read")
+	errBrokenOff  = errors.New("the answer breaks off")
+)
+
+// statusError is an answer that is no success.
+type statusError struct {
+	code   int
+	rights string // that a token needs on this host
+}
+
+func (e *statusError) Error() string {
+	remedy := "check the branches, the names and the request at the host"
+	switch {
+	case e.code == http.StatusUnauthorized:
+		remedy = "put a valid token into the Secret of the GitProvider"
+	case e.code == http.StatusForbidden:
+		remedy = "the token needs " + e.rights
+	case e.code == http.StatusNotFound:
+		remedy = "check that it exists and has pull requests turned on, and that the token has " + e.rights
+	case e.code >= http.StatusInternalServerError:
+		remedy = "if that lasts, check the host"
+	}
+	return fmt.Sprintf("the host answers %d %s; %s", e.code, http.StatusText(e.code), remedy)
+}
+
+func (e *statusError) Unwrap() error {
+	switch e.code {
+	case http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound:
+		return ErrRefused
+	}
+	return nil
+}
+
+func hasStatus(err error, codes ...int) bool {
+	status, ok := errors.AsType[*statusError](err)
+	return ok && slices.Contains(codes, status.code)
+}
+
+// connection sends requests, except while the host has asked for a pause.
+type connection struct {
+	api   *gitstore.API
+	now   func() time.Time
+	limit atomic.Pointer[pullrequest.LimitError]
+}
+
+func (c *connection) do(req *http.Request, login gitstore.Login) (*http.Response, error) {
+	if limit := c.limit.Load(); limit != nil && c.now().Before(limit.Until) {
+		return nil, limit
+	}
+	res, err := c.api.Do(req, login)
+	if err != nil {
+		return nil, err
+	}
+	now := c.now()
+	if pause := pauseAfter(res, now); pause > 0 {
+		limit := &pullrequest.LimitError{Until: now.Add(min(pause, maxPause))}
+		c.limit.Store(limit)
+		if res.StatusCode >= http.StatusMultipleChoices { // such an answer has no body to close
+			return nil, limit
+		}
+	}
+	return res, nil
+}
+
+// pauseAfter returns how long the host wants no call after an answer, or 0. GitHub's headers begin with X-, and GitLab's do not.
+func pauseAfter(res *http.Response, now time.Time) time.Duration {
+	if wait := gitstore.RetryAfter(res.Header, now); wait > 0 {
+		return wait
+	}
+	header := func(name string) string { return cmp.Or(res.Header.Get("X-"+name), res.Header.Get(name)) }
+	exhausted := header("RateLimit-Remaining") == "0"
+	reset, _ := strconv.ParseInt(header("RateLimit-Reset"), 10, 64)
+	untilReset := time.Unix(reset, 0).Sub(now)
+	switch {
+	case exhausted && untilReset > 0:
+		return untilReset
+	case exhausted, res.StatusCode == http.StatusTooManyRequests:
+		return defaultPause
+	}
+	return 0
+}
+
+// endpoint exchanges JSON with the paths below a URL.
+type endpoint struct {
+	conn   *connection
+	url    string
+	login  gitstore.Login
+	rights string // that a token needs, for errors
+}
+
+func (e endpoint) get(ctx context.Context, path string, answer any) error {
+	_, err := e.exchange(ctx, http.MethodGet, path, nil, answer)
+	return err
+}
+
+// send writes body to a path. If answer is nil, any JSON is accepted.
+func (e endpoint) send(ctx context.Context, method, path string, body, answer any) error {
+	encoded, err := json.Marshal(body)
+	if err != nil {
+		return err
+	}
+	if answer == nil {
+		answer = new(json.RawMessage)
+	}
+	_, err = e.exchange(ctx, method, path, encoded, answer)
+	return err
+}
+
+func (e endpoint) exchange(ctx context.Context, method, path string, body []byte, answer any) (http.Header, error) {
+	req, err := http.NewRequestWithContext(ctx, method, e.url+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Accept", "application/json")
+	req.Header.Set("User-Agent", "holdfast")
+	req.Header.Set("X-GitHub-Api-Version", "2022-11-28") // other hosts ignore it
+	if body != nil {
+		req.Header.Set("Content-Type", "application/json")
+	}
+	res, err := e.conn.do(req, e.login)
+	if err != nil {
+		return nil, err
+	}
+	defer res.Body.Close()
+	if res.StatusCode >= http.StatusMultipleChoices {
+		return nil, &statusError{res.StatusCode, e.rights}
+	}
+	text, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer+1))
+	switch { // the errors of net/http and of the decoder quote the answer
+	case err != nil:
+		return nil, cmp.Or(ctx.Err(), errBrokenOff)
+	case len(text) > maxAnswer:
+		return nil, errTooLarge
+	case json.Unmarshal(text, answer) != nil:
+		return nil, errUnexpected
+	}
+	return res.Header, nil
+}
+
+// list reads all pages of a list, and returns the items for which keep is true. It builds the address of each page itself.
+func list[T any](ctx context.Context, e endpoint, path string, query url.Values, keep func(T) bool) ([]T, error) {
+	var kept []T
+	for page := 1; page <= maxPages; page++ {
+		query.Set("page", strconv.Itoa(page))
+		var items boundedList[T]
+		header, err := e.exchange(ctx, http.MethodGet, path+"?"+query.Encode(), nil, &items)
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range items {
+			if keep(item) {
+				kept = append(kept, item)
+			}
+		}
+		if !strings.Contains(header.Get("Link"), `rel="next"`) {
+			return kept, nil
+		}
+	}
+	return nil, errTooLarge
+}
+
+// boundedList decodes the first maxItems of a list. As a plain slice, some megabytes of "{}," would take a gigabyte of memory.
+type boundedList[T any] []T
+
+func (l *boundedList[T]) UnmarshalJSON(text []byte) error {
+	var items [maxItems]*T
+	err := json.Unmarshal(text, &items)
+	for _, item := range items {
+		if item != nil && len(*l) < maxItems {
+			*l = append(*l, *item)
+		}
+	}
+	return err
+}

@@ -1,0 +1,49 @@
+package forge
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+
+	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+)
+
+// gitea is the API of Gitea and Forgejo.
+type gitea struct{ pulls }
+
+// find avoids the list of all requests, which is slow and has no filter for the head. The look-up by branches returns only one
+// request, so an open one may hide behind one that has ended.
+func (g gitea) find(ctx context.Context, branch, base string) ([]pullrequest.Request, error) {
+	var answer pull
+	err := g.api.get(ctx, "/pulls/"+url.PathEscape(base)+"/"+escapePath(branch), &answer)
+	if hasStatus(err, http.StatusNotFound) { // Gitea answers the same if it hides the repository or its requests
+		return nil, g.api.get(ctx, "/pulls?limit=1", new(boundedList[pull]))
+	}
+	if err != nil {
+		return nil, err
+	}
+	request, err := g.convert(answer)
+	if err != nil {
+		return nil, err
+	}
+	var found []pullrequest.Request
+	if g.proposes(answer, branch, base) {
+		found = append(found, request)
+		if answer.State == "open" {
+			return found, nil
+		}
+	}
+	open, err := g.search(ctx, url.Values{"state": {"open"}, "limit": {"50"}}, branch, base)
+	return append(open, found...), err
+}
+
+func (g gitea) protection(ctx context.Context, branch string) (pullrequest.Protection, error) {
+	var answer struct {
+		Protected *bool `json:"protected"`
+		CanPush   *bool `json:"user_can_push"`
+	}
+	if err := g.api.get(ctx, "/branches/"+escapePath(branch), &answer); err != nil {
+		return "", err
+	}
+	return protectionOf(answer.Protected, answer.CanPush)
+}

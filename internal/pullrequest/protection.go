@@ -1,0 +1,14 @@
+package pullrequest
+
+// Protection says whether the rules of a branch keep an account from pushing to it. The zero value means that it is not known.
+type Protection string
+
+// Values of Protection.
+const (
+	// Unprotected means that the branch has no such rule, or that the account may bypass it.
+	Unprotected Protection = "Unprotected"
+	// Protected means that the account needs a pull request.
+	Protected Protection = "Protected"
+	// PossiblyProtected means that the branch has rules, and that the host does not say whether they stop the account.
+	PossiblyProtected Protection = "PossiblyProtected"
+)
