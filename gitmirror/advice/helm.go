@@ -2,16 +2,15 @@ package advice
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// template is the code for an edit that adds {{ to an object of a release.
+// template is the code for an edit that adds or changes {{ in an object of a release.
 const template render.Code = "Template"
 
 // verdictOnValues returns the verdict on an edit that becomes values, and reports whether it does. Only the chart knows whether a
@@ -25,15 +24,8 @@ func (t Target) verdictOnValues(in writeback.Intent, w Write, o *Outlook) (write
 		return writeback.Verdict{}, false
 	}
 	verdict := writeback.Verdict{Concerned: true}
-	if slices.ContainsFunc(in.Changes, func(c object.Change) bool { return templatesIn(c.Value) > templatesIn(c.Old) }) {
+	if slices.ContainsFunc(in.Changes, helmvalues.ChangesTemplate) {
 		verdict.Code = template
 	}
 	return verdict, true
-}
-
-func templatesIn(value any) (count int) {
-	for _, l := range object.LeavesOf(nil, value) {
-		count += strings.Count(l.Text, "{{")
-	}
-	return count
 }

@@ -27,6 +27,7 @@ func TestOnlyATemplateIsWarnedOfInAnEditThatBecomesValues(t *testing.T) {
 	}{
 		{"a plain value", "web", "a", "b", true, true, ""},
 		{"a new template", "web", "a", "{{ b }}", true, true, template},
+		{"a changed one", "web", "{{ a }}", "{{ b }}", true, true, template},
 		{"one that the object had", "web", "{{ a }}", "{{ a }}!", true, true, ""},
 		{"a release of another folder", "db", "a", "b", true, false, ""},
 		{"a GitTarget that writes no values", "web", "a", "b", false, false, ""},

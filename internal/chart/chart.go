@@ -149,7 +149,7 @@ func (c *Chart) Outline(values map[string]any) (helmvalues.Outline, error) {
 }
 
 // Render returns the objects and hooks that the chart makes of the user's values, without the files in crds/. The
-// caller may change them.
+// caller may change them. It refuses values that give tpl an action which the first render did not give it.
 func (c *Chart) Render(values map[string]any) ([]map[string]any, error) {
 	result, err := c.ask(request{Verb: verbRender, Values: values})
 	if err != nil {

@@ -23,7 +23,8 @@ type loaded struct {
 	release      Release
 	capabilities *common.Capabilities
 	schemas      schemas
-	modeIsKnown  bool // a render has worked, so release.IsUpgrade stays
+	modeIsKnown  bool    // a render has worked, so release.IsUpgrade stays
+	firstActions actions // of the first render that has worked
 
 	// parsed has the templates of the last render by their text. Most are the same in the next one.
 	parsed map[string]manifests
@@ -38,6 +39,7 @@ func load(archive []byte, release Release) (*loaded, *helmvalues.Refusal) {
 		version, _, _ := strings.Cut(chart.Metadata.Version, "+")
 		chart.Metadata.Version = version + "+" + release.BuildMetadata
 	}
+	watchTpl(chart)
 	capabilities := common.DefaultCapabilities.Copy()
 	if release.KubeVersion != "" {
 		version, err := common.ParseKubeVersion(release.KubeVersion)
@@ -109,9 +111,16 @@ func (l *loaded) execute(values map[string]any, isUpgrade bool) (map[string]stri
 			return nil, refusal
 		}
 	}
-	files, err := engine.Engine{CustomTemplateFuncs: stableFunctions}.Render(chart, top)
+	ran := actions{}
+	files, err := engine.Engine{CustomTemplateFuncs: ran.functions()}.Render(chart, top)
 	if err != nil {
 		return nil, rejected("%s fails", placeOf(chart, err))
+	}
+	if l.firstActions == nil {
+		l.firstActions = ran
+	}
+	if !ran.within(l.firstActions) {
+		return nil, &helmvalues.Refusal{Code: helmvalues.AddsTemplate}
 	}
 	return files, nil
 }

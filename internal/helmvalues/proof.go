@@ -74,7 +74,7 @@ func newGoal(release Release, edit Edit) (*goal, error) {
 		return nil, err
 	}
 	for _, s := range g.steps {
-		if addsAction(s.Old, s.Value) || len(actionsIn(s.Path.String())) > 0 {
+		if ChangesTemplate(s.Change) {
 			return nil, &Refusal{Code: AddsTemplate, Field: s.field()}
 		}
 	}

@@ -76,6 +76,9 @@ func (r *Refusal) Error() string {
 		}
 		return fmt.Sprintf("the chart renders %s differently from the live object, as with values from a Secret", r.Field)
 	case AddsTemplate:
+		if len(r.Values) == 0 && len(r.Field) == 0 {
+			return "the edit makes the chart run a new or changed {{ }} as a template"
+		}
 		if len(r.Values) == 0 {
 			return fmt.Sprintf("the edit adds or changes {{ in %s, which the chart could run as a template", r.Field)
 		}
@@ -110,9 +113,9 @@ func enumerate[T fmt.Stringer](list []T) string {
 	return strings.Join(names, ", ")
 }
 
-// rejection returns err if it says that the chart fails for some values, and otherwise nil.
-func rejection(err error) *Refusal {
-	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == Rejected {
+// refusalWith returns err if it is a Refusal with the code, and otherwise nil.
+func refusalWith(code Code, err error) *Refusal {
+	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == code {
 		return refusal
 	}
 	return nil

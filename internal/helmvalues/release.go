@@ -13,7 +13,8 @@ type Release struct {
 	Outline Outline
 
 	// Render returns the objects that the applier makes of the chart and these values, with the hooks. It returns a
-	// Refusal with the code Rejected if the chart fails for the values. Any other error ends the search.
+	// Refusal with the code Rejected if the chart fails for the values, and with AddsTemplate if it runs an action that
+	// it does not run for Values, which are rendered first. Any other error ends the search.
 	Render func(values map[string]any) ([]map[string]any, error)
 
 	// AllowSideEffects accepts values that also change other fields of the release, if no value is exact.

@@ -61,7 +61,11 @@ func (g *goal) solve(from attempt, i int) (attempt, error) {
 			continue
 		}
 		rendered, err := render(g.release, values)
-		if rejected := rejection(err); rejected != nil {
+		if steering := refusalWith(AddsTemplate, err); steering != nil {
+			refusal = steering
+			continue
+		}
+		if rejected := refusalWith(Rejected, err); rejected != nil {
 			if n == 0 && c.score >= forName { // a likely value explains more than "no value"
 				refusal = &Refusal{Code: Rejected, Field: step.field(), Values: pathsOf(c.writes), Detail: rejected.Detail}
 			}

@@ -42,6 +42,11 @@ func addsAction(old, new any) bool {
 	return false
 }
 
+// ChangesTemplate reports whether a change of an object adds or changes an action, in its value or in a key of its path.
+func ChangesTemplate(c object.Change) bool {
+	return addsAction(c.Old, c.Value) || len(actionsIn(c.Path.String())) > 0
+}
+
 // refuseTemplates returns a refusal if values have an action in a place where the release had none, or another one. A
 // chart may give any value to tpl, where lookup reads Secrets with the applier's rights.
 func (g *goal) refuseTemplates(values map[string]any) *Refusal {
