@@ -4,6 +4,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -46,7 +47,9 @@ func TestAFolderIsRenderedAgainOnlyIfItsObjectsChange(t *testing.T) {
 	} {
 		if row.push != nil {
 			tip := w.server.Push("main", "bob", row.rule, row.push)
-			w.retried("the push to be fetched", func(s branch.Snapshot) bool { return s.Tip == tip })
+			w.clock.Step(time.Second) // notices are that far apart. An open folder would not outlast the minutes of retried
+			w.worker.Notice(false)
+			w.until("the push to be fetched", func(s branch.Snapshot) bool { return s.Tip == tip })
 		}
 		planner.opened.Store(0)
 		w.edit("apps", "alice", row.object, row.value)
