@@ -118,6 +118,12 @@ func (h *helmRelease) failed() bool {
 		meta.IsStatusConditionFalse(h.Status.Conditions, fluxmeta.ReadyCondition)
 }
 
+// remedy returns trail.RemedyFor of a release that has failed.
+func (h *helmRelease) remedy() string {
+	name := v1alpha1.NamespacedReference{Namespace: h.Namespace, Name: h.Name}
+	return trail.RemedyFor(name, meta.FindStatusCondition(h.Status.Conditions, "Released").Message)
+}
+
 // upgradeFor returns what has become of the values that the release has now, after the apply of an edit. digest is theirs, or ""
 // if a Secret has a part of them.
 func (h *helmRelease) upgradeFor(edit v1alpha1.CommittedEdit, digest string) trail.Upgrade {
@@ -132,7 +138,7 @@ func (h *helmRelease) upgradeFor(edit v1alpha1.CommittedEdit, digest string) tra
 	}
 	switch {
 	case h.failed():
-		return trail.Upgrade{Failed: true, RolledBack: meta.IsStatusConditionTrue(h.Status.Conditions, "Remediated")}
+		return trail.Upgrade{Failed: true, Remedy: h.remedy(), RolledBack: meta.IsStatusConditionTrue(h.Status.Conditions, "Remediated")}
 	case newest.Status == "deployed" && newest.ConfigDigest == attempted && !newest.LastDeployed.Time.Before(notBefore):
 		return trail.Upgrade{Deployed: true}
 	}

@@ -1,6 +1,7 @@
 package trail
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -28,6 +29,7 @@ func TestValuesAreAppliedWhenTheirReleaseIsDeployed(t *testing.T) {
 		{"it fails", []Upgrade{fails}, "", failed, true},
 		{"it is rolled back", []Upgrade{fails, rollsBack}, "", rolledBack, true},
 		{"a retry that fails is no news", []Upgrade{rollsBack, {}, fails}, "", rolledBack, false},
+		{"one with another cause is", []Upgrade{fails, {Failed: true, Remedy: "port"}}, "", failed, true},
 		{"a later success ends the failure", []Upgrade{rollsBack, deploys}, "2", "", true},
 		{"a later failure is not about this edit", []Upgrade{deploys, fails}, "2", "", false},
 	} {
@@ -49,6 +51,18 @@ func TestALongUpgradeIsReadLessOften(t *testing.T) {
 	}{{0, 1}, {time.Second, 1}, {followClosely, 1}, {followClosely + time.Second, 0}, {followClosely + followEvery, 1}} {
 		if got := len(trail.Upgrading(began.Add(row.after))); got != row.want {
 			t.Errorf("after %s: %d edits", row.after, got)
+		}
+	}
+}
+
+func TestOnlyAPortInTheWayHasARemedy(t *testing.T) {
+	for message, want := range map[string]bool{
+		`Service "shop" is invalid: spec.ports[1].name: Duplicate value: "http"`:                              true,
+		`Service "shop" is invalid: [spec.ports[0].name: Required value, spec.ports[1].name: Required value]`: true,
+		`Service "shop" is invalid: spec.ports[0].port: Invalid value: 0`:                                     false,
+	} {
+		if got := RemedyFor(v1alpha1.NamespacedReference{}, message); strings.Contains(got, "Service shop") != want {
+			t.Errorf("%s: %q", message, got)
 		}
 	}
 }
