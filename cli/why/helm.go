@@ -7,7 +7,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -31,13 +30,13 @@ func (q Question) addRelease(t *v1alpha1.GitTarget, f *Finding) {
 	}
 }
 
-// failedUpgrade reports whether the newest upgrade of a release has failed, with its trail.RemedyFor. The HelmRelease also knows
+// failedUpgrade reports whether the newest upgrade of a release has failed, with its capture.RemedyFor. The HelmRelease also knows
 // the upgrade for a push; a status only those for edits.
 func (q Question) failedUpgrade(release v1alpha1.NamespacedReference, edits []v1alpha1.CommittedEdit) (remedy string, failed bool) {
 	if q.HelmRelease != nil && release.Name != "" {
 		for _, c := range object.MapsOf(object.MapOf(q.HelmRelease.Object["status"])["conditions"]) {
 			if c["type"] == "Released" && c["status"] == "False" {
-				return trail.RemedyFor(release, fmt.Sprint(c["message"])), true
+				return capture.RemedyFor(release, fmt.Sprint(c["message"])), true
 			}
 		}
 	}

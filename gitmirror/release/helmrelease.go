@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 )
 
@@ -118,10 +119,10 @@ func (h *helmRelease) failed() bool {
 		meta.IsStatusConditionFalse(h.Status.Conditions, fluxmeta.ReadyCondition)
 }
 
-// remedy returns trail.RemedyFor of a release that has failed.
+// remedy returns capture.RemedyFor of a release that has failed.
 func (h *helmRelease) remedy() string {
 	name := v1alpha1.NamespacedReference{Namespace: h.Namespace, Name: h.Name}
-	return trail.RemedyFor(name, meta.FindStatusCondition(h.Status.Conditions, "Released").Message)
+	return capture.RemedyFor(name, meta.FindStatusCondition(h.Status.Conditions, "Released").Message)
 }
 
 // upgradeFor returns what has become of the values that the release has now, after the apply of an edit. digest is theirs, or ""

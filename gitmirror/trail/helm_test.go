@@ -1,7 +1,6 @@
 package trail
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -51,18 +50,6 @@ func TestALongUpgradeIsReadLessOften(t *testing.T) {
 	}{{0, 1}, {time.Second, 1}, {followClosely, 1}, {followClosely + time.Second, 0}, {followClosely + followEvery, 1}} {
 		if got := len(trail.Upgrading(began.Add(row.after))); got != row.want {
 			t.Errorf("after %s: %d edits", row.after, got)
-		}
-	}
-}
-
-func TestOnlyAPortInTheWayHasARemedy(t *testing.T) {
-	for message, want := range map[string]bool{
-		`Service "shop" is invalid: spec.ports[1].name: Duplicate value: "http"`:                              true,
-		`Service "shop" is invalid: [spec.ports[0].name: Required value, spec.ports[1].name: Required value]`: true,
-		`Service "shop" is invalid: spec.ports[0].port: Invalid value: 0`:                                     false,
-	} {
-		if got := RemedyFor(v1alpha1.NamespacedReference{}, message); strings.Contains(got, "Service shop") != want {
-			t.Errorf("%s: %q", message, got)
 		}
 	}
 }
