@@ -184,7 +184,8 @@ gitmirror:
   extraVolumes: []
   # -- Mounts of these volumes.
   extraVolumeMounts: []
-  # -- Resources of the pod. Up to 768 MiB of the limit are for two builds at once, and gitmirror tries to keep to the rest.
+  # -- Resources of the pod. Up to 768 MiB of the limit are for two builds at once, and 512 MiB for two Helm charts. gitmirror
+  # tries to keep to the rest, or to half of the limit if that is more. 2560Mi has room for all at their bounds.
   resources:
     requests: {cpu: 50m, memory: 128Mi}
     limits: {cpu: "2", memory: 1536Mi}
@@ -253,11 +254,13 @@ gate:
 
 helm:
   # -- The only hosts from which gitmirror takes the charts of HelmReleases, such as
-  # `source-controller.flux-system.svc.cluster.local`. Set it if teams may write the status of Flux's sources. Default: all.
+  # `source-controller.flux-system.svc.example.org`. Default: the Services in Flux's namespace, with the domain cluster.local.
   artifactHosts: []
   # -- Let gitmirror change who owns a field in the objects of HelmReleases. A ValidatingAdmissionPolicy keeps it from changing
   # anything else. Without this right, `git revert` leaves a field that a live edit has added.
   handOverFields: false
+  # -- Give that right only in these namespaces, as `{team-a: true}`. Each must exist. `holdfast adopt` prints the command.
+  handOverIn: {}
 
 statusPolicy:
   # -- Install the ValidatingAdmissionPolicy that lets only gitmirror and the holders write the statuses of Holdfast's kinds.
