@@ -101,9 +101,11 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, ports *authors.Port
 	}
 	notices := controller.NewNotices(mgr.GetClient(), now, holderTurned[v1alpha1.KindOf(&v1alpha1.FluxTrigger{})])
 	if s.notices != nowhere {
-		noticed := func(provider types.NamespacedName) {
-			m.Notice(provider)
-			notices.PassOn(ctx, provider)
+		noticed := func(provider types.NamespacedName, ofRequest bool) {
+			m.Notice(provider, ofRequest)
+			if !ofRequest {
+				notices.PassOn(ctx, provider)
+			}
 		}
 		receiver := notice.NewReceiver(noticed, func(ctx context.Context, provider types.NamespacedName) ([]byte, error) {
 			return controller.NoticeToken(ctx, mgr.GetClient(), mgr.GetAPIReader(), provider)

@@ -139,6 +139,14 @@ type EditReview struct {
 // InReview reports whether the edit waits for the merge of a pull request.
 func (e CommittedEdit) InReview() bool { return e.Review != nil && e.Review.State == ReviewOpen }
 
+// Document returns the object whose document has the edit. For an object that Helm makes, that is the one with the values.
+func (e CommittedEdit) Document() ObjectReference {
+	if e.Helm != nil {
+		return e.Helm.Document
+	}
+	return e.Object
+}
+
 // HostKind is the product that a Git host runs.
 // +kubebuilder:validation:Enum=GitHub;GitLab;Gitea;Other
 type HostKind string

@@ -52,6 +52,7 @@ const (
 	unwatched               // the folder has the object, and the target does not mirror its kind
 	lost                    // the target leaves the edit out, or refuses it
 	delayed                 // the edit waits until a user removes an obstacle
+	proposed                // the edit goes to a pull request
 	maybeKept               // nothing is known against the edit
 )
 
@@ -132,6 +133,9 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 	}
 	if text := warnDelayed(t.Suspended, b, w.By.Username, now); text != "" {
 		return advice{delayed, text}
+	}
+	if b.Proposal != nil {
+		return advice{proposed, warnProposed(b.Proposal.Open)}
 	}
 	return advice{fate: maybeKept}
 }

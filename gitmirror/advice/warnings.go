@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -14,6 +15,7 @@ import (
 
 // The user of a write may have no right to read the GitTarget, and there is no time to ask. So a warning is a fixed text. It adds
 // only names that the request or the live object has, and never a file, a value, another user or the words of a Git server.
+// The one exception is the address of the pull request that gets the edit.
 
 const (
 	warnExcluded = "the GitTarget leaves out your user; Git does not get your change"
@@ -81,4 +83,13 @@ func warnDelayed(suspended bool, b target.Branch, username string, now time.Time
 		return "gitmirror cannot push to Git" + editWaits
 	}
 	return ""
+}
+
+// warnProposed returns the warning for an edit that goes to a pull request. open may be nil.
+func warnProposed(open *v1alpha1.PullRequest) string {
+	const inReview = "your edit is live and in review; "
+	if open == nil || open.URL == "" {
+		return inReview + "it needs a pull request, and holdfast why shows where"
+	}
+	return inReview + "it stays if this pull request is merged: " + open.URL
 }

@@ -1,10 +1,12 @@
 package apply
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // recheckClearance is how often an obstacle is checked. No event tells of the last push of a deleted GitTarget.
@@ -12,13 +14,14 @@ const recheckClearance = time.Second
 
 // Clear answers the holder's question whether a user's request or a hand-back could undo edits. It returns nil if there
 // is no question. The edits of a suspended GitTarget are an obstacle until they are in Git, and others for MaxWait.
-// A user's request does not wait for edits that its run can spare.
+// A user's request does not wait for edits that its run can spare. Other edits in review refuse it, and a hand-back ignores them.
 func Clear(s Seen, asked *v1alpha1.ClearanceRequest, before *v1alpha1.Clearance) (*v1alpha1.Clearance, Decision) {
 	if asked == nil {
 		return nil, Decision{}
 	}
 	answer := &v1alpha1.Clearance{ID: asked.ID}
-	if s.Held && s.keepsEdits() && !s.NotSpared && !s.ManualNotSpared {
+	inReview := s.Branch.Review.Request != ""
+	if s.Held && s.keepsEdits() && (inReview || !s.NotSpared && !s.ManualNotSpared) {
 		answer.Spare, answer.Commit, s.Branch.Busy = s.Sparing.Objects, s.Branch.Tip, false
 	}
 	switch waited := s.Now.Sub(asked.Since.Time); {
@@ -28,6 +31,11 @@ func Clear(s Seen, asked *v1alpha1.ClearanceRequest, before *v1alpha1.Clearance)
 		answer.Obstacle = "edits are not in Git yet; the status of their GitTarget says if they cannot be pushed"
 	case s.Branch.Blind && waited < pushWithin:
 		answer.Obstacle = "gitmirror does not see all edits yet"
+	case inReview && len(answer.Spare) == 0:
+		answer.Reason, answer.Token = v1alpha1.ReasonWaitingForReview, asked.ID
+		answer.Obstacle = status.Message("the apply would undo edits in review; merge or close %s first: %s",
+			s.Branch.Review.Request, cmp.Or(s.inTheWay(), "no run can skip their objects now"))
+		return answer, Decision{}
 	case before != nil && before.ID == asked.ID && before.Obstacle == "" && before.Commit == answer.Commit && slices.Equal(before.Spare, answer.Spare):
 		return before, Decision{}
 	default:

@@ -43,6 +43,8 @@ type Branch struct {
 	RefusedAt    time.Time // time of the newest refused edit that an apply must undo; zero if there is none
 	DroppedEdit  time.Time // when the newest edit was pushed that the branch has lost since; zero if there is none
 
+	Review Review // of all targets
+
 	FetchErr string // why gitmirror cannot fetch; "" if it can
 	OfSource bool   // Tip is the commit of the applier's own source, which gitmirror has not fetched
 }
@@ -69,9 +71,10 @@ type Seen struct {
 	SameAs      string                   // the applied commit, if the applier provably reads the same at the tip
 
 	PushDelay    *metav1.Duration // nil: QuietPeriod counts
+	ArgoCD       bool             // the applier is an Application
 	RunIfTouched bool             // the applier does not run for a push if the request has SameAs
 
-	Sparing         *Sparing // nil unless edits are in hand, and none of them can be pushed
+	Sparing         *Sparing // nil unless edits are in hand or in review, and none of them can be pushed
 	NotSpared       bool     // the holder could not spare the objects of the newest answered request
 	ManualNotSpared bool     // the same for a user's request
 }
@@ -104,6 +107,8 @@ type Decision struct {
 //	edits are in hand                                                          wait, until it is late at most
 //	the quiet period or the push delay is not over, and no user waits          the same
 //	else                                                                       ask
+//
+// It never asks for an apply that would undo an edit in review.
 func Decide(s Seen) Decision {
 	s.Branch.Busy = s.Branch.Busy && !s.keepsEdits()
 	if d, overtaken := s.takeBack(); overtaken {
@@ -149,7 +154,7 @@ func Decide(s Seen) Decision {
 		return Decision{Wait: -late}
 	case late < 0 && quiet > 0 && !s.Hurry:
 		return Decision{Wait: min(quiet, -late)}
-	case s.reason() == v1alpha1.ApplyDrift && (s.Branch.Busy || s.Branch.Stuck || s.Sparing != nil): // the drift may be these edits
+	case s.reason() == v1alpha1.ApplyDrift && (s.Branch.Busy || s.Branch.Stuck || s.Sparing != nil && s.Branch.Review.Request == ""): // the drift may be these edits
 		return Decision{}
 	}
 	return s.ask(s.reason())
@@ -162,7 +167,7 @@ func (s Seen) takeBack() (Decision, bool) {
 		return Decision{}, false
 	}
 	left := s.Request.RequestedAt.Add(lineWithin).Sub(s.Now)
-	if left > 0 && s.Memory.askedLate && !s.Branch.Suspended {
+	if left > 0 && s.Memory.askedLate && !s.Branch.Suspended && !s.Branch.Review.Proposes {
 		return Decision{Wait: left}, true
 	}
 	return Decision{TakeBack: true}, true
@@ -287,8 +292,11 @@ func TakesCommits(st v1alpha1.TriggerStatus) bool {
 		held.Reason != string(v1alpha1.ReasonTriggerSuspended) && held.Reason != string(v1alpha1.ReasonSourceSuspended)
 }
 
-// ask returns a request for the tip.
+// ask returns a request for the tip, unless a review is in its way.
 func (s Seen) ask(reason v1alpha1.ApplyReason) Decision {
+	if s.undoesReview(reason) {
+		return Decision{}
+	}
 	spare, sameAs := s.spared(), s.SameAs
 	if reason == v1alpha1.ApplyForeignCommit && s.RunIfTouched && !s.skipsPush() {
 		sameAs = ""
@@ -320,7 +328,7 @@ func (s Seen) reason() v1alpha1.ApplyReason {
 	switch {
 	case !s.RepairSince.IsZero():
 		return v1alpha1.ApplyRepair
-	case s.unanswered() && s.Request.Reason == v1alpha1.ApplyRefusal:
+	case s.Request != nil && s.Request.Reason == v1alpha1.ApplyRefusal && (s.unanswered() || s.Handled.Outcome == v1alpha1.OutcomeStale):
 		return v1alpha1.ApplyRefusal
 	case s.Branch.ForeignMoves > s.Memory.foreign, s.Branch.OfSource && !s.asked():
 		return v1alpha1.ApplyForeignCommit

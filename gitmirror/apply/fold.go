@@ -1,6 +1,9 @@
 package apply
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Target is the state of one GitTarget's branch.
 type Target struct {
@@ -15,6 +18,7 @@ type Target struct {
 	ForeignMoves int       // how many pushes of others were seen since the start
 	RefusedAt    time.Time // time of the newest refused edit that an apply must undo; zero if there is none
 	DroppedEdit  time.Time // when the newest edit was pushed that the branch has lost since; zero if there is none
+	Review       Review
 }
 
 // Fold returns the state of a branch that several GitTargets write. The branch is busy if a target may have an edit in
@@ -30,8 +34,9 @@ type Target struct {
 func Fold(bound, others []Target, patience time.Time) Branch {
 	stuck := func(t Target) bool { return !t.StuckSince.IsZero() && !t.StuckSince.After(patience) }
 	var b Branch
+	var own Target
 	for _, t := range bound {
-		b.Name, b.Tip = t.Branch, t.Tip
+		own, b.Name, b.Tip = t, t.Branch, t.Tip
 		b.Busy, b.Blind = b.Busy || t.Busy && !stuck(t), b.Blind || t.Blind
 		b.Suspended = b.Suspended || t.Suspended
 		b.ForeignMoves = max(b.ForeignMoves, t.ForeignMoves)
@@ -46,6 +51,9 @@ func Fold(bound, others []Target, patience time.Time) Branch {
 		}
 		b.Busy = b.Busy || t.Busy || t.Tip != b.Tip && t.EditedAt.After(b.MovedAt)
 		b.EditedAt = later(b.EditedAt, t.EditedAt)
+	}
+	for _, t := range slices.Concat(bound, others) {
+		b = b.withReview(t, own)
 	}
 	return b
 }

@@ -35,7 +35,7 @@ func (b Branch) Follow(u *Unfetched) Branch {
 // Explain again; 0 means at the next event.
 func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 	b := s.Branch
-	edits := b.Busy || b.Stuck
+	edits := b.Busy || b.Stuck || b.Review.Request != ""
 	specChanged := s.Due == v1alpha1.ApplySpecChanged
 	waits := b.Tip != "" && (s.SameAs != b.Tip && !s.asked() || specChanged)
 	switch {
@@ -44,6 +44,8 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 		return obstacle(v1alpha1.ReasonFetchFailed, "no new push is applied, because it could undo edits that wait for Git (see holdfast doctor), and gitmirror cannot fetch the branch: %s", b.FetchErr), 0
 	case b.FetchErr != "" && (b.Tip == "" || b.Blind):
 		return obstacle(v1alpha1.ReasonFetchFailed, "no push is applied, because gitmirror must first look for edits, and cannot fetch the branch: %s", b.FetchErr), 0
+	case s.waitsForReview(waits):
+		return obstacle(v1alpha1.ReasonWaitingForReview, "the apply of commit %s waits until %s is merged or closed: %s", b.Tip, b.Review.Request, s.inTheWay()), 0
 	case !waits:
 	case b.Suspended:
 		return obstacle(v1alpha1.ReasonTargetSuspended, "commit %s waits, because a GitTarget of this trigger writes nothing to Git; see its status, or set its spec.suspend to false", b.Tip), 0

@@ -28,6 +28,8 @@ type Stuck struct {
 type Sparing struct {
 	Objects  []v1alpha1.ObjectReference // that the run can skip
 	Obstacle string                     // why it would undo an edit all the same; empty if it keeps all
+
+	Unskippable v1alpha1.ObjectReference // an edited object, if the applier can skip none
 }
 
 // Spare decides which objects a run can skip. Flux creates a missing object whatever its labels were. A push to a skipped object
@@ -39,7 +41,7 @@ func Spare(s Stuck) *Sparing {
 	first := s.Edits[0].Object
 	switch {
 	case !s.Spares:
-		return &Sparing{Obstacle: fmt.Sprintf("the applier cannot skip single objects, such as %s", first)}
+		return &Sparing{Obstacle: fmt.Sprintf("the applier cannot skip single objects, such as %s", first), Unskippable: first.Reference()}
 	case s.Due == v1alpha1.ApplySpecChanged:
 		return &Sparing{Obstacle: fmt.Sprintf("the spec or an input of the applier has changed, which may change %s", first)}
 	case s.Unjudged != nil:
@@ -66,8 +68,11 @@ func (s Seen) keepsEdits() bool { return s.Sparing != nil && s.Sparing.Obstacle 
 
 // spared returns the objects for a request. If the holder could not spare them, the request names none after MaxWait.
 func (s Seen) spared() []v1alpha1.ObjectReference {
-	if s.Sparing == nil || s.NotSpared && s.Branch.Stuck {
+	switch inReview := s.Branch.Review.Request != ""; {
+	case s.Sparing == nil, s.NotSpared && s.Branch.Stuck && !inReview:
 		return nil
+	case inReview && s.ArgoCD: // see needsNoSync
+		return []v1alpha1.ObjectReference{s.Sparing.Unskippable}
 	}
 	return s.Sparing.Objects
 }

@@ -15,6 +15,9 @@ func (s State) synced(e Synced) State {
 		return s.fail(e.Now, syncing, e.Err)
 	}
 	s.nextPoll, s.covered = s.pollAfter(e.Now), s.newestAtStart
+	if e.Proposal != nil {
+		s = s.looked(e.Now, *e.Proposal)
+	}
 	s.judged = e.Tip
 	s.endRefusals(e.Replanned)
 	ours := false
@@ -61,7 +64,7 @@ func (s State) landed(now time.Time, id, commit string) State {
 		t := s.targets[w.Target]
 		t.pushed, t.err, t.editedAt = commit, nil, later(t.editedAt, now)
 		t.refuse(now, w)
-		t.recordCommit(now, w, commit)
+		t.recordCommit(now, w, commit, s.reviewOf())
 		return true
 	})
 	s.saves[id].end(SaveCommitted, commit, missing)
@@ -137,6 +140,9 @@ func (s State) pushed(e Pushed) State {
 		s.nextPoll, s.covered = s.pollAfter(e.Now), s.newestAtStart
 		s.tip, s.tipOurs = s.sent[len(s.sent)-1], true
 		s.base.commit = s.tip
+		if s.proposing != nil {
+			s.proposing.changes++
+		}
 		s.doubtRejections()
 		for _, w := range slices.Clone(s.writes) {
 			if slices.Contains(s.sent, w.commit) {

@@ -125,7 +125,7 @@ func (r Reviewer) changesOf(ctx context.Context, m move, edits []v1alpha1.Commit
 			return nil, err
 		}
 		for _, c := range changes {
-			c.Author, c.Commit, c.At = printable(commit.Author), commit.Hash, status.Moment(commit.At)
+			c.Author, c.Commit, c.At = printable(commit.Author.Name), commit.Hash, status.Moment(commit.At)
 			c.LiveEdit, c.After = writeOf(commit.Message) != "", newestEditOf(c.Object, older)
 			all = append(all, c)
 		}
@@ -274,7 +274,7 @@ func (r Reviewer) updates(before, after folderAt) (changes []v1alpha1.PushedChan
 		c := v1alpha1.PushedChange{Object: id.Reference(), Action: v1alpha1.EditUpdate}
 		known := was[id] != nil && is[id] != nil
 		if known {
-			c.ChangedFields = fieldsOf(object.Diff(was[id], is[id]))
+			c.ChangedFields = object.FieldsOf(object.Diff(was[id], is[id]))
 		}
 		if len(c.Fields) > 0 || !known && fileChanged[id] {
 			changes = append(changes, c)

@@ -2,7 +2,6 @@ package branch
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -38,6 +37,7 @@ func (r Reviewer) lostCommits(old Record, m move) (map[string]bool, error) {
 	}
 	for _, e := range old.Committed {
 		switch {
+		case e.Review != nil: // the end of its pull request says what has become of it
 		case m.forward && (e.Rewritten || e.DroppedAt != nil):
 			lost[e.Commit] = !slices.ContainsFunc(m.line, func(c gitstore.Logged) bool { return c.Hash == e.Commit })
 		case !e.At.Time.Before(reviewed):
@@ -162,12 +162,6 @@ func mayRepeat(c v1alpha1.PushedChange, e v1alpha1.CommittedEdit) bool {
 		return c.Action == e.Action || c.Action == v1alpha1.EditCreate && e.Action == v1alpha1.EditUpdate
 	}
 	return len(c.Fields) == 0 || c.MoreFields > 0 || !slices.ContainsFunc(e.ChangedFields().Fields, func(edited string) bool {
-		return !slices.ContainsFunc(c.Fields, func(changed string) bool { return isWithin(edited, changed) || isWithin(changed, edited) })
+		return !slices.ContainsFunc(c.Fields, func(changed string) bool { return object.FieldsOverlap(edited, changed) })
 	})
-}
-
-// isWithin reports whether a field is another one, or a part of it.
-func isWithin(field, outer string) bool {
-	rest, ok := strings.CutPrefix(field, outer)
-	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }

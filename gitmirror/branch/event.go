@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -63,6 +64,8 @@ type PushWanted struct{ Now time.Time }
 type Noticed struct {
 	Now      time.Time
 	FromHost bool
+	// OfRequest reports whether the webhook is about a pull request.
+	OfRequest bool
 }
 
 // Stopped: no more edits come. All commit windows close.
@@ -78,7 +81,9 @@ type Synced struct {
 	// Replanned has the plan of each target's refused edits on Tip. It only shows which refusals Tip has ended, and is never
 	// committed.
 	Replanned map[types.NamespacedName]writeback.Result
-	Err       error
+	// Proposal answers Sync.Look. Tip is then its Head.
+	Proposal *proposal.State
+	Err      error
 }
 
 // Committed answers Commit.
@@ -135,6 +140,7 @@ type Sync struct {
 	Doubts  []Doubt
 	Judged  string  // the tip on which the refused edits were planned last
 	Refused []Write // the refused edits, one Write for each target, without ID and author
+	Look    *Look   // nil: the worker pushes to its branch
 }
 
 // Doubt is a write whose commit may be on the remote branch.

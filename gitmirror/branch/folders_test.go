@@ -48,7 +48,7 @@ func TestAFolderIsRenderedAgainOnlyIfItsObjectsChange(t *testing.T) {
 		if row.push != nil {
 			tip := w.server.Push("main", "bob", row.rule, row.push)
 			w.clock.Step(time.Second) // notices are that far apart. An open folder would not outlast the minutes of retried
-			w.worker.Notice(false)
+			w.worker.Notice(branch.Noticed{})
 			w.until("the push to be fetched", func(s branch.Snapshot) bool { return s.Tip == tip })
 		}
 		planner.opened.Store(0)

@@ -3,12 +3,14 @@ package branch
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -22,6 +24,8 @@ const (
 	impersonated = "Impersonated-By: "
 	// undoes names the commit that an undo takes back.
 	undoes = "Holdfast-Undoes: "
+	// proposes names a live object whose document a commit of a review branch changes, as group/kind/namespace/name.
+	proposes = "Holdfast-Object: "
 	// evidence says what proves the user.
 	evidence     = "Holdfast-Evidence: "
 	maxSubject   = 72 // runes
@@ -77,7 +81,7 @@ func message(w Write, author Author, plan writeback.Result) string {
 	if w.Message == "" {
 		text = strings.TrimSpace(emptyLines.ReplaceAllString(text, "\n\n"))
 	}
-	return withTrailers(withNotes(text, plan.Notes), overrideTrailers(plan.Notes)+trailers(w))
+	return withTrailers(withNotes(text, plan.Notes), overrideTrailers(plan.Notes)+objectTrailers(w, plan)+trailers(w))
 }
 
 // joinVerbs returns the verbs of a commit as words, such as "update and delete".
@@ -94,7 +98,7 @@ var (
 	// divider is a line at which git stops reading a message.
 	divider        = regexp.MustCompile(`(?m)^(---(\s|$)|# -+ >8)`)
 	endsInTrailers = regexp.MustCompile(`\S\s*\n(\n[A-Za-z][\w-]*: .+)+\n*$`)
-	ownTrailer     = regexp.MustCompile(`(?im)^(` + trailer + `|` + edited + `|` + impersonated + `|` + evidence + `|` + overrides + `|` + undoes + `)`)
+	ownTrailer     = regexp.MustCompile(`(?im)^(` + trailer + `|` + edited + `|` + impersonated + `|` + evidence + `|` + overrides + `|` + undoes + `|` + proposes + `)`)
 )
 
 // withTrailers returns a message that ends in ours. Trailers of the text, such as Signed-off-by, join them, because
@@ -160,13 +164,44 @@ func cutSubject(s string) string {
 func writeOf(message string) string { return trailerOf(message, trailer) }
 
 // trailerOf returns the value of a trailer in the last paragraph of a commit message, or "".
-func trailerOf(message, key string) string {
+func trailerOf(message, key string) string { return cmp.Or(trailersOf(message, key)...) }
+
+// trailersOf is trailerOf for a trailer that may be repeated.
+func trailersOf(message, key string) (values []string) {
 	message = strings.TrimSpace(message)
 	last := message[strings.LastIndex(message, "\n\n")+1:]
 	for line := range strings.Lines(last) {
-		if id, ok := strings.CutPrefix(strings.TrimSpace(line), key); ok {
-			return id
+		if value, ok := strings.CutPrefix(strings.TrimSpace(line), key); ok {
+			values = append(values, value)
 		}
 	}
-	return ""
+	return values
+}
+
+// objectTrailers names the objects that applies must spare for a commit in review. Their documents may not tell: a name can
+// have a variable, and a namespace can be missing.
+func objectTrailers(w Write, plan writeback.Result) string {
+	if !w.Proposed {
+		return ""
+	}
+	var lines strings.Builder
+	for _, id := range plan.Written[:min(len(plan.Written), v1alpha1.MaxObjects)] {
+		if values := plan.ValuesOf(id); values != nil {
+			id = values.Document
+		}
+		fmt.Fprintf(&lines, "%s%s/%s/%s/%s\n", proposes, id.Group, id.Kind, id.Namespace, url.PathEscape(id.Name))
+	}
+	return lines.String()
+}
+
+// proposedObjects returns the objects that objectTrailers has named in a message.
+func proposedObjects(message string) (objects []object.Identity) {
+	for _, value := range trailersOf(message, proposes) {
+		parts := strings.Split(value, "/")
+		name, err := url.PathUnescape(parts[len(parts)-1])
+		if len(parts) == 4 && err == nil {
+			objects = append(objects, object.Identity{Group: parts[0], Kind: parts[1], Namespace: parts[2], Name: name})
+		}
+	}
+	return objects
 }

@@ -27,6 +27,9 @@ func (s State) noticed(e Noticed) State {
 	if s.news = true; e.FromHost {
 		s.notifiedAt = e.Now
 	}
+	if s.proposing != nil && e.OfRequest {
+		s.proposing.noticed = true
+	}
 	if soon := s.pollAfter(e.Now); soon.Before(s.nextPoll) {
 		s.nextPoll = soon
 	}

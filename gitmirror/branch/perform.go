@@ -43,6 +43,8 @@ type performer struct {
 	made    map[string]gitstore.Commit // by hash, of the newest Commit effect
 	lags    map[string]lag             // by parent branch, of that effect
 	folders openFolders
+
+	proposer *proposer // nil: commits go to branch
 }
 
 // perform runs one effect and returns the event that answers it.
@@ -58,15 +60,24 @@ func (p *performer) perform(ctx context.Context, e Effect) Event {
 	panic(fmt.Sprintf("no such effect: %T", e))
 }
 
-func (p *performer) sync(ctx context.Context, e Sync) Event {
-	p.folders.closeIdle(p.now())
+// fetch returns the commit on which the next write goes.
+func (p *performer) fetch(ctx context.Context, e Sync) (string, error) {
+	if e.Look != nil {
+		return p.look(ctx, *e.Look)
+	}
 	tip, err := p.repo.Fetch(ctx, p.branch)
 	if errors.Is(err, gitstore.ErrBranchNotFound) && e.Parent != "" {
 		if err = p.repo.Branch(ctx, p.branch, e.Parent); err == nil {
 			tip, err = p.repo.Fetch(ctx, p.branch)
 		}
 	}
-	if errors.Is(err, gitstore.ErrEmptyRepository) {
+	return tip, err
+}
+
+func (p *performer) sync(ctx context.Context, e Sync) Event {
+	p.folders.closeIdle(p.now())
+	tip, err := p.fetch(ctx, e)
+	if errors.Is(err, gitstore.ErrEmptyRepository) && e.Look == nil {
 		return Synced{Now: p.now()}
 	}
 	if err != nil {
@@ -74,6 +85,9 @@ func (p *performer) sync(ctx context.Context, e Sync) Event {
 	}
 	landed, err := p.findDoubts(tip, e)
 	out := Synced{Now: p.now(), Tip: tip, Landed: landed, Err: err}
+	if e.Look != nil {
+		out.Proposal = new(p.proposer.state)
+	}
 	if err == nil && tip != e.Judged {
 		out.Replanned = p.replan(tip, e.Refused)
 		out.OnlyEdits = p.history.onlyEdits(p.repo, tip, e.Judged)
@@ -122,16 +136,13 @@ func (p *performer) findDoubts(tip string, e Sync) (map[string]string, error) {
 func (p *performer) commit(ctx context.Context, e Commit) Event {
 	p.made, p.lags = map[string]gitstore.Commit{}, map[string]lag{}
 	out := Committed{}
-	var signer gitstore.Signer
 	key := "" // the same for all targets, except while it is set
 	for _, w := range e.Writes {
 		key = max(key, w.Style.Key)
 	}
-	if key != "" {
-		var err error
-		if signer, err = p.signer(ctx, key); err != nil {
-			return Committed{Now: p.now(), Err: fmt.Errorf("read the key that signs commits: %w", err)}
-		}
+	signer, err := p.signerOf(ctx, key)
+	if err != nil {
+		return Committed{Now: p.now(), Err: err}
 	}
 	parent, stuck := e.Base, map[string]bool{}
 	deletions := map[types.NamespacedName]Deletions{}
@@ -155,10 +166,26 @@ func (p *performer) commit(ctx context.Context, e Commit) Event {
 	return out
 }
 
+// signerOf returns the signer for Style.Key, or nil if that is empty.
+func (p *performer) signerOf(ctx context.Context, key string) (gitstore.Signer, error) {
+	if key == "" {
+		return nil, nil
+	}
+	signer, err := p.signer(ctx, key)
+	if err != nil {
+		return nil, fmt.Errorf("read the key that signs commits: %w", err)
+	}
+	return signer, nil
+}
+
 // commitOne plans one write and commits it on parent: the commit of the write before it, or the tip if there is none. It returns
 // an error if the store fails. If the folder cannot be written, the error is in Done.
 func (p *performer) commitOne(ctx context.Context, parent, tip string, w Write, signer gitstore.Signer) (Done, error) {
 	d := Done{Write: w.ID}
+	if w.Proposed && p.proposer.state.Conflict != nil {
+		d.Err = p.proposer.state.Conflict
+		return d, nil
+	}
 	now, err := p.repo.Tree(parent, w.Folder)
 	if errors.Is(err, gitstore.ErrPath) {
 		d.Err = err
@@ -210,16 +237,25 @@ func (p *performer) commitOne(ctx context.Context, parent, tip string, w Write, 
 	}
 	d.Commit, d.Written = made.Hash, writtenBy(plan, w.Intents)
 	p.made[made.Hash] = made
-	p.history.record(made.Hash, w, plan.Rehashed)
+	if !w.Proposed { // its merge is a push like any other
+		p.history.record(made.Hash, w, plan.Rehashed)
+	}
 	return d, nil
 }
 
-func (p *performer) push(ctx context.Context, e Push) Event {
+func (p *performer) send(ctx context.Context, e Push) error {
+	if p.proposer != nil {
+		return p.proposer.propose(ctx, p.made, e.Commits[len(e.Commits)-1])
+	}
 	commits := make([]gitstore.Commit, 0, len(e.Commits))
 	for _, hash := range e.Commits {
 		commits = append(commits, p.made[hash])
 	}
-	err := p.repo.Push(ctx, p.branch, e.Old, commits)
+	return p.repo.Push(ctx, p.branch, e.Old, commits)
+}
+
+func (p *performer) push(ctx context.Context, e Push) Event {
+	err := p.send(ctx, e)
 	out := Pushed{Now: p.now(), Err: err}
 	var moved *gitstore.MovedError
 	out.Moved = errors.As(err, &moved)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -23,10 +24,18 @@ type Reverts struct {
 	Tip        string
 	// Committed are the target's newest edits, newest first. A trailer alone would not prove a live edit, because a cherry-pick keeps it.
 	Committed []v1alpha1.CommittedEdit
+	// Proposal is as in Snapshot. Tip is then its Head.
+	Proposal *proposal.State
 }
+
+// creatorUnknown is the refusal to delete the objects of a commit without an author.
+const creatorUnknown = "no user is known for commit %.10s, so its objects may be older than their files; delete them with kubectl"
 
 // Plan returns the Undo for a request, and why it cannot be done, or "". The reason may name fields of the Undo's objects.
 func (r Reverts) Plan(asked v1alpha1.UndoRequest) (Undo, string, error) {
+	if r.Proposal != nil {
+		return r.planInReview(asked)
+	}
 	edit, refusal, err := r.find(asked)
 	if refusal != "" || err != nil {
 		return Undo{}, refusal, err
@@ -59,7 +68,7 @@ func (r Reverts) Plan(asked v1alpha1.UndoRequest) (Undo, string, error) {
 	case plan.Unwritten:
 		return u, fmt.Sprintf("the files have changed too much since commit %.10s; revert it in Git, or change the object back with kubectl", u.Commit), nil
 	case u.Author == "" && len(plan.Removed) > 0:
-		return u, fmt.Sprintf("no user is known for commit %.10s, so its objects may be older than their files; delete them with kubectl", u.Commit), nil
+		return u, fmt.Sprintf(creatorUnknown, u.Commit), nil
 	}
 	return u, "", nil
 }
@@ -112,7 +121,7 @@ func (r Reverts) historyFrom(commit string) (hashes []string, messages map[strin
 
 // revert plans an Undo on a commit.
 func (r Reverts) revert(on string, u Undo) (writeback.Reverted, error) {
-	parent, err := r.Repository.Parent(u.Commit)
+	parent, err := r.Repository.Parent(cmp.Or(u.First, u.Commit))
 	if err != nil {
 		return writeback.Reverted{}, err
 	}

@@ -13,7 +13,7 @@ func (w *Worker) Run(ctx context.Context) error {
 	journal, backup, newest, err := w.openJournals(ctx)
 	w.warn(err)
 	defer journal.close()
-	state := NewState(Config{Prefix: w.opts.Prefix, Poll: w.opts.Poll, Pace: w.opts.Pace, Edits: newest})
+	state := NewState(Config{Prefix: w.opts.Prefix, Poll: w.opts.Poll, Pace: w.opts.Pace, Edits: newest, Proposal: w.Snapshot().Proposal})
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	answers := make(chan Event, 1)

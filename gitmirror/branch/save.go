@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
 // Save is the wish of a user to have their edits committed now, with a message of their own.
@@ -61,6 +63,8 @@ type Saved struct {
 	Result Result // "": it is not over
 	Commit string
 	Text   string // why it ended so, and which edits are missing; before that, why the last try since the request has failed
+
+	PullRequest *v1alpha1.PullRequest // that has the edits of the author; may be nil
 }
 
 // saving is a Save that the core knows.
@@ -71,6 +75,7 @@ type saving struct {
 	sought   bool      // the newest sync looks for its commit
 	searched bool      // a sync has looked for it
 
+	titled    bool // the pull request was told of its end
 	forgotten bool // its end is of no interest any more
 }
 

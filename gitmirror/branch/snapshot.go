@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -51,6 +52,10 @@ type Snapshot struct {
 	ErrSince time.Time
 	// FetchFails reports whether Err is that of a fetch.
 	FetchFails bool
+	// Proposal is the state of the pull request; nil if the worker pushes to its branch.
+	Proposal *proposal.State
+	// Outdated reports whether Proposal lacks the newest push to the review branch.
+	Outdated bool
 }
 
 // with returns s as it will be when the core has handled an edit that still waits in the inbox.
@@ -161,6 +166,7 @@ func (s State) Snapshot() Snapshot {
 		}
 		out.Targets[w.Target] = t
 	}
+	s.addProposal(&out)
 	return out
 }
 

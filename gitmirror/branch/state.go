@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -53,6 +54,8 @@ type TargetSettings struct {
 	Reading writeback.Reading
 	// Suspended reports whether the target's writes must wait.
 	Suspended bool
+	// Proposal counts only for a worker with Options.Proposal.
+	Proposal ProposalSettings
 }
 
 // Write is a commit window that closed and is to become one commit.
@@ -75,6 +78,7 @@ type Write struct {
 	Reading  writeback.Reading
 	Message  string // of a Save; "": as Style says
 	Empty    bool   // a commit is made even if nothing changes
+	Proposed bool   // the commit goes to a review branch
 	Undo     *Undo  // the commit to take back; then there are no Intents
 
 	Confirmed []object.Identity // the objects whose deletion a user has confirmed
@@ -158,6 +162,8 @@ type Config struct {
 	Poll   time.Duration // as in Options
 	Pace   time.Duration // as in Options
 	Edits  uint64        // number of the newest edit in the journal
+
+	Proposal *proposal.State // as it is before the first sync; nil: the worker pushes to its branch
 }
 
 // State is everything the core knows. Step consumes it.
@@ -183,6 +189,8 @@ type State struct {
 	// doubtBase is the tip before the oldest push in doubt. If its commits have arrived, they are after this tip.
 	doubtBase string
 
+	proposing *proposing // nil: the worker pushes to its branch
+
 	doing      phase
 	stale      bool     // the effect under way began before Repointed, so its answer does not count
 	sent       []string // commits of the push that is or was last under way
@@ -206,7 +214,11 @@ type State struct {
 
 // NewState returns the state of a branch before its first sync.
 func NewState(c Config) State {
-	return State{config: c, edits: c.Edits, base: &mergeBase{}, targets: map[types.NamespacedName]*target{}, rejections: map[Author]*rejection{}, saves: map[string]*saving{}}
+	s := State{config: c, edits: c.Edits, base: &mergeBase{}, targets: map[types.NamespacedName]*target{}, rejections: map[Author]*rejection{}, saves: map[string]*saving{}}
+	if c.Proposal != nil {
+		s.proposing = &proposing{State: *c.Proposal}
+	}
+	return s
 }
 
 // NextAt returns when to send the next Ticked; false if only another event changes anything.
@@ -223,7 +235,7 @@ func (s State) NextAt() (time.Time, bool) {
 		}
 	}
 	switch {
-	case s.doing != idle:
+	case s.doing != idle, s.dormant():
 	case s.failures > 0:
 		add(s.retryAt)
 		if s.pollsMeanwhile() {

@@ -102,6 +102,10 @@ func Step(s State, e Event) (State, []Effect) {
 // next returns the effect that is due, if none is running. A sync comes before a commit.
 func (s State) next(now time.Time) (State, []Effect) {
 	s = s.forgetRemoved().expireSaves(now)
+	s.takeTitles()
+	if s.dormant() {
+		return s, nil
+	}
 	s.pushWanted = s.pushWanted && len(s.writes) > 0
 	backsOff := s.failures > 0 && now.Before(s.retryAt)
 	if s.doing == idle && backsOff && s.pollsMeanwhile() && !now.Before(s.nextPoll) {
@@ -117,7 +121,7 @@ func (s State) next(now time.Time) (State, []Effect) {
 	if s.batchAt = s.pacedUntil(now); s.batchAt.IsZero() {
 		batch, s.batchAt = s.batch(now)
 	}
-	if s.syncDue || !s.tipKnown && (len(batch) > 0 || !s.stopping) || !s.stopping && !now.Before(s.nextPoll) {
+	if s.syncDue || s.lookDue(batch) || !s.tipKnown && (len(batch) > 0 || !s.stopping) || !s.stopping && !now.Before(s.nextPoll) {
 		s.syncDue = false
 		return s.beginSync(now)
 	}
@@ -133,13 +137,14 @@ func (s State) pollsMeanwhile() bool { return s.failed == pushing && !s.stopping
 
 func (s State) beginSync(now time.Time) (State, []Effect) {
 	s.doing, s.newestAtStart = syncing, s.newest
+	sync := s.sync()
 	s.syncedAt, s.news = now, false
-	return s, []Effect{s.sync()}
+	return s, []Effect{sync}
 }
 
 // sync returns the next Sync. It asks for every write in doubt, however often the write was planned since.
 func (s State) sync() Sync {
-	out := Sync{Since: s.doubtBase, Judged: s.judged, Refused: s.refusedWrites()}
+	out := Sync{Since: s.doubtBase, Judged: s.judged, Refused: s.refusedWrites(), Look: s.look()}
 	for _, t := range s.targets {
 		out.Parent = max(out.Parent, t.settings.Parent)
 	}
@@ -213,6 +218,9 @@ func (s State) toPlan(now time.Time, w *pending) Write {
 	t, write := s.targets[w.Target], w.Write
 	write.Base, write.Style, write.Reading, write.Recent = w.base.commit, t.settings.Style, t.settings.Reading, t.recentDeletions(now)
 	write.Parent = t.settings.Parent
+	if s.proposing != nil { // the reviewer decides between an edit and a push
+		write.Base, write.Parent, write.Empty, write.Proposed = s.tip, "", false, true
+	}
 	if w.unsaid != "" {
 		write.Message, write.Empty = "", false
 	}
@@ -252,7 +260,7 @@ func (s State) targetRemoved(e TargetRemoved) State {
 // their writes.
 func (s State) forgetRemoved() State {
 	for name, t := range s.targets {
-		if !t.removed || s.doing != idle {
+		if !t.removed || s.doing != idle || s.err == nil && s.lookDue(nil) {
 			continue
 		}
 		if t.err != nil || t.settings.Suspended {

@@ -1,8 +1,6 @@
 package branch
 
 import (
-	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -37,7 +35,7 @@ func writtenBy(plan writeback.Result, intents []writeback.Intent) (written []Wri
 			// The name of a removed key need not be in Git: Flux may have filled it from a Secret. Reviewer then names the fields.
 			changes := acceptedChanges(id, intents, plan.Refused)
 			if v := plan.ValuesOf(id); v != nil && !v.Private || !slices.ContainsFunc(changes, func(c object.Change) bool { return c.Remove }) {
-				o.Fields = fieldsOf(changes)
+				o.Fields = object.FieldsOf(changes)
 			}
 		}
 		written = append(written, o)
@@ -67,39 +65,13 @@ func refuses(r writeback.Refusal, in writeback.Intent) bool {
 	})
 }
 
-// maxFieldRunes bounds the name of a field in a status.
-const maxFieldRunes = 120
-
-// fieldsOf names the fields of changes. A new map is named by its keys, so that the first label of an object reads like the second.
-func fieldsOf(changes []object.Change) (named v1alpha1.ChangedFields) {
-	var add func(at object.Path, value any)
-	add = func(at object.Path, value any) {
-		members := object.MapOf(value)
-		switch {
-		case object.Identifies(at):
-		case len(members) > 0 && !at[len(at)-1].InList():
-			for _, key := range slices.Sorted(maps.Keys(members)) {
-				add(at.With(object.Step{Key: key}), members[key])
-			}
-		case len(named.Fields) < v1alpha1.MaxFields:
-			named.Fields = append(named.Fields, fmt.Sprintf("%.*s", maxFieldRunes, at))
-		default:
-			named.MoreFields++
-		}
-	}
-	for _, c := range changes {
-		add(c.Path, c.Value)
-	}
-	return named
-}
-
 // recordCommit adds the edits of a pushed write to those that the target reports.
-func (t *target) recordCommit(now time.Time, w *pending, commit string) {
+func (t *target) recordCommit(now time.Time, w *pending, commit string, review *v1alpha1.EditReview) {
 	var edits []v1alpha1.CommittedEdit
 	for _, o := range w.written {
 		edits = append(edits, v1alpha1.CommittedEdit{
 			Object: o.Object.Reference(), Action: o.Action, Author: w.Author.User, Commit: commit, At: status.Moment(now),
-			Changed: &o.Fields, Note: o.Note, Helm: o.Helm,
+			Changed: &o.Fields, Note: o.Note, Helm: o.Helm, Review: review,
 		})
 	}
 	t.committed = trail.Join(edits, t.committed)

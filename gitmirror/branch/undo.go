@@ -21,6 +21,7 @@ type Undo struct {
 
 	Edited   []object.Identity // as in writeback.Reversal
 	Only     bool              // the same
+	First    string            // the oldest commit to take back, up to Commit; "": only Commit
 	Evidence fact.Evidence     // what names the author of the undo
 
 	Values []v1alpha1.CommittedEdit // the edits of the commit that have changed values of Helm

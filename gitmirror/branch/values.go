@@ -37,7 +37,7 @@ func helmEdit(id object.Identity, plan writeback.Result, intents []writeback.Int
 	}
 	edit := &v1alpha1.HelmEdit{Release: v.Release, Document: v.Document.Reference(), Undo: undoOfValues(v.Document, plan, intents)}
 	for _, name := range v.Names[:min(len(v.Names), v1alpha1.MaxFields)] {
-		edit.Values = append(edit.Values, fmt.Sprintf("%.*s", maxFieldRunes, name))
+		edit.Values = append(edit.Values, fmt.Sprintf("%.*s", object.MaxFieldRunes, name))
 	}
 	return edit
 }

@@ -53,13 +53,16 @@ type Options struct {
 	Warn func(error)
 	// Prefix of write IDs. No other process that ever wrote this branch may have had it. Random by default.
 	Prefix string
+	// Proposal is set if edits become pull requests against Branch. Such a worker has one target, and keeps its repository.
+	Proposal *ProposalOptions
 }
 
 // Worker owns one branch of one repository. Make it with New, then call Run once.
 type Worker struct {
-	opts    Options
-	perform func(context.Context, Effect) Event
-	warned  string // what Options.Warn was told last; only Run uses it
+	opts     Options
+	perform  func(context.Context, Effect) Event
+	proposer *proposer // only effects use it; nil without Options.Proposal
+	warned   string    // what Options.Warn was told last; only Run uses it
 
 	wake chan struct{} // holds one token while the inbox has something
 
@@ -104,13 +107,17 @@ func New(opts Options) *Worker {
 		opts: opts, wake: make(chan struct{}, 1), room: make(chan struct{}), known: map[types.NamespacedName]TargetSettings{},
 		snapshot: Snapshot{Targets: map[types.NamespacedName]TargetState{}}, restoredDeletions: map[targetDeletion]bool{},
 	}
+	if opts.Proposal != nil {
+		w.proposer = newProposer(*opts.Proposal)
+		w.snapshot.Proposal = new(w.proposer.state)
+	}
 	w.perform = w.performOn(opts.Repository)
 	return w
 }
 
 // performOn returns the function that runs effects on a repository.
 func (w *Worker) performOn(repo Repository) func(context.Context, Effect) Event {
-	p := &performer{history: w.opts.History, repo: repo, planner: w.opts.Planner, branch: w.opts.Branch, now: w.now, signer: w.opts.Signer}
+	p := &performer{history: w.opts.History, repo: repo, planner: w.opts.Planner, branch: w.opts.Branch, now: w.now, signer: w.opts.Signer, proposer: w.proposer}
 	return p.perform
 }
 
@@ -130,10 +137,7 @@ func (w *Worker) Submit(ctx context.Context, e Edit) error {
 			w.mu.Unlock()
 			return fmt.Errorf("%s: %w", e.Target, ErrUnknownTarget)
 		case w.bytes == 0 || w.bytes+size <= w.opts.MaxBytes:
-			w.bytes += size
-			taken := Edited{Now: w.now(), Edit: e, Bytes: size}
-			w.post(taken)
-			w.snapshot = w.snapshot.with(taken)
+			w.accept(e, size)
 			w.mu.Unlock()
 			return nil
 		}
@@ -145,6 +149,14 @@ func (w *Worker) Submit(ctx context.Context, e Edit) error {
 			return fmt.Errorf("wait for earlier edits to be pushed: %w", ctx.Err())
 		}
 	}
+}
+
+// accept takes an edit of that weight. The caller holds the lock.
+func (w *Worker) accept(e Edit, size int64) {
+	w.bytes += size
+	taken := Edited{Now: w.now(), Edit: e, Bytes: size}
+	w.post(taken)
+	w.snapshot = w.snapshot.with(taken)
 }
 
 // Save asks for a commit of a user's edits. Snapshot.Saves says what becomes of it. Calls with a known ID change nothing.
@@ -215,11 +227,16 @@ func (w *Worker) Push() {
 }
 
 // Notice causes a fetch. Calls that come faster than the worker reads them count as one.
-func (w *Worker) Notice(fromHost bool) {
+func (w *Worker) Notice(next Noticed) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !slices.ContainsFunc(w.inbox, func(e Event) bool { n, is := e.(Noticed); return is && n.FromHost == fromHost }) {
-		w.post(Noticed{Now: w.now(), FromHost: fromHost})
+	same := func(e Event) bool {
+		n, is := e.(Noticed)
+		return is && n.FromHost == next.FromHost && n.OfRequest == next.OfRequest
+	}
+	if !slices.ContainsFunc(w.inbox, same) {
+		next.Now = w.now()
+		w.post(next)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -89,6 +90,13 @@ type edited struct {
 	early  bool // helm-controller has undone it before it had deployed it
 }
 
+func (k *edited) field() string {
+	if k.gone {
+		return Deleted
+	}
+	return k.change.Path.String()
+}
+
 func (k *edited) intent() writeback.Intent {
 	if k.gone {
 		return writeback.Intent{Object: k.object, Gone: true}
@@ -171,6 +179,28 @@ func (e *Edits) Refuse(in writeback.Intent) {
 	})
 }
 
+// TakeUndone forgets the undone edits of an object, and returns their fields.
+func (e *Edits) TakeUndone(ref v1alpha1.ObjectReference) (fields []string) {
+	e.kept = slices.DeleteFunc(e.kept, func(k *edited) bool {
+		taken := k.object.Reference() == ref && !k.undone.IsZero()
+		if taken {
+			fields = append(fields, k.field())
+		}
+		return taken
+	})
+	return fields
+}
+
+// Overwrites returns the fields of an object that an applier or helm-controller changes with c.
+func (c Candidate) Overwrites(ref v1alpha1.ObjectReference) (fields []string) {
+	if c.intent.Object.Reference() == ref && (c.Applied() || c.upgraded()) {
+		for _, change := range c.intent.Changes {
+			fields = append(fields, change.Path.String())
+		}
+	}
+	return fields
+}
+
 // Doubts are the undone edits whose fate depends on what the commits of a Branch say.
 type Doubts struct {
 	branch       Branch
@@ -222,10 +252,7 @@ func (e *Edits) Judge(d Doubts) []Undone {
 		if k.undone.IsZero() {
 			return false
 		}
-		u := Undone{Object: k.object, Field: k.change.Path.String(), Fate: k.fate, Since: k.undone, ByHelm: k.values != nil}
-		if k.gone {
-			u.Field = Deleted
-		}
+		u := Undone{Object: k.object, Field: k.field(), Fate: k.fate, Since: k.undone, ByHelm: k.values != nil}
 		if k.fate != k.told && (k.fate == Overtaken || k.fate == Overridden) {
 			k.told, u.New = k.fate, true
 		}

@@ -32,7 +32,8 @@ type RequestSeen struct {
 	Commit       string
 	Text         string // why it ended so; before that, why a try since the request has failed
 
-	Undo *v1alpha1.UndoPlan // what spec.undo changes; nil: it is not planned
+	PullRequest *v1alpha1.PullRequest // that has the edits of the author; may be nil
+	Undo        *v1alpha1.UndoPlan    // what spec.undo changes; nil: it is not planned
 }
 
 // UndoUnproven is the refusal of an undo whose author is not known.
@@ -98,6 +99,9 @@ func Request(s RequestSeen) (st v1alpha1.CommitRequestStatus, wait time.Duration
 		l.set(v1alpha1.ConditionPushed, Fault{}, found.Message)
 	} else {
 		l.set(v1alpha1.ConditionPushed, found, "")
+	}
+	if s.PullRequest != nil {
+		st.Branch, st.PullRequestURL = s.PullRequest.Branch, s.PullRequest.URL
 	}
 	if refused := s.refused(); refused != "" {
 		l.set(v1alpha1.ConditionEditsAccepted, Fault{Reason: v1alpha1.ReasonEditRefused, Message: refused}, "")
@@ -168,6 +172,9 @@ func (s RequestSeen) judge() (f Fault, passes bool) {
 		return going(v1alpha1.ReasonWaitingForWorker, fmt.Sprintf("GitTarget %s is not mirrored yet", s.Target.Name))
 	case s.Result == v1alpha1.ReasonCommitted:
 		message := "the branch " + s.Target.Spec.Branch + " has the commit"
+		if s.PullRequest != nil {
+			message = s.PullRequest.String() + " has the commit"
+		}
 		if s.Text != "" {
 			message += ", but " + s.Text
 		}
@@ -232,6 +239,10 @@ func (s RequestSeen) applied(st v1alpha1.CommitRequestStatus) []metav1.Condition
 	l := on(st.Conditions, s.Request.Generation, s.Now)
 	old := status.Get(l.conds, v1alpha1.ConditionApplied)
 	if !wantsApply(s.Request.Spec, st) || old != nil && old.Status != metav1.ConditionUnknown {
+		return l.conds
+	}
+	if s.Request.Spec.Undo == nil && s.Target != nil && s.Target.Spec.PullRequest != nil {
+		l.set(v1alpha1.ConditionApplied, Fault{Reason: v1alpha1.ReasonInReview, Message: "the edits are live, and are applied after their merge"}, "")
 		return l.conds
 	}
 	if s.Trigger == nil {

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -45,6 +46,7 @@ type TargetSeen struct {
 	LeftOut    []v1alpha1.LeftOutAccount
 	Withheld   []string
 	Trail      v1alpha1.EditTrail
+	Proposal   *proposal.State // nil unless the target runs, and has pull requests
 }
 
 // Validate returns why a GitTarget cannot be mirrored at all, judged by the objects that it refers to.
@@ -92,7 +94,11 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 		Withheld:           s.Withheld,
 		Conditions:         l.ready(worst(validated, unless(pushed.Passing || s.Target.Spec.Suspend, pushed), trigger, edits, streams), "edits are mirrored"),
 	}
+	st.PullRequest, st.LastPullRequest = s.pullRequests()
 	notice := refused
+	if notice.None() && st.PullRequest != nil {
+		notice = Fault{Reason: v1alpha1.ReasonInReview, Message: status.InReview(*st.PullRequest)}
+	}
 	if s.Target.Spec.Suspend {
 		notice = pushed
 	}
@@ -101,6 +107,19 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 		status.Set(&st.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, notice.Reason, s.Target.Generation, s.Now, "%s", notice.Message)
 	}
 	return st
+}
+
+// pullRequests returns the open request and the last one. The last one stays if they are turned off, so that the name of its
+// branch is not used again.
+func (s TargetSeen) pullRequests() (open, last *v1alpha1.PullRequest) {
+	switch before := s.Target.Status; {
+	case s.Proposal != nil:
+		return s.Proposal.Open, s.Proposal.Last
+	case s.Target.Spec.PullRequest == nil:
+		return nil, before.LastPullRequest
+	default:
+		return before.PullRequest, before.LastPullRequest
+	}
 }
 
 // newest returns the newest refused edits for the status, with times in whole seconds.
@@ -127,7 +146,7 @@ func refusedFault(s TargetSeen) Fault {
 
 // waiting says what happens to edits while they cannot be written to Git.
 func (s TargetSeen) waiting() string {
-	if s.Target.Spec.ApplyTriggerRef == nil {
+	if s.Target.Spec.ApplyTriggerRef == nil || s.Proposal != nil && s.Proposal.Open != nil {
 		return "; gitmirror keeps the edits until it can write them"
 	}
 	return "; gitmirror keeps the edits until it can write them. An apply that would undo them waits, but not longer than spec.maxWait of the trigger"
@@ -234,6 +253,8 @@ func pushFault(s TargetSeen) Fault {
 		return Fault{Reason: v1alpha1.ReasonPushFailed, Message: s.PushErr + "; gitmirror keeps the edits and tries again to push them"}
 	case s.FetchErr != "":
 		return Fault{Reason: v1alpha1.ReasonFetchFailed, Message: "gitmirror cannot fetch the branch, so it could push no edit: " + s.FetchErr}
+	case s.Proposal != nil && s.Proposal.Failure != "":
+		return Fault{Reason: v1alpha1.ReasonPullRequestFailed, Message: status.PullRequestFailed(*s.Proposal.Open, s.Proposal.Failure)}
 	case s.Pending > 0:
 		return Fault{Reason: v1alpha1.ReasonProgressing, Passing: true, Message: "edits are being collected or pushed"}
 	}

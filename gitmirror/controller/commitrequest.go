@@ -166,6 +166,7 @@ func (r *CommitRequestReconciler) save(key requestKey, seen *conditions.RequestS
 	seen.Mirrored = r.Mirror.Save(s)
 	if saved, known := r.Mirror.Saved(target, s.ID); known {
 		seen.Phase, seen.Result, seen.Commit, seen.Text = v1alpha1.Reason(saved.Phase), v1alpha1.Reason(saved.Result), saved.Commit, saved.Text
+		seen.PullRequest = saved.PullRequest
 	}
 }
 

@@ -44,11 +44,11 @@ func TellRefused(c client.Client, newID func() string, log logr.Logger) func(con
 	}
 }
 
-// warn writes an Event about obj, an object of Holdfast of that kind: a Warning, unless it ends one. id makes the Event's name
+// warn writes an Event about obj, an object of Holdfast of that kind: a Warning, unless it is good news. id makes the Event's name
 // unique. related may be nil.
 func warn(ctx context.Context, c client.Client, id, kind string, obj client.Object, r v1alpha1.Reason, note string, related *corev1.ObjectReference) error {
 	eventType := corev1.EventTypeWarning
-	if r == v1alpha1.ReasonPushRecovered {
+	if r == v1alpha1.ReasonPushRecovered || r == v1alpha1.ReasonInReview || r == v1alpha1.ReasonPullRequestMerged {
 		eventType = corev1.EventTypeNormal
 	}
 	return c.Create(ctx, report.Event{

@@ -150,6 +150,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 			retry.RequeueAfter = rereadAfter
 		}
 		seen.Overridden, seen.LeftOut, seen.Withheld = state.Overridden, state.LeftOut, state.Withheld
+		seen.Proposal = state.Proposal
 	}
 	if seen.Pushed == "" {
 		seen.Pushed = t.Status.Commit

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -52,6 +53,10 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []mirror.R
 	t.Trail = s.Target.Status.EditTrail
 	if spec.ApplyTriggerRef == nil || s.Target.Status.Commit == "" { // else the applier would apply the other content of a branch made anew
 		t.Parent = spec.ParentBranch
+	}
+	if st := s.Target.Status; spec.PullRequest != nil {
+		t.Proposes = &proposal.Origin{Target: t.Name, UID: s.Target.UID, Base: spec.Branch, Folder: spec.Path, Open: st.PullRequest, Last: st.LastPullRequest}
+		t.Proposal = branch.ProposalSettings{Request: *spec.PullRequest, API: s.Provider.Spec.API}
 	}
 	t.Unheld = s.Trigger == nil
 	if s.Trigger != nil {

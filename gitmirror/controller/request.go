@@ -155,6 +155,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if flux, ok := t.(*v1alpha1.FluxTrigger); ok {
 		seen.RunIfTouched = flux.Spec.OnPush == v1alpha1.OnPushRunIfTouched
 	}
+	_, seen.ArgoCD = t.(*v1alpha1.ArgoCDTrigger)
 	d := apply.Decide(seen)
 	var clearing apply.Decision
 	next.Clearance, clearing = apply.Clear(seen, st.ClearanceRequest, st.Clearance)
@@ -171,7 +172,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if d.Ask != nil || d.TakeBack {
 		next.Request = d.Ask
 	}
-	if _, ofArgoCD := t.(*v1alpha1.ArgoCDTrigger); ofArgoCD && d.Ask != nil && st.AtRest != nil {
+	if seen.ArgoCD && d.Ask != nil && st.AtRest != nil {
 		r.nameObjects(d.Ask, targets, st.AtRest.Commit)
 	}
 	res, err := again(writeStatus(ctx, r.Client, v1alpha1.KindOf(t), t, requestedOf(t), next))
@@ -179,6 +180,9 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		return res, err
 	}
 	mem.Memory = mem.Did(seen, d)
+	if beginsToWaitForReview(st.Obstacle, next.Obstacle) {
+		r.warn(ctx, v1alpha1.KindOf(t), t, next.Obstacle.Reason, next.Obstacle.Message)
+	}
 	if d.TakeBack {
 		ctrl.LoggerFrom(ctx).Info("request taken back because of a new edit", "request", st.Request.ID)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	fluxgit "github.com/fluxcd/pkg/git"
@@ -35,7 +34,7 @@ type targets struct {
 	dropped  []object.Identity      // objects with edits since the last operation that the branch has lost
 	unpushed []object.Identity      // objects with edits that are not in Git yet
 
-	stuck     []branch.StuckObject // the edited objects of those that can push nothing
+	stuck     []branch.StuckObject // the edited objects of those that can push nothing, and those in review
 	pushed    []string             // the newest commit of each; "" if it has made none
 	unfetched *mirror.Unfetched    // nil if own can fetch its branch
 
@@ -72,6 +71,7 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 		state, ok := r.Mirror.State(name)
 		if !ok {
 			found.starting = found.starting || into == &found.bound
+			found.addUnmirrored(target)
 			continue
 		}
 		if into == &found.bound {
@@ -90,6 +90,7 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 		if into == &found.bound {
 			found.addDropped(state.Trail.Committed, t.Reported().Operation, &one)
 		}
+		found.addProposal(state.Proposal, t.Reported().Operation, &one)
 		var saves v1alpha1.CommitRequestList
 		if err := r.List(ctx, &saves, client.MatchingFields{byTarget: name.String()}); err != nil {
 			return found, fmt.Errorf("list CommitRequests: %w", err)
@@ -174,11 +175,8 @@ func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, targ
 		case capture.Overridden:
 			note := fmt.Sprintf("an edit of %s (%s) is in Git, but %s sets another value; see %s", u.Object, u.Field, t.Applier(), overrides(t))
 			if u.Field == capture.Deleted {
-				note = fmt.Sprintf("an apply created %s again before its deletion was in Git, and %s does not prune. To delete it for good, run: kubectl delete %s %s",
-					u.Object, t.Applier(), strings.ToLower(u.Object.Kind), status.ShellWord(u.Object.Name))
-				if u.Object.Namespace != "" {
-					note += " -n " + u.Object.Namespace
-				}
+				note = fmt.Sprintf("an apply created %s again before its deletion was in Git, and %s does not prune. To delete it for good, run: %s",
+					u.Object, t.Applier(), status.DeleteCommand(u.Object.Reference()))
 			}
 			if u.New {
 				r.warn(ctx, "GitTarget", target, v1alpha1.ReasonEditOverridden, note)

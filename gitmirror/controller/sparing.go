@@ -17,7 +17,7 @@ import (
 
 // sparing returns how an apply of b's tip can keep the edits in hand. It returns nil if there are none, or if one can be pushed.
 func (r *RequestReconciler) sparing(st *v1alpha1.TriggerStatus, of targets, b apply.Branch, now time.Time) *apply.Sparing {
-	if atOnce := apply.Fold(of.bound, of.others, now); atOnce.Busy || !atOnce.Stuck || b.Suspended || st.Source == nil || st.AtRest == nil {
+	if atOnce := apply.Fold(of.bound, of.others, now); atOnce.Busy || len(of.stuck) == 0 || b.Suspended || st.Source == nil || st.AtRest == nil {
 		return nil
 	}
 	stuck := apply.Stuck{Spares: st.Source.Spares, Due: st.Due}

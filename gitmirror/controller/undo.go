@@ -82,6 +82,7 @@ func (r *CommitRequestReconciler) undo(ctx context.Context, key requestKey, clus
 	switch saved, known := r.Mirror.Saved(client.ObjectKeyFromObject(seen.Target), string(u.uid)); {
 	case known:
 		seen.Phase, seen.Result, seen.Commit, seen.Text = v1alpha1.Reason(saved.Phase), v1alpha1.Reason(saved.Result), saved.Commit, saved.Text
+		seen.PullRequest = saved.PullRequest
 	case seen.Now.Sub(u.since) > undoPatience:
 		seen.Result, seen.Text = v1alpha1.ReasonFinalizeFailed, "the GitTarget is not mirrored any more, or writes to another branch"
 	}

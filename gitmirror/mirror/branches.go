@@ -34,6 +34,16 @@ type repoKey struct {
 type branchKey struct {
 	provider types.NamespacedName
 	branch   string
+	// proposer is set for a target with pull requests. It has a worker of its own, and gets another one for another URL.
+	proposer string
+}
+
+func (t Target) branchKey() branchKey {
+	key := branchKey{provider: t.Provider, branch: t.Branch}
+	if t.Proposes != nil {
+		key.proposer = fmt.Sprintf(" %s %s", t.Proposes.UID, t.URL)
+	}
+	return key
 }
 
 // owned is a branch worker with the targets that write to its branch.
@@ -53,8 +63,9 @@ type owned struct {
 
 // branch returns the worker of a branch, and starts it if necessary. If the URL has changed, the worker continues at
 // the new one with all waiting edits. The caller must hold the lock.
-func (m *Mirror) branch(key branchKey, url string) (*owned, error) {
-	repo, err := m.repository(repoKey{key.provider, url})
+func (m *Mirror) branch(t Target) (*owned, error) {
+	key := t.branchKey()
+	repo, err := m.repository(repoKey{key.provider, t.URL})
 	if err != nil {
 		return nil, err
 	}
@@ -68,12 +79,17 @@ func (m *Mirror) branch(key branchKey, url string) (*owned, error) {
 	}
 	ctx, cancel := context.WithCancel(m.ctx)
 	b := &owned{key: key, repo: repo, cancel: cancel, targets: map[types.NamespacedName]struct{}{}}
-	journal := m.dataPath("edits-", key.provider.String()+" "+key.branch)
+	journal := m.dataPath("edits-", key.provider.String()+" "+key.branch+key.proposer)
 	var backup branch.Backup
 	if m.opts.Backup != nil {
 		backup = m.opts.Backup(filepath.Base(journal))
 	}
+	var proposes *branch.ProposalOptions
+	if t.Proposes != nil {
+		proposes = &branch.ProposalOptions{Origin: *t.Proposes, Store: repo, Planner: m.index, Pushed: m.opts.Metrics.pushed}
+	}
 	b.worker = branch.New(branch.Options{
+		Proposal:   proposes,
 		Repository: counted,
 		Planner:    m.index,
 		History:    m.history,

@@ -20,7 +20,7 @@ func (r *running) releases(ctx context.Context, t *setup) (release.Releases, err
 	if err := await(ctx, func() bool { return r.branchState().TipKnown }); err != nil {
 		return all, err
 	}
-	folder, err := r.commits(t).Render(r.branchState().Tip)
+	folder, err := r.commits(t).Render(r.branchState().Head())
 	all.Folder = folder
 	return all, err
 }

@@ -123,18 +123,23 @@ type countedPushes struct {
 
 func (c countedPushes) Push(ctx context.Context, branch, old string, commits []gitstore.Commit) error {
 	err := c.Repository.Push(ctx, branch, old, commits)
+	c.metrics.pushed(len(commits), err)
+	return err
+}
+
+// pushed counts a push of some commits by its result.
+func (m *Metrics) pushed(commits int, err error) {
 	outcome := outcomeFailed
 	var moved *gitstore.MovedError
 	var rejected *gitstore.RejectedError
 	switch {
 	case err == nil:
 		outcome = outcomePushed
-		c.metrics.commits.Add(float64(len(commits)))
+		m.commits.Add(float64(commits))
 	case errors.As(err, &moved):
 		outcome = outcomeMoved
 	case errors.As(err, &rejected):
 		outcome = outcomeRejected
 	}
-	c.metrics.pushes.WithLabelValues(outcome).Inc()
-	return err
+	m.pushes.WithLabelValues(outcome).Inc()
 }

@@ -147,20 +147,23 @@ func (m *Mirror) Set(t Target) error {
 	if m.stopping {
 		return errStopping
 	}
-	key := branchKey{t.Provider, t.Branch}
+	b, err := m.branch(t)
+	if err != nil {
+		return err
+	}
 	r := m.targets[t.Name]
+	var moved []branch.Edit
 	switch {
 	case r == nil:
-	case r.branch.key != key:
+	case r.branch != b:
+		if old := r.target.Load(); old.Provider == t.Provider && old.Branch == t.Branch && old.Folder == t.Folder {
+			moved = r.branch.worker.MoveTarget(t.Name) // as when a rejected push makes the user turn pull requests on
+		}
 		m.remove(t.Name, r)
 		r = nil
 	case r.cluster != t.Cluster: // the branch worker keeps the edits of the old one
 		r.end()
 		r = nil
-	}
-	b, err := m.branch(key, t.URL)
-	if err != nil {
-		return err
 	}
 	b.targets[t.Name] = struct{}{}
 	if r == nil {
@@ -169,6 +172,7 @@ func (m *Mirror) Set(t Target) error {
 		m.news.Add(news{target: t.Name})
 	}
 	r.own(func() { r.set(t, b.repo) })
+	b.worker.Adopt(moved)
 	return nil
 }
 

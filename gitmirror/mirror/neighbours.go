@@ -19,7 +19,7 @@ func (r *running) amongNeighbours(t *setup, in writeback.Intent) writeback.Inten
 
 func (r *running) asNeighbour(t *setup) target.Neighbour {
 	return target.Neighbour{Spec: t.spec(), Created: t.Created, Folder: t.Folder, Has: func(id object.Identity) bool {
-		docs, err := r.commits(t).Documents(r.branchState().Tip, []object.Identity{id})
+		docs, err := r.commits(t).Documents(r.branchState().Head(), []object.Identity{id})
 		return err == nil && len(docs) > 0
 	}}
 }

@@ -66,9 +66,11 @@ func (r *running) look(ctx context.Context) {
 	checkable := r.checkable()
 	var out target.Effects
 	r.own(func() {
-		w := r.world(r.branchState())
+		snap := r.branchState()
+		w, notices := r.world(snap), r.showProposal(snap)
 		w.Checkable = checkable
 		out = r.step(target.Looked{World: w})
+		out.Notices = append(out.Notices, notices...)
 	})
 	r.perform(ctx, out)
 	r.markApplied()

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
@@ -38,13 +39,13 @@ func (f Fetcher) commitIn(o *unstructured.Unstructured) string {
 	return fluxgit.ExtractHashFromRevision(revision).String()
 }
 
-// Notice tells the branches of a GitProvider that its host has sent a push webhook.
-func (m *Mirror) Notice(provider types.NamespacedName) {
+// Notice tells the branches of a GitProvider that its host has sent a webhook: about a pull request, or else a push.
+func (m *Mirror) Notice(provider types.NamespacedName, ofRequest bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	for key, b := range m.branches {
 		if key.provider == provider {
-			b.worker.Notice(true)
+			b.worker.Notice(branch.Noticed{FromHost: true, OfRequest: ofRequest})
 		}
 	}
 }
@@ -65,7 +66,7 @@ func (r *running) follow(f Fetcher) {
 		for ev, err := sub.Next(ctx); err == nil; ev, err = sub.Next(ctx) {
 			r.sawFetch(f.commitIn(ev.New))
 			if commit := f.commitIn(ev.New); ev.Old != nil && commit != "" && commit != f.commitIn(ev.Old) && commit != r.branchState().Tip {
-				r.branch.worker.Notice(false)
+				r.branch.worker.Notice(branch.Noticed{})
 			}
 		}
 	})

@@ -100,7 +100,7 @@ func (l *lookout) refresh() bool {
 	if snap.Tip == "" || l.cluster.Err() != nil {
 		return false
 	}
-	next := &outlook{target: t, commit: snap.Tip, Outlook: advice.Outlook{ForeignMoves: snap.ForeignMoves}}
+	next := &outlook{target: t, commit: snap.Head(), Outlook: advice.Outlook{ForeignMoves: snap.ForeignMoves}}
 	if committed := snap.Targets[l.name].Committed; len(committed) > 0 {
 		next.NewestEdit = committed[0].Commit
 	}

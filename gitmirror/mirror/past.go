@@ -52,7 +52,7 @@ func (m *memory) saw(old *unstructured.Unstructured, c capture.Candidate, secret
 
 // noteDeletion remembers a deletion before the branch worker gets it.
 func (r *running) noteDeletion(in writeback.Intent) {
-	r.memory.deleted.Add(in.Object.Unversioned(), deletion{live: in.Whole, tip: r.branchState().Tip, at: time.Now()})
+	r.memory.deleted.Add(in.Object.Unversioned(), deletion{live: in.Whole, tip: r.branchState().Head(), at: time.Now()})
 }
 
 // LastDeletion returns the deletion of an object within keepDeleted.

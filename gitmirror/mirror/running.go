@@ -65,6 +65,9 @@ type setup struct {
 // newRunning starts a target without subscriptions.
 func (m *Mirror) newRunning(t Target, b *owned) *running {
 	before := target.Status{Refused: t.Refused, Withheld: t.Withheld, LeftOut: t.Editors.LeftOut}
+	if t.Proposes != nil {
+		before.PullRequest, before.LastPullRequest = t.Proposes.Open, t.Proposes.Last
+	}
 	r := &running{
 		name: t.Name, mirror: m, branch: b, cluster: t.Cluster, queue: authors.NewQueue[target.Change](t.Cluster.Authors), memory: newMemory(),
 		inbox: make(chan func()), ended: make(chan struct{}), state: target.New(t.spec(), before, time.Now()), trail: trail.Trail{EditTrail: t.Trail},

@@ -23,14 +23,14 @@ func (m *Mirror) State(name types.NamespacedName) (s State, ok bool) {
 // report returns the State. Only the owner calls it, so a change on its way is in hand, or the branch worker has it.
 func (r *running) report() State {
 	snap, inHand := r.branchState(), r.state.Snapshot().InHand
-	own, world := r.withUntraced(snap), r.world(snap)
+	own, world := r.followBranch(snap), r.world(snap)
 	core := r.state.Report(time.Now(), world)
-	r.trail.Follow(own.Committed, own.WaitingCount)
 	s := State{
 		Streams: world.Streams, Unserved: world.Unserved, Blind: core.Blind, PushErr: core.PushErr, FetchErr: core.FetchErr, PathErr: core.PathErr,
 		Refused: core.Refused, RefusedObjects: core.RefusedObjects, Withheld: core.Withheld, LeftOut: core.LeftOut, Overridden: core.Overridden,
 		Pending: own.Pending, Suspended: own.Suspended, Pushed: own.Pushed, Unpushed: own.Unpushed, Trail: r.trail.EditTrail,
 		Tip: snap.Tip, Busy: own.Busy || inHand, EditedAt: own.EditedAt, MovedAt: snap.MovedAt, ForeignMoves: snap.ForeignMoves,
+		Proposal: snap.Proposal,
 	}
 	if !inHand {
 		s.StuckSince, s.Stuck = own.StuckSince, own.Stuck

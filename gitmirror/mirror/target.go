@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -73,6 +74,9 @@ type Target struct {
 
 	Helm v1alpha1.GitTargetHelm
 
+	Proposes *proposal.Origin // nil: edits are pushed to Branch
+	Proposal branch.ProposalSettings
+
 	Suspended   bool   // nothing is written to Git
 	KeepDeleted bool   // the documents of deleted objects stay
 	Confirmed   string // the value of the annotation confirm-deletions
@@ -85,6 +89,7 @@ func (t Target) settings() branch.TargetSettings {
 	}
 	return branch.TargetSettings{
 		Folder: t.Folder, Parent: t.Parent, Idle: t.Idle, Max: t.Max, Style: t.Style, Reading: t.Reading, Suspended: t.Suspended,
+		Proposal: t.Proposal,
 	}
 }
 
@@ -119,6 +124,8 @@ type State struct {
 	Trail    v1alpha1.EditTrail
 	Withheld []string
 	LeftOut  []v1alpha1.LeftOutAccount
+
+	Proposal *proposal.State // nil: edits are pushed to the branch
 
 	Overridden []string // objects and fields of edits that the Kustomization overrides
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -56,11 +57,27 @@ func (r *running) sampleTrail() {
 	}
 }
 
+// followBranch brings the trail up to date with a snapshot, and returns the target's part of that. Only the owner calls it.
+func (r *running) followBranch(snap branch.Snapshot) branch.TargetState {
+	own := r.withUntraced(snap)
+	r.trail.Follow(own.Committed, own.WaitingCount)
+	r.trail.FollowProposal(snap.Proposal, snap.Outdated)
+	return own
+}
+
+// showProposal shows the core the pull request of the newest snapshot, and returns its Events. Only the owner calls it.
+func (r *running) showProposal(snap branch.Snapshot) []target.Notice {
+	if snap.Proposal == nil {
+		return nil
+	}
+	r.followBranch(snap)
+	return r.step(target.Proposed{State: *snap.Proposal, Edits: r.trail.Committed}).Notices
+}
+
 // newestTrail returns a copy of the trail. It reports false if the target has ended.
 func (r *running) newestTrail() (copied trail.Trail, ok bool) {
 	ok = r.own(func() {
-		own := r.withUntraced(r.branchState())
-		r.trail.Follow(own.Committed, own.WaitingCount)
+		r.followBranch(r.branchState())
 		copied = r.trail
 	})
 	return copied, ok
@@ -73,7 +90,7 @@ func (r *running) listFiles() (changed bool) {
 		return false
 	}
 	t := r.target.Load()
-	now := listing{at: time.Now(), commit: r.branchState().Tip, settings: t.Reading.Settings, resources: t.Resources}
+	now := listing{at: time.Now(), commit: r.branchState().Head(), settings: t.Reading.Settings, resources: t.Resources}
 	commits := r.commits(t)
 	commits.View = t.folderView()
 	if now.commit == "" || slices.Equal(now.resources, before.resources) && reflect.DeepEqual(now.settings, before.settings) &&

@@ -22,11 +22,11 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 	}
 	snap, t := r.branchState(), r.target.Load()
 	before, running := r.newestTrail()
-	if !running || !snap.TipKnown {
+	if !running || !snap.TipKnown || snap.Outdated {
 		return branch.Undo{}, "", ErrUnsettled
 	}
 	own := snap.Targets[name]
-	reverts := branch.Reverts{Repository: t.repo, Planner: m.index, Target: t.settings(), Tip: snap.Tip, Committed: trail.Join(own.Committed, before.Committed)}
+	reverts := branch.Reverts{Repository: t.repo, Planner: m.index, Target: t.settings(), Tip: snap.Head(), Proposal: snap.Proposal, Committed: trail.Join(own.Committed, before.Committed)}
 	reverts.Target.Reading.Secrets = r
 	choice := branch.UndoChoice{Target: own, Unsettled: snap.Unsettled[name], Secrets: r, Revert: reverts.Plan}
 	choice.Refused = r.world(snap).RefusedToUndo(asked, reverts.Committed)

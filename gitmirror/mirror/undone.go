@@ -22,9 +22,12 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 	snap := r.branchState()
 	applied = target.Judgeable(r.commits(t), applied, snap.Tip, time.Since(ended))
 	var doubts capture.Doubts
+	var notices []target.Notice
 	r.own(func() {
+		notices = r.showProposal(r.branchState())
 		doubts = r.state.Doubts(capture.Branch{Applied: applied, Ended: ended.Unix(), Tip: snap.Tip, InHand: inHand || snap.Targets[name].Busy})
 	})
+	r.notify(r.ctx, notices)
 	doubts.Ask(func(commit string, edits []writeback.Intent) []bool {
 		says, err := branch.Says(t.repo, m.index.Renderer, commit, t.settings(), edits)
 		if err != nil {

@@ -1,6 +1,6 @@
 // Package notice receives the push webhooks of GitHub, GitLab, Gitea, Bitbucket and Azure DevOps.
 //
-// A notice only causes a fetch, so the package checks who sent it, and never reads what it says.
+// A notice only causes a fetch, and a look at open pull requests. So the package checks who sent it, and never reads its body.
 package notice
 
 import (
@@ -36,7 +36,7 @@ const (
 type Receiver struct {
 	Calls *prometheus.CounterVec
 
-	notice func(provider types.NamespacedName)
+	notice func(provider types.NamespacedName, ofRequest bool)
 	token  func(context.Context, types.NamespacedName) ([]byte, error)
 	tokens *cache.LRUExpireCache
 	asking sync.Mutex
@@ -44,7 +44,7 @@ type Receiver struct {
 
 // NewReceiver returns a Receiver that calls notice for each true webhook. token returns the secret of a GitProvider's
 // webhook, or nil if it has none.
-func NewReceiver(notice func(provider types.NamespacedName), token func(context.Context, types.NamespacedName) ([]byte, error)) *Receiver {
+func NewReceiver(notice func(provider types.NamespacedName, ofRequest bool), token func(context.Context, types.NamespacedName) ([]byte, error)) *Receiver {
 	return &Receiver{notice: notice, token: token, tokens: cache.NewLRUExpireCache(maxTokens),
 		Calls: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "holdfast_gitmirror_notices_total", Help: "Push webhooks, by the HTTP status of the answer."}, []string{"code"})}
 }
@@ -81,8 +81,13 @@ func (r *Receiver) answer(w http.ResponseWriter, call *http.Request) (code int, 
 	if !proves(call, string(token), hex.EncodeToString(sum.Sum(nil))) {
 		return http.StatusUnauthorized, wrong
 	}
-	r.notice(provider)
+	r.notice(provider, isOfRequest(call.Header))
 	return http.StatusOK, "gitmirror fetches"
+}
+
+// isOfRequest reports whether a webhook is about a pull request. Gitea sends GitHub's header too.
+func isOfRequest(h http.Header) bool {
+	return h.Get("X-GitHub-Event") == "pull_request" || h.Get("X-Gitlab-Event") == "Merge Request Hook"
 }
 
 // proves reports whether a call has the token, or the signature of its body, where one of the hosts puts it.

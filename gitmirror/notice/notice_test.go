@@ -27,11 +27,15 @@ type host struct {
 	http.Handler
 	noticed []string
 	reads   int
+
+	ofRequest bool
 }
 
 func newHost() *host {
 	h := &host{}
-	h.Handler = notice.NewReceiver(func(p types.NamespacedName) { h.noticed = append(h.noticed, p.String()) }, func(_ context.Context, p types.NamespacedName) ([]byte, error) {
+	h.Handler = notice.NewReceiver(func(p types.NamespacedName, ofRequest bool) {
+		h.noticed, h.ofRequest = append(h.noticed, p.String()), ofRequest
+	}, func(_ context.Context, p types.NamespacedName) ([]byte, error) {
 		switch h.reads++; p.String() {
 		case "shop/fleet":
 			return []byte(secret), nil

@@ -118,10 +118,9 @@ func (r Releases) Rendered(ctx context.Context, name v1alpha1.NamespacedReferenc
 // Trace returns the values that give an edit, or that say why it is refused. After an error, another try may succeed.
 func (r Releases) Trace(ctx context.Context, q target.Trace) (*writeback.Values, error) {
 	values := &writeback.Values{Release: q.Release, Document: target.HelmRelease(q.Release)}
-	o, err := r.open(ctx, q.Release, q.Earlier)
-	if err == nil {
-		defer o.close()
-		err = r.trace(ctx, o, q, values)
+	o, err := r.traceWith(ctx, q, slices.Concat(q.Proposed, q.Earlier), values)
+	if differs(err) && len(q.Proposed) > 0 {
+		o, err = r.traceWith(ctx, q, q.Earlier, values)
 	}
 	if refusal, refused := errors.AsType[*helmvalues.Refusal](err); refused {
 		err = problemOf(refusal, o)
@@ -131,6 +130,16 @@ func (r Releases) Trace(ctx context.Context, q target.Trace) (*writeback.Values,
 		return values, nil
 	}
 	return values, err
+}
+
+// traceWith is trace on a release with the values of earlier edits. It returns that release, closed, or nil.
+func (r Releases) traceWith(ctx context.Context, q target.Trace, earlier []*writeback.Values, values *writeback.Values) (*opened, error) {
+	o, err := r.open(ctx, q.Release, earlier)
+	if err != nil {
+		return nil, err
+	}
+	defer o.close()
+	return o, r.trace(ctx, o, q, values)
 }
 
 // trace fills in values. After a refusal with a value, they name the document that has it.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -16,6 +17,7 @@ type Branch struct {
 	Tip          string
 	Ready        bool // the worker knows the tip and the target, and has pushed what it can of the edits from before the start
 	ForeignMoves int
+	Proposal     *proposal.State
 
 	Pending   int
 	Waiting   []v1alpha1.WaitingEdit

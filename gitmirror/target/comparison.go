@@ -57,7 +57,7 @@ func (s *State) beginComparison(w World) {
 		s.comparison = comparison{phase: compared}
 	case w.Branch.Ready && s.spec.Applied != "" && !s.choosingVersions():
 		s.comparison.phase = searching
-		s.out.Search = &Search{Spec: s.spec, Tip: w.Branch.Tip, Live: w.live()}
+		s.out.Search = &Search{Spec: s.spec, Tip: w.Branch.Tip, Live: w.live(), proposed: s.proposed}
 	}
 }
 

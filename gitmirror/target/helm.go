@@ -40,6 +40,8 @@ type Trace struct {
 	Before  *unstructured.Unstructured // the live object before the edit
 	// Earlier are the values of edits that Before has, oldest first. The release may not have them yet.
 	Earlier []*writeback.Values
+	// Proposed are the changes that are in review. Before has them, unless an upgrade has undone them.
+	Proposed []*writeback.Values
 }
 
 // untraced is an edit that waits for its Trace.
@@ -139,7 +141,7 @@ func (s *State) beginTrace() {
 	u := ready[i]
 	s.traces.running = u
 	s.traces.done = slices.DeleteFunc(s.traces.done, func(e Edit) bool { return s.now.Sub(e.Seen) > keepTraced })
-	s.out.Trace = &Trace{Intent: u.Intent, Release: u.release, Before: u.before}
+	s.out.Trace = &Trace{Intent: u.Intent, Release: u.release, Before: u.before, Proposed: s.proposed.values()}
 	for _, e := range s.traces.done {
 		if e.Intent.Object == u.Intent.Object && slices.ContainsFunc(e.Intent.Changes, func(c object.Change) bool { return isUndeployed(c, u.before) }) {
 			s.out.Trace.Earlier = append(s.out.Trace.Earlier, e.Intent.Values)
@@ -247,6 +249,7 @@ func (q Search) EditsOfRelease(live *unstructured.Unstructured, rendered map[str
 		return nil
 	}
 	id, changes := capture.IdentityOf(live), editors.FoundInRelease(rendered, live, q.Spec.AppliedAt, q.Spec.Ignored)
+	changes = slices.DeleteFunc(changes, func(c object.Change) bool { return q.proposed.hasProposed(id, c) })
 	if len(changes) == 0 {
 		return nil
 	}

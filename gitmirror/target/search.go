@@ -20,6 +20,8 @@ type Search struct {
 	Spec Spec
 	Tip  string
 	Live Live
+
+	proposed Proposed
 }
 
 // versions are the documents that a Search compares. capture.Last explains the fields.
@@ -90,10 +92,14 @@ func (q Search) deletionsSince(git Git, commit string, inJournal func(object.Ide
 // began is when the Search began.
 func (q Search) edits(in versions, editors capture.Editors, began time.Time) (found []Found, notices []Notice) {
 	for id, live := range q.Live.Objects {
-		if in.Applied[id] == nil && in.Own[id] == nil || wasRefused(q.Spec.Refused, live) {
+		last := capture.Last{Applied: in.Applied[id], Tried: in.Tried[id], Own: in.Own[id], Tip: in.Tip[id], At: q.Spec.AppliedAt}
+		proposed, explained := q.proposed.expects(id, q.Spec.AppliedAt)
+		if explained {
+			last.Own, last.Tip = proposed, proposed
+		}
+		if last.Own == nil && (last.Applied == nil || explained) || wasRefused(q.Spec.Refused, live) {
 			continue
 		}
-		last := capture.Last{Applied: in.Applied[id], Tried: in.Tried[id], Own: in.Own[id], Tip: in.Tip[id], At: q.Spec.AppliedAt}
 		edits, overtaken := capture.Found(last, live, append(capture.Drifting(q.Spec.Drift, live), q.Spec.Ignored...))
 		if q.Spec.MayHaveSecrets {
 			var lost object.Path
@@ -119,7 +125,8 @@ func (q Search) deletions(own, tip Documents, inJournal func(object.Identity) bo
 		i := slices.IndexFunc(q.Spec.Resources, func(res Resource) bool {
 			return res.Group == id.Group && res.Kind == id.Kind && (res.Namespace == "" || res.Namespace == id.Namespace)
 		})
-		if i < 0 || capture.LeftAlone(doc) || !object.Same(doc, tip[id], nil) {
+		proposed, explained := q.proposed.expects(id, q.Spec.AppliedAt)
+		if i < 0 || explained && proposed == nil || capture.LeftAlone(doc) || !object.Same(doc, tip[id], nil) {
 			continue
 		}
 		res := q.Spec.Resources[i]

@@ -52,6 +52,8 @@ type Status struct {
 	Refused  []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
 	Withheld []string               // new objects that get no file, because they had a secret
 	LeftOut  []v1alpha1.LeftOutAccount
+
+	PullRequest, LastPullRequest *v1alpha1.PullRequest // count only at a start; may be nil
 }
 
 // Mirrors reports whether the target mirrors the object of an intent.

@@ -33,6 +33,7 @@ type State struct {
 	refusals   refusals
 	folder     folder
 	told       told
+	proposed   Proposed
 	checked    string // the applied commit of the newest Check
 
 	now time.Time // of the step under way
@@ -41,7 +42,9 @@ type State struct {
 
 // New returns the state of a target that starts. before is what the last process has reported.
 func New(spec Spec, before Status, now time.Time) *State {
-	return &State{spec: spec, editors: capture.Editors{LeftOut: before.LeftOut}, refusals: refusalsAfterRestart(before, spec, now)}
+	s := &State{spec: spec, editors: capture.Editors{LeftOut: before.LeftOut}, refusals: refusalsAfterRestart(before, spec, now)}
+	s.proposed.Open, s.proposed.Last = before.PullRequest, before.LastPullRequest
+	return s
 }
 
 // Event is what Step folds into a State.

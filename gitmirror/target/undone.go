@@ -13,6 +13,7 @@ func (s *State) remember(c capture.Candidate) {
 		s.out.News = true
 	}
 	s.tellMissed()
+	s.tellUndoneInReview(c)
 }
 
 // fetchedWithin is how long after its apply a commit may still be missing from the store.

@@ -79,8 +79,8 @@ func (t *Trail) FindApplied(commit string, walk Walk) (found map[string]bool, is
 func (t *Trail) unapplied() map[string]bool {
 	commits := map[string]bool{}
 	for _, edit := range t.Committed {
-		if edit.AppliedWith == "" && !awaitsUpgrade(edit) && edit.DroppedAt == nil && !edit.Rewritten {
-			commits[edit.Commit] = true
+		if edit.AppliedWith == "" && !awaitsUpgrade(edit) && edit.DroppedAt == nil && !edit.Rewritten && onBranch(edit) != "" {
+			commits[onBranch(edit)] = true
 		}
 	}
 	return commits
@@ -90,7 +90,7 @@ func (t *Trail) unapplied() map[string]bool {
 func (t *Trail) MarkApplied(commit string, found map[string]bool) {
 	t.Applied, t.Committed = commit, slices.Clone(t.Committed)
 	for i, edit := range t.Committed {
-		if found[edit.Commit] {
+		if found[onBranch(edit)] {
 			t.Committed[i] = withApply(edit, commit)
 		}
 	}

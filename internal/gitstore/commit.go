@@ -1,6 +1,7 @@
 package gitstore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -28,6 +29,8 @@ type Signature struct {
 type Change struct {
 	// Parent is the full hash of a commit in the store; empty starts a history.
 	Parent string
+	// Merges is the second parent of a merge, whose files Files then changes. Optional.
+	Merges string
 	// Files is the new content by path from the repository's root; nil removes the file. A file that exists keeps its mode.
 	Files     map[string][]byte
 	Author    Signature
@@ -72,7 +75,7 @@ func (r *Repository) Commit(change Change) (Commit, error) {
 	}
 	var root plumbing.Hash
 	if change.Parent != "" {
-		if root, err = r.rootOf(change.Parent); err != nil {
+		if root, err = r.rootOf(cmp.Or(change.Merges, change.Parent)); err != nil {
 			return Commit{}, fmt.Errorf("commit on %s: %w", change.Parent, err)
 		}
 	}
@@ -92,6 +95,9 @@ func (r *Repository) Commit(change Change) (Commit, error) {
 	}
 	if change.Parent != "" {
 		c.ParentHashes = []plumbing.Hash{plumbing.NewHash(change.Parent)}
+	}
+	if change.Merges != "" {
+		c.ParentHashes = append(c.ParentHashes, plumbing.NewHash(change.Merges))
 	}
 	if change.Signer != nil {
 		if c.PGPSignature, err = sign(c, change.Signer); err != nil {

@@ -12,9 +12,11 @@ import (
 type Logged struct {
 	Hash    string
 	Parents []string
-	Author  string    // the name
+	Author  Signature
 	At      time.Time // by the clock of the committer
 	Message string
+
+	CommitterEmail string
 }
 
 // Log returns a commit that was fetched.
@@ -23,7 +25,7 @@ func (r *Repository) Log(hash string) (Logged, error) {
 	if err != nil {
 		return Logged{}, err
 	}
-	logged := Logged{Hash: hash, Author: commit.Author.Name, At: commit.Committer.When, Message: commit.Message}
+	logged := Logged{Hash: hash, Author: Signature(commit.Author), At: commit.Committer.When, Message: commit.Message, CommitterEmail: commit.Committer.Email}
 	for _, parent := range commit.ParentHashes {
 		logged.Parents = append(logged.Parents, parent.String())
 	}

@@ -25,6 +25,14 @@ func (r *Repository) Push(ctx context.Context, branch, old string, commits []Com
 	if err := chained(old, commits); err != nil {
 		return fmt.Errorf("push %s: %w", refName(branch), err)
 	}
+	return r.Overwrite(ctx, branch, old, commits)
+}
+
+// Overwrite is Push for commits that begin at any commit of the remote. So it can replace what the branch has at old.
+func (r *Repository) Overwrite(ctx context.Context, branch, old string, commits []Commit) error {
+	if len(commits) == 0 {
+		return fmt.Errorf("push %s: no commits", refName(branch))
+	}
 	r.exchanging.RLock()
 	defer r.exchanging.RUnlock()
 	last := commits[len(commits)-1].Hash
@@ -40,7 +48,7 @@ func (r *Repository) Push(ctx context.Context, branch, old string, commits []Com
 	}
 	switch {
 	case tip == last:
-		if _, known := r.fetched(branch); !known && old != "" {
+		if _, known := r.fetched(branch); !known && commits[0].Parent != "" {
 			return nil // the store is new, and lacks the history before these commits
 		}
 		if err := r.recordFetched(branch, plumbing.NewHash(last)); err != nil {
@@ -68,9 +76,6 @@ func (r *Repository) Branch(ctx context.Context, branch, from string) error {
 }
 
 func chained(old string, commits []Commit) error {
-	if len(commits) == 0 {
-		return errors.New("no commits")
-	}
 	for _, c := range commits {
 		if c.Parent != old {
 			return fmt.Errorf("commit %s is on %q, not on %q", c.Hash, c.Parent, old)
@@ -109,7 +114,9 @@ func (r *Repository) send(ctx context.Context, branch, old, tip string, commits 
 		Old:  plumbing.NewHash(old),
 		New:  plumbing.NewHash(tip),
 	}}
-	req.Packfile = io.NopCloser(pack)
+	if tip != "" { // a deletion has no pack
+		req.Packfile = io.NopCloser(pack)
+	}
 	report, err := session.ReceivePack(ctx, req)
 	switch {
 	case report != nil && err != nil:

@@ -179,6 +179,12 @@ func (r *Repository) reach(ctx context.Context) (Credentials, *transport.Endpoin
 
 // Fetch brings the newest Options.Depth commits of the branch into the store and returns the tip's hash. Errors are those of Tip.
 func (r *Repository) Fetch(ctx context.Context, branch string) (string, error) {
+	return r.fetch(ctx, refName(branch), branch)
+}
+
+// fetch is Fetch for any ref. The server sends what the fetched branch beside lacks.
+func (r *Repository) fetch(ctx context.Context, ref plumbing.ReferenceName, beside string) (string, error) {
+	branch := strings.TrimPrefix(ref.String(), "refs/heads/")
 	session, adv, creds, err := begin(ctx, r, transport.Transport.NewUploadPackSession)
 	if err != nil {
 		return "", fmt.Errorf("fetch %s: %w", branch, err)
@@ -189,11 +195,14 @@ func (r *Repository) Fetch(ctx context.Context, branch string) (string, error) {
 	}
 	r.exchanging.RLock()
 	defer r.exchanging.RUnlock()
-	want, ok := adv.References[refName(branch).String()]
+	want, ok := adv.References[ref.String()]
 	if !ok {
 		return "", fmt.Errorf("fetch %s: %w", branch, ErrBranchNotFound)
 	}
 	have, known := r.fetched(branch)
+	if !known || have != want {
+		have, known = r.fetched(beside)
+	}
 	if known && have == want {
 		return want.String(), nil
 	}

@@ -16,11 +16,13 @@ import (
 	"time"
 
 	"github.com/go-git/go-billy/v5/osfs"
+	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/cache"
 	"github.com/go-git/go-git/v5/plumbing/transport"
 	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
 	gitssh "github.com/go-git/go-git/v5/plumbing/transport/ssh"
 	"github.com/go-git/go-git/v5/storage/filesystem"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
@@ -52,6 +54,8 @@ type Repository struct {
 	tls        tlsSettings                  // of client
 	app        atomic.Pointer[installation] // of the GitHub App that was used last
 	pause      pause
+	listings   listings
+	parents    *lru.Cache[plumbing.Hash, []plumbing.Hash] // of commits
 
 	exchanging sync.RWMutex // is held for reading by each fetch and push, and for writing by renew
 
@@ -88,6 +92,7 @@ func Open(dataDir, rawURL string, opts Options) (*Repository, error) {
 		return nil, fmt.Errorf("tidy the object store: %w", err)
 	}
 	r := &Repository{url: rawURL, dir: dir, opts: opts, cached: cache.NewObjectLRU(maxObjectCache)}
+	r.parents, _ = lru.New[plumbing.Hash, []plumbing.Hash](2 * MaxHistory) // only a size of 0 fails
 	var err error
 	r.store, err = r.openStore(dir)
 	return r, err

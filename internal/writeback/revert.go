@@ -47,22 +47,9 @@ func (pl Planner) Revert(folder string, r Reading, now render.Tree, rev Reversal
 	if out.InTheWay != "" || len(out.Objects) == 0 {
 		return out, nil
 	}
-	texts, err := oldTexts(rev, now)
-	if err != nil {
-		return out, err
-	}
-	for _, start := range []map[string][]byte{texts, {}} {
-		files, err := v.complete(start)
-		if err != nil {
-			return out, err
-		}
-		if len(files) > 0 {
-			out.Files = files
-			return out, nil
-		}
-	}
-	out.Unwritten = true
-	return out, nil
+	files, err := v.files(rev, now)
+	out.Files, out.Unwritten = files, err == nil && files == nil
+	return out, err
 }
 
 func (out *Reverted) add(inv inverse) {
@@ -102,8 +89,8 @@ func (f renderedFolder) with(files map[string][]byte) (renderedFolder, error) {
 	return renderedFolder{s, all}, err
 }
 
-// inverses returns what takes the commit back at the tip, for each object that still has a part of its edit.
-func (rev Reversal) inverses(before, after, tip renderedFolder) []inverse {
+// liveNames returns the identities of Edited by outputKey.
+func (rev Reversal) liveNames(before, after renderedFolder) map[object.Identity]object.Identity {
 	edited := map[object.Identity]object.Identity{}
 	for _, id := range rev.Edited {
 		in := &Intent{Object: id}
@@ -111,6 +98,12 @@ func (rev Reversal) inverses(before, after, tip renderedFolder) []inverse {
 			edited[outputKey(o)] = id
 		}
 	}
+	return edited
+}
+
+// inverses returns what takes the commit back at the tip, for each object that still has a part of its edit.
+func (rev Reversal) inverses(before, after, tip renderedFolder) []inverse {
+	edited := rev.liveNames(before, after)
 	var all []inverse
 	for _, key := range before.differing(after.output) {
 		inv := invert(before.output[key], after.output[key], tip.output[key])
@@ -195,6 +188,21 @@ type reverter struct {
 	Reading
 	tip      renderedFolder
 	inverses []inverse
+}
+
+// files returns the files that give the inverses, with the texts of rev.Before if possible. It returns nil if none do.
+func (v reverter) files(rev Reversal, now render.Tree) (map[string][]byte, error) {
+	texts, err := oldTexts(rev, now)
+	if err != nil {
+		return nil, err
+	}
+	for _, start := range []map[string][]byte{texts, {}} {
+		files, err := v.complete(start)
+		if err != nil || len(files) > 0 {
+			return files, err
+		}
+	}
+	return nil, nil
 }
 
 // complete returns start with the edits that it still needs: old values that it lacks, and the edits of other objects that it has

@@ -1,0 +1,81 @@
+package apply
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// An apply never brings back an edit that is in review, so no apply may undo one. MaxWait does not end that wait.
+
+// Review is the state of one GitTarget's pull requests.
+type Review struct {
+	Proposes bool   // its edits become pull requests
+	Request  string // names the one whose edits are live; "" if there is none
+}
+
+// ReviewOf returns the Review of a GitTarget with pull requests. open may be nil.
+func ReviewOf(open *v1alpha1.PullRequest) Review {
+	if open == nil || open.ObjectCount == 0 {
+		return Review{Proposes: true}
+	}
+	return Review{Proposes: true, Request: open.String()}
+}
+
+// TakenBackAt returns since when an apply must undo the edits of a request that has ended, or zero. endedAt is when this process
+// saw such an end, and may be zero. After a restart, an operation since the end counts as that apply. last and op may be nil.
+func TakenBackAt(last *v1alpha1.PullRequest, endedAt time.Time, op *v1alpha1.Operation) time.Time {
+	if !endedAt.IsZero() || last == nil || last.ObjectCount == 0 || op != nil && op.RequestedAt.After(last.Since.Time) {
+		return endedAt
+	}
+	return last.Since.Time
+}
+
+// withReview adds the Review of a target. Such a target fetches by itself, so it may know of a merge that own, whose tip is
+// applied, has not seen yet.
+func (b Branch) withReview(t, own Target) Branch {
+	b.Review.Proposes, b.Review.Request = b.Review.Proposes || t.Review.Proposes, cmp.Or(b.Review.Request, t.Review.Request)
+	b.Busy = b.Busy || t.Review.Proposes && own.Tip != "" && t.Tip != own.Tip && t.MovedAt.After(own.MovedAt)
+	return b
+}
+
+// undoesReview reports whether an apply for a reason could undo edits that are in review, or on their way there.
+func (s Seen) undoesReview(reason v1alpha1.ApplyReason) bool {
+	review := s.Branch.Review
+	switch {
+	case s.keepsEdits():
+		return false
+	case s.Sparing == nil:
+		return review.Request != "" || review.Proposes && s.Branch.Busy
+	}
+	return review.Request != "" && !s.needsNoSync(reason)
+}
+
+// needsNoSync reports whether Argo CD's holder answers a request without a sync, because the commits do not touch the Application.
+// The request names an edited object all the same, so that the holder would refuse a sync.
+func (s Seen) needsNoSync(reason v1alpha1.ApplyReason) bool {
+	succeeded := s.Operation == nil || s.Operation.Phase == v1alpha1.OperationSucceeded
+	return s.ArgoCD && s.SameAs != "" && succeeded && s.Due != v1alpha1.ApplySpecChanged && !reason.ChangesLive() && reason != v1alpha1.ApplyDrift
+}
+
+// inTheWay returns why no run can keep the edits in review, or "". It is "" too while edits are being pushed.
+func (s Seen) inTheWay() string {
+	switch {
+	case s.Branch.Review.Request == "", s.Sparing == nil && s.Branch.Busy:
+		return ""
+	case s.Sparing == nil:
+		return "gitmirror cannot tell what the apply would change"
+	case s.Sparing.Obstacle == "" && s.NotSpared && s.Handled != nil:
+		return s.Handled.Message
+	}
+	return s.Sparing.Obstacle
+}
+
+// waitsForReview reports whether an apply that is due waits for a pull request. behind reports whether a commit or a spec waits.
+func (s Seen) waitsForReview(behind bool) bool {
+	if s.inTheWay() == "" || s.Branch.Blind || s.Branch.Suspended {
+		return false
+	}
+	return s.Branch.RefusedAt.After(s.Memory.refusedAt) || s.NotSpared || behind && !s.needsNoSync(s.reason())
+}

@@ -1,0 +1,83 @@
+package apply
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+const request7 = "pull request https://git.example/pulls/7"
+
+// inReview has an edit of web in review, for longer than MaxWait. obstacle says why a run cannot spare it.
+func inReview(obstacle string) func(*Seen) {
+	return func(s *Seen) {
+		s.Branch.Review, s.Sparing = Review{Proposes: true, Request: request7}, &Sparing{Objects: onlyWeb, Obstacle: obstacle}
+		s.Memory.behindSince = noon.Add(-time.Hour)
+	}
+}
+
+func TestNoApplyUndoesAnEditInReview(t *testing.T) {
+	applied := askedFor(v1alpha1.OutcomeSucceeded, 0, noon)
+	argoCD := func(s *Seen) { s.ArgoCD, s.Sparing = true, Spare(Stuck{Edits: []StuckEdit{{Object: web}}}) }
+	untouched := func(s *Seen) { s.SameAs = old }
+	drift := func(s *Seen) { s.Due = v1alpha1.ApplyDrift }
+	undo := func(s *Seen) { s.Branch.RefusedAt = noon }
+	pushing := func(s *Seen) {
+		s.Sparing, s.Branch.Busy, s.Branch.Review.Request, s.Memory.pushingSince = nil, true, "", noon.Add(-time.Hour)
+	}
+	for _, row := range []struct {
+		rule        string
+		seen        Seen
+		asks, names bool
+	}{
+		{"a push to another object goes on", due(inReview("")), true, false},
+		{"one to the same object waits beyond maxWait", due(inReview("why")), false, true},
+		{"so does any, for an edit on its way to the request", due(inReview(""), pushing), false, false},
+		{"a mark that cannot be set is never given up", due(inReview(""), overdue, func(s *Seen) { s.NotSpared = true }), true, false},
+		{"Flux corrects the drift of other objects", due(inReview(""), applied, drift), true, false},
+		{"Argo CD corrects none", due(inReview(""), argoCD, applied, untouched, drift), false, false},
+		{"a push that touches the Application waits", due(inReview(""), argoCD), false, true},
+		{"another one needs no sync", due(inReview(""), argoCD, untouched), true, false},
+		{"an undo needs one", due(inReview(""), argoCD, applied, untouched, undo), false, true},
+	} {
+		d := Decide(row.seen)
+		if (d.Ask != nil) != row.asks || row.asks && (len(d.Ask.Spare) != 1 || d.Ask.OrNewer) {
+			t.Errorf("%s: asks for %+v", row.rule, d.Ask)
+		}
+		obstacle, _ := Explain(row.seen, d)
+		if (obstacle != nil) != row.names || row.names && !strings.Contains(obstacle.Message, request7) {
+			t.Errorf("%s: the obstacle is %+v", row.rule, obstacle)
+		}
+	}
+}
+
+func TestAUsersRequestNeverUndoesAnEditInReview(t *testing.T) {
+	asked := &v1alpha1.ClearanceRequest{ID: "m", Since: metav1.NewTime(noon.Add(-time.Hour))}
+	if got, _ := Clear(due(inReview("")), asked, nil); got.Obstacle != "" || len(got.Spare) != 1 {
+		t.Errorf("if it can be spared: %+v", got)
+	}
+	if got, _ := Clear(due(inReview("why")), asked, nil); got.Reason != v1alpha1.ReasonWaitingForReview || !strings.Contains(got.Obstacle, request7) {
+		t.Errorf("if it cannot: %+v", got)
+	}
+}
+
+func TestAnApplyWaitsForAMergeThatOnlyAnotherTargetHasSeen(t *testing.T) {
+	merged := Target{Tip: tip, MovedAt: noon, Review: Review{Proposes: true}}
+	behind := Target{Tip: old, MovedAt: noon.Add(-time.Hour), Review: Review{Proposes: true}}
+	if !Fold([]Target{merged, behind}, nil, noon).Busy || Fold([]Target{behind, merged}, nil, noon).Busy {
+		t.Error("only the apply of the older tip must wait")
+	}
+}
+
+func TestAfterARestartAClosedRequestIsTakenBackOnce(t *testing.T) {
+	closed := &v1alpha1.PullRequest{Since: metav1.NewTime(noon), ObjectCount: 1}
+	for since, want := range map[time.Duration]time.Time{-time.Second: noon, time.Second: {}} {
+		if got := TakenBackAt(closed, time.Time{}, &v1alpha1.Operation{RequestedAt: metav1.NewTime(noon.Add(since))}); !got.Equal(want) {
+			t.Errorf("with an operation %s after the close: %s", since, got)
+		}
+	}
+}

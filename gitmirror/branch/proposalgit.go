@@ -1,0 +1,205 @@
+package branch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// proposalGit implements proposal.Git for one Look. That interface explains the methods.
+type proposalGit struct {
+	*proposer
+	ctx       context.Context
+	performer *performer
+	target    TargetSettings
+	used      map[span][]writeback.Transition // the next Look may need them again
+}
+
+func (g proposalGit) Heads(fresh bool) (string, map[string]string, error) {
+	if fresh {
+		g.listing = gitstore.Fresh
+	}
+	tip, listing, err := g.Store.FetchAndList(g.ctx, g.Origin.Base, g.listing)
+	if err == nil {
+		g.listing = listing.Number
+	}
+	return tip, listing.Heads, err
+}
+
+func (g proposalGit) Fetch(ref, listed string) (string, error) {
+	if g.Store.HasFetched(strings.TrimPrefix(ref, "refs/heads/"), listed) {
+		return listed, nil
+	}
+	head, err := g.Store.FetchBeside(g.ctx, ref, g.Origin.Base)
+	if errors.Is(err, gitstore.ErrBranchNotFound) {
+		return "", nil
+	}
+	return head, err
+}
+
+func (g proposalGit) Has(commit string) bool {
+	_, err := g.Store.Parent(commit)
+	return err == nil
+}
+
+func (g proposalGit) Reaches(tip, commit string) (bool, error) { return g.Store.Reaches(tip, commit) }
+
+func (g proposalGit) Ahead(head, tip string) ([]proposal.Commit, string, error) {
+	log, base, err := g.Store.Ahead(head, tip)
+	if err != nil || base == "" {
+		return []proposal.Commit{{Hash: head, Personal: true}}, "", err
+	}
+	var commits []proposal.Commit
+	for _, logged := range log {
+		write := writeOf(logged.Message)
+		ours := write != "" || logged.Message == g.updateMessage()
+		c := proposal.Commit{Hash: logged.Hash, Personal: !ours || logged.CommitterEmail != g.target.Style.Committer.Email}
+		if write != "" && len(logged.Parents) == 1 {
+			c.Write, c.Author = write, trailerOf(logged.Message, edited)
+			c.Parts, err = g.between(span{logged.Parents[0], logged.Hash}, proposedObjects(logged.Message))
+			if err != nil {
+				return nil, "", err
+			}
+		}
+		commits = append(commits, c)
+	}
+	return commits, base, nil
+}
+
+func (g proposalGit) Contents(commit string) (writeback.Contents, error) {
+	for _, known := range g.versions.Keys() {
+		if g.Same(known, commit) {
+			contents, _ := g.versions.Get(known)
+			return contents, nil
+		}
+	}
+	files, err := read(g.Store, commit, g.target.Folder)
+	if err != nil {
+		return writeback.Contents{}, err
+	}
+	contents, err := g.Planner.Contents(g.target.Folder, g.target.Reading, files)
+	if err == nil {
+		g.versions.Add(commit, contents)
+	}
+	return contents, err
+}
+
+func (g proposalGit) Transitions(from, to string) ([]writeback.Transition, error) {
+	return g.between(span{from, to}, nil)
+}
+
+// between is Transitions. live are the names that the edited objects have in the cluster.
+func (g proposalGit) between(s span, live []object.Identity) ([]writeback.Transition, error) {
+	all, known := g.used[s]
+	if !known {
+		all, known = g.transitions[s]
+	}
+	if !known {
+		trees, err := g.trees(s)
+		if err != nil {
+			return nil, err
+		}
+		trees.Edited = live
+		all, err = g.Planner.Transitions(g.target.Folder, g.target.Reading, trees)
+		if err != nil {
+			return nil, err
+		}
+	}
+	g.used[s] = all
+	return all, nil
+}
+
+func (g proposalGit) trees(s span) (writeback.Reversal, error) {
+	before, errBefore := read(g.Store, s.from, g.target.Folder)
+	after, errAfter := read(g.Store, s.to, g.target.Folder)
+	return writeback.Reversal{Before: before, After: after}, errors.Join(errBefore, errAfter)
+}
+
+func (g proposalGit) Same(a, b string) bool {
+	reading := g.target.Reading
+	return g.performer.history.Same(View{Repository: g.Store, Folder: cmp.Or(reading.From, g.target.Folder), Reading: reading, Closed: true}, a, b)
+}
+
+func (g proposalGit) Overlap(base, head, tip string) (bool, error) {
+	merged, err := g.Store.Merge(base, head, tip)
+	if errors.Is(err, gitstore.ErrConflict) {
+		return true, nil
+	}
+	return merged.Overlap, err
+}
+
+func (g proposalGit) Replay(c proposal.Commit, onto string) (string, error) {
+	old, err := g.Store.Log(c.Hash)
+	if err != nil {
+		return "", err
+	}
+	trees, errOld := g.trees(span{old.Parents[0], old.Hash})
+	now, errNow := read(g.Store, onto, g.target.Folder)
+	if err := errors.Join(errOld, errNow); err != nil {
+		return "", err
+	}
+	reading := g.target.Reading
+	reading.Secrets, reading.History = nil, nil // all values come from Git
+	files, err := g.Planner.Replay(g.target.Folder, reading, now, trees, c.Parts)
+	switch {
+	case errors.Is(err, writeback.ErrNoPlace):
+		return "", fmt.Errorf("%w: %w", proposal.ErrConflict, err)
+	case err != nil, len(files) == 0:
+		return onto, err
+	}
+	return g.commit(gitstore.Change{Parent: onto, Files: files, Message: old.Message, Author: old.Author})
+}
+
+func (g proposalGit) Update(base, head, tip string) (string, error) {
+	merged, err := g.Store.Merge(base, head, tip)
+	if errors.Is(err, gitstore.ErrConflict) {
+		return "", fmt.Errorf("%w, and gitmirror may not replace its commits", proposal.ErrConflict)
+	}
+	if err != nil {
+		return "", err
+	}
+	return g.commit(gitstore.Change{Parent: head, Merges: tip, Files: merged.Files, Message: g.updateMessage(), Empty: true})
+}
+
+func (g proposalGit) updateMessage() string {
+	return "merge " + g.Origin.Base + " into the edits in review\n"
+}
+
+// commit makes a local commit. Without an author, the committer is its author.
+func (g proposalGit) commit(change gitstore.Change) (_ string, err error) {
+	style := g.target.Style
+	change.Committer = gitstore.Signature{Name: style.Committer.Name, Email: style.Committer.Email, When: g.performer.now()}
+	change.Author = cmp.Or(change.Author, change.Committer)
+	change.Signer, err = g.performer.signerOf(g.ctx, style.Key)
+	if err != nil {
+		return "", err
+	}
+	made, err := g.Store.Commit(change)
+	if errors.Is(err, gitstore.ErrPath) {
+		return "", fmt.Errorf("%w: %w", proposal.ErrConflict, err)
+	}
+	if err == nil {
+		g.local[made.Hash] = made
+	}
+	return made.Hash, err
+}
+
+func (g proposalGit) Push(branch, old, head string) error {
+	err := g.push(g.ctx, branch, old, head)
+	switch {
+	case errors.As(err, new(*gitstore.MovedError)):
+		return proposal.ErrMoved
+	case errors.As(err, new(*gitstore.RejectedError)):
+		return fmt.Errorf("%w: %w", proposal.ErrRejected, err)
+	}
+	return err
+}
+
+func (g proposalGit) Delete(branch, old string) error { return g.Store.Delete(g.ctx, branch, old) }

@@ -1,0 +1,43 @@
+package controller
+
+import (
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// addProposal notes the edits of a target that are in review, and those that the end of a review takes back. p and last may be nil.
+func (found *targets) addProposal(p *proposal.State, last *v1alpha1.Operation, target *apply.Target) {
+	if p == nil {
+		return
+	}
+	target.Review = apply.ReviewOf(p.Open)
+	for _, o := range p.Objects {
+		found.stuck = append(found.stuck, branch.StuckObject{Object: object.Referred(o.Object), Gone: o.Action == v1alpha1.EditDelete})
+	}
+	if at := apply.TakenBackAt(p.Last, p.EndedAt, last); at.After(target.RefusedAt) {
+		target.RefusedAt = at
+		for _, o := range p.Last.Objects {
+			if o.Action != v1alpha1.EditCreate {
+				found.refused = append(found.refused, object.Referred(o.Object))
+			}
+		}
+	}
+}
+
+// addUnmirrored is addProposal for a target that does not run, as just after a start. Its status says what is in review.
+func (found *targets) addUnmirrored(t *v1alpha1.GitTarget) {
+	if t.Spec.PullRequest == nil || t.Status.PullRequest == nil {
+		return
+	}
+	var one apply.Target
+	found.addProposal(&proposal.State{Open: t.Status.PullRequest, Objects: proposal.Named(t.Status.PullRequest.Objects)}, nil, &one)
+	found.others = append(found.others, one)
+}
+
+// beginsToWaitForReview reports whether the obstacle of a trigger needs an Event. Both may be nil.
+func beginsToWaitForReview(was, is *v1alpha1.Obstacle) bool {
+	return is != nil && is.Reason == v1alpha1.ReasonWaitingForReview && (was == nil || was.Reason != is.Reason)
+}

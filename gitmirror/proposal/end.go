@@ -1,0 +1,159 @@
+package proposal
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// mergedWithin is how long the protected branch may lack a merge that the host has reported. After that, the request counts as
+// closed: a person has given it another base, or a force push has dropped the merge.
+const mergedWithin = 5 * time.Minute
+
+// judge returns the state of the request. The first matching rule wins:
+//
+//	the host says merged, and the tip has the merge         Merged
+//	the host says merged, for less than mergedWithin        Open
+//	the tip has all commits of the branch                   Merged
+//	the tip has the content of the branch, and no host
+//	reports a request that is open or closed                Merged
+//	nothing is left to merge, and the request is not open   Obsolete
+//	the host says merged or closed, or the branch is gone   Closed
+//	else                                                    Open
+func (l *look) judge() (v1alpha1.ReviewState, error) {
+	r, c := l.open, l.open.call
+	if c.request.State == v1alpha1.ReviewMerged {
+		arrived, err := l.git.Reaches(l.tip, cmp.Or(c.request.MergeCommit, l.tip))
+		switch {
+		case arrived, err != nil:
+			return v1alpha1.ReviewMerged, err
+		case l.now.Sub(c.endedAt) < mergedWithin:
+			return v1alpha1.ReviewOpen, nil
+		}
+	}
+	contained, err := l.contained()
+	over := !c.endedAt.IsZero() || r.seen.remote == ""
+	unreported := c.err != nil || c.noAPI != nil
+	switch {
+	case r.seen.head != "" && len(r.seen.commits) == 0, contained && unreported:
+		return v1alpha1.ReviewMerged, err
+	case len(r.objects) == 0 && (over || c.obsolete):
+		return v1alpha1.ReviewObsolete, err
+	case over:
+		return v1alpha1.ReviewClosed, err
+	}
+	return v1alpha1.ReviewOpen, err
+}
+
+// contained reports whether the branch changes objects, and the tip has all of that, also what reviewers have changed.
+func (l *look) contained() (bool, error) {
+	seen := l.open.seen
+	if seen.base == "" || l.git.Same(seen.base, l.tip) {
+		return false, nil
+	}
+	all, err := l.git.Transitions(seen.base, seen.head)
+	return len(all) > 0 && len(seen.atTip.lacking([]Commit{{Parts: all}})) == 0, err
+}
+
+// end ends the review. Edits that came too late for it go to the next branch first. It reports false if they cannot be pushed now.
+func (l *look) end(verdict v1alpha1.ReviewState) (bool, error) {
+	r := l.open
+	final, err := l.finalHead()
+	if err != nil {
+		return false, err
+	}
+	count, err := l.countDecided(verdict, final)
+	if err != nil {
+		return false, err
+	}
+	left, head := slices.Clone(r.seen.commits[:count]), l.tip
+	var carried []string
+	for _, c := range r.seen.atTip.needed(r.seen.commits[count:]) {
+		next, err := l.git.Replay(c, head)
+		switch {
+		case errors.Is(err, ErrConflict):
+			left = append(left, c)
+		case err != nil:
+			return false, err
+		default:
+			head, carried = next, append(carried, c.Hash)
+		}
+	}
+	r.plan = plan{}
+	next := l.origin.branch(r.number + 1)
+	if head != l.tip && l.heads[next] == "" && l.push(next, "", head) != nil {
+		return false, nil
+	}
+	if r.seen.remote != "" && !l.Suspended && (!personal(r.seen.commits) || r.seen.remote == final) {
+		_ = l.git.Delete(r.status.Branch, r.seen.remote) // a branch that stays is ignored by its number
+	}
+	l.carried = carried
+	l.record(verdict, left)
+	return true, nil
+}
+
+// finalHead returns the commit that was merged or closed, or "" if the host does not say.
+func (l *look) finalHead() (string, error) {
+	ref := l.open.call.request.HeadRef
+	if ref == "" {
+		return "", nil
+	}
+	return l.git.Fetch(ref, "")
+}
+
+// countDecided returns how many commits of the branch the merge or the close was about. The others were pushed later.
+func (l *look) countDecided(verdict v1alpha1.ReviewState, final string) (int, error) {
+	r := l.open
+	commits := r.seen.commits
+	count := len(commits)
+	if final == "" || r.seen.base == "" || verdict == v1alpha1.ReviewObsolete && r.call.endedAt.IsZero() {
+		return count, nil
+	}
+	decided, _, err := l.git.Ahead(final, r.seen.base)
+	if err != nil {
+		return 0, err
+	}
+	onBranch, err := l.git.Reaches(r.seen.head, final)
+	if err != nil {
+		return 0, err
+	}
+	writes, rewritten := writesOf(decided), !onBranch && personal(decided)
+	for ; count > 0; count-- {
+		write := commits[count-1].Write
+		if write != "" && (writes[write] || rewritten && r.call.offered[write]) {
+			break
+		}
+	}
+	if verdict != v1alpha1.ReviewMerged || personal(decided) || r.call.request.MergeCommit == "" {
+		return count, nil
+	}
+	// A host may count a commit that was pushed while it merged.
+	merged, err := l.version(r.call.request.MergeCommit, r.seen.base)
+	for count > 0 && len(merged.lacking(commits[:count])) > 0 {
+		count--
+	}
+	return count, err
+}
+
+// record notes the end. left are the commits that no branch proposes any more.
+func (l *look) record(verdict v1alpha1.ReviewState, left []Commit) {
+	r := l.open
+	lost := slices.Concat(r.seen.atTip.lacking(left), r.rewritten())
+	if verdict == v1alpha1.ReviewObsolete && l.last != nil {
+		// The apply after the last request may have spared these objects.
+		lost = slices.DeleteFunc(Named(l.last.Objects), func(o Object) bool { return !edits(left, o.Object) })
+	}
+	l.last = withObjects(r.status, lost)
+	l.last.State, l.last.Since, l.last.Commit, l.last.Message = verdict, status.Moment(l.now), l.tip, ""
+	if verdict == v1alpha1.ReviewClosed && r.call.endedAt.IsZero() && (r.seen.head == "" || !l.git.Same(r.seen.base, l.tip)) {
+		l.last.Message = "its branch is gone; if it was merged before that, the merged version counts"
+	}
+	if len(lost) > 0 {
+		l.endedAt = l.now
+	}
+	l.ended, l.open = r.number, nil
+}

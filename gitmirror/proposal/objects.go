@@ -1,0 +1,146 @@
+package proposal
+
+import (
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// maxAuthors bounds the authors of one object.
+const maxAuthors = 10
+
+// Object is a live object with edits in review.
+type Object struct {
+	v1alpha1.ReviewedObject
+
+	// These are zero if the commits of the edits cannot be read, as after a person has rewritten the branch.
+	Sum         writeback.Transition // all edits as one, with the Changes that the protected branch lacks
+	First, Last Commit
+	Commits     int // how many edit it
+}
+
+// Exact reports whether Sum.After is what the edits have made of the live object.
+func (o Object) Exact() bool { return o.First.Hash != "" && !o.First.Personal && !o.Last.Personal }
+
+// sum returns what commits do to each object. Edits that cancel out leave no trace.
+func sum(commits []Commit) []Object {
+	var all []Object
+	places := map[object.Identity]int{}
+	for _, c := range commits {
+		for _, part := range c.Parts {
+			i, known := places[part.Key]
+			if known && all[i].Sum.Action() != "" {
+				all[i].Sum = all[i].Sum.Then(part)
+			} else {
+				i, places[part.Key] = len(all), len(all)
+				all = append(all, Object{Sum: part, First: c})
+			}
+			o := &all[i]
+			o.Last = c
+			o.Commits++
+			if c.Author != "" && len(o.Authors) < maxAuthors && !slices.Contains(o.Authors, c.Author) {
+				o.Authors = append(o.Authors, c.Author)
+			}
+		}
+	}
+	return all
+}
+
+// version is the objects of one commit of the protected branch.
+type version struct {
+	writeback.Contents
+	broken bool // a new fault may hide objects, so a missing one proves nothing
+}
+
+// lacking returns the objects whose edits the version lacks.
+func (v version) lacking(commits []Commit) []Object {
+	var lacking []Object
+	for _, o := range sum(commits) {
+		part, lacks := o.Sum.Lacking(v.Objects[o.Sum.Key])
+		if lacks || v.broken && part.Action() == v1alpha1.EditDelete {
+			o.Sum, o.Object, o.Action, o.ChangedFields = part, part.Object.Reference(), part.Action(), object.FieldsOf(part.Changes)
+			lacking = append(lacking, o)
+		}
+	}
+	return lacking
+}
+
+// needed returns the commits with only the parts that lead to what the version lacks. A copy of edits that cancel out would
+// undo a push to their field.
+func (v version) needed(commits []Commit) []Commit {
+	sums := map[object.Identity]Object{}
+	for _, o := range v.lacking(commits) {
+		sums[o.Sum.Key] = o
+	}
+	var needed []Commit
+	passed := map[string]bool{}
+	for _, c := range commits {
+		passed[c.Hash] = true
+		var parts []writeback.Transition
+		for _, part := range c.Parts {
+			o := sums[part.Key]
+			part = towards(o.Sum, part)
+			if passed[o.First.Hash] && part.Action() != "" {
+				parts = append(parts, part)
+			}
+		}
+		if len(parts) > 0 {
+			c.Parts = parts
+			needed = append(needed, c)
+		}
+	}
+	return needed
+}
+
+// towards returns what a step adds to the sum of an object's edits.
+func towards(sum, step writeback.Transition) writeback.Transition {
+	switch {
+	case sum.Action() != v1alpha1.EditUpdate:
+		return step
+	case step.Action() == v1alpha1.EditDelete:
+		return writeback.Transition{}
+	case step.Action() == v1alpha1.EditCreate: // the object was deleted and made again
+		return sum
+	}
+	step.Changes = slices.DeleteFunc(slices.Clone(step.Changes), func(c object.Change) bool {
+		return !slices.ContainsFunc(sum.Changes, c.Touches)
+	})
+	return step
+}
+
+// edits reports whether one of the commits edits an object.
+func edits(commits []Commit, ref v1alpha1.ObjectReference) bool {
+	return slices.ContainsFunc(commits, func(c Commit) bool {
+		return slices.ContainsFunc(c.Parts, func(part writeback.Transition) bool { return part.Object.Reference() == ref })
+	})
+}
+
+func personal(commits []Commit) bool {
+	return slices.ContainsFunc(commits, func(c Commit) bool { return c.Personal })
+}
+
+// Named returns objects of which only the status is known.
+func Named(objects []v1alpha1.ReviewedObject) []Object {
+	var all []Object
+	for _, o := range objects {
+		all = append(all, Object{ReviewedObject: o})
+	}
+	return all
+}
+
+// reported returns objects as a status names them.
+func reported(objects []Object) []v1alpha1.ReviewedObject {
+	var all []v1alpha1.ReviewedObject
+	for _, o := range objects {
+		all = append(all, o.ReviewedObject)
+	}
+	return all
+}
+
+// withObjects returns a request with as many objects as a status takes.
+func withObjects(r v1alpha1.PullRequest, objects []Object) *v1alpha1.PullRequest {
+	r.ObjectCount, r.Objects = int32(len(objects)), reported(objects[:min(len(objects), v1alpha1.MaxObjects)])
+	return &r
+}

@@ -1,0 +1,196 @@
+package proposal_test
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+var (
+	objectNames = []string{"web", "db"}
+	webSize     = field{"web", "size"}
+	webImage    = field{"web", "image"}
+	dbSize      = field{"db", "size"}
+	fields      = []field{webSize, webImage, dbSize}
+)
+
+type method int
+
+const (
+	mergeCommit method = iota
+	squash
+	rebase
+)
+
+// edit is a live edit. Its write names it.
+type edit struct {
+	field        field
+	value, write string
+}
+
+// world has a Tracker, and stands in for the branch worker, the applier and people.
+type world struct {
+	*site
+	fatalf func(format string, args ...any)
+	now    time.Time
+	why    proposal.Occasion // of the next Look
+
+	tracker *proposal.Tracker
+	state   proposal.State // the status has it
+	journal []edit
+	writes  int
+
+	live      tree
+	applied   string
+	takenBack time.Time
+	undecided map[field]edit // the newest edit of each field, until a merge, a close or a push decides it
+}
+
+func newWorld(fatalf func(string, ...any)) *world {
+	w := &world{
+		site: &site{heads: map[string]string{}, final: map[string]string{}}, fatalf: fatalf, now: time.Unix(1, 0),
+		live: tree{webSize: "1", webImage: "1", dbSize: "1"}, undecided: map[field]edit{},
+	}
+	w.applied = w.add(commit{tree: maps.Clone(w.live)})
+	w.heads["main"] = w.applied
+	w.restart()
+	w.look()
+	return w
+}
+
+func (w *world) restart() {
+	w.tracker, _ = proposal.New(proposal.Origin{
+		Target: types.NamespacedName{Namespace: "shop", Name: "apps"}, UID: "1a2b3c4d-5e6f", Base: "main", Open: w.state.Open, Last: w.state.Last,
+	})
+}
+
+func (w *world) look() {
+	w.now = w.now.Add(time.Second)
+	state, err := w.tracker.Look(w.now, w.why, w.site, w.site)
+	if err != nil || len(w.faults) > 0 {
+		w.fatalf("look: %v %v", err, w.faults)
+	}
+	w.state, w.why = state, proposal.Occasion{}
+}
+
+func (w *world) wait(d time.Duration) {
+	w.now = w.now.Add(d)
+	w.look()
+}
+
+// edit edits the cluster, and pushes that. race, if given, runs just before the push.
+func (w *world) edit(f field, value string, race ...func()) {
+	w.writes++
+	e := edit{f, value, fmt.Sprint("w", w.writes)}
+	w.live[f], w.undecided[f], w.journal = value, e, append(w.journal, e)
+	w.flush(race...)
+}
+
+func (w *world) flush(race ...func()) {
+	for w.look(); len(w.journal) > 0 && w.state.Conflict == nil; w.look() {
+		e := w.journal[0]
+		head := w.add(commit{
+			Commit: proposal.Commit{Write: e.write, Author: "alice"}, parents: []string{w.state.Head}, tree: w.at(w.state.Head).tree.with(e.field, e.value),
+		})
+		for _, f := range race {
+			f()
+		}
+		race = nil
+		var err error
+		if !w.Same(head, w.state.Head) {
+			err = w.Push(w.state.Branch, w.state.Remote, head)
+		}
+		if errors.Is(err, proposal.ErrRejected) {
+			w.tracker.Rejected()
+		}
+		if err == nil {
+			w.journal = w.journal[1:]
+		}
+	}
+}
+
+// push is a person's push.
+func (w *world) push(branch string, f field, value string) {
+	head := w.heads[branch]
+	w.heads[branch] = w.add(commit{Commit: proposal.Commit{Personal: true}, parents: []string{head}, tree: w.at(head).tree.with(f, value)})
+	if branch == "main" && w.undecided[f].value == value {
+		delete(w.undecided, f)
+	}
+}
+
+// decide notes that a person has decided about the edits on a branch.
+func (w *world) decide(branch string) {
+	commits, _, _ := w.Ahead(w.heads[branch], w.heads["main"])
+	maps.DeleteFunc(w.undecided, func(_ field, e edit) bool {
+		return slices.ContainsFunc(commits, func(c proposal.Commit) bool { return c.Write == e.write })
+	})
+}
+
+// merge merges a branch, and reports false if it conflicts.
+func (w *world) merge(branch string, how method) bool {
+	head, tip := w.heads[branch], w.heads["main"]
+	commits, base, _ := w.Ahead(head, tip)
+	merged, clean := w.merged(base, head, tip)
+	if !clean {
+		return false
+	}
+	w.decide(branch)
+	next := commit{Commit: proposal.Commit{Personal: true}, parents: []string{tip}, tree: merged}
+	switch how {
+	case mergeCommit:
+		next.parents = append(next.parents, head)
+	case rebase:
+		for _, c := range commits {
+			next.parents[0], _ = w.Replay(c, next.parents[0])
+		}
+	case squash:
+	}
+	w.heads["main"] = w.add(next)
+	if r := w.opened(); r != nil {
+		w.finish(r, v1alpha1.ReviewMerged)
+		r.MergeCommit = w.heads["main"]
+	}
+	return true
+}
+
+func (w *world) close() {
+	w.decide(w.opened().Branch)
+	w.finish(w.opened(), v1alpha1.ReviewClosed)
+}
+
+// apply runs the applier if that is due, or for drift, unless it cannot spare the edits.
+func (w *world) apply(drift bool) {
+	tip, takenBack := w.state.Tip, apply.TakenBackAt(w.state.Last, w.state.EndedAt, nil)
+	if !drift && tip == w.applied && !takenBack.After(w.takenBack) {
+		return
+	}
+	stuck := apply.Stuck{Spares: true}
+	spare := func(id object.Identity) {
+		stuck.Edits = append(stuck.Edits, apply.StuckEdit{Object: id, Changed: w.changes(w.applied, tip, id)})
+	}
+	for _, o := range w.state.Objects {
+		spare(object.Referred(o.Object))
+	}
+	for _, e := range w.journal {
+		spare(idOf(e.field.object))
+	}
+	sparing := apply.Spare(stuck)
+	if sparing != nil && sparing.Obstacle != "" {
+		return
+	}
+	for f, value := range w.at(tip).tree {
+		if sparing == nil || !slices.Contains(sparing.Objects, idOf(f.object).Reference()) {
+			w.live[f] = value
+		}
+	}
+	w.applied, w.takenBack = tip, takenBack
+}

@@ -1,0 +1,81 @@
+package target
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// maxTakenBack is how many objects of an ended request get an Event of their own.
+const maxTakenBack = 20
+
+func inReview(r v1alpha1.PullRequest) Notice {
+	return notice(object.Identity{}, v1alpha1.ReasonInReview, "%s", status.InReview(r))
+}
+
+func requestFailed(r v1alpha1.PullRequest, cause string) Notice {
+	return notice(object.Identity{}, v1alpha1.ReasonPullRequestFailed, "%s", status.PullRequestFailed(r, cause))
+}
+
+func undoneInReview(edit v1alpha1.CommittedEdit, field string, r v1alpha1.PullRequest) Notice {
+	id, by := object.Referred(edit.Object), "an apply"
+	if edit.Helm != nil {
+		by = "helm-controller"
+	}
+	return notice(id, v1alpha1.ReasonEditOvertaken,
+		"%s has undone an edit of %s (%s), which is in review. It comes back with the merge of %s; if that is too late, make the edit again", by, id, field, r)
+}
+
+// requestEnded returns the Events for the end of a request. edits are those of the trail.
+func requestEnded(r v1alpha1.PullRequest, edits []v1alpha1.CommittedEdit) []Notice {
+	if r.State == v1alpha1.ReviewObsolete {
+		return []Notice{notice(object.Identity{}, v1alpha1.ReasonPullRequestMerged, "%s is over, because its edits cancel out, or the branch has them already", r)}
+	}
+	reason, cause := v1alpha1.ReasonPullRequestClosed, fmt.Sprintf("%s was closed", r)
+	var all []Notice
+	if r.State == v1alpha1.ReviewMerged {
+		reason, cause = v1alpha1.ReasonPullRequestMerged, fmt.Sprintf("%s was merged with other content", r)
+		all = append(all, notice(object.Identity{}, reason, "%s was merged", r))
+	}
+	if r.Message != "" {
+		cause += " (" + r.Message + ")"
+	}
+	for _, o := range r.Objects[:min(len(r.Objects), maxTakenBack)] {
+		all = append(all, notice(object.Referred(o.Object), reason, "%s: %s", cause, takenBack(r, o, edits)))
+	}
+	if more := r.ObjectCount - maxTakenBack; more > 0 {
+		all = append(all, notice(object.Identity{}, reason, "%s: the edits of %d more objects are taken back; see status.lastPullRequest", cause, more))
+	}
+	return all
+}
+
+// takenBack says what becomes of a live object whose edits the branch does not get.
+func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alpha1.CommittedEdit) string {
+	id := object.Referred(o.Object)
+	what := id.String()
+	if len(o.Fields) > 0 {
+		what += fmt.Sprintf(" (%.300s)", strings.Join(o.Fields, ", "))
+	}
+	if len(o.Authors) > 0 {
+		what += fmt.Sprintf(" by %.200s", strings.Join(o.Authors, " and "))
+	}
+	switch {
+	case o.Action == v1alpha1.EditCreate && r.State == v1alpha1.ReviewMerged:
+		return fmt.Sprintf("the branch has another version of %s, or none. If it has none, run: %s", id, status.DeleteCommand(o.Object))
+	case o.Action == v1alpha1.EditCreate:
+		return fmt.Sprintf("only the cluster has the new %s. To delete it, run: %s", what, status.DeleteCommand(o.Object))
+	case o.Action == v1alpha1.EditDelete:
+		return "the next apply takes back the deletion of " + what
+	}
+	for _, edit := range edits {
+		if edit.Helm != nil && edit.Review != nil && edit.Review.Branch == r.Branch && render.SameObject(edit.Document(), o.Object) {
+			return fmt.Sprintf("the edit of %s stays live in %s until an upgrade. To cause one, run: flux reconcile helmrelease %s -n %s --force",
+				what, object.Referred(edit.Object), status.ShellWord(edit.Helm.Release.Name), status.ShellWord(edit.Helm.Release.Namespace))
+		}
+	}
+	return "the next apply takes back the edit of " + what
+}

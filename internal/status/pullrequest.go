@@ -1,0 +1,31 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// InReview returns the message for an open pull request.
+func InReview(r v1alpha1.PullRequest) string {
+	text := fmt.Sprintf("live edits are in review, in %s", r)
+	if r.Message != "" {
+		text += " (" + r.Message + ")"
+	}
+	return text
+}
+
+// PullRequestFailed returns the message for a pull request that cannot be opened, read or updated.
+func PullRequestFailed(r v1alpha1.PullRequest, cause string) string {
+	return fmt.Sprintf("%s; the edits of %s stay live, and gitmirror tries again", cause, r)
+}
+
+// DeleteCommand returns the command that deletes a live object.
+func DeleteCommand(o v1alpha1.ObjectReference) string {
+	command := fmt.Sprintf("kubectl delete %s %s", ShellWord(strings.ToLower(o.Kind)), ShellWord(o.Name))
+	if o.Namespace != "" {
+		command += " -n " + ShellWord(o.Namespace)
+	}
+	return command
+}

@@ -1,0 +1,163 @@
+package writeback
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// ErrNoPlace means that a folder has changed so much that an earlier commit cannot be made again in it.
+var ErrNoPlace = errors.New("the edit has no place there any more")
+
+// Transition is what commits do to one rendered object.
+type Transition struct {
+	Key           object.Identity // of the object in Contents
+	Object        object.Identity // the live object, without its version
+	Before, After map[string]any  // nil: the folder does not have the object
+	Changes       []object.Change // of an update
+}
+
+// Contents are the rendered objects of one commit. A generated name has the same hash in all commits.
+type Contents struct {
+	Objects map[object.Identity]map[string]any
+	Faults  int // how many files or builds are left out; they may hide objects
+}
+
+// Action returns what the transition does, or "" if it does nothing.
+func (t Transition) Action() v1alpha1.EditAction {
+	switch {
+	case t.Before == nil && t.After != nil:
+		return v1alpha1.EditCreate
+	case t.Before != nil && t.After == nil:
+		return v1alpha1.EditDelete
+	case len(t.Changes) > 0:
+		return v1alpha1.EditUpdate
+	}
+	return ""
+}
+
+// to returns t with another end.
+func (t Transition) to(after map[string]any) Transition {
+	t.After, t.Changes = after, nil
+	if t.Before != nil && after != nil {
+		t.Changes = differences(t.Before, after)
+	}
+	return t
+}
+
+// Then returns t and a later transition as one. What other commits have changed between them is left out.
+func (t Transition) Then(later Transition) Transition {
+	after, fits := later.Onto(t.After)
+	if !fits {
+		after = later.After
+	}
+	return t.to(after)
+}
+
+// Onto makes the transition in another version of the object, which may be nil. Where both have changed a value, t wins.
+// It reports false if that version has no place for a change.
+func (t Transition) Onto(content map[string]any) (map[string]any, bool) {
+	switch {
+	case t.Before == nil, t.After == nil:
+		return t.After, true
+	case content == nil:
+		return nil, false
+	}
+	result := object.MapOf(object.Copy(content))
+	for _, c := range t.Changes {
+		if err := t.make(result, c); err != nil {
+			return nil, false
+		}
+	}
+	return result, true
+}
+
+// make makes one change. Other members of a collection and other lines of a text stay.
+func (t Transition) make(content map[string]any, c object.Change) error {
+	if object.Same(t.After, content, c.Path) {
+		return nil
+	}
+	c.Value = object.Copy(c.Value)
+	return object.Make(content, c)
+}
+
+// Lacking returns the part of the transition that a version of the object lacks, and reports whether there is one.
+func (t Transition) Lacking(content map[string]any) (Transition, bool) {
+	switch t.Action() {
+	case v1alpha1.EditCreate:
+		return t, content == nil || len(differences(content, t.After)) > 0
+	case v1alpha1.EditDelete:
+		return t, content != nil
+	}
+	t.Changes = slices.DeleteFunc(slices.Clone(t.Changes), func(c object.Change) bool {
+		changed := object.MapOf(object.Copy(content))
+		return content != nil && t.make(changed, c) == nil && len(differences(content, changed)) == 0
+	})
+	return t, len(t.Changes) > 0
+}
+
+// Contents renders all objects of a folder.
+func (pl Planner) Contents(folder string, r Reading, t render.Tree) (Contents, error) {
+	rendered, err := pl.renderAll(folder, r, t)
+	if err != nil {
+		return Contents{}, err
+	}
+	all := Contents{Objects: map[object.Identity]map[string]any{}, Faults: len(rendered.Omitted)}
+	for key, o := range rendered.output {
+		all.Objects[key] = o.content
+	}
+	return all, nil
+}
+
+// Transitions returns what a commit does to each object that it changes.
+func (pl Planner) Transitions(folder string, r Reading, commit Reversal) ([]Transition, error) {
+	before, errBefore := pl.renderAll(folder, r, commit.Before)
+	after, errAfter := pl.renderAll(folder, r, commit.After)
+	if err := cmp.Or(errBefore, errAfter); err != nil {
+		return nil, err
+	}
+	edited := commit.liveNames(before, after)
+	var all []Transition
+	for _, key := range before.differing(after.output) {
+		was, is := before.output[key], after.output[key]
+		live := cmp.Or(edited[key], cmp.Or(was.Object, is.Object).Identity)
+		all = append(all, Transition{Key: key, Object: live.Unversioned(), Before: was.content}.to(is.content))
+	}
+	return all, nil
+}
+
+// Replay returns the files that make parts of a commit again in the folder now. It keeps the commit's text where it can, and a
+// render proves that nothing else changes. The error may wrap ErrNoPlace.
+func (pl Planner) Replay(folder string, r Reading, now render.Tree, commit Reversal, parts []Transition) (map[string][]byte, error) {
+	after, errAfter := pl.renderAll(folder, r, commit.After)
+	tip, errTip := pl.renderAll(folder, r, now)
+	if err := cmp.Or(errAfter, errTip); err != nil {
+		return nil, err
+	}
+	v := reverter{Reading: r, tip: tip}
+	for _, part := range parts {
+		at := tip.output[part.Key]
+		content, fits := part.Onto(at.content)
+		if !fits || at.Object == nil && len(tip.Omitted) > len(after.Omitted) {
+			return nil, fmt.Errorf("%s: %w", part.Object, ErrNoPlace)
+		}
+		inv := inverse{key: part.Key, action: v1alpha1.EditUpdate} // without changes, it allows only what it wants
+		if content != nil {
+			inv.want = outputObject{cmp.Or(at.Object, after.output[part.Key].Object), content}
+		}
+		v.inverses = append(v.inverses, inv)
+	}
+	if len(v.lacking(tip.output)) == 0 {
+		return nil, nil
+	}
+	files, err := v.files(Reversal{Before: commit.After, After: commit.Before}, now)
+	if err == nil && files == nil {
+		err = fmt.Errorf("%s: %w", parts[0].Object, ErrNoPlace)
+	}
+	return files, err
+}
