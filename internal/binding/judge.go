@@ -48,6 +48,9 @@ type Verdict struct {
 
 	// Message names each GitTarget that names the trigger, and what is wrong with it.
 	Message string
+
+	// InReview names the open pull requests of those GitTargets. It is empty unless Bound.
+	InReview string
 }
 
 // Judge returns the verdict for trigger, whose applier applies source. A nil source is not known yet.
@@ -61,11 +64,14 @@ type Verdict struct {
 // team's applier held, with a GitTarget that cannot write anything. This is not checked for a trigger that
 // has held before, because an older gitmirror may have accepted the credentials without recording it.
 func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Verdict {
-	var bound, unknown, wrong []string
+	var bound, unknown, wrong, requests []string
 	mismatch, branch := true, ""
 	for _, c := range candidates {
 		if !Names(&c.Target, trigger) || !c.Target.DeletionTimestamp.IsZero() {
 			continue
+		}
+		if request := c.Target.Status.PullRequest; request != nil {
+			requests = append(requests, request.String())
 		}
 		switch fate, why := judge(c, trigger, source); fate {
 		case fits:
@@ -78,6 +84,7 @@ func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Ver
 		}
 	}
 	slices.Sort(bound)
+	slices.Sort(requests)
 	all := slices.Concat(unknown, wrong)
 	slices.Sort(all)
 	switch {
@@ -86,7 +93,7 @@ func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Ver
 		if len(all) > 0 {
 			m += "; " + strings.Join(all, "; ")
 		}
-		return Verdict{Bound: true, Branch: branch, Reason: v1alpha1.ReasonSucceeded, Message: m}
+		return Verdict{Bound: true, Branch: branch, Reason: v1alpha1.ReasonSucceeded, Message: m, InReview: strings.Join(requests, ", ")}
 	case len(unknown) > 0:
 		return Verdict{Reason: v1alpha1.ReasonNotBound, Message: strings.Join(all, "; ")}
 	case len(wrong) > 0 && mismatch:

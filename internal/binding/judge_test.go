@@ -152,3 +152,12 @@ func TestTheMessageNamesAllTargetsThatFit(t *testing.T) {
 		t.Errorf("got %q", m)
 	}
 }
+
+func TestTheVerdictNamesTheOpenRequestsOfTheTriggersGitTargets(t *testing.T) {
+	open := func(c *Candidate) { c.Target.Status.PullRequest = &v1alpha1.PullRequest{URL: c.Target.Name} }
+	candidates := []Candidate{target("b", open), target("a", open), target("c"), target("d", open, otherTrigger)}
+	got := Judge(trigger(), &Source{URL: "https://git.example/team/app", Branch: "main"}, candidates)
+	if got.InReview != "pull request a, pull request b" {
+		t.Errorf("got %+v", got)
+	}
+}

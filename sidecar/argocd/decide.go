@@ -106,6 +106,12 @@ func (s State) serve() hold.Action {
 	case ask.Reason == v1alpha1.ApplyCatchUp && s.begins():
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the hold began without a sync; the next commit is synced, or ask for a sync by annotation")
 	}
+	if len(ask.Spare) > 0 {
+		return s.AnswerWith(ask, v1alpha1.HandledRequest{
+			Outcome: v1alpha1.OutcomeRequestFailed, NotSpared: true,
+			Message: "a sync would undo edits that the branch lacks, and Argo CD cannot skip their objects; holdfast status says what the edits wait for",
+		})
+	}
 	if s.Applier.Blocked != "" && ask.Origin != v1alpha1.OriginManual {
 		return s.postpone(ask)
 	}

@@ -67,6 +67,10 @@ func asked(s *Seen) {
 	s.Trigger.Status.Request = &v1alpha1.ApplyRequest{ID: "r1", Reason: v1alpha1.ApplyPublish, Commit: commit}
 }
 
+func spares(s *Seen) {
+	s.Trigger.Status.Request.Spare = []v1alpha1.ObjectReference{{Kind: "ConfigMap", Name: "settings"}}
+}
+
 // catchUp is the request at the beginning of a hold.
 func catchUp(s *Seen) {
 	asked(s)
@@ -185,6 +189,9 @@ func TestDecide(t *testing.T) {
 		{"unless the Application has changed", seen(unchanged, func(s *Seen) { s.Application.Spec.Source.Path = "other" }), Wake, "Applying", "recorded; to be synced"},
 		{"or the last sync failed", seen(unchanged, func(s *Seen) { s.Trigger.Status.Operation.Phase = v1alpha1.OperationFailed }), Wake, "Applying", "recorded; to be synced"},
 		{"or an edit is to be brought back", seen(unchanged, func(s *Seen) { s.Trigger.Status.Request.Reason = v1alpha1.ApplyRepair }), Wake, "Applying", "recorded; to be synced"},
+		{"a request that spares objects is never synced", seen(held, asked, spares), hold.Wait, "AutomatedSyncOff", `"notSpared":true`},
+		{"not for a changed Application either", seen(unchanged, spares, func(s *Seen) { s.Application.Spec.Source.Path = "other" }), hold.Wait, "AutomatedSyncOff", `"notSpared":true`},
+		{"but it may need no sync", seen(unchanged, spares), hold.Wait, "AutomatedSyncOff", `"outcome":"Current"`},
 		{"a request is recorded before the sync is written", seen(held, asked), Wake, "Applying", "recorded; to be synced"},
 		{"then the sync is written", seen(operating(false), compared(commit, argocd.ResourceStatus{Status: argocd.OutOfSync})), hold.Resume, "Applying", ""},
 		{"a sync that vanished before it began is written again", seen(operating(true), compared(commit, argocd.ResourceStatus{Status: argocd.OutOfSync})), hold.Resume, "Applying", ""},

@@ -26,7 +26,7 @@
 //
 // Running is written only if the run does not start at once; see WithoutPassing.
 //
-// An operation may spare objects whose edits cannot be pushed. It marks them before T1, and removes the marks before its verdict.
+// An operation may spare objects whose edits the branch lacks. It marks them before T1, and removes the marks before its verdict.
 //
 // These rules explain the order of the cases in Decide:
 //

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-// A run spares the objects whose edits cannot be pushed. The holder records them, marks them, resumes the Kustomization, and
+// A run spares the objects whose edits the branch lacks. The holder records them, marks them, resumes the Kustomization, and
 // removes the marks before the verdict. gitmirror has judged only one commit, so the source stays still, as for a gated run.
 // docs/adr/0016-sparing.md has the reasons.
 
@@ -40,7 +40,7 @@ func (s State) cannotSpare() string {
 
 // notSpared returns the message of a request whose objects cannot be spared.
 func notSpared(commit, why string) string {
-	return status.Message("commit %s waits, because Flux would undo edits that cannot be pushed: %s", commit, why)
+	return status.Message("commit %s waits, because Flux would undo edits that the branch lacks: %s", commit, why)
 }
 
 // refuseSparing answers a request whose objects cannot be spared.
@@ -89,7 +89,7 @@ func skipped(op v1alpha1.Operation) string {
 	for _, o := range op.Sparing.Objects {
 		names = append(names, gate.Name(o.ObjectReference))
 	}
-	return "; skipped, because their edits are not in Git yet: " + strings.Join(names, ", ")
+	return "; skipped, because their edits are not on the branch yet: " + strings.Join(names, ", ")
 }
 
 // leftMarks returns the end of the message of a hand-back that is given up. It is empty if no object can have a mark.

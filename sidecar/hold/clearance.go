@@ -56,7 +56,22 @@ func (s State) awaitClearance() (act Action, token string, waits bool) {
 		return act, "", act.Recheck > 0
 	}
 	r.Progress = "waiting, because " + answer.Obstacle
-	return act, answer.Token, answer.Obstacle != ""
+	return act, answer.Token, answer.Obstacle != "" && answer.Reason != v1alpha1.ReasonWaitingForReview
+}
+
+// reviewObstacle returns why a pull request forbids the user's request of that id, or "". Such a request fails and does not wait,
+// because a review can take days.
+func (s State) reviewObstacle(id string) string {
+	answer := s.Trigger.Status.Clearance
+	answered := answer != nil && answer.ID == id
+	switch {
+	case answered && answer.Reason == v1alpha1.ReasonWaitingForReview:
+		return answer.Obstacle
+	case !answered && s.Binding.InReview != "":
+		return status.Message("gitmirror does not answer, so an apply would undo the edits in %s. "+
+			"Ask again when gitmirror runs, or give the edits up with holdfast release", s.Binding.InReview)
+	}
+	return ""
 }
 
 // AwaitJudgement waits until gitmirror has judged the commit that the source has fetched for a user's request. gitmirror sees
@@ -65,9 +80,9 @@ func (s State) AwaitJudgement(ask *Ask) Action {
 	r := s.Report()
 	left := judgedWithin - s.Since(s.clearanceRequest(*r).Since)
 	if left <= 0 {
-		return s.Answer(ask, v1alpha1.OutcomeRequestFailed, "gitmirror has not checked whether "+s.Applier.Tip+" undoes edits that cannot be pushed; ask again")
+		return s.Answer(ask, v1alpha1.OutcomeRequestFailed, "gitmirror has not checked whether "+s.Applier.Tip+" undoes edits that the branch lacks; ask again")
 	}
-	r.Progress = "waiting for gitmirror to check whether " + s.Applier.Tip + " undoes edits that cannot be pushed"
+	r.Progress = "waiting for gitmirror to check whether " + s.Applier.Tip + " undoes edits that the branch lacks"
 	return Action{Reason: v1alpha1.ReasonProgressing, Report: r, Recheck: left}
 }
 

@@ -52,6 +52,9 @@ func (s State) next() (*Ask, Action) {
 		var waits bool
 		if act, token, waits = s.awaitClearance(); !waits {
 			ask := &Ask{ID: id, Origin: v1alpha1.OriginManual, Reason: v1alpha1.ApplyManual, Tip: true, Clearance: token}
+			if obstacle := s.reviewObstacle(id); obstacle != "" {
+				return nil, s.Answer(ask, v1alpha1.OutcomeRequestFailed, obstacle)
+			}
 			if token != "" {
 				ask.Judged, ask.Spare = st.Clearance.Commit, st.Clearance.Spare
 			}

@@ -80,7 +80,7 @@ var _ = Describe("Trouble with Git", Label("gittrouble"), func() {
 		edited := liveField(ctx, t.Name, "deployment/web", state)
 		op, err := t.AwaitApplied(ctx, pushLevel(ctx, t, "debug"))
 		Expect(err).NotTo(HaveOccurred())
-		Expect(op.Message).To(ContainSubstring("skipped, because their edits are not in Git yet: Deployment trouble-rejected/web"))
+		Expect(op.Message).To(ContainSubstring("skipped, because their edits are not on the branch yet: Deployment trouble-rejected/web"))
 		Expect(level(ctx, t)).To(Equal("debug"))
 		Expect(liveField(ctx, t.Name, "deployment/web", state)).To(Equal(edited))
 
