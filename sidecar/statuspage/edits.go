@@ -23,6 +23,9 @@ const (
 	editCommitted outcome = "Not applied yet"
 	editApplied   outcome = "Applied"
 	editDropped   outcome = "Lost from Git"
+	editInReview  outcome = "In review"
+	editClosed    outcome = "Not merged"
+	editObsolete  outcome = "Nothing to merge"
 )
 
 // edit is what one user did to one object, as the page shows it.
@@ -32,9 +35,15 @@ type edit struct {
 	Commit               string // "": it is in none
 	At                   metav1.Time
 	Outcome              outcome
+	Review               *v1alpha1.EditReview // nil: it needed no review
 }
 
 var verbs = map[v1alpha1.EditAction]string{v1alpha1.EditCreate: "created", v1alpha1.EditDelete: "deleted"}
+
+// unmerged are the outcomes of edits that have reached only a review branch.
+var unmerged = map[v1alpha1.ReviewState]outcome{
+	v1alpha1.ReviewOpen: editInReview, v1alpha1.ReviewClosed: editClosed, v1alpha1.ReviewObsolete: editObsolete,
+}
 
 // recentEdits returns the newest edits of the appliers, newest first.
 func recentEdits(appliers []Applier) []edit {
@@ -60,12 +69,14 @@ func committed(e v1alpha1.CommittedEdit) edit {
 	changed := e.ChangedFields()
 	shown := edit{
 		Author: e.Author, Verb: cmp.Or(verbs[e.Action], "edited"), Object: objectName(e.Object), Fields: strings.Join(changed.Fields, ", "),
-		Commit: e.Commit, At: e.At, Outcome: editCommitted,
+		Commit: e.Commit, At: e.At, Outcome: editCommitted, Review: e.Review,
 	}
 	if changed.MoreFields > 0 {
 		shown.Fields += fmt.Sprintf(" and %d more", changed.MoreFields)
 	}
 	switch {
+	case e.Review != nil && e.Review.State != v1alpha1.ReviewMerged:
+		shown.Outcome = unmerged[e.Review.State]
 	case e.DroppedAt != nil:
 		shown.Outcome = editDropped
 	case e.AppliedWith != "":

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"io"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -19,6 +20,7 @@ var pages = template.Must(template.New("").Funcs(template.FuncMap{
 	"because":   because,
 	"committed": committed,
 	"group":     group,
+	"isWebURL":  isWebURL,
 	"label":     func(s State) string { return labels[s] },
 	"object":    objectName,
 	"short":     short,
@@ -75,4 +77,9 @@ func took(op v1alpha1.Operation) string {
 		return ""
 	}
 	return seconds(op.RequestedAt, *op.FinishedAt)
+}
+
+// isWebURL reports whether an address may become a link.
+func isWebURL(address string) bool {
+	return strings.HasPrefix(address, "https://") || strings.HasPrefix(address, "http://")
 }

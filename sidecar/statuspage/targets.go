@@ -29,6 +29,9 @@ type Target struct {
 
 	// Committed are the newest edits that gitmirror has pushed, newest first.
 	Committed []v1alpha1.CommittedEdit `json:"committed,omitempty"`
+
+	// PullRequest has the edits that are in review. Its list of objects is left out. Nil if no request is open.
+	PullRequest *v1alpha1.PullRequest `json:"pullRequest,omitempty"`
 }
 
 // triggerName identifies a trigger of any kind.
@@ -67,6 +70,11 @@ func target(t *v1alpha1.GitTarget) Target {
 	for i, r := range out.Refused {
 		out.Refused[i].Reason, out.Refused[i].Checksum = status.Redact(r.Reason), ""
 	}
+	if st.PullRequest != nil {
+		request := *st.PullRequest
+		request.Objects, request.Message = nil, status.Redact(request.Message)
+		out.PullRequest = &request
+	}
 	// The page has the trigger's own problems already.
 	ofTrigger := claim(st.Conditions, v1alpha1.ConditionApplyTriggerReady)
 	if stalled := claim(st.Conditions, v1alpha1.ConditionStalled); status.IsTrue(st.Conditions, v1alpha1.ConditionStalled) && stalled.Reason != ofTrigger.Reason {
@@ -91,6 +99,9 @@ func editSentences(targets []Target) (parts []string) {
 		}
 		if t.Suspended {
 			parts = append(parts, fmt.Sprintf("GitTarget %s is suspended", t.Name))
+		}
+		if t.PullRequest != nil {
+			parts = append(parts, "Edits are in review, in "+t.PullRequest.String())
 		}
 		waiting, refused = waiting+t.WaitingCount, refused+t.RefusedCount
 	}

@@ -40,6 +40,7 @@ func TestTheEditsOfItsGitTargetsAreInTheSentenceOfAnApplier(t *testing.T) {
 		{"so does a GitTarget that cannot fetch", stalled("FetchFailed", "Succeeded"), "GitTarget fleet is not ready (FetchFailed).", true},
 		{"and a suspended one with an edit", suspended(1), "GitTarget fleet is suspended. 1 edit waits for Git.", true},
 		{"a suspended one without edits is only named", suspended(0), "GitTarget fleet is suspended.", false},
+		{"so is an open pull request", gitTarget(v1alpha1.GitTargetStatus{PullRequest: &v1alpha1.PullRequest{URL: "u"}}), "in review, in pull request u.", false},
 		{"the trigger's own problem is not repeated", stalled("ApplyFailed", "ApplyFailed"), "is held.", false},
 		{"a GitTarget of another namespace names another trigger", foreign, "is held.", false},
 	} {
@@ -92,5 +93,33 @@ func TestRecentEditsSayHowFarEachHasGot(t *testing.T) {
 	const want = "alice/edited//Not in Git yet, carol/deleted/c3/Not applied yet, bob/edited//Refused, dan/edited/c2/Lost from Git, eve/created/c1/Applied"
 	if strings.Join(got, ", ") != want || len(edits) != maxEdits {
 		t.Errorf("of %d: %q", len(edits), got)
+	}
+}
+
+func TestAnEditOfAPullRequestIsAppliedOnlyAfterTheMerge(t *testing.T) {
+	for state, want := range map[v1alpha1.ReviewState]outcome{"Open": editInReview, "Closed": editClosed, "Obsolete": editObsolete, "Merged": editCommitted} {
+		if got := committed(v1alpha1.CommittedEdit{Review: &v1alpha1.EditReview{State: state}}).Outcome; got != want {
+			t.Errorf("%s: got %s, want %s", state, got, want)
+		}
+	}
+}
+
+func TestOnlyAWebAddressOfAPullRequestIsALink(t *testing.T) {
+	const branch = "the review branch <bdi>holdfast/a</bdi>"
+	for address, want := range map[string]string{
+		"https://git.example/7": `<a href="https://git.example/7">`,
+		"http://git.example/7":  `<a href="http://git.example/7">`,
+		"mailto:a@example.org":  branch,
+		"":                      branch,
+	} {
+		target := gitTarget(v1alpha1.GitTargetStatus{PullRequest: &v1alpha1.PullRequest{Branch: "holdfast/a", URL: address}})
+		target.Status.Committed = []v1alpha1.CommittedEdit{{Review: &v1alpha1.EditReview{Branch: "holdfast/a", URL: address}}}
+		var page strings.Builder
+		if err := writePage(&page, Build(noon, listed(trigger("team", "app")), Leadership{}, target), filterOf(nil)); err != nil {
+			t.Fatal(err)
+		}
+		if n := strings.Count(page.String(), want); n != 3 { // the request, and the edit in two lists
+			t.Errorf("%q: the page has %s %d times", address, want, n)
+		}
 	}
 }
