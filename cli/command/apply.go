@@ -27,6 +27,7 @@ func applyCommand(c *cluster) *cobra.Command {
 		Use:   "apply [NAMESPACE/]TRIGGER...",
 		Short: "Apply the newest commit now, and wait for the result",
 		Long: `Asks the holder to apply the tip of the branch without a quiet period. Edits that gitmirror has collected are pushed first.
+If the apply would undo an edit that is in review, it fails and names the pull request.
 Several triggers are applied one after the other. You need the verbs get and patch on each.
 
 Exit codes: 0 all are applied; 1 at least one is not, or not within the timeout; 2 wrong arguments.`,

@@ -43,6 +43,7 @@ type overviewRow struct {
 	Waiting    int               `json:"waiting"`
 	Refused    int               `json:"refused"`
 	Problems   []overviewProblem `json:"problems,omitempty"`
+	InReview   []overviewProblem `json:"inReview,omitempty"`
 	LeftOut    []leftOutEdit     `json:"leftOut,omitempty"`
 }
 
@@ -111,6 +112,10 @@ func (r *overviewRow) addTarget(t columns) {
 	p.GitTarget = t.name.Name
 	if p.Reason == "" {
 		p.Reason, p.Message = v1alpha1.ReasonProgressing, "gitmirror has not seen it yet"
+	}
+	if p.Reason == v1alpha1.ReasonInReview {
+		r.InReview = append(r.InReview, p)
+		return
 	}
 	repeats := len(r.Problems) > 0 && r.Problems[0].GitTarget == "" && r.Problems[0].Reason == p.Reason
 	if p.Reason != v1alpha1.ReasonSucceeded && !repeats {

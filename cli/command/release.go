@@ -56,7 +56,7 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 		},
 	}
 	cmd.Flags().BoolVar(&f.all, "all", false, "hand back everything, also Kustomizations whose trigger does not exist any more")
-	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before --all, and go on although a commit is blocked")
+	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before --all, and go on although a commit is blocked or edits are in review")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "how long a running holder may take for one Kustomization, before this command does it")
 	cmd.Flags().DurationVar(&f.within, "within", 0, "how long the whole command may take; it then names what is not handed back (default: no limit)")
@@ -120,13 +120,19 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 	if len(work) > 0 {
 		warnUnwatched(ctx, reach, cmd.ErrOrStderr())
 	}
-	warnWaiting(ctx, reach, cmd.ErrOrStderr(), work)
+	inReview := warnWaiting(ctx, reach, cmd.ErrOrStderr(), work)
 	blocked := warnBlocked(cmd.ErrOrStderr(), work)
 	if f.dryRun {
 		return r.Preview(out, work)
 	}
 	if blocked && !f.all && !f.yes {
 		return errors.New("nothing is handed back; revert that commit first, or add --yes")
+	}
+	if inReview && !f.all && !f.yes {
+		in := cmd.InOrStdin()
+		if !isTerminal(in) || !agrees(ctx, in, cmd.ErrOrStderr(), "Hand back, and have these edits undone?") {
+			return errors.New("nothing is handed back; merge or close the pull requests first, or add --yes")
+		}
 	}
 	if !f.all {
 		return r.HandBackAll(ctx, out, work)

@@ -14,8 +14,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// warnWaiting names the GitTargets whose edits may not reach Git before their applier runs on its own again.
-func warnWaiting(ctx context.Context, c client.Client, out io.Writer, work []release.Held) {
+// warnWaiting names the GitTargets whose edits may not reach Git before their applier runs on its own again. It also names
+// their open pull requests, and reports whether there is one.
+func warnWaiting(ctx context.Context, c client.Client, out io.Writer, work []release.Held) (inReview bool) {
 	targets := map[string][]v1alpha1.GitTarget{} // by namespace
 	for _, h := range work {
 		t := h.Trigger
@@ -28,13 +29,21 @@ func warnWaiting(ctx context.Context, c client.Client, out io.Writer, work []rel
 			targets[t.GetNamespace()] = list.Items
 		}
 		for _, target := range targets[t.GetNamespace()] {
+			if !binding.Names(&target, t) {
+				continue
+			}
+			if request := target.Status.PullRequest; request != nil {
+				printLine(out, fmt.Sprintf("warning: once it is handed back, %s undoes the edits that are in review, until the merge of %s", t.Applier(), request))
+				inReview = true
+			}
 			ready := status.Get(target.Status.Conditions, v1alpha1.ConditionReady)
-			if binding.Names(&target, t) && target.Status.WaitingCount > 0 && ready != nil && ready.Reason != string(v1alpha1.ReasonSucceeded) {
+			if target.Status.WaitingCount > 0 && ready != nil && ready.Reason != string(v1alpha1.ReasonSucceeded) {
 				printLine(out, fmt.Sprintf("warning: once it is handed back, %s may undo the edits that wait for Git: %d in GitTarget %s (%s)",
 					t.Applier(), target.Status.WaitingCount, client.ObjectKeyFromObject(&target), ready.Reason))
 			}
 		}
 	}
+	return inReview
 }
 
 // warnUnwatched warns if the chart's gitmirror has no ready pod, because nothing then knows of the newest edits.

@@ -35,7 +35,8 @@ func saveCommand(c *cluster) *cobra.Command {
 		Use:   "save [NAMESPACE/]GITTARGET",
 		Short: "Commit your edits now, with a message of your own",
 		Long: `Creates a CommitRequest for a GitTarget, waits for it, and prints the commit. Your edits that are not committed yet become one commit.
-Edits of other users are not part of it.
+Edits of other users are not part of it. If the GitTarget opens pull requests, the message is also the title of the request, and the
+command prints its address.
 
 Exit codes: 0 the edits are in Git, or there were none; 1 they could not be committed; 2 wrong arguments.`,
 		Example:           `  holdfast save team-a/fleet -m "More replicas for the sale"`,
@@ -142,6 +143,17 @@ func submitRequest(ctx context.Context, c client.Client, r *v1alpha1.CommitReque
 	return nil
 }
 
+// savedLines returns the output for a request that has succeeded. The commit is the last line, which scripts read.
+func savedLines(message string, st v1alpha1.CommitRequestStatus) string {
+	if st.PullRequestURL != "" {
+		message += "\nin review: " + oneLine(st.PullRequestURL)
+	}
+	if st.Commit != "" {
+		message += "\n" + st.Commit
+	}
+	return message
+}
+
 // save creates a request, and prints what becomes of it.
 func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out io.Writer) error {
 	if err := submitRequest(ctx, c, r); err != nil {
@@ -154,13 +166,14 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		}
 		ready, applied := status.Get(r.Status.Conditions, v1alpha1.ConditionReady), status.Get(r.Status.Conditions, v1alpha1.ConditionApplied)
 		done := ready != nil && ready.Status != metav1.ConditionUnknown
+		inReview := applied != nil && applied.Reason == string(v1alpha1.ReasonInReview)
 		line := ""
 		switch {
 		case ready == nil && time.Since(begun) > takenWithin:
 			line = "gitmirror has not taken the request yet; it may be down, or not serve this cluster and namespace"
 		case ready == nil || ready.Status == metav1.ConditionFalse:
-		case done && r.Status.Commit != "":
-			line = ready.Message + "\n" + r.Status.Commit
+		case done:
+			line = savedLines(ready.Message, r.Status)
 		default:
 			line = ready.Message
 		}
@@ -171,9 +184,9 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		switch {
 		case done && (ready.Status == metav1.ConditionFalse || ready.Reason == string(v1alpha1.ReasonAuthorUnresolved)):
 			return errors.New(ready.Message)
-		case done && applied != nil && applied.Status == metav1.ConditionFalse:
+		case done && applied != nil && applied.Status == metav1.ConditionFalse && !inReview:
 			return errors.New("the commit is not applied: " + applied.Message)
-		case done && (r.Spec.CatchUp == "" || r.Status.Commit == "" || applied != nil && applied.Status == metav1.ConditionTrue):
+		case done && (r.Spec.CatchUp == "" || r.Status.Commit == "" || inReview || applied != nil && applied.Status == metav1.ConditionTrue):
 			if c := status.Get(r.Status.Conditions, v1alpha1.ConditionEditsAccepted); c != nil && c.Status == metav1.ConditionFalse {
 				return errors.New(c.Message)
 			}

@@ -227,6 +227,9 @@ func printOverview(out io.Writer, rows []overviewRow, withNamespace bool) {
 		if len(r.GitTargets) > 0 {
 			waiting, refused = strconv.Itoa(r.Waiting), strconv.Itoa(r.Refused)
 		}
+		if len(r.InReview) > 0 {
+			waiting += " (in review)"
+		}
 		var problems []string
 		for _, p := range r.Problems {
 			problems = append(problems, p.title())
@@ -237,12 +240,12 @@ func printOverview(out io.Writer, rows []overviewRow, withNamespace bool) {
 	printMessages(out, rows)
 }
 
-// printMessages prints the message of each problem below the table. Rows with the same problem share it.
+// printMessages prints the message of each problem and review below the table. Rows with the same problem share it.
 func printMessages(out io.Writer, rows []overviewRow) {
 	var messages []string
 	names := map[string][]string{} // of rows, by message
 	for _, r := range rows {
-		for _, p := range r.Problems {
+		for _, p := range slices.Concat(r.Problems, r.InReview) {
 			message := string(p.Reason) + ": " + p.Message
 			if names[message] == nil {
 				messages = append(messages, message)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -111,6 +112,7 @@ func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err e
 		return err
 	}
 	printUndo(u.out, plan, live)
+	u.printReview(ctx, plan.Commit)
 	switch {
 	case u.dryRun:
 		return nil
@@ -122,6 +124,17 @@ func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err e
 	}
 	asked.Edit = plan.Edit
 	return u.takeBack(ctx, asked, live)
+}
+
+// printReview names the open pull request that has a commit. It prints nothing if the user may not read the GitTarget.
+func (u *undoing) printReview(ctx context.Context, commit string) {
+	var target v1alpha1.GitTarget
+	if err := u.client.Get(ctx, u.gitTarget, &target); err != nil || target.Status.PullRequest == nil {
+		return
+	}
+	if slices.ContainsFunc(target.Status.Committed, func(e v1alpha1.CommittedEdit) bool { return e.Commit == commit && e.InReview() }) {
+		printLine(u.out, "The edit is in review. The undo takes all edits of these objects out of "+target.Status.PullRequest.String())
+	}
 }
 
 func (u *undoing) reference(c *cluster, kind, name string) (*v1alpha1.ObjectReference, error) {

@@ -33,7 +33,7 @@ func whyCommand(c *cluster) *cobra.Command {
 		Use:   "why KIND/NAME",
 		Short: "Say who has changed an object and when, or why an edit is not in Git",
 		Long: `Prints the file of an object and its last five edits and five pushes, each with time, author, commit and fields. If an edit
-waits, is refused, was dropped by a force push or is not mirrored, it prints the reason and what to do. It reads with your own
+waits, is in review or refused, was dropped by a force push or is not mirrored, it prints the reason and what to do. It reads with your own
 rights, and prints no value of the object.
 
 Exit codes: 0 there is an answer, whatever it is; 1 something could not be read; 2 wrong arguments.`,

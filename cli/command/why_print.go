@@ -11,6 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/why"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -85,6 +86,9 @@ func printHistory(out io.Writer, f why.Finding) {
 		if len(c.Values) > 0 {
 			printLine(out, "      values: "+strings.Join(c.Values, ", "))
 		}
+		if c.Review != nil {
+			printLine(out, fmt.Sprintf("      review: %s (%s)", cmp.Or(c.Review.URL, c.Review.Branch), c.Review.State))
+		}
 		if c.Note != "" {
 			printLine(out, "      note: "+c.Note)
 		}
@@ -99,6 +103,10 @@ func applyOf(c why.Change, f why.Finding) string {
 	}
 	e := f.Edits[i]
 	switch op := e.Operation; {
+	case e.InReview():
+		return "in review"
+	case e.Review != nil && e.Review.State != v1alpha1.ReviewMerged:
+		return "not merged"
 	case e.DroppedAt != nil:
 		return "dropped from the branch"
 	case e.Rewritten:

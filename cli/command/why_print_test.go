@@ -15,3 +15,12 @@ func TestOnlyAnEditIsShownAsNotApplied(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAMergedEditOfAPullRequestWaitsForAnApply(t *testing.T) {
+	for state, want := range map[v1alpha1.ReviewState]string{"Open": "in review", "Closed": "not merged", "Obsolete": "not merged", "Merged": "not yet"} {
+		f := why.Finding{Trigger: "web", Edits: []why.Edit{{CommittedEdit: v1alpha1.CommittedEdit{Review: &v1alpha1.EditReview{State: state}}}}}
+		if got := applyOf(why.Change{}, f); got != want {
+			t.Errorf("%s: got %q, want %q", state, got, want)
+		}
+	}
+}

@@ -13,6 +13,8 @@ type State string
 const (
 	Mirrored    State = "Mirrored"    // no edit of the object is known to be missing in Git
 	Waiting     State = "Waiting"     // an edit is on its way to Git
+	InReview    State = "InReview"    // an edit is live, and waits for the merge of a pull request
+	NotMerged   State = "NotMerged"   // the pull request of the newest edit was closed
 	Refused     State = "Refused"     // an edit cannot be written to Git
 	Dropped     State = "Dropped"     // the branch has lost an edit, as by a force push
 	NotMirrored State = "NotMirrored" // edits of the object do not reach Git
@@ -34,7 +36,7 @@ type Finding struct {
 	// Reason is nil if the state is Mirrored.
 	Reason *Reason `json:"reason,omitempty"`
 
-	// Author and Since belong to the edit that waits, was refused or was dropped.
+	// Author and Since belong to the edit that the branch lacks.
 	Author string       `json:"author,omitempty"`
 	Since  *metav1.Time `json:"since,omitempty"`
 
@@ -95,6 +97,9 @@ type Change struct {
 
 	// Values are those that an edit of an object of Helm has changed.
 	Values []string `json:"values,omitempty"`
+
+	// Review is set for an edit that was committed to a review branch.
+	Review *v1alpha1.EditReview `json:"review,omitempty"`
 
 	// Note, Rewritten and DroppedAt are as in v1alpha1.CommittedEdit.
 	Note      string       `json:"note,omitempty"`

@@ -19,6 +19,8 @@ const (
 	PushBlocked         Code = "PushBlocked"         // edits wait until a user removes an obstacle
 	EditsNotPushed      Code = "EditsNotPushed"      // an apply has not spared an edit that waits
 	EditDropped         Code = "EditDropped"         // the branch has lost the commit of an edit, and its content
+	PullRequestOpen     Code = "PullRequestOpen"     // only a review branch has the edit
+	PullRequestClosed   Code = "PullRequestClosed"   // the request was closed, or its branch was deleted
 	IgnoredField        Code = "IgnoredField"        // the Application does not compare some fields with Git
 	NotFound            Code = "NotFound"            // neither the cluster nor a status has the object
 	NotVisible          Code = "NotVisible"          // a WatchRule that the caller may not read may cover the object
@@ -35,6 +37,8 @@ var remedies = map[Code]string{
 	PushBlocked:         "remove the obstacle that the message names; gitmirror keeps the edit until then",
 	EditsNotPushed:      "gitmirror still pushes the edit when it can, and the next apply puts it back; to have it sooner, make it in Git",
 	EditDropped:         "an apply undoes the edit; to keep it, make it again in Git or after that apply",
+	PullRequestOpen:     "have the request merged; the edit stays live until it is merged or closed",
+	PullRequestClosed:   "an apply undoes the edit, but a created object stays until you delete it; to propose the edit again, make it again",
 	IgnoredField:        "change such a field in Git, or remove its entry from spec.ignoreDifferences",
 	NotFound:            "check the name, the namespace and the context",
 	NotVisible:          "ask a user who may list WatchRules in all namespaces; holdfast adopt puts them beside the applier",

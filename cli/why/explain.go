@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -166,6 +167,8 @@ func (q Question) reportedBy(m Mirror) Finding {
 	f.History = q.historyOf(f.Edits, t.Status.Changes)
 	q.addRelease(t, &f)
 	dropped := droppedEdit(f.History)
+	closed := closedEdit(f.History)
+	authors, reviewedSince := q.inReview(t, f.Edits)
 	if ref := t.Spec.ApplyTriggerRef; ref != nil {
 		f.Trigger = ref.Name
 	}
@@ -205,6 +208,13 @@ func (q Question) reportedBy(m Mirror) Finding {
 		f.State, f.Reason = NotMirrored, GitTargetNotReady.because(stopped)
 	case slices.Contains(t.Status.Withheld, name):
 		f.State, f.Reason = NotMirrored, withheld.because("it gets no file, because it had a value that may come from a Secret")
+	case reviewedSince != nil:
+		f.State, f.Reason, f.Author, f.Since = InReview, openReason(t.Status.PullRequest), strings.Join(authors, ", "), reviewedSince
+		if blocked != "" {
+			f.Notes = append(f.Notes, *PushBlocked.because(blocked))
+		}
+	case closed != nil:
+		f.State, f.Reason, f.Author, f.Since = NotMerged, closedReason(closed.Review), closed.Author, &closed.At
 	case dropped != nil:
 		f.State, f.Reason, f.Author, f.Since = Dropped, droppedReason(dropped), dropped.Author, &dropped.At
 	default:

@@ -19,7 +19,7 @@ func (q Question) historyOf(edits []Edit, changes []v1alpha1.PushedChange) (hist
 	for _, e := range edits {
 		own := Change{
 			At: e.At, Source: FromEdit, Author: e.Author, Action: e.Action, Commit: e.Commit, ChangedFields: e.ChangedFields(),
-			Note: e.Note, Rewritten: e.Rewritten, DroppedAt: e.DroppedAt,
+			Note: e.Note, Rewritten: e.Rewritten, DroppedAt: e.DroppedAt, Review: e.Review,
 		}
 		if e.Helm != nil {
 			own.Values = e.Helm.Values
@@ -36,9 +36,9 @@ func (q Question) historyOf(edits []Edit, changes []v1alpha1.PushedChange) (hist
 }
 
 // isNewer reports whether a change came after an edit. It must not have come after a newer edit. The branch decides the order, and
-// the clocks only if the branch has lost the edit's commit.
+// the clocks only if the branch may lack the edit's commit.
 func isNewer(c v1alpha1.PushedChange, e Edit) bool {
-	if e.Rewritten || e.DroppedAt != nil {
+	if e.Rewritten || e.DroppedAt != nil || e.Review != nil && c.After != e.Commit {
 		return !c.At.Before(&e.At)
 	}
 	return c.After == e.Commit
@@ -67,13 +67,13 @@ func droppedReason(edit *Change) *Reason {
 		cmp.Or(edit.Author, "an unknown user"), edit.Commit))
 }
 
-// endsInLiveEdit reports whether the newest change of the object is a live edit: in the branch, on its way, or refused.
+// endsInLiveEdit reports whether the newest change of the object is a live edit: pushed to the branch, on its way, or refused.
 func (f Finding) endsInLiveEdit() bool {
 	if f.State != Mirrored || len(f.Edits) == 0 {
-		return f.State == Waiting || f.State == Refused
+		return f.State == Waiting || f.State == Refused || f.State == InReview
 	}
 	newest := f.History[0]
-	return newest.Commit == f.Edits[0].Commit && !newest.Rewritten && newest.DroppedAt == nil
+	return newest.Commit == f.Edits[0].Commit && !newest.Rewritten && newest.DroppedAt == nil && newest.Review == nil
 }
 
 // undoCommand returns the command that takes back the newest change of the object, or "" if holdfast undo would not do that.
@@ -81,6 +81,9 @@ func (q Question) undoCommand(t *v1alpha1.GitTarget, f Finding) string {
 	o := q.Object
 	local := cmp.Or(t.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider) == v1alpha1.DefaultKubeProvider
 	if !f.endsInLiveEdit() || !local || t.Spec.Suspend || o.Group == rbacv1.GroupName {
+		return ""
+	}
+	if authors, _ := q.inReview(t, f.Edits); len(authors) > 1 {
 		return ""
 	}
 	kind := strings.ToLower(o.Kind)

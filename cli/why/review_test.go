@@ -1,0 +1,43 @@
+package why
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAnEditOfAPullRequest(t *testing.T) {
+	edit := func(state string) string {
+		return `committed: [{object: ` + web + `, author: alice, commit: c1, at: "2030-01-02T03:04:05Z", review: {url: u7, state: ` + state + `}}], `
+	}
+	open := func(fields string) string { return `pullRequest: {url: u7, ` + fields + `}, ` }
+	by := func(authors string) string { return `objects: [{object: ` + web + `, authors: [` + authors + `]}]` }
+	push := func(year, after string) string {
+		return `changes: [{object: ` + web + `, at: "` + year + `-01-01T00:00:00Z", after: ` + after + `}], `
+	}
+	const inReview, closed = "InReview PullRequestOpen", "NotMerged PullRequestClosed"
+	for _, row := range []struct {
+		rule, status, want, says string
+		undo                     bool
+	}{
+		{"is in review", edit("Open") + open(by("alice")), inReview, "pull request u7", true},
+		{"also if only the request names it", open(by("alice")), inReview, "", true},
+		{"or only the list of edits", edit("Open") + open(""), inReview, "", true},
+		{"not if the request has only other objects", open("objects: [{object: {kind: Job, name: a}}]"), "Mirrored", "", false},
+		{"has no undo with several authors", edit("Open") + open(by("bob")), inReview, "", false},
+		{"says what a person must do", edit("Open") + open("message: resolve it"), inReview, "resolve it", true},
+		{"names a failing API", failing("Pushed", "PullRequestFailed") + open(by("alice")), inReview + " note:PushBlocked", "", true},
+		{"is mirrored after the merge", edit("Merged"), "Mirrored", "", false},
+		{"is not merged after a close", edit("Closed") + push("2029", "c0"), closed, "pull request u7", false},
+		{"until a later push", edit("Closed") + push("2031", "c0"), "Mirrored", "", false},
+		{"whose clock may be wrong", edit("Closed") + push("2029", "c1"), "Mirrored", "", false},
+	} {
+		answer := Explain(question(t, byFlux), []Mirror{mirror(t, row.status+inGit)})
+		finding := answer.Findings[0]
+		if got := brief(answer); got != row.want || (finding.Undo != "") != row.undo {
+			t.Errorf("%s: got %s, undo %q", row.rule, got, finding.Undo)
+		}
+		if reason := finding.Reason; reason != nil && !strings.Contains(reason.Message+reason.Remedy, row.says) {
+			t.Errorf("%s: got %+v", row.rule, reason)
+		}
+	}
+}
