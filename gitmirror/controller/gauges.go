@@ -2,6 +2,8 @@ package controller
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -9,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -17,6 +20,8 @@ var (
 		"1 while no holder is alive for the trigger.", []string{"kind", "trigger"}, nil)
 	behindDesc = prometheus.NewDesc("holdfast_gitmirror_behind_seconds",
 		"How long the trigger's source has had a commit that is not applied.", []string{"kind", "trigger"}, nil)
+	reviewDesc = prometheus.NewDesc("holdfast_gitmirror_waiting_for_review",
+		"1 while a commit waits, because it would undo an edit that is in review.", []string{"kind", "trigger", "request"}, nil)
 	waitingDesc = prometheus.NewDesc("holdfast_gitmirror_edits_waiting",
 		"Edits of the GitTarget that wait for their commit or push.", []string{"target"}, nil)
 	stuckDesc = prometheus.NewDesc("holdfast_gitmirror_edits_stuck",
@@ -33,7 +38,7 @@ type Gauges struct {
 
 // Describe implements prometheus.Collector.
 func (Gauges) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{holderMissingDesc, behindDesc, waitingDesc, stuckDesc} {
+	for _, desc := range []*prometheus.Desc{holderMissingDesc, behindDesc, reviewDesc, waitingDesc, stuckDesc} {
 		to <- desc
 	}
 }
@@ -42,30 +47,47 @@ func (Gauges) Describe(to chan<- *prometheus.Desc) {
 func (g Gauges) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if all, err := triggers(ctx, g.Cached); err == nil {
-		for _, trigger := range all {
-			g.collectTrigger(to, trigger)
-		}
-	}
 	var targets v1alpha1.GitTargetList
 	if err := g.Cached.List(ctx, &targets, client.UnsafeDisableDeepCopy); err == nil {
 		for i := range targets.Items {
 			g.collectTarget(to, &targets.Items[i])
 		}
 	}
+	if all, err := triggers(ctx, g.Cached); err == nil {
+		for _, trigger := range all {
+			g.collectTrigger(to, trigger, targets.Items)
+		}
+	}
 }
 
-func (g Gauges) collectTrigger(to chan<- prometheus.Metric, trigger v1alpha1.Trigger) {
-	var missing, behind float64
+func (g Gauges) collectTrigger(to chan<- prometheus.Metric, trigger v1alpha1.Trigger, targets []v1alpha1.GitTarget) {
+	var missing, behind, waits float64
+	var requests string
 	if status.HolderMissing(trigger.Reported().Conditions) != nil {
 		missing = 1
 	}
 	if since := trigger.Reported().BehindSince; since != nil {
 		behind = max(0, g.Clock.Since(since.Time).Seconds()) // the holder's clock may be ahead
 	}
+	if obstacle := trigger.Reported().Obstacle; obstacle != nil && obstacle.Reason == v1alpha1.ReasonWaitingForReview {
+		waits, requests = 1, openRequestNames(trigger, targets)
+	}
 	kind, name := v1alpha1.KindOf(trigger), client.ObjectKeyFromObject(trigger).String()
 	to <- prometheus.MustNewConstMetric(holderMissingDesc, prometheus.GaugeValue, missing, kind, name)
 	to <- prometheus.MustNewConstMetric(behindDesc, prometheus.GaugeValue, behind, kind, name)
+	to <- prometheus.MustNewConstMetric(reviewDesc, prometheus.GaugeValue, waits, kind, name, requests)
+}
+
+// openRequestNames names the open pull requests of a trigger's GitTargets in one text, so that the trigger gets one alert.
+func openRequestNames(trigger v1alpha1.Trigger, targets []v1alpha1.GitTarget) string {
+	var names []string
+	for i := range targets {
+		if request := targets[i].Status.PullRequest; request != nil && binding.Names(&targets[i], trigger) {
+			names = append(names, request.String())
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
 }
 
 func (g Gauges) collectTarget(to chan<- prometheus.Metric, target *v1alpha1.GitTarget) {

@@ -19,7 +19,7 @@ import (
 )
 
 // gauged returns the series of one object, each as its name without the prefix, its labels' values and its value.
-func gauged(t *testing.T, object client.Object, pending int) []string {
+func gauged(t *testing.T, object client.Object, pending int, others ...client.Object) []string {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
@@ -29,7 +29,7 @@ func gauged(t *testing.T, object client.Object, pending int) []string {
 	object.SetName("web")
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(Gauges{
-		Cached: fake.NewClientBuilder().WithScheme(scheme).WithObjects(object).Build(),
+		Cached: fake.NewClientBuilder().WithScheme(scheme).WithObjects(object).WithObjects(others...).Build(),
 		Mirror: &fakeMirror{states: map[string]mirror.State{"web": {Pending: pending}}},
 		Clock:  testclock.NewFakePassiveClock(noon),
 	})
@@ -66,7 +66,7 @@ func TestGaugesOfATrigger(t *testing.T) {
 		{"a commit waits", v1alpha1.TriggerStatus{BehindSince: &metav1.Time{Time: noon.Add(-time.Minute)}}, "60", "0"},
 		{"the holder's clock is ahead", v1alpha1.TriggerStatus{BehindSince: &metav1.Time{Time: noon.Add(time.Minute)}}, "0", "0"},
 	} {
-		want := []string{"behind_seconds ArgoCDTrigger shop/web " + row.behind, "holder_missing ArgoCDTrigger shop/web " + row.missing}
+		want := []string{"behind_seconds ArgoCDTrigger shop/web " + row.behind, "holder_missing ArgoCDTrigger shop/web " + row.missing, "waiting_for_review ArgoCDTrigger  shop/web 0"}
 		if diff := cmp.Diff(want, gauged(t, &v1alpha1.ArgoCDTrigger{Status: row.status}, 0)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", row.name, diff)
 		}
@@ -91,6 +91,26 @@ func TestGaugesOfAGitTarget(t *testing.T) {
 		target := &v1alpha1.GitTarget{Status: v1alpha1.GitTargetStatus{Conditions: row.conditions}}
 		if diff := cmp.Diff(row.want, gauged(t, target, row.pending)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", row.name, diff)
+		}
+	}
+}
+
+func TestTheGaugeOfACommitThatWaitsForAReviewNamesTheRequests(t *testing.T) {
+	target := func(name, trigger string) *v1alpha1.GitTarget {
+		return &v1alpha1.GitTarget{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name},
+			Spec:       v1alpha1.GitTargetSpec{ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: trigger}},
+			Status:     v1alpha1.GitTargetStatus{PullRequest: &v1alpha1.PullRequest{URL: name}},
+		}
+	}
+	for reason, want := range map[v1alpha1.Reason]string{
+		v1alpha1.ReasonWaitingForReview: "waiting_for_review FluxTrigger pull request a, pull request b shop/web 1",
+		v1alpha1.ReasonWaitingForEdits:  "waiting_for_review FluxTrigger  shop/web 0",
+	} {
+		trigger := &v1alpha1.FluxTrigger{Status: v1alpha1.TriggerStatus{Obstacle: &v1alpha1.Obstacle{Reason: reason}}}
+		series := gauged(t, trigger, 0, target("a", "web"), target("b", "web"), target("c", "db"))
+		if got := series[len(series)-1]; got != want {
+			t.Errorf("%s: got %q, want %q", reason, got, want)
 		}
 	}
 }

@@ -60,6 +60,7 @@ tests:
     input_series:
       - {series: 'holdfast_gitmirror_behind_seconds{kind="FluxTrigger",trigger="shop/web"}', values: 0+60x35 0}
       - {series: 'holdfast_gitmirror_holder_missing{kind="FluxTrigger",trigger="shop/web"}', values: 0x40}
+      - {series: 'holdfast_gitmirror_waiting_for_review{kind="FluxTrigger",trigger="shop/web"}', values: 0x40}
       - {series: 'holdfast_gitmirror_behind_seconds{kind="FluxTrigger",trigger="shop/busy"}', values: 290x40}
       - {series: 'holdfast_gitmirror_behind_seconds{kind="FluxTrigger",trigger="shop/db"}', values: 0+60x40}
       - {series: 'holdfast_holder_blocked{trigger="shop/db",commit="c1"}', values: 1x40}
@@ -94,3 +95,24 @@ tests:
               description: Trigger shop/db applies nothing until a later commit or an approval opens the gate.
               runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastblocked
       - {eval_time: 8m, alertname: HoldfastBlocked}
+
+  - name: a commit that waits for a review is one alert, which names the request
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_gitmirror_waiting_for_review{kind="FluxTrigger",trigger="shop/web",request="pull request u7"}', values: 1x35 stale}
+      - {series: 'holdfast_gitmirror_behind_seconds{kind="FluxTrigger",trigger="shop/web"}', values: 0+60x35 0}
+      - {series: 'holdfast_gitmirror_waiting_for_review{kind="FluxTrigger",trigger="shop/db"}', values: 0x40}
+      - {series: 'holdfast_gitmirror_waiting_for_review{kind="ArgoCDTrigger",trigger="blog/web",request="pull request u8"}', values: 1x40}
+      - {series: 'holdfast_gitmirror_holder_missing{kind="ArgoCDTrigger",trigger="blog/web"}', values: 1x40}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: HoldfastWaitingForReview}
+      - eval_time: 30m
+        alertname: HoldfastWaitingForReview
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: FluxTrigger, trigger: shop/web, request: pull request u7}
+            exp_annotations:
+              summary: A commit waits for a pull request.
+              description: FluxTrigger shop/web applies nothing until the merge or the close of pull request u7
+              runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastwaitingforreview
+      - {eval_time: 35m, alertname: HoldfastBehind}
+      - {eval_time: 36m, alertname: HoldfastWaitingForReview}

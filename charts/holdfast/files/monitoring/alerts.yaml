@@ -34,6 +34,7 @@ groups:
         expr: |-
           max by (kind, trigger) (holdfast_gitmirror_behind_seconds) > 600
             unless on (kind, trigger) holdfast_gitmirror_holder_missing == 1
+            unless on (kind, trigger) holdfast_gitmirror_waiting_for_review == 1
             unless on (trigger) holdfast_holder_blocked
         for: 20m
         labels:
@@ -51,3 +52,14 @@ groups:
           summary: The gate blocks a commit.
           description: "Trigger {{ $labels.trigger }} applies nothing until a later commit or an approval opens the gate."
           runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastblocked
+      - alert: HoldfastWaitingForReview
+        expr: |-
+          max by (kind, trigger, request) (holdfast_gitmirror_waiting_for_review) == 1
+            unless on (kind, trigger) holdfast_gitmirror_holder_missing == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: A commit waits for a pull request.
+          description: "{{ $labels.kind }} {{ $labels.trigger }} applies nothing until the merge or the close of {{ $labels.request }}"
+          runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastwaitingforreview
