@@ -14,6 +14,10 @@ spec:
   # To take the host's push webhooks, name a Secret with their secret in token (docs/git.md).
   #noticeSecretRef:
   #  name: fleet-webhook
+  # The API for pull requests: GitHub, GitLab, Gitea or Other. Default: gitmirror asks the host (docs/pull-requests.md).
+  #api:
+  #  kind: Gitea
+  #  url: https://git.example.org/api/v1
   # The branches that GitTargets may write. A * matches everything except a slash. Default: main.
   allowedBranches:
     - main

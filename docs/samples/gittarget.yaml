@@ -28,6 +28,10 @@ spec:
     writeValues: true
     # true: also if the value changes other fields of the release. Default: false.
     allowSideEffects: false
+  # For a protected branch: propose edits in a pull request, instead of pushing them. {} is enough (docs/pull-requests.md).
+  #pullRequest:
+  #  labels: [live-edit]
+  #  reviewers: [bob]
   # true: nothing is written to Git, and nothing is applied. Edits wait until it is false again. Default: false.
   suspend: false
   commit:

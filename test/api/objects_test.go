@@ -34,6 +34,7 @@ spec:
   url: https://git.example.org/team-a/fleet.git
   secretRef: {name: fleet-git}
   noticeSecretRef: {name: hook}
+  api: {kind: Gitea, url: "https://git.example.org/api/v1"}
   allowedBranches: [main]
   commit: {committer: {name: Holdfast, email: holdfast@example.org}, authors: [{user: a, name: A, email: a@b}], signingKey: {secretRef: {name: key}}}
 status:
@@ -56,6 +57,7 @@ spec:
   deletions: Mirror
   onRefusal: Report
   helm: {writeValues: true}
+  pullRequest: {labels: [live], reviewers: [bob]}
   applyTriggerRef: {kind: FluxTrigger, name: app}
 status:
   observedGeneration: 1
@@ -68,9 +70,13 @@ status:
   committed: [{object: {kind: ConfigMap, name: app}, action: Update, author: alice, commit: c0ffee, at: "2030-01-02T03:04:05Z", appliedWith: c0ffee,
     helm: {release: {namespace: team-a, name: app}, document: {kind: HelmRelease, name: app}, values: [level], appliedWith: c0ffee, failure: has failed,
       undo: [{object: {kind: ConfigMap, name: app}, action: Update, fields: [{path: [{key: data}]}], helmRelease: {namespace: team-a, name: app}}]},
+    review: {branch: holdfast/a, state: Merged, url: "https://git.example.org/7", mergedIn: decade},
     changed: {fields: [data.level], moreFields: 1}, note: a bot updates it, rewritten: true, droppedAt: "2030-01-02T03:04:05Z"}]
   changes: [{object: {kind: ConfigMap, name: app}, action: Update, author: bob, commit: decade, at: "2030-01-02T03:04:05Z", liveEdit: true, after: c0ffee,
     fields: [data.level], moreFields: 1}]
+  pullRequest: &request {branch: holdfast/a, state: Open, number: 7, url: "https://git.example.org/7", since: "2030-01-02T03:04:05Z", commit: c0ffee,
+    message: it conflicts, objectCount: 1, objects: [{object: {kind: ConfigMap, name: app}, action: Update, authors: [alice], fields: [data.level]}]}
+  lastPullRequest: *request
   fileCount: 1
   files: [{object: {kind: ConfigMap, name: app}, file: apps/app.yaml}]
   conditions:
@@ -120,6 +126,7 @@ status:
   gitTargetUID: u1
   commit: c0ffee
   branch: main
+  pullRequestURL: https://git.example.org/7
   conditions:
     - {type: Ready, status: "True", reason: Committed, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
 `,
@@ -156,7 +163,7 @@ const triggerStatus = `status:
     earlier: {safety: {protectedResources: [Job/*]}, signedBy: keys, inGit: true, replacedAt: "2030-01-02T03:04:05Z"},
     plan: {verdict: Blocked, commit: c0ffee, at: "2030-01-02T03:04:05Z", actions: [{action: Delete, object: {kind: Job, name: a}}]}}
   clearanceRequest: {id: hand-back, since: "2030-01-02T03:04:05Z"}
-  clearance: {id: hand-back, token: t4, spare: &spare [{kind: ConfigMap, name: limits}]}
+  clearance: {id: hand-back, token: t4, reason: WaitingForReview, spare: &spare [{kind: ConfigMap, name: limits}]}
   obstacle: {reason: FetchFailed, message: the token has expired}
   request: {objects: &objects [{kind: ConfigMap, name: settings}], spare: *spare, id: r1, reason: Publish, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, revision: "main@sha1:c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff", requestedAt: "2030-01-02T03:04:05Z"}
   source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, ignored: [{kind: Deployment}], otherConsumers: *objects}

@@ -3,7 +3,7 @@ package api
 import "slices"
 
 // rules and immutable have a row for every rule of every field of every kind; TestEveryRuleHasARow sees to that.
-var rules = slices.Concat(clusterRules, spokeRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules)
+var rules = slices.Concat(clusterRules, spokeRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules, reviewRules)
 
 var clusterRules = []row{
 	{"KubeProvider", "spec.inCluster", "inCluster must be true", true, false, "inCluster must be true"},
@@ -40,6 +40,20 @@ var spokeRules = slices.Concat([]row{
 	{"KubeProvider", "spec.allowedGitTargets[].sourceNamespaces", "minItems", []any{"a"}, []any{}, "should have at least 1 items"},
 }, words("KubeProvider", "spec.aliases"), words("KubeProvider", "spec.applierUsers"),
 	sourceNamespaces("KubeProvider", "spec.allowedGitTargets[].sourceNamespaces"), sourceNamespaces("GitTarget", "spec.allowedCommitRequests.sourceNamespaces"))
+
+var reviewRules = slices.Concat([]row{
+	{"GitProvider", "spec.api.kind", "enum", "Other", "Forgejo", unknown},
+	{"GitProvider", "spec.api.url", "pattern", "https://g/api/v1", "https://user:word@g/api/v1", "should match"},
+	{"GitProvider", "spec.api.url", "pattern", "http://g:3000", "ssh://g", "should match"},
+	{"GitProvider", "spec.api.url", "maxLength", "https://g/" + letters(1014), "https://g/" + letters(1015), tooLong + "1024"},
+	{"GitTarget", "spec.pullRequest.labels", "maxItems", list(20, "l%d"), list(21, "l%d"), "must have at most 20 items"},
+	{"GitTarget", "spec.pullRequest.reviewers", "maxItems", list(15, "r%d"), list(16, "r%d"), "must have at most 15 items"},
+	{"GitTarget", "status.committed[].review.state", "enum", "Obsolete", "Draft", unknown},
+	{"GitTarget", "status.pullRequest.state", "enum", "Open", "Draft", unknown},
+	{"GitTarget", "status.pullRequest.objects[].action", "enum", "Delete", "Remove", unknown},
+	{"GitTarget", "status.lastPullRequest.state", "enum", "Closed", "Draft", unknown},
+	{"GitTarget", "status.lastPullRequest.objects[].action", "enum", "Delete", "Remove", unknown},
+}, named("GitTarget", "spec.pullRequest.labels[]", 100), named("GitTarget", "spec.pullRequest.reviewers[]", 200))
 
 var providerRules = slices.Concat([]row{
 	{"GitProvider", "spec.url", aURL, "https://git.example.org/a", "https://user:word@git.example.org/a", aURL},
