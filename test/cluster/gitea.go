@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
 	"errors"
@@ -14,7 +16,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
+	"time"
 
 	"golang.org/x/crypto/ssh"
 )
@@ -30,7 +34,8 @@ type Gitea struct {
 	Token      string // of GiteaUser
 	Authority  string // of its certificate, PEM
 	KnownHosts string
-	HostKey    string // as in authorized_keys
+	HostKey    string            // as in authorized_keys
+	Transport  http.RoundTripper // trusts Authority
 
 	world      *World
 	names      []string // on its certificate, besides those of loopback
@@ -43,20 +48,27 @@ type Gitea struct {
 
 // StartGitea starts the gitea that is on PATH. Its certificate is also valid for names. The caller must stop it.
 func (w *World) StartGitea(ctx context.Context, names ...string) (g *Gitea, err error) {
+	ca, err := newAuthority("holdfast test gitea") // a joined world has no authority
+	if err != nil {
+		return nil, err
+	}
+	roots := x509.NewCertPool()
+	roots.AddCert(ca.cert)
 	ports, errPorts := w.ports.more(2)
 	dir, errDir := os.MkdirTemp("", "holdfast-gitea-") // only its owner may enter the world's folder
 	if err := errors.Join(errPorts, errDir); err != nil {
 		return nil, err
 	}
-	g = &Gitea{world: w, names: names, https: ports[0], ssh: ports[1], dir: dir, password: rand.Text(), Authority: string(w.pki.cluster.pem)}
-	if err := g.start(ctx); err != nil {
+	g = &Gitea{world: w, names: names, https: ports[0], ssh: ports[1], dir: dir, password: rand.Text(), Authority: string(ca.pem)}
+	g.Transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}
+	if err := g.start(ctx, ca); err != nil {
 		return nil, errors.Join(err, g.Stop())
 	}
 	return g, nil
 }
 
-func (g *Gitea) start(ctx context.Context) (err error) {
-	if g.attr, err = g.furnish(g.world.pki.cluster); err != nil {
+func (g *Gitea) start(ctx context.Context, ca *authority) (err error) {
+	if g.attr, err = g.furnish(ca); err != nil {
 		return err
 	}
 	if err := g.run(ctx, "migrate"); err != nil {
@@ -98,7 +110,11 @@ func (g *Gitea) Up(ctx context.Context) (err error) {
 	if g.process, err = startProcess("gitea", program, args, env, g.world.logFile("gitea"), g.attr); err != nil {
 		return err
 	}
-	return g.process.waitReady(ctx, g.world.answers("https://"+loopback(g.https)+"/api/healthz"))
+	return g.process.waitReady(ctx, func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		return g.Call(ctx, http.MethodGet, "/version", "", nil)
+	})
 }
 
 // Down kills Gitea's server. Its repositories and users stay.
@@ -116,10 +132,11 @@ func (g *Gitea) AddUser(ctx context.Context, name string) error {
 	return g.run(ctx, "admin", "user", "create", "--username="+name, "--password="+g.password, "--email="+name+"@example.org", "--must-change-password=false")
 }
 
-// NewToken returns a token with which a user can push. A user has at most one.
-func (g *Gitea) NewToken(ctx context.Context, user string) (string, error) {
+// NewToken returns a token with which a user can push, and which has these further scopes. A user has at most one.
+func (g *Gitea) NewToken(ctx context.Context, user string, scopes ...string) (string, error) {
+	all := strings.Join(append([]string{"write:repository"}, scopes...), `","`)
 	var token struct{ SHA1 string }
-	err := g.callAs(ctx, user, http.MethodPost, "/users/"+user+"/tokens", `{"name":"git","scopes":["write:repository"]}`, &token)
+	err := g.callAs(ctx, user, http.MethodPost, "/users/"+user+"/tokens", `{"name":"git","scopes":["`+all+`"]}`, &token)
 	return token.SHA1, err
 }
 
@@ -212,7 +229,7 @@ func (g *Gitea) callAs(ctx context.Context, user, method, path, body string, ans
 	}
 	req.SetBasicAuth(user, g.password)
 	req.Header.Set("Content-Type", "application/json")
-	res, err := (&http.Client{Transport: g.world.http.Transport}).Do(req)
+	res, err := (&http.Client{Transport: g.Transport}).Do(req)
 	if err != nil {
 		return err
 	}
