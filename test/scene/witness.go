@@ -81,6 +81,13 @@ func (w *Witness) Count() int {
 	return len(w.values)
 }
 
+// Values returns the values that the field has had. The error says why later ones are missing.
+func (w *Witness) Values() ([]string, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Clone(w.values), w.err
+}
+
 func (w *Witness) end(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
