@@ -93,3 +93,18 @@ func TestAFloodReadsTheSecretOnce(t *testing.T) {
 		t.Errorf("read it %d times", h.reads)
 	}
 }
+
+func TestAWebhookSaysWhetherItIsAboutAPullRequest(t *testing.T) {
+	for header, want := range map[[2]string]bool{
+		{"X-GitHub-Event", "pull_request"}: true, {"X-GitHub-Event", "push"}: false,
+		{"X-Gitlab-Event", "Merge Request Hook"}: true, {"X-Gitlab-Event", "Push Hook"}: false,
+	} {
+		h, call := newHost(), httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/notices/shop/fleet", nil)
+		call.SetBasicAuth("anybody", secret)
+		call.Header.Set(header[0], header[1])
+		h.ServeHTTP(httptest.NewRecorder(), call)
+		if len(h.noticed) != 1 || h.ofRequest != want {
+			t.Errorf("%v: told of %v, of a request: %v", header, h.noticed, h.ofRequest)
+		}
+	}
+}

@@ -147,7 +147,7 @@ func (l *look) record(verdict v1alpha1.ReviewState, left []Commit) {
 		// The apply after the last request may have spared these objects.
 		lost = slices.DeleteFunc(Named(l.last.Objects), func(o Object) bool { return !edits(left, o.Object) })
 	}
-	l.last = withObjects(r.status, lost)
+	l.last, l.lost = withObjects(r.status, lost), lost
 	l.last.State, l.last.Since, l.last.Commit, l.last.Message = verdict, status.Moment(l.now), l.tip, ""
 	if verdict == v1alpha1.ReviewClosed && r.call.endedAt.IsZero() && (r.seen.head == "" || !l.git.Same(r.seen.base, l.tip)) {
 		l.last.Message = "its branch is gone; if it was merged before that, the merged version counts"

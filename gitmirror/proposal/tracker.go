@@ -65,6 +65,7 @@ type State struct {
 	Failure  string                // why it cannot be opened, read or updated now
 
 	Last    *v1alpha1.PullRequest // the newest that has ended; may be nil
+	Lost    []Object              // its objects, if this process has ended it
 	Carried []string              // its commits that came too late, and went to the next request
 	EndedAt time.Time             // when this process last ended a request with edits that Tip lacks; may be zero
 
@@ -80,6 +81,7 @@ type Tracker struct {
 	origin  Origin
 	ended   int // the number of the newest branch that is over
 	last    *v1alpha1.PullRequest
+	lost    []Object
 	carried []string
 	endedAt time.Time
 	open    *review // nil: there is none
@@ -189,7 +191,7 @@ func (l *look) discover() *review {
 }
 
 func (t *Tracker) state(tip string) State {
-	s := State{Tip: tip, Head: tip, Branch: t.origin.branch(t.ended + 1), Last: t.last, Carried: t.carried, EndedAt: t.endedAt}
+	s := State{Tip: tip, Head: tip, Branch: t.origin.branch(t.ended + 1), Last: t.last, Lost: t.lost, Carried: t.carried, EndedAt: t.endedAt}
 	r := t.open
 	if r == nil {
 		return s

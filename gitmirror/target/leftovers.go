@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -15,16 +17,21 @@ import (
 type Check struct {
 	Before, Applied string
 	Live            Live
+	TakenBack       []proposal.Object // their edits were in a pull request, and no commit of the branch had them
 }
 
 // checkApply asks for one Check after each apply. If the applier has fetched the commit first, that waits for gitmirror's fetch.
 func (s *State) checkApply(w World) {
 	applied := s.spec.Applied
-	if s.stopping || applied == "" || applied == s.checked || applied != w.Checkable {
+	if s.stopping || applied == "" || applied != s.checked && applied != w.Checkable {
 		return
 	}
-	if s.checked != "" {
-		s.out.Check = &Check{Before: s.checked, Applied: applied, Live: w.live()}
+	var takenBack []proposal.Object
+	if len(s.unchecked) > 0 && !s.spec.AppliedAt.Before(s.proposed.Last.Since.Time) {
+		takenBack, s.unchecked = s.unchecked, nil
+	}
+	if before := cmp.Or(s.checked, applied); before != applied || len(takenBack) > 0 {
+		s.out.Check = &Check{Before: before, Applied: applied, Live: w.live(), TakenBack: takenBack}
 	}
 	s.checked = applied
 }
@@ -35,7 +42,7 @@ func (c Check) Run(git Git, editors capture.Editors, get func(Resource, object.I
 	edited := maps.Clone(c.Live.Objects)
 	maps.DeleteFunc(edited, func(_ object.Identity, o *unstructured.Unstructured) bool { return !capture.HasEditor(o) })
 	own, unwalked := git.Newest(c.Applied, c.Before)
-	if len(edited) == 0 || unwalked != nil || git.OnlyEdits(c.Before, c.Applied) && git.Same(own, c.Applied) {
+	if len(edited) == 0 || unwalked != nil || len(c.TakenBack) == 0 && git.OnlyEdits(c.Before, c.Applied) && git.Same(own, c.Applied) {
 		return nil, nil
 	}
 	ids := slices.Collect(maps.Keys(edited))
@@ -45,7 +52,13 @@ func (c Check) Run(git Git, editors capture.Editors, get func(Resource, object.I
 	errs := []error{errBefore, errOwn, errApplied}
 	var notices []Notice
 	for id, doc := range applied {
-		if len(fieldsLeft(editors, edited[id], doc, before[id], written[id])) == 0 {
+		earlier := []map[string]any{before[id], written[id]}
+		for _, o := range c.TakenBack {
+			if o.Object == id.Reference() {
+				earlier = append(earlier, o.Sum.After)
+			}
+		}
+		if len(fieldsLeft(editors, edited[id], doc, earlier...)) == 0 {
 			continue
 		}
 		res, name := c.Live.Resources[id], capture.IdentityOf(edited[id])
@@ -54,7 +67,7 @@ func (c Check) Run(git Git, editors capture.Editors, get func(Resource, object.I
 			errs = append(errs, err)
 			continue
 		}
-		for _, left := range fieldsLeft(editors, live, doc, before[id], written[id]) {
+		for _, left := range fieldsLeft(editors, live, doc, earlier...) {
 			notices = append(notices, fieldLeft(res, name, left))
 		}
 	}

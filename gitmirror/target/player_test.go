@@ -107,6 +107,8 @@ func (p *player) play(words []string) Effects {
 		return p.step(Judged{Doubts: doubts})
 	case "traced": // [failed | elsewhere]
 		return p.step(p.traced(first))
+	case "request": // STATE NAME=VALUE: a pull request with that edit
+		return p.step(p.proposed(v1alpha1.ReviewState(first), second))
 	case "trace-ended":
 		return p.step(TraceEnded{})
 	case "tick": // [DURATION] later
@@ -179,6 +181,7 @@ func (p *player) set(settings []string) Effects {
 
 func (p *player) restart(writes []string) Effects {
 	status := p.state.Report(p.now, p.world()).Status
+	status.PullRequest, status.LastPullRequest = p.state.proposed.Open, p.state.proposed.Last
 	for _, write := range writes {
 		p.write(write, "")
 	}

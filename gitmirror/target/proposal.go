@@ -23,6 +23,7 @@ func (e Proposed) fold(s *State) {
 	s.proposed = e
 	if e.Last != nil && (was.Last == nil || was.Last.Branch != e.Last.Branch) {
 		s.out.Notices = append(s.out.Notices, requestEnded(*e.Last, e.Edits)...)
+		s.unchecked = append(s.unchecked, e.Lost...)
 	}
 	if e.Failure != "" && was.Failure == "" {
 		s.tell(requestFailed(*e.Open, e.Failure))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -34,7 +35,8 @@ type State struct {
 	folder     folder
 	told       told
 	proposed   Proposed
-	checked    string // the applied commit of the newest Check
+	checked    string            // the applied commit of the newest Check
+	unchecked  []proposal.Object // of ended pull requests; the Check after the next apply gets them
 
 	now time.Time // of the step under way
 	out Effects   // the same

@@ -1,0 +1,27 @@
+package mirror
+
+import (
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+)
+
+func TestARejectedEditGoesIntoTheFirstPullRequestUnderItsAuthor(t *testing.T) {
+	s := begin(t)
+	s.server.Hook("! grep -q ' refs/heads/main$'")
+	target := s.target()
+	s.set(target)
+	s.watched()
+	s.facts.say("extra", "7", "alice")
+	s.put("extra", "7", "1")
+	s.until("the rejection", func(st State) bool { return st.PushErr != "" })
+
+	target.Proposes = &proposal.Origin{Target: target.Name, UID: "1a2b3c4d", Base: target.Branch, Folder: target.Folder}
+	target.Proposal.API.Kind = v1alpha1.HostOther
+	s.set(target)
+	st := s.until("the request", func(st State) bool { return st.Proposal != nil && st.Proposal.Open != nil && !st.Busy })
+	if got := s.server.Git("log", "--format=%an", "main.."+st.Proposal.Open.Branch); got != "alice" {
+		t.Errorf("the request has commits by %q", got)
+	}
+}
