@@ -76,6 +76,19 @@ func (a address) gitLabProject() string {
 	return strings.TrimPrefix(a.path, folder)
 }
 
+// OwnHosts returns the host of a repository and that of its usual API. A client with only these hosts sends the credentials to no
+// other party than Git does.
+func OwnHosts(repoURL string) (gitstore.Hosts, error) {
+	a := addressOf(repoURL, v1alpha1.HostAPI{})
+	list := a.host
+	if a.kind == v1alpha1.HostGitHub {
+		list += ",*." + a.host
+	}
+	var hosts gitstore.Hosts
+	err := hosts.Add(list)
+	return hosts, err
+}
+
 // url returns the address of a path on the repository's host.
 func (a address) url(path string) string { return a.scheme + "://" + a.host + "/" + escapePath(path) }
 

@@ -28,9 +28,6 @@ const (
 	maxPause     = time.Hour   // so that a wrong header does not stop a repository for good
 )
 
-// ErrRefused means that the API refuses the token, or hides from it what was asked for.
-var ErrRefused = errors.New("the host's API refuses the token")
-
 var (
 	errUnexpected = errors.New("the answer is not that of the host's API; check spec.api of the GitProvider")
 	errTooLarge   = errors.New("the answer is too large to read")
@@ -61,7 +58,7 @@ func (e *statusError) Error() string {
 func (e *statusError) Unwrap() error {
 	switch e.code {
 	case http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound:
-		return ErrRefused
+		return pullrequest.ErrRefused
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ type host interface {
 }
 
 // Client calls the API of one repository's host. It is safe for concurrent use. The error of each method can wrap
-// pullrequest.ErrNoAPI, a *pullrequest.LimitError or ErrRefused.
+// pullrequest.ErrNoAPI, a *pullrequest.LimitError or pullrequest.ErrRefused.
 type Client struct {
 	address  address
 	conn     *connection

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
@@ -11,8 +12,8 @@ import (
 // gitea is the API of Gitea and Forgejo.
 type gitea struct{ pulls }
 
-// find avoids the list of all requests, which is slow and has no filter for the head. The look-up by branches returns only one
-// request, so an open one may hide behind one that has ended.
+// find avoids the list of all requests, which is slow and has no filter for the head. The look-up by branches returns only the
+// oldest request, so a later one may hide behind one that has ended.
 func (g gitea) find(ctx context.Context, branch, base string) ([]pullrequest.Request, error) {
 	var answer pull
 	err := g.api.get(ctx, "/pulls/"+url.PathEscape(base)+"/"+escapePath(branch), &answer)
@@ -22,19 +23,19 @@ func (g gitea) find(ctx context.Context, branch, base string) ([]pullrequest.Req
 	if err != nil {
 		return nil, err
 	}
-	request, err := g.convert(answer)
-	if err != nil {
-		return nil, err
-	}
-	var found []pullrequest.Request
-	if g.proposes(answer, branch, base) {
-		found = append(found, request)
-		if answer.State == "open" {
-			return found, nil
-		}
+	if answer.State == "open" && g.proposes(answer, branch, base) {
+		return convertAll([]pull{answer}, g.convert)
 	}
 	open, err := g.search(ctx, url.Values{"state": {"open"}, "limit": {"50"}}, branch, base)
-	return append(open, found...), err
+	if err != nil || len(open) > 0 {
+		return open, err
+	}
+	var ended boundedList[pull]
+	if err := g.api.get(ctx, "/pulls?state=closed&limit=30", &ended); err != nil { // only the newest
+		return nil, err
+	}
+	ended = slices.DeleteFunc(append(ended, answer), func(other pull) bool { return !g.proposes(other, branch, base) })
+	return convertAll(ended, g.convert)
 }
 
 func (g gitea) protection(ctx context.Context, branch string) (pullrequest.Protection, error) {

@@ -12,6 +12,9 @@ import (
 // the request.
 var ErrNoAPI = errors.New("gitmirror cannot open pull requests on this host")
 
+// ErrRefused means that the API refuses the token, or hides from it what was asked for.
+var ErrRefused = errors.New("the host's API refuses the token")
+
 // LimitError means that the host wants no call before a time.
 type LimitError struct{ Until time.Time }
 
