@@ -21,6 +21,7 @@ func doctorCommand(c *cluster) *cobra.Command {
 		Use:   "doctor",
 		Short: "Check the install, and print the remedy for each failure",
 		Long: `Checks versions, kinds, programs, the label for injection, holders, rights, clusters, the source of authors, and access to Git.
+It asks the Git hosts whether branches are protected, with the credentials of the GitProviders, if you may read them.
 It warns if gitmirror has refused a WatchRule, or if a team could reach further than it was granted.
 It changes nothing. Run it as an administrator, and follow the first remedy first.
 

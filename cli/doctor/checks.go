@@ -51,9 +51,10 @@ func Examine(f Facts) []Check {
 		check func() Check
 	}{
 		{"versions", f.versions}, {"kinds", f.kinds}, {"programs", f.programs}, {"label", f.label}, {"holder", f.holder},
-		{"rights", f.rights}, {"clusters", f.clusters}, {"authors", f.authors}, {"git", f.git}, {"rules", f.rules}, {"helm", f.helm}, {"teams", f.teams},
+		{"rights", f.rights}, {"clusters", f.clusters}, {"authors", f.authors}, {"git", f.git}, {"branches", f.branches},
+		{"rules", f.rules}, {"helm", f.helm}, {"teams", f.teams},
 	} {
-		if one.name == "helm" && f.Helm == nil {
+		if one.name == "helm" && f.Helm == nil || one.name == "branches" && len(f.Branches) == 0 {
 			continue
 		}
 		c := one.check()

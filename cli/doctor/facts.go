@@ -30,6 +30,8 @@ type Facts struct {
 	Access     *Access         // nil if the user may not read it
 	Helm       *Helm           // nil unless edits of HelmReleases become values
 
+	Branches []install.BranchAnswer // one for each GitTarget
+
 	KubeProviders []v1alpha1.KubeProvider
 	GitProviders  []v1alpha1.GitProvider
 	Targets       []v1alpha1.GitTarget

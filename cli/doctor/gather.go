@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/githost"
 	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -42,6 +43,7 @@ func Gather(ctx context.Context, c client.Client, f *Facts) error {
 		}
 	}
 	g.probeAdmission(ctx)
+	g.Branches = githost.Ask(ctx, c, g.Targets)
 	return nil
 }
 

@@ -60,7 +60,7 @@ var (
 )
 
 // ProtectedRemedy is what users are told if Protected is true.
-const ProtectedRemedy = "the branch is protected; let the account of the GitProvider push to it, or write to another branch and merge from there"
+const ProtectedRemedy = "the branch is protected; let edits become pull requests with spec.pullRequest of the GitTarget, or let the account of the GitProvider push to it"
 
 func (e *RejectedError) Error() string {
 	if Protected(e.Text) {

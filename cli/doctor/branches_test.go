@@ -1,0 +1,47 @@
+package doctor
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+)
+
+func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {
+	type answers = []install.BranchAnswer
+	var reviewed, pushed, failing v1alpha1.GitTarget
+	reviewed.Spec.PullRequest = &v1alpha1.GitTargetPullRequest{}
+	pushed.Status.Committed = []v1alpha1.CommittedEdit{{}}
+	failing.Status.Conditions = append(failing.Status.Conditions, condition("Ready", "False", "PullRequestFailed"))
+	down := errors.New("down")
+	for _, row := range []struct {
+		rule    string
+		answers answers
+		verdict Verdict
+		want    string
+	}{
+		{"an unprotected branch", answers{{Protection: pullrequest.Unprotected}, {Err: down}}, OK, "1 of 2"},
+		{"a protected one", answers{{Protection: pullrequest.Protected}}, Failed, "--pull-requests"},
+		{"unknown rules", answers{{Protection: pullrequest.PossiblyProtected}}, Warning, "if they do"},
+		{"unknown rules after a push", answers{{Target: pushed, Protection: pullrequest.PossiblyProtected}}, OK, ""},
+		{"a warning hides no failure", answers{{Protection: pullrequest.Protected}, {Protection: pullrequest.PossiblyProtected}}, Failed, ""},
+		{"a host that is down", answers{{Target: reviewed, Err: down}}, Skipped, "down"},
+		{"pushes need no API", answers{{Err: pullrequest.ErrNoAPI}, {Err: pullrequest.ErrRefused}}, Skipped, "only GitHub"},
+		{"pull requests do", answers{{Target: reviewed, Err: pullrequest.ErrNoAPI}}, Warning, "spec.api.kind"},
+		{"a refused token", answers{{Target: reviewed, Err: pullrequest.ErrRefused}}, Warning, "can read the credential"},
+		{"gitmirror's report needs no answer", answers{{Target: failing, Err: down}}, Failed, "as gitmirror says"},
+	} {
+		f := healthy()
+		f.Branches = row.answers
+		checks := Examine(f)
+		got := checks[slices.IndexFunc(checks, func(c Check) bool { return c.Name == "branches" })]
+		if got.Verdict != row.verdict || !strings.Contains(fmt.Sprint(got), row.want) {
+			t.Errorf("%s: %v", row.rule, got)
+		}
+	}
+}
