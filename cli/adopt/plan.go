@@ -31,6 +31,9 @@ type Options struct {
 	DryRun        bool     // nothing is created, so no credential is needed
 	Named         bool     // the user has named each applier
 	Credential    Credential
+
+	PullRequests      bool     // edits become pull requests
+	Labels, Reviewers []string // of these requests
 }
 
 // Cluster is what exists of Holdfast.
@@ -82,6 +85,9 @@ type Adoption struct {
 	// WritesValues reports whether the applier has HelmReleases, whose values a new GitTarget will write.
 	WritesValues bool `json:"writesValues,omitempty"`
 
+	// PullRequest is spec.pullRequest of the GitTarget. It is nil if edits are pushed to the branch.
+	PullRequest *v1alpha1.GitTargetPullRequest `json:"pullRequest,omitempty"`
+
 	// SharedWith names the other appliers that the repository declares for the folder. They would apply each edit too.
 	SharedWith []string `json:"sharedWith,omitempty"`
 
@@ -100,6 +106,7 @@ type Adoption struct {
 	applier  Applier
 	provider *provider
 	editors  *rbacv1.RoleBinding    // nil if the editors are not known
+	existing string                 // the name of its GitTarget, if it had one before this run
 	oldGate  *v1alpha1.GitOpsSource // the gate of its name; nil if it has none
 }
 
@@ -126,6 +133,7 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 	for _, applier := range appliers {
 		a := &Adoption{Applier: applier.String(), Outcome: Planned, applier: applier}
 		p.plan(a)
+		p.planPullRequests(a)
 		p.adoptions = append(p.adoptions, a)
 	}
 	return p.adoptions, errors.Join(p.checkReach(), p.mendLoans())

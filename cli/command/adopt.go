@@ -37,6 +37,7 @@ func adoptCommand(c *cluster) *cobra.Command {
 The everyday kinds, such as Services, are mirrored even if the folder has none yet.
 It also says which Secret gets the credential, and who can read that.
 Then it checks the right to push, creates the objects beside the applier, and waits until it is held. You can run it again at any time.
+It warns if the Git host says that the branch is protected; --pull-requests then lets edits become pull requests.
 The editors of the mirrored namespaces may then save, and read the GitTarget and its trigger.
 It skips what cannot be held, and prints a missing grant instead of giving it.
 Without -n, it looks in the namespace of the context; if that is default, in all namespaces.
@@ -68,6 +69,9 @@ Exit codes: 0 all are held, or -l or --all has skipped some; 1 at least one is n
 	flags.BoolVar(&f.DryRun, "dry-run", false, "print what would be done, and do nothing")
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask before several appliers or a shared folder are held, or before live objects become files")
 	flags.BoolVar(&f.Gate, "gate", false, "add a GitOpsSource, which lets a commit only create and update objects")
+	flags.BoolVar(&f.PullRequests, "pull-requests", false, "propose edits in pull requests, for a branch that takes no direct push")
+	flags.StringSliceVar(&f.Labels, "pull-request-label", nil, "with --pull-requests: labels of each new request")
+	flags.StringSliceVar(&f.Reviewers, "reviewer", nil, "with --pull-requests: reviewers of each new request, as USERNAME or ORGANISATION/TEAM")
 	flags.BoolVar(&f.RBAC, "rbac", false, "also mirror roles and their bindings")
 	flags.BoolVar(&f.ClusterScoped, "cluster-scoped", false, "also mirror the applier's cluster-scoped kinds, with all their objects")
 	flags.StringSliceVar(&f.Except, "except", nil, "resources not to mirror, such as jobs.batch")
@@ -129,6 +133,8 @@ func (f *adoptFlags) complete(s adopt.Selection) (err error) {
 		return errors.New("--export prints no credential; name a Secret with --secret, and create it yourself")
 	case f.Branch != "" && !f.Export:
 		return errors.New("--branch is only for --export; otherwise the Git server says which branch HEAD is")
+	case len(f.Labels)+len(f.Reviewers) > 0 && !f.PullRequests:
+		return errors.New("--pull-request-label and --reviewer need --pull-requests")
 	case c.URL != "" && !isRepository:
 		return errors.New("--url names no repository")
 	case f.within <= 0:
@@ -183,6 +189,7 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 		printHeld(words, planned)
 		printAdoptionProblems(words, planned)
 	}
+	adopter.AskHosts(cmd.Context(), all)
 	printWarnings(cmd.ErrOrStderr(), all)
 	return errors.Join(err, f.output.show(cmd.OutOrStdout(), all, func() {}), f.verdict(all))
 }

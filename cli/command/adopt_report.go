@@ -19,6 +19,9 @@ func printPlanned(out io.Writer, all []*adopt.Adoption) {
 		line := func(name, text string) { printLine(out, fmt.Sprintf("  %-10s %s", name+":", text)) }
 		printLine(out, a.Applier)
 		line("writes", fmt.Sprintf("%s, branch %s, folder %s", a.Repository, a.Branch, a.Folder))
+		if a.PullRequest != nil {
+			line("review", "edits become a pull request, and stay live until it is merged or closed")
+		}
 		for _, other := range a.SharedWith {
 			line("shared", "an edit can also be applied by "+other)
 		}

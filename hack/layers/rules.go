@@ -49,6 +49,8 @@ var Holdfast = Rules{
 		"cli/adopt/parent.go",
 		"cli/adopt/plan.go",
 		"cli/adopt/provider.go",
+		"cli/adopt/pullrequests.go",
+		"cli/doctor/branches.go",
 		"cli/doctor/checks.go",
 		"cli/doctor/facts.go",
 		"cli/doctor/helm.go",
