@@ -9,7 +9,7 @@ import (
 
 func TestARejectedEditGoesIntoTheFirstPullRequestUnderItsAuthor(t *testing.T) {
 	s := begin(t)
-	s.server.Hook("! grep -q ' refs/heads/main$'")
+	s.server.Hook(`test "$ref" != refs/heads/main`)
 	target := s.target()
 	s.set(target)
 	s.watched()
