@@ -90,6 +90,10 @@ type PullRequest struct {
 	// +optional
 	Objects []ReviewedObject `json:"objects,omitempty"`
 
+	// TakenBackAt is when this request or an earlier one last ended with such objects, UTC. An apply must follow that.
+	// +optional
+	TakenBackAt metav1.Time `json:"takenBackAt,omitzero"`
+
 	// Message says what a person must do, such as to open the request or to resolve a conflict. Optional.
 	// +optional
 	Message string `json:"message,omitempty"`

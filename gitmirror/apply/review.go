@@ -26,10 +26,10 @@ func ReviewOf(open *v1alpha1.PullRequest) Review {
 // TakenBackAt returns since when an apply must undo the edits of a request that has ended, or zero. endedAt is when this process
 // saw such an end, and may be zero. After a restart, an operation since the end counts as that apply. last and op may be nil.
 func TakenBackAt(last *v1alpha1.PullRequest, endedAt time.Time, op *v1alpha1.Operation) time.Time {
-	if !endedAt.IsZero() || last == nil || last.ObjectCount == 0 || op != nil && op.RequestedAt.After(last.Since.Time) {
+	if !endedAt.IsZero() || last == nil || op != nil && op.RequestedAt.After(last.TakenBackAt.Time) {
 		return endedAt
 	}
-	return last.Since.Time
+	return last.TakenBackAt.Time
 }
 
 // withReview adds the Review of a target. Such a target fetches by itself, so it may know of a merge that own, whose tip is

@@ -74,7 +74,7 @@ func TestAnApplyWaitsForAMergeThatOnlyAnotherTargetHasSeen(t *testing.T) {
 }
 
 func TestAfterARestartAClosedRequestIsTakenBackOnce(t *testing.T) {
-	closed := &v1alpha1.PullRequest{Since: metav1.NewTime(noon), ObjectCount: 1}
+	closed := &v1alpha1.PullRequest{TakenBackAt: metav1.NewTime(noon)}
 	for since, want := range map[time.Duration]time.Time{-time.Second: noon, time.Second: {}} {
 		if got := TakenBackAt(closed, time.Time{}, &v1alpha1.Operation{RequestedAt: metav1.NewTime(noon.Add(since))}); !got.Equal(want) {
 			t.Errorf("with an operation %s after the close: %s", since, got)

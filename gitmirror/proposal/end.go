@@ -23,6 +23,7 @@ const mergedWithin = 5 * time.Minute
 //	reports a request that is open or closed                Merged
 //	nothing is left to merge, and the request is not open   Obsolete
 //	the host says merged or closed, or the branch is gone   Closed
+//	the next branch exists, as after a crash during the end Closed
 //	else                                                    Open
 func (l *look) judge() (v1alpha1.ReviewState, error) {
 	r, c := l.open, l.open.call
@@ -36,8 +37,8 @@ func (l *look) judge() (v1alpha1.ReviewState, error) {
 		}
 	}
 	contained, err := l.contained()
-	over := !c.endedAt.IsZero() || r.seen.remote == ""
-	unreported := c.err != nil || c.noAPI != nil
+	over := !c.endedAt.IsZero() || r.seen.remote == "" || l.heads[l.origin.branch(r.number+1)] != ""
+	unreported := c.noAPI != nil || c.err != nil && (over || !personal(r.seen.commits)) // else the request could stay open
 	switch {
 	case r.seen.head != "" && len(r.seen.commits) == 0, contained && unreported:
 		return v1alpha1.ReviewMerged, err
@@ -143,17 +144,16 @@ func (l *look) countDecided(verdict v1alpha1.ReviewState, final string) (int, er
 func (l *look) record(verdict v1alpha1.ReviewState, left []Commit) {
 	r := l.open
 	lost := slices.Concat(r.seen.atTip.lacking(left), r.rewritten())
-	if verdict == v1alpha1.ReviewObsolete && l.last != nil {
-		// The apply after the last request may have spared these objects.
-		lost = slices.DeleteFunc(Named(l.last.Objects), func(o Object) bool { return !edits(left, o.Object) })
-	}
-	l.last, l.lost = withObjects(r.status, lost), lost
-	l.last.State, l.last.Since, l.last.Commit, l.last.Message = verdict, status.Moment(l.now), l.tip, ""
+	before, last := cmp.Or(l.last, &v1alpha1.PullRequest{}), withObjects(r.status, lost)
+	last.State, last.Since, last.Commit, last.Message = verdict, status.Moment(l.now), l.tip, ""
 	if verdict == v1alpha1.ReviewClosed && r.call.endedAt.IsZero() && (r.seen.head == "" || !l.git.Same(r.seen.base, l.tip)) {
-		l.last.Message = "its branch is gone; if it was merged before that, the merged version counts"
+		last.Message = "the host has not said how it ended; if it was merged, the merged version counts"
 	}
-	if len(lost) > 0 {
-		l.endedAt = l.now
+	// The apply after the request before may have spared objects for this one.
+	spared := slices.ContainsFunc(before.Objects, func(o v1alpha1.ReviewedObject) bool { return edits(left, o.Object) })
+	last.TakenBackAt = before.TakenBackAt
+	if len(lost) > 0 || spared && verdict == v1alpha1.ReviewObsolete {
+		l.endedAt, last.TakenBackAt = l.now, last.Since
 	}
-	l.ended, l.open = r.number, nil
+	l.ended, l.last, l.lost, l.open = r.number, last, lost, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -65,7 +66,8 @@ func (s *site) add(c commit) string {
 }
 
 func (s *site) at(hash string) commit {
-	return s.commits[slices.IndexFunc(s.commits, func(c commit) bool { return c.Hash == hash })]
+	i, _ := strconv.Atoi(hash[1:])
+	return s.commits[i]
 }
 
 func (s *site) history(hash string) map[string]bool {

@@ -61,6 +61,12 @@ func miscounts(w *world) {
 	w.afterWrite = func() { w.final["refs/pull/1/head"], w.afterWrite = w.heads[first], nil }
 }
 
+// carried leaves the branches as they are when a late edit has reached the next one.
+func carried(w *world) {
+	tip := w.at(w.heads["main"])
+	w.heads[strings.TrimSuffix(first, "1")+"2"] = w.add(commit{Commit: proposal.Commit{Write: "late"}, parents: []string{tip.Hash}, tree: tip.tree.with(dbSize, "2")})
+}
+
 func TestWhatBecomesOfAnEditInReview(t *testing.T) {
 	const size = "web[data.size]"
 	for _, row := range []struct {
@@ -89,6 +95,7 @@ func TestWhatBecomesOfAnEditInReview(t *testing.T) {
 		{"an edit after a close goes to the next request", false, []act{closes, edits(dbSize, "2")}, "Closed " + size + " Open db[data.size]"},
 		{"so does one that misses the merge", false, []act{races("1", merges(squash))}, "Merged Open " + size},
 		{"whatever the host says was merged", false, []act{races("4", miscounts)}, "Merged Open " + size},
+		{"a crash during that leaves the request over", false, []act{carried, restarts, fails}, "Closed " + size + " Open db[data.size]"},
 		{"without an API, a merge shows by its content", true, []act{merges(squash)}, "Merged"},
 		{"also with a reviewer's change", true, []act{corrects(webSize, "5"), merges(squash)}, "Merged " + size},
 		{"and a close by the deletion", true, []act{deletes}, "Closed " + size},
