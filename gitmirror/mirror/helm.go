@@ -49,8 +49,7 @@ func (r *running) tracedElsewhere(q target.Trace) bool {
 		if other == r || other.cluster.UID != r.cluster.UID {
 			return false
 		}
-		n := other.asNeighbour(other.target.Load())
-		return n.Helm && n.Mirrors(q.Intent) && n.Has(target.HelmRelease(q.Release))
+		return other.asNeighbour(other.target.Load()).Traces(q)
 	})
 }
 
@@ -99,9 +98,7 @@ func (r *running) followReleases(ctx context.Context) {
 			r.own(func() { edit, changed = r.trail.TakeUpgrade(edit, upgrade) })
 			if changed {
 				r.mirror.news.Add(news{target: r.name})
-			}
-			if changed && edit.Helm.Failure != "" {
-				r.notify(ctx, []target.Notice{target.UpgradeFailed(edit)})
+				r.notify(ctx, target.UpgradeNotices(edit))
 			}
 		}
 	}()
@@ -109,7 +106,7 @@ func (r *running) followReleases(ctx context.Context) {
 
 // handOver leaves to helm-controller the fields of a live object that it shares with editors. live may be nil.
 func (r *running) handOver(res Resource, live *unstructured.Unstructured) {
-	if live == nil || !r.target.Load().Helm.WriteValues {
+	if !r.target.Load().spec().WritesValuesOf(live) {
 		return
 	}
 	notices, err := r.fields.HandOver(r.ctx, r.cluster, res.GroupVersionResource, live, r.snapshot.Load().Editors)
@@ -121,13 +118,7 @@ func (r *running) handOver(res Resource, live *unstructured.Unstructured) {
 
 // withUntraced returns the target's part of a snapshot, in which the edits that wait for their values wait too. Only the owner calls it.
 func (r *running) withUntraced(snap branch.Snapshot) branch.TargetState {
-	own, untraced := snap.Targets[r.name], r.state.Untraced()
-	own.WaitingCount += len(untraced)
-	for _, edit := range untraced {
-		listed := slices.ContainsFunc(own.Waiting, func(other v1alpha1.WaitingEdit) bool { return other.Object == edit.Object })
-		if !listed && len(own.Waiting) < v1alpha1.MaxWaitingEdits {
-			own.Waiting = append(slices.Clip(own.Waiting), edit)
-		}
-	}
+	own := snap.Targets[r.name]
+	own.Waiting, own.WaitingCount = r.state.WithUntraced(own.Waiting, own.WaitingCount)
 	return own
 }

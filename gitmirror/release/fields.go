@@ -31,7 +31,7 @@ type Fields struct {
 func (f *Fields) HandOver(ctx context.Context, in *cluster.Cluster, resource schema.GroupVersionResource, live *unstructured.Unstructured,
 	editors capture.Editors,
 ) ([]target.Notice, error) {
-	if last := f.forbidden.Load(); capture.ReleaseOf(live).Name == "" || last != nil && time.Since(*last) < handOverAgainAfter {
+	if last := f.forbidden.Load(); last != nil && time.Since(*last) < handOverAgainAfter {
 		return nil, nil
 	}
 	managed, shared := editors.HandedToHelm(live)

@@ -78,18 +78,32 @@ func (t traces) inHand() bool {
 	return t.running != nil && t.running.isNew() || slices.ContainsFunc(t.ready(), (*untraced).isNew)
 }
 
-// Untraced returns the edits that wait for their values, oldest first.
-func (s *State) Untraced() []v1alpha1.WaitingEdit {
-	var edits []v1alpha1.WaitingEdit
+// WithUntraced adds the edits that wait for their values to a status's list of waiting edits, and to their count. The list names
+// each object once.
+func (s *State) WithUntraced(waiting []v1alpha1.WaitingEdit, count int) ([]v1alpha1.WaitingEdit, int) {
 	for _, u := range s.traces.queue {
-		edits = append(edits, v1alpha1.WaitingEdit{Object: u.Intent.Object.Reference(), Author: u.Username, Since: status.Moment(u.Made)})
+		edit := v1alpha1.WaitingEdit{Object: u.Intent.Object.Reference(), Author: u.Username, Since: status.Moment(u.Made)}
+		listed := slices.ContainsFunc(waiting, func(other v1alpha1.WaitingEdit) bool { return other.Object == edit.Object })
+		if !listed && len(waiting) < v1alpha1.MaxWaitingEdits {
+			waiting = append(slices.Clip(waiting), edit)
+		}
 	}
-	return edits
+	return waiting, count + len(s.traces.queue)
+}
+
+// WritesValuesOf reports whether the edits of a live object become values. live may be nil.
+func (t Spec) WritesValuesOf(live *unstructured.Unstructured) bool {
+	return t.Helm && live != nil && capture.ReleaseOf(live).Name != ""
+}
+
+// Traces reports whether n gets the edit of a Trace too, and writes the values of its HelmRelease.
+func (n Neighbour) Traces(q Trace) bool {
+	return n.Helm && n.Mirrors(q.Intent) && n.Has(HelmRelease(q.Release))
 }
 
 // queueTrace queues an edit if it needs values, and reports whether it does.
 func (s *State) queueTrace(edit Edit, found bool) bool {
-	if !s.spec.Helm || edit.before == nil || capture.ReleaseOf(edit.before).Name == "" {
+	if !s.spec.WritesValuesOf(edit.before) {
 		return false
 	}
 	u := &untraced{Edit: edit, release: capture.ReleaseOf(edit.before), found: found}
@@ -206,7 +220,7 @@ func (Ticked) fold(s *State) {
 
 // beforeFound returns the live object of a release as it was before the edits that a Search has found; nil for another object.
 func (s *State) beforeFound(f Found) *unstructured.Unstructured {
-	if !s.spec.Helm || capture.ReleaseOf(f.Object).Name == "" {
+	if !s.spec.WritesValuesOf(f.Object) {
 		return nil
 	}
 	before := f.Object.DeepCopy()
@@ -219,7 +233,7 @@ func (s *State) beforeFound(f Found) *unstructured.Unstructured {
 // OfReleases returns the live objects of Helm releases that an editor may have written since the last apply.
 func (q Search) OfReleases(editors capture.Editors) (objects []*unstructured.Unstructured) {
 	for _, live := range q.Live.Objects {
-		if q.Spec.Helm && capture.ReleaseOf(live).Name != "" && editors.EditedSince(live, q.Spec.AppliedAt) && !wasRefused(q.Spec.Refused, live) {
+		if q.Spec.WritesValuesOf(live) && editors.EditedSince(live, q.Spec.AppliedAt) && !wasRefused(q.Spec.Refused, live) {
 			objects = append(objects, live)
 		}
 	}
@@ -249,12 +263,15 @@ func ReleaseUnread(id object.Identity, err error) Notice {
 		"%s may have been edited while gitmirror did not run, and cannot be compared with its chart: %v. Set such an edit in the values", id, err)
 }
 
-// UpgradeFailed returns the Notice for an edit whose Helm has a Failure.
-func UpgradeFailed(e v1alpha1.CommittedEdit) Notice {
+// UpgradeNotices returns what to tell when the upgrade for an edit has got a new result.
+func UpgradeNotices(e v1alpha1.CommittedEdit) []Notice {
+	if e.Helm.Failure == "" {
+		return nil
+	}
 	id := object.Referred(e.Object)
-	return notice(id, v1alpha1.ReasonUpgradeFailed,
+	return []Notice{notice(id, v1alpha1.ReasonUpgradeFailed,
 		"an edit of %s is in commit %.10s, and the upgrade of HelmRelease %s/%s %s. The HelmRelease says why; holdfast undo takes the edit out of the values",
-		id, e.Commit, e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure)
+		id, e.Commit, e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure)}
 }
 
 // FieldsShared returns the Notice for an object whose managedFields gitmirror may not change.

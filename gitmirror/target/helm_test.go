@@ -2,9 +2,11 @@ package target
 
 import (
 	"errors"
+	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -30,4 +32,44 @@ func (p *player) traced(how string) Traced {
 	}
 	u := p.state.traces.running
 	return Traced{Values: &writeback.Values{Release: u.release, Document: HelmRelease(u.release), Changes: u.Intent.Changes}}
+}
+
+var editOfWeb = writeback.Intent{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "web"}, Resource: "configmaps"}
+
+func TestUntracedEditsWaitToo(t *testing.T) {
+	u := &untraced{}
+	u.Intent = editOfWeb
+	s := State{traces: traces{queue: []*untraced{u, u}}}
+	for _, row := range []struct {
+		rule    string
+		waiting []v1alpha1.WaitingEdit
+		listed  int
+	}{
+		{"their object is listed once", nil, 1},
+		{"also if the branch has an edit of it", []v1alpha1.WaitingEdit{{Object: editOfWeb.Object.Reference()}}, 1},
+		{"a full list stays", make([]v1alpha1.WaitingEdit, v1alpha1.MaxWaitingEdits), v1alpha1.MaxWaitingEdits},
+	} {
+		if waiting, count := s.WithUntraced(row.waiting, 5); len(waiting) != row.listed || count != 7 {
+			t.Errorf("%s: %d listed of %d", row.rule, len(waiting), count)
+		}
+	}
+}
+
+func TestWhichNeighbourTracesAnEdit(t *testing.T) {
+	for _, row := range []struct {
+		rule              string
+		resources         []Resource
+		writes, has, want bool
+	}{
+		{"one with the object and the HelmRelease", []Resource{configMaps}, true, true, true},
+		{"not without the object", nil, true, true, false},
+		{"not if it writes no values", []Resource{configMaps}, false, true, false},
+		{"not without the HelmRelease", []Resource{configMaps}, true, false, false},
+	} {
+		n := Neighbour{Spec: newPlayer(t).spec, Has: func(object.Identity) bool { return row.has }}
+		n.Helm, n.Resources = row.writes, row.resources
+		if n.Traces(Trace{Intent: editOfWeb}) != row.want {
+			t.Errorf("%s: want %t", row.rule, row.want)
+		}
+	}
 }

@@ -139,7 +139,7 @@ func (p *player) knowledge() string {
 	}
 	add(report.Blind, "blind")
 	add(s.Snapshot().InHand, "in-hand")
-	add(len(s.Untraced()) > 0, "untraced=%d", len(s.Untraced()))
+	add(len(s.traces.queue) > 0, "untraced=%d", len(s.traces.queue))
 	add(report.PathErr != "", "error=%s", report.PathErr)
 	for _, edit := range s.standing(p.world(), report.Blind) {
 		add(true, "%s:%s", strings.TrimPrefix(edit.Object, "ConfigMap shop/"), edit.state)
