@@ -71,6 +71,22 @@ func (e *Edits) Traced(in writeback.Intent) {
 	}
 }
 
+// noteMissed is for an undone edit that is live again, or whose values are applied. helm-controller is not held, so it can undo
+// an edit during the apply of those values. No Judge calls that edit Overtaken.
+func (e *Edits) noteMissed(k *edited) {
+	if k.early && k.told == "" {
+		e.missed = append(e.missed, Undone{Object: k.object, Field: k.change.Path.String()})
+	}
+	k.early = false
+}
+
+// TakeMissed returns, once, the edits that helm-controller has undone and that need no apply any more, unless Judge has named them.
+func (e *Edits) TakeMissed() []Undone {
+	missed := e.missed
+	e.missed = nil
+	return missed
+}
+
 // deployedSince reports whether helm-controller has set all that a refused edit had set. Then the values have it by now.
 func deployedSince(refused writeback.Intent, live *unstructured.Unstructured) bool {
 	return refused.Values != nil && !slices.ContainsFunc(refused.Changes, func(c object.Change) bool { return c.Remove || !SetByHelm(live, c.Path) })

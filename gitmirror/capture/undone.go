@@ -71,7 +71,8 @@ type Branch struct {
 
 // Edits remembers the newest edits of a target, to see when the applier undoes one. The zero Edits remembers none.
 type Edits struct {
-	kept []*edited // the oldest first
+	kept   []*edited // the oldest first
+	missed []Undone  // for TakeMissed
 }
 
 // edited is one field that an edit has changed, or an object that was deleted.
@@ -85,6 +86,7 @@ type edited struct {
 	fate   Fate
 	judged Branch // what fate was found on
 	told   Fate
+	early  bool // helm-controller has undone it before it had deployed it
 }
 
 func (k *edited) intent() writeback.Intent {
@@ -107,6 +109,7 @@ func (e *Edits) Saw(c Candidate, now time.Time) (turned bool) {
 			return true
 		case !k.gone && !c.intent.Gone && isLive(k.change, c.intent.Whole, byApplier):
 			turned = turned || !k.undone.IsZero()
+			e.noteMissed(k)
 			k.undone = time.Time{}
 			return false
 		case c.intent.Gone, !byApplier && slices.ContainsFunc(c.intent.Changes, k.change.Touches): // a later edit changed the field
@@ -115,6 +118,7 @@ func (e *Edits) Saw(c Candidate, now time.Time) (turned bool) {
 		case !byApplier:
 		case k.undone.IsZero():
 			turned, k.undone, k.fate, k.judged = true, now, Waiting, Branch{}
+			k.early = c.upgraded() && c.old != nil && !SetByHelm(c.old, k.change.Path)
 		}
 		return false
 	})
@@ -207,6 +211,7 @@ func (e *Edits) Judge(d Doubts) []Undone {
 		k.fate, k.judged = FateOf(d.applied[i], d.tip[i], b.InHand), b
 		if k.fate == Overridden && k.values != nil {
 			k.fate = Superseded // helm-controller has the values, and the trail follows its upgrade
+			e.noteMissed(k)
 		}
 		if k.fate == Overridden && b.Ended+clockSkew < k.undone.Unix() {
 			k.fate = Waiting // a later operation has undone it, and is not known yet

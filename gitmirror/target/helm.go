@@ -253,6 +253,14 @@ func (q Search) EditsOfRelease(live *unstructured.Unstructured, rendered map[str
 	return []Found{{Object: live, Intent: intent, Written: capture.WrittenAt(live, began)}}
 }
 
+// tellMissed names the undone edits for which the trigger gets no Event.
+func (s *State) tellMissed() {
+	for _, u := range s.edits.TakeMissed() {
+		s.tell(notice(u.Object, v1alpha1.ReasonEditOvertaken,
+			"helm-controller has undone an edit of %s (%s) before it had deployed its values. The upgrade with them brings the edit back", u.Object, u.Field))
+	}
+}
+
 func chartUnavailable(id object.Identity, err error) Notice {
 	return notice(id, v1alpha1.ReasonChartUnavailable, "an edit of %s waits for up to %.0f minutes, because its values cannot be found now: %v", id, traceFor.Minutes(), err)
 }

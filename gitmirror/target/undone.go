@@ -12,6 +12,7 @@ func (s *State) remember(c capture.Candidate) {
 	if s.spec.Triggered && s.edits.Saw(c, c.Seen) {
 		s.out.News = true
 	}
+	s.tellMissed()
 }
 
 // fetchedWithin is how long after its apply a commit may still be missing from the store.
@@ -33,6 +34,7 @@ type Judged struct{ Doubts capture.Doubts }
 
 func (e Judged) fold(s *State) {
 	s.out.Undone = s.edits.Judge(e.Doubts)
+	s.tellMissed()
 	var overridden []string
 	for _, u := range s.out.Undone {
 		if u.Fate == capture.Overridden {
