@@ -42,6 +42,11 @@ type HelmEdit struct {
 	// Failure says what has become of the upgrade. Absent unless that has failed, and no later one is deployed.
 	// +optional
 	Failure string `json:"failure,omitempty"`
+
+	// Remedy says what ends the failure.
+	// Absent unless the cause is known, and an undo would fail too.
+	// +optional
+	Remedy string `json:"remedy,omitempty"`
 }
 
 // Reasons of edits of Helm releases.

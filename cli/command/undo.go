@@ -165,7 +165,7 @@ func (u *undoing) plan(ctx context.Context, asked v1alpha1.UndoRequest) (_ *v1al
 func (u *undoing) takeBack(ctx context.Context, asked v1alpha1.UndoRequest, live editedObjects) error {
 	ctx, cancel := u.bounded(ctx)
 	defer cancel()
-	if err := live.handToFlux(ctx, u.client); err != nil {
+	if err := errors.Join(live.handToFlux(ctx, u.client), live.handToHelm(ctx, u.client)); err != nil {
 		printLine(u.errs, "Warning: "+err.Error())
 	}
 	r, err := u.request(ctx, asked)

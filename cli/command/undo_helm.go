@@ -10,6 +10,7 @@ import (
 	"github.com/fluxcd/pkg/apis/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -17,6 +18,46 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
+
+// readHelmRelease returns the HelmRelease that has installed an object, or nil if there is none that the user can read.
+func readHelmRelease(ctx context.Context, c client.Client, live *unstructured.Unstructured) *unstructured.Unstructured {
+	name := capture.ReleaseOf(live)
+	if name.Name == "" {
+		return nil
+	}
+	ref := v1alpha1.ObjectReference{Group: adopt.HelmRelease.Group, Kind: adopt.HelmRelease.Kind, Namespace: name.Namespace, Name: name.Name}
+	release, _ := readObject(ctx, c, ref) // an editor needs no right to it
+	return release
+}
+
+// handToHelm leaves to helm-controller the fields that it shares with editors, as gitmirror does if it may. Otherwise the upgrade
+// would add a Service's old port beside the edited one, and fail.
+func (all editedObjects) handToHelm(ctx context.Context, c client.Client) error {
+	for _, o := range all {
+		if o.HelmRelease == nil || o.before == nil {
+			continue
+		}
+		err := retry.RetryOnConflict(retry.DefaultBackoff, func() error { return removeSharedOwners(ctx, c, o.Object) })
+		if err != nil {
+			return fmt.Errorf("the upgrade may fail, because the fields of %s cannot be left to helm-controller: %w", object.Referred(o.Object), err)
+		}
+	}
+	return nil
+}
+
+func removeSharedOwners(ctx context.Context, c client.Client, ref v1alpha1.ObjectReference) error {
+	live, err := readObject(ctx, c, ref)
+	if live == nil {
+		return err
+	}
+	managed, shared := capture.Editors{}.HandedToHelm(live)
+	if !shared {
+		return nil
+	}
+	handed := live.DeepCopy()
+	object.MapOf(handed.Object["metadata"])["managedFields"] = managed
+	return c.Patch(ctx, handed, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1alpha1.UndoFieldManager))
+}
 
 // upgradeReleases has each HelmRelease upgraded whose objects still have edited values after the apply, and reports whether there
 // is one. If helm-controller never got the values of an edit, it sees no change in their undo.

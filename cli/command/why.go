@@ -136,7 +136,7 @@ func (q *inquiry) run(ctx context.Context, c *cluster) (_ why.Answer, err error)
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(mapping.GroupVersionKind)
 	if err := q.client.Get(ctx, q.name, live); err == nil {
-		question.Live = live
+		question.Live, question.HelmRelease = live, readHelmRelease(ctx, q.client, live)
 	} else if !apierrors.IsNotFound(err) {
 		return why.Answer{}, access.Advise("get", mapping.Resource.GroupResource().String(), question.Object.Namespace, err)
 	}

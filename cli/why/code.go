@@ -23,6 +23,7 @@ const (
 	NotFound            Code = "NotFound"            // neither the cluster nor a status has the object
 	NotVisible          Code = "NotVisible"          // a WatchRule that the caller may not read may cover the object
 	NotReported         Code = "NotReported"         // the status does not name the object, or its lists are cut
+	UpgradeFailed       Code = "UpgradeFailed"       // the newest upgrade of the object's HelmRelease has failed
 )
 
 // remedies says for each code what the user can do.
@@ -39,6 +40,7 @@ var remedies = map[Code]string{
 	NotFound:            "check the name, the namespace and the context",
 	NotVisible:          "ask a user who may list WatchRules in all namespaces; holdfast adopt puts them beside the applier",
 	NotReported:         "ask again in some seconds, and check that gitmirror runs; git log and holdfast check know all objects",
+	UpgradeFailed:       "the HelmRelease says why; correct the values in Git, or take their last edit back",
 
 	Code(capture.Derived):           "edit the object that it is made from",
 	Code(capture.SecretNotMirrored): "change the Secret at its source, such as a SOPS file or a secret store",

@@ -25,6 +25,9 @@ type Question struct {
 	// Live is nil if the object does not exist, or was not read.
 	Live *unstructured.Unstructured
 
+	// HelmRelease is the one that has installed Live. It is nil if there is none, or if the caller may not read it.
+	HelmRelease *unstructured.Unstructured
+
 	// Partial is set if the caller may read only the WatchRules in the object's namespace.
 	Partial bool
 }

@@ -1,8 +1,13 @@
 package why
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // addRelease adds to a finding the HelmRelease whose values get the edits of the object, and their file.
@@ -18,4 +23,32 @@ func (q Question) addRelease(t *v1alpha1.GitTarget, f *Finding) {
 	if release.Name != "" && f.File == "" {
 		f.HelmRelease, f.File = release.Namespace+"/"+release.Name, Question{Object: document}.fileIn(t.Status.Files)
 	}
+	if remedy, failed := q.failedUpgrade(release, t.Status.Committed); failed {
+		note := UpgradeFailed.because("the newest upgrade of the release has failed, so the object may differ from the values in Git")
+		note.Remedy = cmp.Or(remedy, note.Remedy)
+		f.Notes = append(f.Notes, *note)
+	}
+}
+
+// failedUpgrade reports whether the newest upgrade of a release has failed, with its capture.RemedyFor. The HelmRelease also knows
+// the upgrade for a push; a status only those for edits.
+func (q Question) failedUpgrade(release v1alpha1.NamespacedReference, edits []v1alpha1.CommittedEdit) (remedy string, failed bool) {
+	if q.HelmRelease != nil && release.Name != "" {
+		for _, c := range object.MapsOf(object.MapOf(q.HelmRelease.Object["status"])["conditions"]) {
+			if c["type"] == "Released" && c["status"] == "False" {
+				return capture.RemedyFor(release, fmt.Sprint(c["message"])), true
+			}
+		}
+	}
+	for _, e := range edits {
+		if e.Helm != nil && e.Helm.Release == release && e.Helm.Failure != "" {
+			return e.Helm.Remedy, true
+		}
+	}
+	return "", false
+}
+
+// undoWouldFail reports whether a failed upgrade has a remedy of its own.
+func (f Finding) undoWouldFail() bool {
+	return slices.ContainsFunc(f.Notes, func(note Reason) bool { return note.Code == UpgradeFailed && note.Remedy != remedies[UpgradeFailed] })
 }

@@ -1,6 +1,12 @@
 package why
 
-import "testing"
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
 
 func TestAnObjectOfAReleaseHasTheFileOfItsValues(t *testing.T) {
 	const (
@@ -21,6 +27,28 @@ func TestAnObjectOfAReleaseHasTheFileOfItsValues(t *testing.T) {
 		answer := Explain(question(t, released+writtenBy("helm-controller")), []Mirror{m})
 		if got := brief(answer); got != row.want || answer.Findings[0].File != row.file {
 			t.Errorf("%s: got %s in %q", row.says, got, answer.Findings[0].File)
+		}
+	}
+}
+
+func TestAFailedUpgradeIsNoted(t *testing.T) {
+	const port = `status: "False", message: 'Service "web" is invalid: spec.ports[1].name: Duplicate value'`
+	for _, row := range []struct {
+		says, released, edit, remedy string
+		undo                         bool
+	}{
+		{"the release is deployed", `status: "True"`, "", "", true},
+		{"the upgrade for a push has failed", `status: "False"`, "", "the HelmRelease says why", true},
+		{"a port is in its way", port, "", "helmrelease web -n shop --force", false},
+		{"only the GitTarget says so", "", "failure: has failed, remedy: set the port", "set the port", false},
+	} {
+		q := question(t, writtenBy("helm-controller"))
+		q.HelmRelease = &unstructured.Unstructured{Object: decode[map[string]any](t, "{status: {conditions: [{type: Released, "+row.released+"}]}}")}
+		m := mirror(t, "committed: [{commit: a, helm: {release: {namespace: shop, name: web}, "+row.edit+"}}]")
+		m.Target.Status.Committed[0].Object = q.Object
+		f := FromStatus(q, m).Findings[0]
+		if (len(f.Notes) > 0) != (row.remedy != "") || !strings.Contains(fmt.Sprint(f.Notes), row.remedy) || (f.Undo != "") != row.undo {
+			t.Errorf("%s: %v, undo: %q", row.says, f.Notes, f.Undo)
 		}
 	}
 }

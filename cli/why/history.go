@@ -80,7 +80,7 @@ func (f Finding) endsInLiveEdit() bool {
 func (q Question) undoCommand(t *v1alpha1.GitTarget, f Finding) string {
 	o := q.Object
 	local := cmp.Or(t.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider) == v1alpha1.DefaultKubeProvider
-	if !f.endsInLiveEdit() || !local || t.Spec.Suspend || o.Group == rbacv1.GroupName {
+	if !f.endsInLiveEdit() || f.undoWouldFail() || !local || t.Spec.Suspend || o.Group == rbacv1.GroupName {
 		return ""
 	}
 	kind := strings.ToLower(o.Kind)

@@ -1,6 +1,8 @@
 package capture
 
 import (
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -204,4 +206,19 @@ func withoutShared(own, other map[string]any) (rest map[string]any, changed bool
 		}
 	}
 	return rest, changed
+}
+
+// duplicatePort finds the API server's refusal of a Service with two ports of one name, or of none. A port's
+// number is its key, so an upgrade adds the port of the values beside one that an editor owns.
+var duplicatePort = regexp.MustCompile(`Service "([a-z0-9-]{1,63})" is invalid: \[?spec\.ports\[\d+\]\.name: (Duplicate|Required) value`)
+
+// RemedyFor returns what ends a failed upgrade that an undo does not end, or "". message is that of the HelmRelease's condition Released,
+// which has no code for the cause.
+func RemedyFor(release v1alpha1.NamespacedReference, message string) string {
+	match := duplicatePort.FindStringSubmatch(message)
+	if len(match) < 2 {
+		return ""
+	}
+	return fmt.Sprintf("Helm cannot replace an edited port of Service %s, so give that Service the port of the values with kubectl, "+
+		"and run: flux reconcile helmrelease %s -n %s --force", match[1], release.Name, release.Namespace)
 }

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -137,6 +138,18 @@ func TestAnEditThatHelmUndoesIsNamedOnce(t *testing.T) {
 		}
 		if got := e.TakeMissed(); len(got) != row.missed || len(e.TakeMissed()) > 0 {
 			t.Errorf("%s: %v", row.rule, got)
+		}
+	}
+}
+
+func TestOnlyAPortInTheWayHasARemedy(t *testing.T) {
+	for message, want := range map[string]bool{
+		`Service "shop" is invalid: spec.ports[1].name: Duplicate value: "http"`:                              true,
+		`Service "shop" is invalid: [spec.ports[0].name: Required value, spec.ports[1].name: Required value]`: true,
+		`Service "shop" is invalid: spec.ports[0].port: Invalid value: 0`:                                     false,
+	} {
+		if got := RemedyFor(v1alpha1.NamespacedReference{}, message); strings.Contains(got, "Service shop") != want {
+			t.Errorf("%s: %q", message, got)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package conditions
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -11,9 +12,10 @@ import (
 func upgradeFault(edits []v1alpha1.CommittedEdit) Fault {
 	for _, e := range edits {
 		if e.Helm != nil && e.Helm.Failure != "" {
+			remedy := cmp.Or(e.Helm.Remedy, fmt.Sprintf("correct them in Git, or run holdfast undo --commit %.10s", e.Commit))
 			return Fault{Reason: v1alpha1.ReasonUpgradeFailed, Message: fmt.Sprintf(
-				"the values have an edit of %s, and the upgrade of HelmRelease %s/%s %s; correct them in Git, or run holdfast undo --commit %.10s",
-				object.Referred(e.Object), e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure, e.Commit)}
+				"the values have an edit of %s, and the upgrade of HelmRelease %s/%s %s; %s",
+				object.Referred(e.Object), e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure, remedy)}
 		}
 	}
 	return Fault{}

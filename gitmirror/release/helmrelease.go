@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trail"
 )
 
@@ -118,6 +119,12 @@ func (h *helmRelease) failed() bool {
 		meta.IsStatusConditionFalse(h.Status.Conditions, fluxmeta.ReadyCondition)
 }
 
+// remedy returns capture.RemedyFor of a release that has failed.
+func (h *helmRelease) remedy() string {
+	name := v1alpha1.NamespacedReference{Namespace: h.Namespace, Name: h.Name}
+	return capture.RemedyFor(name, meta.FindStatusCondition(h.Status.Conditions, "Released").Message)
+}
+
 // upgradeFor returns what has become of the values that the release has now, after the apply of an edit. digest is theirs, or ""
 // if a Secret has a part of them.
 func (h *helmRelease) upgradeFor(edit v1alpha1.CommittedEdit, digest string) trail.Upgrade {
@@ -132,7 +139,7 @@ func (h *helmRelease) upgradeFor(edit v1alpha1.CommittedEdit, digest string) tra
 	}
 	switch {
 	case h.failed():
-		return trail.Upgrade{Failed: true, RolledBack: meta.IsStatusConditionTrue(h.Status.Conditions, "Remediated")}
+		return trail.Upgrade{Failed: true, Remedy: h.remedy(), RolledBack: meta.IsStatusConditionTrue(h.Status.Conditions, "Remediated")}
 	case newest.Status == "deployed" && newest.ConfigDigest == attempted && !newest.LastDeployed.Time.Before(notBefore):
 		return trail.Upgrade{Deployed: true}
 	}

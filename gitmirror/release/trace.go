@@ -1,6 +1,7 @@
 package release
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -237,7 +238,7 @@ func problemOf(refusal *helmvalues.Refusal, o *opened) *render.Problem {
 		code = writeback.Steering
 	case helmvalues.Differs:
 		if o != nil && o.failed() {
-			remedy = "the last upgrade has failed, so correct the values in Git, or take their last edit back with holdfast undo"
+			remedy = cmp.Or(o.remedy(), "the last upgrade has failed, so correct the values in Git, or take their last edit back with holdfast undo")
 		}
 	}
 	problem := code.In("", "%v; %s", refusal, remedy)

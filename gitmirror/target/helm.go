@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -277,9 +278,10 @@ func UpgradeNotices(e v1alpha1.CommittedEdit) []Notice {
 		return nil
 	}
 	id := object.Referred(e.Object)
+	remedy := cmp.Or(e.Helm.Remedy, "The HelmRelease says why; holdfast undo takes the edit out of the values")
 	return []Notice{notice(id, v1alpha1.ReasonUpgradeFailed,
-		"an edit of %s is in commit %.10s, and the upgrade of HelmRelease %s/%s %s. The HelmRelease says why; holdfast undo takes the edit out of the values",
-		id, e.Commit, e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure)}
+		"an edit of %s is in commit %.10s, and the upgrade of HelmRelease %s/%s %s. %s",
+		id, e.Commit, e.Helm.Release.Namespace, e.Helm.Release.Name, e.Helm.Failure, remedy)}
 }
 
 // FieldsShared returns the Notice for an object whose managedFields gitmirror may not change.

@@ -19,7 +19,8 @@ const (
 type Upgrade struct {
 	Deployed   bool
 	Failed     bool
-	RolledBack bool // after it has failed
+	RolledBack bool   // after it has failed
+	Remedy     string // of capture.RemedyFor
 }
 
 // failures are the values of HelmEdit.Failure.
@@ -77,9 +78,11 @@ func (t *Trail) TakeUpgrade(edit v1alpha1.CommittedEdit, u Upgrade) (_ v1alpha1.
 		helm.Failure = rolledBack
 	case u.Failed && helm.Failure == "":
 		helm.Failure = failed
+	case u.Failed && helm.Remedy != u.Remedy:
 	default:
 		return edit, false
 	}
+	helm.Remedy = u.Remedy
 	edit.Helm, t.Committed = &helm, slices.Clone(t.Committed)
 	t.Committed[i] = edit
 	return edit, true

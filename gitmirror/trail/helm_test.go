@@ -28,6 +28,7 @@ func TestValuesAreAppliedWhenTheirReleaseIsDeployed(t *testing.T) {
 		{"it fails", []Upgrade{fails}, "", failed, true},
 		{"it is rolled back", []Upgrade{fails, rollsBack}, "", rolledBack, true},
 		{"a retry that fails is no news", []Upgrade{rollsBack, {}, fails}, "", rolledBack, false},
+		{"one with another cause is", []Upgrade{fails, {Failed: true, Remedy: "port"}}, "", failed, true},
 		{"a later success ends the failure", []Upgrade{rollsBack, deploys}, "2", "", true},
 		{"a later failure is not about this edit", []Upgrade{deploys, fails}, "2", "", false},
 	} {

@@ -534,6 +534,11 @@ spec:
                           - name
                           - namespace
                           type: object
+                        remedy:
+                          description: |-
+                            Remedy says what ends the failure.
+                            Absent unless the cause is known, and an undo would fail too.
+                          type: string
                         undo:
                           description: |-
                             Undo is what changes in the cluster if the commit's change of the document is taken back. Absent if that is more than
