@@ -258,6 +258,8 @@ helm:
   # -- Let gitmirror change who owns a field in the objects of HelmReleases. A ValidatingAdmissionPolicy keeps it from changing
   # anything else. Without this right, `git revert` leaves a field that a live edit has added.
   handOverFields: false
+  # -- Give that right only in these namespaces, as `{team-a: true}`. Each must exist. `holdfast adopt` prints the command.
+  handOverIn: {}
 
 statusPolicy:
   # -- Install the ValidatingAdmissionPolicy that lets only gitmirror and the holders write the statuses of Holdfast's kinds.

@@ -47,6 +47,7 @@ func (r Adopter) Prepare(ctx context.Context, appliers []Applier) ([]*Adoption, 
 	}
 	for _, a := range planned(all) {
 		a.noteAccess(granted)
+		a.noteHandOver(granted)
 	}
 	return all, nil
 }

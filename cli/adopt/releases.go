@@ -4,14 +4,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	cliobject "github.com/fluxcd/cli-utils/pkg/object"
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 )
@@ -54,4 +57,25 @@ func kindsOfRelease(release *unstructured.Unstructured) (all []AppliedKind) {
 	}
 	namespace, _, _ := unstructured.NestedString(release.Object, "spec", "targetNamespace")
 	return []AppliedKind{{schema.GroupKind{Group: "apps", Kind: "Deployment"}, cmp.Or(namespace, release.GetNamespace())}}
+}
+
+// noteHandOver warns, with the command that grants it, if gitmirror lacks the right that git revert needs for the applier's releases.
+func (a *Adoption) noteHandOver(g grants) {
+	var namespaces []string
+	var bindings []rbacv1.RoleBinding
+	for _, k := range a.applier.Released {
+		if !slices.Contains(namespaces, k.Namespace) {
+			namespaces = append(namespaces, k.Namespace)
+			bindings = append(bindings, g.bindings[k.Namespace]...)
+		}
+	}
+	var holdfast install.Release
+	for _, b := range g.clusterBindings {
+		if b.RoleRef.Name == "holdfast-gitmirror" {
+			holdfast = install.ReleaseOf(&b)
+		}
+	}
+	if p := holdfast.NoHandOver(namespaces, g.clusterBindings, bindings); p != nil {
+		a.Warnings = append(a.Warnings, fmt.Sprintf("%s; %s: %s", p.Message, p.Remedy, p.Lines[0]))
+	}
 }

@@ -5,27 +5,26 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
-// The names of the chart's objects for Helm releases.
-const (
-	chartsPolicy = "holdfast-charts"
-	fieldsRole   = "holdfast-gitmirror-fields"
-)
+// chartsPolicy is the chart's NetworkPolicy that admits gitmirror to source-controller.
+const chartsPolicy = "holdfast-charts"
 
 // artifactPorts are the number and the name of the port on which source-controller serves artifacts.
 var artifactPorts = []intstr.IntOrString{intstr.FromInt32(9090), intstr.FromString("http")}
 
 // Helm is what decides whether edits of Helm releases can become values.
 type Helm struct {
-	Source   metav1.ObjectMeta            // of the pods of source-controller; zero if none is found
-	Policies []networkingv1.NetworkPolicy // in their namespace
+	Source     metav1.ObjectMeta            // of the pods of source-controller; zero if none is found
+	Policies   []networkingv1.NetworkPolicy // in their namespace
+	Namespaces []string                     // into which HelmReleases install
 }
 
 // helm checks that gitmirror can get charts, and can leave fields to helm-controller.
@@ -45,12 +44,28 @@ func (f Facts) helm() Check {
 		c.add(install.Problemf("the NetworkPolicy %s/%s keeps gitmirror from the charts of source-controller, so edits of Helm releases do not reach Git",
 			isolating[0].Namespace, isolating[0].Name).Mend("admit gitmirror", f.release().Upgrade("networkPolicy.charts=true")))
 	}
-	bindsFields := func(b rbacv1.ClusterRoleBinding) bool { return b.RoleRef.Name == fieldsRole }
-	if len(c.Problems) == 0 && f.Access != nil && !slices.ContainsFunc(f.Access.ClusterRoleBindings, bindsFields) {
-		c.warn(install.Problemf("git revert leaves a field that a live edit has added to an object of a Helm release").
-			Mend("let gitmirror leave such fields to helm-controller", f.release().Upgrade("helm.handOverFields=true")))
+	if len(c.Problems) > 0 || f.Access == nil {
+		return c
+	}
+	if problem := f.release().NoHandOver(f.releasedNamespaces(), f.Access.ClusterRoleBindings, f.Access.RoleBindings); problem != nil {
+		c.warn(problem)
 	}
 	return c
+}
+
+// releasedNamespaces returns the namespaces with releases that a GitTarget which writes values mirrors.
+func (f Facts) releasedNamespaces() (namespaces []string) {
+	for _, rule := range f.Rules {
+		writesValues := slices.ContainsFunc(f.Targets, func(t v1alpha1.GitTarget) bool {
+			return t.Namespace == rule.Namespace && t.Name == rule.Spec.GitTargetRef.Name && t.Spec.Helm.WriteValues && inHomeCluster(t)
+		})
+		for _, namespace := range f.Helm.Namespaces {
+			if writesValues && binding.Covers(&rule, namespace) {
+				namespaces = append(namespaces, namespace)
+			}
+		}
+	}
+	return namespaces
 }
 
 // admitsGitmirror reports whether a policy may let gitmirror download artifacts. Of its namespace, only the name is known.

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,7 +10,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -20,8 +21,8 @@ func (g gatherer) readHelm(ctx context.Context) error {
 	if !slices.ContainsFunc(g.Targets, func(t v1alpha1.GitTarget) bool { return t.Spec.Helm.WriteValues && inHomeCluster(t) }) {
 		return nil
 	}
-	releases := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "helm.toolkit.fluxcd.io/v2", Kind: "HelmReleaseList"}}
-	err := g.client.List(ctx, releases, client.Limit(1))
+	releases := &unstructured.UnstructuredList{Object: map[string]any{"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmReleaseList"}}
+	err := g.client.List(ctx, releases)
 	if meta.IsNoMatchError(err) || apierrors.IsForbidden(err) || err == nil && len(releases.Items) == 0 {
 		return nil
 	}
@@ -33,6 +34,10 @@ func (g gatherer) readHelm(ctx context.Context) error {
 		return fmt.Errorf("look for HelmReleases and source-controller: %w", err)
 	}
 	g.Helm = &Helm{}
+	for _, release := range releases.Items {
+		namespace, _, _ := unstructured.NestedString(release.Object, "spec", "targetNamespace")
+		g.Helm.Namespaces = append(g.Helm.Namespaces, cmp.Or(namespace, release.GetNamespace()))
+	}
 	i := slices.IndexFunc(deployments.Items, func(d appsv1.Deployment) bool { return d.Spec.Template.Labels["app"] == "source-controller" })
 	if i < 0 {
 		return nil
@@ -41,6 +46,6 @@ func (g gatherer) readHelm(ctx context.Context) error {
 	if err := g.client.List(ctx, &policies, client.InNamespace(deployments.Items[i].Namespace)); err != nil {
 		return fmt.Errorf("list the NetworkPolicies of Flux: %w", err)
 	}
-	g.Helm = &Helm{Source: deployments.Items[i].Spec.Template.ObjectMeta, Policies: policies.Items}
+	g.Helm.Source, g.Helm.Policies = deployments.Items[i].Spec.Template.ObjectMeta, policies.Items
 	return nil
 }

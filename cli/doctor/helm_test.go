@@ -7,10 +7,15 @@ import (
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
 )
 
 func TestTheCheckOfHelmNamesTheValueToSet(t *testing.T) {
 	const (
+		fieldsRole = install.FieldsRole
+
 		ofFlux = `{metadata: {namespace: flux-system, name: allow-egress}, spec: {policyTypes: [Ingress], ingress: [{from: [{podSelector: {}}]}]}},
   {metadata: {namespace: flux-system, name: allow-scraping}, spec: {policyTypes: [Ingress], ingress: [{from: [{namespaceSelector: {}}], ports: [{port: 8080}]}]}}`
 		ofChart = `{metadata: {namespace: flux-system, name: holdfast-charts}, spec: {policyTypes: [Ingress],
@@ -23,10 +28,13 @@ func TestTheCheckOfHelmNamesTheValueToSet(t *testing.T) {
 		{"those of flux install", ofFlux, fieldsRole, "networkPolicy.charts=true"},
 		{"with that of the chart", ofFlux + "," + ofChart, fieldsRole, ""},
 		{"only that of the chart", ofChart, fieldsRole, "networkPolicy.charts=false"},
-		{"no right to hand fields over", "", "view", "helm.handOverFields=true"},
+		{"no right to hand fields over", "", "view", "--wait --set helm.handOverIn.shop=true"},
 	} {
 		f := healthy()
-		f.Helm, f.Access = &Helm{}, &Access{ClusterRoleBindings: []rbacv1.ClusterRoleBinding{{RoleRef: rbacv1.RoleRef{Name: row.role}}}}
+		f.Targets, f.Rules = make([]v1alpha1.GitTarget, 1), make([]v1alpha1.WatchRule, 1)
+		f.Targets[0].Namespace, f.Rules[0].Namespace = "shop", "shop"
+		f.Targets[0].Spec.Helm.WriteValues = true
+		f.Helm, f.Access = &Helm{Namespaces: []string{"not-mirrored", "shop"}}, &Access{ClusterRoleBindings: []rbacv1.ClusterRoleBinding{{RoleRef: rbacv1.RoleRef{Name: row.role}}}}
 		if err := yaml.UnmarshalStrict([]byte("["+row.policies+"]"), &f.Helm.Policies); err != nil {
 			t.Fatal(err)
 		}

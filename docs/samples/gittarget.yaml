@@ -24,7 +24,8 @@ spec:
     excludedUsers: [backup-robot]
   helm:
     # true: an edit of an object that a HelmRelease of this folder has installed changes its values, and so runs the chart's
-    # hooks. Default: false.
+    # hooks. Also set helm.handOverIn.team-a=true in Holdfast's chart, or git revert leaves a field that an edit has added.
+    # Default: false.
     writeValues: true
     # true: also if the value changes other fields of the release. Default: false.
     allowSideEffects: false

@@ -3,7 +3,8 @@ package release
 import (
 	"context"
 	"encoding/json"
-	"sync/atomic"
+	"slices"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -18,20 +19,20 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
-// handOverAgainAfter is how long Fields leave managedFields alone after the API server has forbidden a change of them.
+// handOverAgainAfter is how long Fields leave an unchanged object alone after the API server has forbidden a patch in its namespace.
 const handOverAgainAfter = 10 * time.Minute
 
 // Fields changes who owns the fields of the objects of releases, for one GitTarget. It is safe for concurrent use.
 type Fields struct {
-	forbidden atomic.Pointer[time.Time] // when the API server has last forbidden that; nil: never
+	forbidden sync.Map // of a namespace to the time.Time when the API server has last forbidden that
 }
 
 // HandOver leaves to helm-controller the fields of a live object that it shares with editors. The first time that
-// gitmirror lacks the right, it returns a Notice.
+// gitmirror lacks the right in a namespace, it returns a Notice.
 func (f *Fields) HandOver(ctx context.Context, in *cluster.Cluster, resource schema.GroupVersionResource, live *unstructured.Unstructured,
 	editors capture.Editors,
 ) ([]target.Notice, error) {
-	if last := f.forbidden.Load(); last != nil && time.Since(*last) < handOverAgainAfter {
+	if f.waits(live) {
 		return nil, nil
 	}
 	managed, shared := editors.HandedToHelm(live)
@@ -41,7 +42,7 @@ func (f *Fields) HandOver(ctx context.Context, in *cluster.Cluster, resource sch
 	err := setManagedFields(ctx, in, resource, live, managed)
 	switch {
 	case apierrors.IsForbidden(err):
-		if before := f.forbidden.Swap(new(time.Now())); before == nil {
+		if _, told := f.forbidden.Swap(live.GetNamespace(), time.Now()); !told {
 			return []target.Notice{target.FieldsShared(capture.IdentityOf(live))}, nil
 		}
 		return nil, nil
@@ -51,8 +52,17 @@ func (f *Fields) HandOver(ctx context.Context, in *cluster.Cluster, resource sch
 	return nil, err
 }
 
+// waits reports whether it is too early to try again. After a new write it is not, because the right may have come meanwhile.
+func (f *Fields) waits(live *unstructured.Unstructured) bool {
+	stored, _ := f.forbidden.Load(live.GetNamespace())
+	last, _ := stored.(time.Time)
+	return time.Since(last) < handOverAgainAfter && !slices.ContainsFunc(live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Subresource == "" && e.Time != nil && e.Time.Unix() >= last.Unix()
+	})
+}
+
 // setManagedFields replaces the managedFields of a live object, unless that has changed. gitmirror's role lacks the right;
-// helm.handOverFields of the chart grants it.
+// helm.handOverIn or helm.handOverFields of the chart grants it.
 func setManagedFields(ctx context.Context, in *cluster.Cluster, resource schema.GroupVersionResource, live *unstructured.Unstructured, managed []any) error {
 	ctx, cancel := context.WithTimeout(ctx, requestWithin)
 	defer cancel()

@@ -286,7 +286,10 @@ func UpgradeNotices(e v1alpha1.CommittedEdit) []Notice {
 
 // FieldsShared returns the Notice for an object whose managedFields gitmirror may not change.
 func FieldsShared(id object.Identity) Notice {
+	remedy := "use holdfast undo"
+	if id.Namespace != "" {
+		remedy += ", or set helm.handOverIn." + id.Namespace + "=true in Holdfast's chart"
+	}
 	return notice(id, v1alpha1.ReasonFieldLeft,
-		"an editor and helm-controller both own fields of %s, and gitmirror may not change that. So git revert leaves a field that an edit has added; "+
-			"use holdfast undo, or set helm.handOverFields in Holdfast's chart", id)
+		"an editor and helm-controller both own fields of %s, and gitmirror may not change that. So git revert leaves a field that an edit has added; %s", id, remedy)
 }

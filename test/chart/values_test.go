@@ -89,6 +89,7 @@ var others = map[string]any{
 	"gitmirror.allowedHosts":                  []any{"git.example.org"},
 	"gitmirror.authors":                       "admission",
 	"helm.artifactHosts":                      []any{"source-controller.example"},
+	"helm.handOverIn":                         values{"team-z": true},
 	"gitmirror.admission.namespaces":          []any{"team-z"},
 	"gitmirror.admission.resources":           []any{"configmaps"},
 	"gitmirror.audit.service.type":            "LoadBalancer",

@@ -48,17 +48,17 @@ func (w *World) StartHelmController(ctx context.Context) error {
 	return w.run(ctx, w.flux(HelmController, helmControllerUser, ports[0], ports[1]))
 }
 
-// AllowHandOver gives gitmirror what helm.handOverFields of the chart gives it.
-func (w *World) AllowHandOver(ctx context.Context) error {
+// AllowHandOver gives gitmirror what helm.handOverIn of the chart gives it in a namespace.
+func (w *World) AllowHandOver(ctx context.Context, namespace string) error {
 	objects, err := w.Helm(ctx, Admin, "template", "holdfast", filepath.Join(w.root, "charts", "holdfast"), "--namespace", HoldfastNamespace,
-		"--set=helm.handOverFields=true", "--show-only=templates/fields/*.yaml")
+		"--set=helm.handOverIn."+namespace+"=true", "--show-only=templates/fields/*.yaml")
 	if err != nil {
 		return err
 	}
 	if err := w.Apply(ctx, strings.ReplaceAll(objects, "system:serviceaccount:"+HoldfastNamespace+":holdfast-gitmirror", GitmirrorUser)); err != nil {
 		return err
 	}
-	return w.bind(ctx, "", "holdfast-gitmirror-fields", "ClusterRole", GitmirrorUser)
+	return w.bind(ctx, namespace, "holdfast-gitmirror-fields", "ClusterRole", GitmirrorUser)
 }
 
 // helmAccess lets team leads operate HelmReleases by hand. helm-view is what flux install adds to the role view.

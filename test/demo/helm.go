@@ -62,6 +62,10 @@ func (s helmStory) install() error {
 		if err := s.team.AwaitInstalled(s.ctx); err != nil {
 			return err
 		}
+		if err := s.world.AllowHandOver(s.ctx, s.team.Name); err != nil {
+			return err
+		}
+		say("Holdfast has helm.handOverIn.team-a=true, so git revert also removes a field that an edit has added.")
 		see("kubectl -n team-a get helmreleases,deployments")
 		s.had = []string{"1"}
 		s.replicas, err = s.team.Witness(s.ctx, appsv1.SchemeGroupVersion.WithKind("Deployment"), "web", "spec", "replicas")

@@ -95,7 +95,7 @@ func awaitExactly(ctx context.Context, t *scene.Team, object, path, want string)
 var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone"), Ordered, ContinueOnFailure, func() {
 	BeforeAll(func(ctx SpecContext) {
 		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-		Expect(world.AllowHandOver(ctx)).To(Succeed())
+		Expect(world.Helm(ctx, cluster.Admin, "version")).Error().NotTo(HaveOccurred()) // builds it
 	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("becomes a value with the commands of its page, after holdfast adopt and with default flags", releaseBound, func(ctx SpecContext) {
@@ -105,7 +105,8 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		forget(cluster.FluxNamespace, t.Name)
 		adopted := adopt(ctx, "--yes", "kustomization/"+t.Name)
 		Expect(adopted.code).To(BeZero())
-		Expect(adopted.out + adopted.errs).To(ContainSubstring("runs the chart's hooks"))
+		Expect(adopted.out + adopted.errs).To(And(ContainSubstring("runs the chart's hooks"), ContainSubstring("--set helm.handOverIn.helm-docs=true")))
+		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())
 		Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/"+t.Name, "{.spec.helm.writeValues}")).To(Equal("true"))
 		files, before := filesAtTip(ctx, t), head(ctx, t)
 
@@ -132,6 +133,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
     spec: {chart: ./charts/shop, sourceRef: {kind: GitRepository, name: helm-kinds, namespace: flux-system}}
 ` + scene.Values)
 		t := releasedTeam(ctx, scene.Options{Name: "helm-kinds", Files: files})
+		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())
 		const pod = "patch deployment/web -p " + `{"spec":{"template":%s}}`
 		for _, edit := range []struct {
 			object, command string
@@ -239,6 +241,40 @@ configMapGenerator:
 		refusedEdit(ctx, t, "set env deployment/web MORE=1", "from a Secret")
 		Expect(head(ctx, t)).To(Equal(commit))
 		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "gittargets,events", "-o", "yaml")).NotTo(ContainSubstring("from-the-secret"))
+	})
+
+	It("of a port is taken back by undo, and by git revert with the hand-over; a refused one has a remedy", releaseBound, func(ctx SpecContext) {
+		files := releaseOfRepository(scene.Values)
+		t := releasedTeam(ctx, scene.Options{Name: "helm-port", Files: files})
+		const (
+			port   = `patch service/web --type=json -p [{"op":"replace","path":"/spec/ports/0/port","value":%d}]`
+			remedy = "flux reconcile helmrelease web -n helm-port --force"
+		)
+		refusedEdit(ctx, t, fmt.Sprintf(port, 81), "values.service.port")
+		commit := committedBadEdit(ctx, t, "scale deployment/web --replicas=3")
+		awaitExactly(ctx, t, "gittarget/web", "{.status.committed[0].helm.failure}", "has failed")
+		helps := And(ContainSubstring(remedy), Not(ContainSubstring("holdfast undo")))
+		Eventually(kubectl).WithArguments(ctx, cluster.Admin, "-n", t.Name, "get", "events", "--field-selector=involvedObject.kind=GitTarget,reason=UpgradeFailed").
+			WithTimeout(time.Minute).Should(helps)
+		Expect(fieldOf(ctx, t.Name, "gittarget/web", `{.status.conditions[?(@.reason=="UpgradeFailed")].message}`)).To(helps)
+		Expect(holdfast(ctx, cluster.Alice, "why", "-n", t.Name, "service/web").out).To(helps)
+		badEdit(ctx, t, fmt.Sprintf(port, 80))
+		kubectl(ctx, cluster.Bob, "-n", t.Name, "annotate", "helmrelease/web", "reconcile.fluxcd.io/requestedAt=now", "reconcile.fluxcd.io/forceAt=now")
+		Expect(t.AwaitDeployed(ctx, commit)).To(Succeed())
+
+		By("holdfast undo, while gitmirror may not hand fields over")
+		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonFieldLeft, "web")).To(ContainSubstring("helm.handOverIn.helm-port=true"))
+		patched(ctx, t.Name, "gittarget", "web", `{"spec":{"helm":{"allowSideEffects":true}}}`)
+		awaitExactly(ctx, t, "gittarget/web", "{.status.observedGeneration}", "2")
+		deployedEdit(ctx, t, fmt.Sprintf(port, 82))
+		takenBack(ctx, t, cluster.Alice, "service/web")
+		Expect(fieldOf(ctx, t.Name, "service/web", "{.spec.ports[*].port}")).To(Equal("80"))
+
+		By("git revert")
+		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())
+		deployedEdit(ctx, t, fmt.Sprintf(port, 83))
+		Expect(world.Git.Commit(ctx, t.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, "Revert", files)).Error().NotTo(HaveOccurred())
+		awaitExactly(ctx, t, "service/web", "{.spec.ports[*].port}", "80")
 	})
 
 	It("comes back at once if drift detection undoes it, and outlives a kill of gitmirror", releaseBound, func(ctx SpecContext) {

@@ -1,4 +1,4 @@
-{{- if (.Values.helm).handOverFields }}
+{{- if or (.Values.helm).handOverFields (has true (values ((.Values.helm).handOverIn | default dict))) }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-{{- if (.Values.helm).handOverFields }}
+{{- if or (.Values.helm).handOverFields (has true (values ((.Values.helm).handOverIn | default dict))) }}
 # RBAC cannot limit a patch to one field.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -84,4 +84,4 @@ uninstall:
   nodeSelector: {kubernetes.io/os: linux}
   tolerations: [{operator: Exists}]
 gate: {fence: true}
-helm: {artifactHosts: [source-controller.flux-system.svc.cluster.local], handOverFields: true}
+helm: {artifactHosts: [source-controller.flux-system.svc.cluster.local], handOverFields: true, handOverIn: {team-a: true, team-b: false}}
