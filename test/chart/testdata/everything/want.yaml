@@ -514,6 +514,32 @@ spec:
           key in variables.before.metadata && variables.after.metadata[key] == variables.before.metadata[key])
       reason: Forbidden
       message: gitmirror may change only metadata.managedFields, and only in an object of a HelmRelease
+# ==== fields/rolebindings.yaml
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "holdfast-gitmirror-fields"
+  namespace: "team-a"
+  labels:
+    app.kubernetes.io/component: gitmirror
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.2.0
+    helm.sh/chart: holdfast-0.2.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: holdfast-gitmirror-fields
+subjects:
+  - kind: ServiceAccount
+    namespace: "holdfast-system"
+    name: holdfast-gitmirror
 # ==== gate/binding.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
