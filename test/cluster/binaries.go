@@ -18,9 +18,10 @@ type binaries map[string]string
 // fluxControllers lists the controllers of Flux.
 func fluxControllers(root string) []buildcache.Program {
 	const strip = "-s -w"
+	const withoutXDS = "disable_grpc_modules" // of Google's client for buckets, which no world uses
 	flux := filepath.Join(root, "test", "cluster", "flux")
 	return []buildcache.Program{
-		{Name: SourceController, Dir: flux, Package: "github.com/fluxcd/source-controller", LDFlags: strip},
+		{Name: SourceController, Dir: flux, Package: "github.com/fluxcd/source-controller", LDFlags: strip, Tags: withoutXDS},
 		{Name: KustomizeController, Dir: flux, Package: "github.com/fluxcd/kustomize-controller", LDFlags: strip},
 	}
 }

@@ -54,7 +54,7 @@ func (c Cache) compile(ctx context.Context, p Program, out string) error {
 // count is the number of packages p is made of. On an empty module cache this is where everything is downloaded.
 func (c Cache) count(ctx context.Context, p Program, flags []string) (int, error) {
 	total := 0
-	args := slices.Concat([]string{"list", "-deps", "-trimpath"}, flags, []string{p.Package})
+	args := slices.Concat([]string{"list", "-deps"}, p.flags(), flags, []string{p.Package})
 	err := c.run(ctx, p.Dir, args, func(string) { total++ }, func(s seen, since time.Duration) {
 		c.say("%s: downloading modules, %d so far, %s", p.Name, s.downloads, since)
 	})

@@ -22,6 +22,7 @@ type Program struct {
 	Dir     string // folder of the module whose go.mod pins every version
 	Package string // what to build, as `go build` takes it: "." or an import path
 	LDFlags string // given to the linker as they are
+	Tags    string // build tags, with commas between them
 
 	Completed *Completed // nil: it is built in Dir
 }
@@ -64,7 +65,11 @@ func FindToolchain(ctx context.Context, dir string) (Toolchain, error) {
 
 // flags are the build flags of the program, the same for the build and for the key.
 func (p Program) flags() []string {
-	return []string{"-trimpath", "-ldflags", p.LDFlags}
+	flags := []string{"-trimpath", "-ldflags", p.LDFlags}
+	if p.Tags != "" {
+		flags = append(flags, "-tags", p.Tags)
+	}
+	return flags
 }
 
 // Key names what Build makes of p with tc: 16 hex digits, different as soon as any input is. It reads the module's
