@@ -82,11 +82,11 @@ func (d disk) Read(file string) ([]byte, error) {
 		return nil, err
 	}
 	if info, err := os.Stat(d.path(file)); err == nil && info.Size() > yamledit.MaxFileBytes {
-		return nil, fmt.Errorf("%w: it is bigger than %d bytes", render.ErrUnreadable, yamledit.MaxFileBytes)
+		return nil, render.UnreadableError{Cause: fmt.Errorf("it is bigger than %d bytes", yamledit.MaxFileBytes)}
 	}
 	text, err := os.ReadFile(d.path(file))
 	if errors.Is(err, fs.ErrPermission) {
-		return nil, fmt.Errorf("%w: %w", render.ErrUnreadable, err)
+		return nil, render.UnreadableError{Cause: err}
 	}
 	return text, err
 }

@@ -2,7 +2,6 @@ package gitstore
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -28,7 +27,7 @@ func filesOf(files []File, err error) ([]render.File, error) {
 func (s Source) Read(path string) ([]byte, error) {
 	text, err := s.Tree.Read(path)
 	if errors.Is(err, ErrTooLarge) {
-		return nil, fmt.Errorf("%w: %w", render.ErrUnreadable, err)
+		return nil, render.UnreadableError{Cause: err}
 	}
 	return text, err
 }

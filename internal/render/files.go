@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"sigs.k8s.io/kustomize/api/types"
 
@@ -19,7 +18,7 @@ import (
 var errLink = errors.New("it is a symbolic link or a submodule, which is not followed")
 
 func unreadable(file string, err error) *Problem {
-	return Unreadable.In(file, "%s cannot be read: %s", file, strings.TrimPrefix(err.Error(), ErrUnreadable.Error()+": "))
+	return Unreadable.In(file, "%s cannot be read: %v", file, err)
 }
 
 // fail notes an error of the tree, or an interrupted build. No answer of the snapshot counts after it.

@@ -10,6 +10,13 @@ import (
 // unknown, and the rest of the folder goes on.
 var ErrUnreadable = errors.New("the file cannot be read")
 
+// UnreadableError is ErrUnreadable with a cause. Its text is only that of the cause, because a Problem adds the file.
+type UnreadableError struct{ Cause error }
+
+func (e UnreadableError) Error() string { return e.Cause.Error() }
+
+func (e UnreadableError) Unwrap() []error { return []error{ErrUnreadable, e.Cause} }
+
 // File is one file of a folder.
 type File struct {
 	Path string // from the repository's root, with slashes

@@ -124,7 +124,7 @@ func (a *archive) Below(at string) (files []render.File, _ error) {
 func (a *archive) Read(file string) ([]byte, error) {
 	text, kept := a.texts[file]
 	if !kept {
-		return nil, fmt.Errorf("%w: it is bigger than %d bytes", render.ErrUnreadable, yamledit.MaxFileBytes)
+		return nil, render.UnreadableError{Cause: fmt.Errorf("it is bigger than %d bytes", yamledit.MaxFileBytes)}
 	}
 	return text, nil
 }

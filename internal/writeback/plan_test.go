@@ -50,7 +50,7 @@ func (f *folder) Read(path string) ([]byte, error) {
 	f.reads++
 	switch f.files[path] {
 	case large:
-		return nil, fmt.Errorf("%w: too large", render.ErrUnreadable)
+		return nil, render.UnreadableError{Cause: errors.New("too large")}
 	case link:
 		return nil, errors.New("a link was read")
 	}
