@@ -50,7 +50,7 @@ func (a *Applier) verdict(f writeback.Finding, clusterScoped bool) Object {
 		o.Condition = adopt.WhyLeftOut(kind, clusterScoped, adopt.Options{})
 		o.Values = kind == adopt.HelmRelease
 		for _, r := range f.Except {
-			o.Except = append(o.Except, Cause{r.Code, r.File, r.Changes[0].Path.String(), r.Reason})
+			o.Except = append(o.Except, Cause{Code: r.Code, File: r.File, Field: r.Changes[0].Path.String(), Message: r.Reason, Brief: r.Brief})
 		}
 	}
 	return o

@@ -62,6 +62,7 @@ type Cause struct {
 	File    string      `json:"file,omitempty"`
 	Field   string      `json:"field,omitempty"`
 	Message string      `json:"message"`
+	Brief   string      `json:"-"` // a shorter Message, to follow Field; may be empty
 }
 
 // Add counts an applier.

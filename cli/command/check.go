@@ -135,7 +135,7 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 			verdict = "yes (adopt mirrors it " + o.Condition + ")"
 		}
 		for _, c := range o.Except {
-			why, _, _ := strings.Cut(strings.Replace(c.Message, c.Field, "it", 1), "; ")
+			why := cmp.Or(c.Brief, c.Message)
 			verdict, separator = fmt.Sprintf("%s%s%s (%s)", verdict, separator, c.Field, why), ", "
 		}
 		if o.Values {

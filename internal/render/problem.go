@@ -26,6 +26,7 @@ type Problem struct {
 	File    string      // where to look; may be empty
 	Path    object.Path // the field, if it concerns one
 	Message string
+	Brief   string // optional: the cause without a remedy, to follow the name of the field, such as "a kustomization sets it"
 }
 
 func (p *Problem) Error() string { return p.Message }
@@ -33,4 +34,10 @@ func (p *Problem) Error() string { return p.Message }
 // In returns a problem with this code in a file.
 func (c Code) In(file, format string, args ...any) *Problem {
 	return &Problem{Code: c, File: file, Message: fmt.Sprintf(format, args...)}
+}
+
+// Briefly sets Brief, and returns p.
+func (p *Problem) Briefly(format string, args ...any) *Problem {
+	p.Brief = fmt.Sprintf(format, args...)
+	return p
 }

@@ -36,6 +36,7 @@ type Refusal struct {
 	Path   object.Path // the field, if one is at fault
 	File   string      // where to look; may be empty
 	Reason string      // for a person
+	Brief  string      // as in render.Problem; may be empty
 }
 
 var errSecret = Secret.In("", "a Secret is never written unencrypted")
@@ -52,8 +53,8 @@ func (p *plan) refuse(in *Intent, err error) error {
 	if !refused {
 		return err
 	}
-	reason := render.WithoutCiphertext(postbuild.Redact(problem.Message, p.variables.Secrets))
-	r := Refusal{Intent: *in, Code: problem.Code, Path: problem.Path, File: problem.File, Reason: reason}
+	redact := func(text string) string { return render.WithoutCiphertext(postbuild.Redact(text, p.variables.Secrets)) }
+	r := Refusal{Intent: *in, Code: problem.Code, Path: problem.Path, File: problem.File, Reason: redact(problem.Message), Brief: redact(problem.Brief)}
 	if r.Path != nil && len(in.Changes) > 1 {
 		r.Reason += "; so the other fields of this edit are not written either"
 	}

@@ -17,10 +17,12 @@ func errSealed(file string) *render.Problem {
 func checkEncrypted(j *job, c object.Change) error {
 	file := sealedPatchAt(j.object, c.Path)
 	if file != "" {
-		return inField(c.Path, Secret.In(file, "%s is encrypted by SOPS in %s, or is in a list whose names are; edit it with sops", c.Path, file))
+		return inField(c.Path, Secret.In(file, "%s is encrypted by SOPS in %s, or is in a list whose names are; edit it with sops", c.Path, file)).
+			Briefly("it is encrypted by SOPS in %s, or is in a list whose names are", file)
 	}
 	if value, _ := object.Lookup(j.have, c.Path); render.HasEncrypted(value) {
-		return inField(c.Path, Secret.In(j.object.File, "%s is encrypted by SOPS in a file that %s names; edit it with sops", c.Path, j.object.File))
+		return inField(c.Path, Secret.In(j.object.File, "%s is encrypted by SOPS in a file that %s names; edit it with sops", c.Path, j.object.File)).
+			Briefly("it is encrypted by SOPS in a file that %s names", j.object.File)
 	}
 	return nil
 }

@@ -61,7 +61,8 @@ var steeringMarks = []steeringMark{
 // checkSteering returns a problem if want steers an applier in a way that have does not. have is nil for a new object.
 func checkSteering(file string, have, want map[string]any) error {
 	refuse := func(at object.Path, effect string) error {
-		return inField(at, Steering.In(file, "%s %s, so no live edit may write it; set it in Git", at, effect))
+		return inField(at, Steering.In(file, "%s %s, so no live edit may write it; set it in Git", at, effect)).
+			Briefly("it %s", effect)
 	}
 	for _, c := range object.Diff(have, want) {
 		if effect := topLevel[c.Path[0].Key]; effect != "" {

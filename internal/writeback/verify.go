@@ -98,7 +98,8 @@ func (d *draft) verifyJob(j *job, o *render.Object, after *view) error {
 	}
 	if lacking := lacks(content); len(lacking) > 0 {
 		c := lacking[0]
-		return lost{inField(c.Path, Overridden.In(o.File, "a kustomization sets %s; change it there", c.Path)), after.now, o, c, lacks}
+		problem := Overridden.In(o.File, "a kustomization sets %s; change it there", c.Path).Briefly("a kustomization sets it")
+		return lost{inField(c.Path, problem), after.now, o, c, lacks}
 	}
 	return cmp.Or(checkEmptyValues(j, o, content), d.checkBuilt(j, o, content))
 }
@@ -132,12 +133,14 @@ func (l lost) explain() error {
 			if slices.Contains(leaf.Path, object.Step{Key: "selector"}) {
 				return inField(l.Path, Overridden.In(by, "%s adds its labels to each selector, so the object would get another one; write its file in Git", by))
 			}
-			return inField(l.Path, Overridden.In(by, "%s sets %s on all its objects; change it there", by, leaf.Path[n-1].Key))
+			return inField(l.Path, Overridden.In(by, "%s sets %s on all its objects; change it there", by, leaf.Path[n-1].Key)).
+				Briefly("%s sets %s on all its objects", by, leaf.Path[n-1].Key)
 		}
 	}
 	field, by := l.after.Decider(l.object, func(content map[string]any) bool { return !slices.ContainsFunc(l.lacks(content), l.change.Touches) })
 	if field == "" {
 		return l.Problem
 	}
-	return inField(l.Path, Overridden.In(by, "%s in %s sets %s; change it there", field, by, l.Path))
+	return inField(l.Path, Overridden.In(by, "%s in %s sets %s; change it there", field, by, l.Path)).
+		Briefly("%s in %s sets it", field, by)
 }
