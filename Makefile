@@ -25,7 +25,7 @@ MUTATE   ?= sidecar/flux sidecar/hold internal/binding internal/gate
 # for users get none of this.
 cheap-flags   := -trimpath -vet=off '-gcflags=all=-l -dwarf=false' -gcflags=std=-dwarf=false
 users-flags   := $(shell $(GO) env GOFLAGS)
-cheap-targets := demo cluster lint generate chart verify verify-source soak soak-sim \
+cheap-targets := demo cluster lint generate chart verify verify-source soak soak-rest soak-sim \
   test test-all test-rest test-unit test-race test-image test-page test-world test-first test-others test-e2e test-node
 $(cheap-targets): export GOFLAGS := $(strip $(subst $(cheap-flags),,$(users-flags)) $(cheap-flags))
 $(cheap-targets): export GOGC ?= 400
@@ -63,6 +63,7 @@ help: ## Print this help
 	@echo '  INSTALL=1          test, test-all: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
 	@echo '  VERBOSE=1          test-e2e, test-node: print the name and the time of each story, as soak does'
+	@echo '  OWN_WORLDS=2       test, test-all, test-e2e, soak: how many stories that need a world of their own run at a time'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'
 	@echo '  HOLDFAST_CACHE=dir where the real Kubernetes and Flux are built and kept (default: holdfast in your cache folder)'
 	@echo '  KUBEBUILDER_ASSETS=dir take etcd and Kubernetes from there, if it has all that is needed: for demo and test etcd,'
@@ -165,13 +166,17 @@ test-node: ## Stories with real pods on a real node; without root and containerd
 
 .PHONY: soak
 soak: ## What takes long and guards rare cases, for a night or before a release: the stories labelled soak, the world itself, the simulator for 10 minutes
+	@VERBOSE=1 hack/stories.sh soak $(MAKE) --no-print-directory soak-rest
+
+# No story of test/e2e with the label soak needs the shared world, so this runs in its place.
+.PHONY: soak-rest
+soak-rest:
 	@$(MAKE) --no-print-directory -j2 test-node soak-sim LABEL=node VERBOSE=1
 	@echo '== the world itself, and a node whose test is killed'
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v ./cluster
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v -run '^TestANode' ./node/stories
 	@echo '== the image, built in two places'
 	@$(GO) -C hack/image test $(race) -count=1 ./...
-	@$(MAKE) --no-print-directory test-e2e LABEL=soak VERBOSE=1
 
 # The stories on a node mostly wait, so the simulator runs beside them.
 .PHONY: soak-sim

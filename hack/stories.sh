@@ -5,6 +5,7 @@
 #
 # There are three worlds at a time, because more starve each other on two cores. One is shared, and two are for the stories
 # that need a world of their own. COMMAND runs when the shared world has ended, in its place. DEMO=1 takes the demo's programs.
+# On a busy machine, OWN_WORLDS=1 leaves out one of the two.
 set -eu
 
 filter=$1
@@ -37,7 +38,7 @@ alone='(alone || soak)'
   exit "$code"
 ) &
 shared=$!
-run own 2 "!Serial && $alone" &
+run own "${OWN_WORLDS:-2}" "!Serial && $alone" &
 own=$!
 # Ctrl-C reaches ginkgo, which stops its worlds. A shell in the background ignores it, and would start the next group.
 trap 'kill "$shared" "$own" 2>/dev/null; exit 130' INT TERM
