@@ -38,10 +38,12 @@ func TestStories(t *testing.T) {
 	SetDefaultEventuallyPollingInterval(scene.LookEvery)
 	SetDefaultConsistentlyPollingInterval(scene.LookEvery)
 	chosen = PreviewSpecs(name).SpecReports.WithState(types.SpecStatePassed)
+	ReportAfterEach(reportLogs) // after PreviewSpecs, which drops such a node if it is outside a container
 	RunSpecs(t, name)
 }
 
-var _ = ReportAfterEach(func(report SpecReport) {
+// reportLogs adds the end of each program's log to the report of a failed story.
+func reportLogs(report SpecReport) {
 	if report.Failed() && world != nil {
 		if err := world.Ended(); err != nil {
 			AddReportEntry("programs that have ended", err.Error())
@@ -51,7 +53,7 @@ var _ = ReportAfterEach(func(report SpecReport) {
 		AddReportEntry("kustomize-controller", world.LogTail(cluster.KustomizeController))
 		AddReportEntry("gitmirror's counts", gitmirrorCounts())
 	}
-})
+}
 
 // quick lets stories that are not about the pace of polls and pushes see both soon.
 var quick = []string{"--poll-interval=1s", "--push-interval=0"}
