@@ -234,7 +234,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		}
 	})
 
-	It("that only have a prefix of a name are each told apart", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("that create objects at the same time are told apart, and a generated name gets no file", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-generate"})
 		const each = 10
 		authors := map[string]string{}
@@ -246,8 +246,11 @@ var _ = Describe("Edits", Label("mirror"), func() {
 			for range each {
 				wg.Go(func() {
 					defer GinkgoRecover()
-					cm := &corev1.ConfigMap{Data: map[string]string{"by": user}}
-					cm.Namespace, cm.GenerateName = t.Name, "made-"
+					generated := &corev1.ConfigMap{Data: map[string]string{"by": user}}
+					generated.Namespace, generated.GenerateName = t.Name, "made-"
+					Expect(c.Create(ctx, generated)).To(Succeed())
+					cm := &corev1.ConfigMap{Data: generated.Data}
+					cm.Namespace, cm.Name = t.Name, generated.Name+"-named"
 					Expect(c.Create(ctx, cm)).To(Succeed())
 					mu.Lock()
 					defer mu.Unlock()
