@@ -163,6 +163,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 	It("is suspended by a holder that is told to stop in the middle of an apply, and the next one finishes the operation",
 		Label("soak"), storyBound, func(ctx SpecContext) {
 			t := settledTeam(ctx, scene.Options{Name: "team-stop", Files: scene.ConfigMaps("team-stop", 100, "0")})
+			thaw := freeze(cluster.KustomizeController) // otherwise, the resume can be over between two looks
 			pushed, err := world.Git.Commit(ctx, t.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, "All of them",
 				scene.ConfigMaps(t.Name, 100, "1"))
 			Expect(err).NotTo(HaveOccurred())
@@ -170,6 +171,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 				k, err := t.Kustomization(ctx)
 				return !k.Spec.Suspend, "suspended", err
 			})).To(Succeed())
+			thaw()
 
 			Expect(world.StopHolder(true)).To(Succeed())
 			k, err := t.Kustomization(ctx)
