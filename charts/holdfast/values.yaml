@@ -254,7 +254,7 @@ gate:
 
 helm:
   # -- The only hosts from which gitmirror takes the charts of HelmReleases, such as
-  # `source-controller.flux-system.svc.example.org`. Default: the Services in Flux's namespace, with the domain cluster.local.
+  # `source-controller.flux-system.svc.cluster.local`. Set it if teams may write the status of Flux's sources. Default: all.
   artifactHosts: []
   # -- Let gitmirror change who owns a field in the objects of HelmReleases. A ValidatingAdmissionPolicy keeps it from changing
   # anything else. Without this right, `git revert` leaves a field that a live edit has added.

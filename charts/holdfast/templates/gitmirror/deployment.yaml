@@ -48,8 +48,9 @@ spec:
             {{- with $v.allowedHosts }}
             - {{ printf "--allowed-hosts=%s" (join "," .) | quote }}
             {{- end }}
-            {{- $ofFlux := printf "*.%[1]s.svc,*.%[1]s.svc.cluster.local" (include "holdfast.flux.namespace" .) }}
-            - {{ printf "--artifact-hosts=%s" ((.Values.helm).artifactHosts | join "," | default $ofFlux) | quote }}
+            {{- with (.Values.helm).artifactHosts }}
+            - {{ printf "--artifact-hosts=%s" (join "," .) | quote }}
+            {{- end }}
             {{- if $v.notices }}
             - --notice-bind-address=:9292
             {{- end }}

@@ -338,7 +338,6 @@ spec:
             - --push-interval=10s
             - --data-size=2Gi
             - --memory-limit=$(MEMORY_LIMIT)
-            - "--artifact-hosts=*.flux-system.svc,*.flux-system.svc.cluster.local"
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081
             - --audit-bind-address=:9443
