@@ -932,6 +932,11 @@ spec:
                     - Closed
                     - Obsolete
                     type: string
+                  takenBackAt:
+                    description: TakenBackAt is when this request or an earlier one
+                      last ended with such objects, UTC. An apply must follow that.
+                    format: date-time
+                    type: string
                   url:
                     description: URL of the request's page. It is absent if Number
                       is.
@@ -1071,6 +1076,11 @@ spec:
                     - Merged
                     - Closed
                     - Obsolete
+                    type: string
+                  takenBackAt:
+                    description: TakenBackAt is when this request or an earlier one
+                      last ended with such objects, UTC. An apply must follow that.
+                    format: date-time
                     type: string
                   url:
                     description: URL of the request's page. It is absent if Number
