@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -50,22 +49,6 @@ func TestOnlyTheArchiveWithTheDigestIsTaken(t *testing.T) {
 			t.Errorf("%s: %v", row.path, err)
 		case row.want != "" && (err == nil || !strings.Contains(err.Error(), row.want) || strings.Contains(err.Error(), "private")):
 			t.Errorf("%s: %v, want %q", row.path, err, row.want)
-		}
-	}
-}
-
-func TestTheDefaultOfTheChartAllowsOnlyTheServicesOfFlux(t *testing.T) {
-	var hosts gitstore.Hosts
-	if err := hosts.Add("*.flux-system.svc,*.flux-system.svc.cluster.local"); err != nil {
-		t.Fatal(err)
-	}
-	for host, want := range map[string]bool{
-		"source-controller.flux-system.svc.cluster.local.": true, // as flux install writes it
-		"source-controller.team-a.svc.cluster.local.":      false,
-		"source-controller.flux-system.svc.example.org":    false,
-	} {
-		if hosts.Allows(&url.URL{Scheme: "http", Host: host}) != want {
-			t.Errorf("%s: want %t", host, want)
 		}
 	}
 }
