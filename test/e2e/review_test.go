@@ -333,8 +333,8 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 	// A cold build of helm-controller is most of the time limit.
 	It("of a Helm release is undone by an upgrade, and comes back with the merge", Label("helm"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
 		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-		Expect(world.AllowHandOver(ctx)).To(Succeed())
 		t := host.team(ctx, scene.Options{Name: "review-helm", Helm: true, Files: releaseOfRepository(scene.Values)})
+		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())
 		Expect(t.AwaitInstalled(ctx)).To(Succeed())
 		t.hold(ctx)
 		const edited = "{.spec.replicas} " + firstContainer + ".image}"
