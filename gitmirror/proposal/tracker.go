@@ -212,7 +212,7 @@ func (r *review) advice(base string) string {
 	case r.plan.conflict != nil:
 		return r.plan.conflict.Error()
 	case r.call.noAPI != nil:
-		return fmt.Sprintf("open a pull request from %s into %s, or delete that branch to take the edits back (%v)", r.status.Branch, base, r.call.noAPI)
+		return fmt.Sprintf("open a pull request from that branch into %s, or delete it to take the edits back (%v)", base, r.call.noAPI)
 	}
 	return r.call.warning
 }

@@ -9,9 +9,9 @@ import (
 
 // InReview returns the message for an open pull request.
 func InReview(r v1alpha1.PullRequest) string {
-	text := fmt.Sprintf("live edits are in review, in %s", r)
+	text := fmt.Sprintf("%s has live edits in review", r)
 	if r.Message != "" {
-		text += " (" + r.Message + ")"
+		text += "; " + r.Message
 	}
 	return text
 }

@@ -192,7 +192,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 
 		By("drift correction")
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"driftCorrection":"Enabled"}}`)
-		awaitField(ctx, t.Name, "fluxtrigger/web", "{.status.due} {.status.operation.reason}", string(v1alpha1.ApplyDrift))
+		awaitField(ctx, t.Name, "fluxtrigger/web", "{.status.operation.reason}", string(v1alpha1.ApplyDrift))
 		t.keeps(ctx, "deployment/web", "{.spec.replicas}", "3")
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"driftCorrection":"Disabled"}}`)
 
@@ -294,8 +294,8 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 		proxy.failing.Store(false)
 		t.awaitEnd(ctx, request.Head.Ref, v1alpha1.ReviewClosed)
 		replicasWere("1", "5", "1")
-		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonPullRequestClosed, "web")).
-			To(And(ContainSubstring("Deployment review-close/web"), MatchRegexp(`kubectl .*delete .*extra`)))
+		awaitEventLine(ctx, t.Team, "PullRequestClosed: .*Deployment review-close/web")
+		awaitEventLine(ctx, t.Team, "PullRequestClosed: .*kubectl delete configmap extra -n review-close")
 		answers(ctx, t.Team, cluster.Alice, "why configmap/extra", "NotMerged.*"+request.Page)
 		Expect(liveField(ctx, t.Name, "configmap/extra", "{.data.a}")).To(Equal("b"))
 		Expect(t.requests(ctx, "all")).To(HaveLen(1))
