@@ -10,6 +10,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -77,6 +79,23 @@ func TestAProposedEditIsInReviewUntilTheBranchHasItsContent(t *testing.T) {
 	s = w.push(map[string]string{"apps/web.yaml": manifestOf("web", "2")})
 	if s.Proposal.Open != nil || s.Proposal.Last.State != v1alpha1.ReviewMerged || w.server.Tip(reviewBranch) != "" {
 		t.Errorf("after the merge: %+v", s.Proposal)
+	}
+}
+
+func TestTheMergeOfALiveEditChangesNothingForTheNextEdit(t *testing.T) {
+	for reviewers, want := range map[string]int{"": 0, "  other: line\n": 1} {
+		w := propose(t, twoFiles())
+		applied := w.server.Tip("main")
+		s := w.push(map[string]string{"apps/web.yaml": manifestOf("web", "2") + reviewers})
+		changed, err := branch.NewHistory().Changed(branch.View{Repository: w.options.Store, Folder: "apps"}, branch.Comparison{
+			From: applied, To: s.Tip, Objects: []object.Identity{{Kind: "ConfigMap", Namespace: "team-a", Name: "web"}}, Arrivals: s.Proposal.Arrivals,
+			Render: func(commit string) (*render.Snapshot, error) {
+				return branch.Render(w.options.Store, w.options.Planner.Renderer, commit, atOnce)
+			},
+		})
+		if len(changed) != want || err != nil {
+			t.Errorf("with %q: %v, %v", reviewers, changed, err)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -51,6 +52,7 @@ type Comparison struct {
 	From, To string
 	Objects  []object.Identity
 	Writers  []types.NamespacedName // the commits of these targets change nothing, because their edits are live
+	Arrivals []proposal.Arrival     // of the writers; their merges change nothing either
 	Render   func(commit string) (*render.Snapshot, error)
 }
 
@@ -63,6 +65,7 @@ func (h *History) Changed(v View, c Comparison) ([]object.Identity, error) {
 	if err != nil || len(changed) == 0 {
 		return nil, err
 	}
+	changed = slices.DeleteFunc(changed, func(id object.Identity) bool { return h.onlyMerged(v, c, id) })
 	pushes, known := h.pushes(v, c)
 	if !known {
 		return changed, nil
@@ -76,6 +79,26 @@ func (h *History) Changed(v View, c Comparison) ([]object.Identity, error) {
 		byPush = append(byPush, found...)
 	}
 	return slices.DeleteFunc(changed, func(id object.Identity) bool { return !slices.Contains(byPush, id) }), nil
+}
+
+// onlyMerged reports whether merges of live edits are all that has changed an object. If in doubt, it reports false.
+func (h *History) onlyMerged(v View, c Comparison, id object.Identity) bool {
+	arrivals := slices.DeleteFunc(slices.Clone(c.Arrivals), func(a proposal.Arrival) bool {
+		return a.Sum.Object != id.Unversioned() || h.Includes(v, c.From, a.Tip)
+	})
+	if len(arrivals) == 0 {
+		return false
+	}
+	before, _ := c.documents(c.From, []object.Identity{id})
+	after, _ := c.documents(c.To, []object.Identity{id})
+	if len(before[id]) != 1 || len(after[id]) != 1 {
+		return false
+	}
+	content := before[id][0]
+	for _, a := range arrivals {
+		content, _ = a.Sum.Onto(content)
+	}
+	return object.SameValue(content, after[id][0])
 }
 
 // span is the commits after from, up to to.

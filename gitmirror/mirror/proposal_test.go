@@ -1,11 +1,18 @@
 package mirror
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 )
+
+func withPullRequests(target Target) Target {
+	target.Proposes = &proposal.Origin{Target: target.Name, UID: "1a2b3c4d", Base: target.Branch, Folder: target.Folder}
+	target.Proposal.API.Kind = v1alpha1.HostOther
+	return target
+}
 
 func TestARejectedEditGoesIntoTheFirstPullRequestUnderItsAuthor(t *testing.T) {
 	s := begin(t)
@@ -17,11 +24,19 @@ func TestARejectedEditGoesIntoTheFirstPullRequestUnderItsAuthor(t *testing.T) {
 	s.put("extra", "7", "1")
 	s.until("the rejection", func(st State) bool { return st.PushErr != "" })
 
-	target.Proposes = &proposal.Origin{Target: target.Name, UID: "1a2b3c4d", Base: target.Branch, Folder: target.Folder}
-	target.Proposal.API.Kind = v1alpha1.HostOther
-	s.set(target)
+	s.set(withPullRequests(target))
 	st := s.until("the request", func(st State) bool { return st.Proposal != nil && st.Proposal.Open != nil && !st.Busy })
 	if got := s.server.Git("log", "--format=%an", "main.."+st.Proposal.Open.Branch); got != "alice" {
 		t.Errorf("the request has commits by %q", got)
+	}
+}
+
+func TestKubectlSaysThatAnEditIsInReview(t *testing.T) {
+	a := beginAdvised(t)
+	a.set(withPullRequests(a.target()))
+	a.watched()
+	a.look()
+	if got := a.warning("alice", "ConfigMap web", "2"); !strings.Contains(got, "in review") {
+		t.Errorf("the warning is %q", got)
 	}
 }

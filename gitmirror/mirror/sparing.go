@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -78,9 +79,19 @@ func (m *Mirror) Changed(name types.NamespacedName, writers []types.NamespacedNa
 	settings := r.target.Load().settings()
 	settings.Folder = v.Folder
 	return m.history.Changed(v, branch.Comparison{
-		From: from, To: to, Objects: objects, Writers: writers,
+		From: from, To: to, Objects: objects, Writers: writers, Arrivals: m.arrivals(writers),
 		Render: func(commit string) (*render.Snapshot, error) {
 			return branch.Render(v.Repository, m.index.Renderer, commit, settings)
 		},
 	})
+}
+
+// arrivals returns the merged edits of some targets.
+func (m *Mirror) arrivals(names []types.NamespacedName) (all []proposal.Arrival) {
+	for _, name := range names {
+		if r := m.running(name); r != nil && r.branchState().Proposal != nil {
+			all = append(all, r.branchState().Proposal.Arrivals...)
+		}
+	}
+	return all
 }

@@ -3,6 +3,9 @@ package proposal
 import (
 	"slices"
 	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // reading is how a review branch stands to the protected one.
@@ -45,6 +48,7 @@ func (l *look) read() (err error) {
 	}
 	r.call.due = r.call.due || next.remote != r.seen.remote || !l.git.Same(r.seen.tip, l.tip)
 	r.seen = next
+	l.noteArrivals()
 	r.objects = slices.Concat(next.atTip.lacking(next.commits), r.rewritten())
 	switch {
 	case len(r.objects) > 0, personal(next.commits):
@@ -53,6 +57,22 @@ func (l *look) read() (err error) {
 		r.emptySince = l.now
 	}
 	return nil
+}
+
+// Arrival says that the protected branch has got the edits of an object. They are live already, so their apply may skip the
+// object for a later edit.
+type Arrival struct {
+	Tip string // the first that was seen with them
+	Sum writeback.Transition
+}
+
+// noteArrivals records the objects of the last reading whose edits the tip has now.
+func (l *look) noteArrivals() {
+	for _, o := range l.open.objects {
+		if _, lacks := o.Sum.Lacking(l.open.seen.atTip.Objects[o.Sum.Key]); !lacks && o.Exact() && o.Action == v1alpha1.EditUpdate {
+			l.arrivals = append(l.arrivals[max(0, len(l.arrivals)-v1alpha1.MaxObjects):], Arrival{l.tip, o.Sum})
+		}
+	}
 }
 
 // rewritten returns the objects whose commits have left the branch, although gitmirror has not replaced them. Their edits are

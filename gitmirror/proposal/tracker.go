@@ -69,6 +69,8 @@ type State struct {
 	Carried []string              // its commits that came too late, and went to the next request
 	EndedAt time.Time             // when this process last ended a request with edits that Tip lacks; may be zero
 
+	Arrivals []Arrival // the newest, oldest first
+
 	// The next edit is a commit on Head, which has what the applier reads of Tip. Its push moves Branch from Remote.
 	Head, Branch, Remote string
 	Conflict             error // why no edit can be committed now; may be nil
@@ -78,13 +80,14 @@ type State struct {
 
 // Tracker follows the requests of one GitTarget. It is not safe for concurrent use.
 type Tracker struct {
-	origin  Origin
-	ended   int // the number of the newest branch that is over
-	last    *v1alpha1.PullRequest
-	lost    []Object
-	carried []string
-	endedAt time.Time
-	open    *review // nil: there is none
+	origin   Origin
+	ended    int // the number of the newest branch that is over
+	last     *v1alpha1.PullRequest
+	lost     []Object
+	carried  []string
+	endedAt  time.Time
+	arrivals []Arrival
+	open     *review // nil: there is none
 }
 
 // review is a review branch that is not over.
@@ -191,7 +194,10 @@ func (l *look) discover() *review {
 }
 
 func (t *Tracker) state(tip string) State {
-	s := State{Tip: tip, Head: tip, Branch: t.origin.branch(t.ended + 1), Last: t.last, Lost: t.lost, Carried: t.carried, EndedAt: t.endedAt}
+	s := State{
+		Tip: tip, Head: tip, Branch: t.origin.branch(t.ended + 1),
+		Last: t.last, Lost: t.lost, Carried: t.carried, EndedAt: t.endedAt, Arrivals: t.arrivals,
+	}
 	r := t.open
 	if r == nil {
 		return s
