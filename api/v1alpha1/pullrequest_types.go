@@ -13,8 +13,11 @@ const (
 	// ReasonPullRequestFailed means that gitmirror cannot open, read or update a pull request. Its edits stay live.
 	ReasonPullRequestFailed Reason = "PullRequestFailed"
 
-	// ReasonPullRequestMerged is the Event for a pull request whose edits need no review any more.
+	// ReasonPullRequestMerged is the Event for a pull request that was merged.
 	ReasonPullRequestMerged Reason = "PullRequestMerged"
+
+	// ReasonPullRequestObsolete is the Event for a pull request that had nothing left to merge.
+	ReasonPullRequestObsolete Reason = "PullRequestObsolete"
 
 	// ReasonPullRequestClosed is the Event for edits that are taken back, because their pull request was closed.
 	ReasonPullRequestClosed Reason = "PullRequestClosed"

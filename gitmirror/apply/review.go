@@ -32,6 +32,17 @@ func TakenBackAt(last *v1alpha1.PullRequest, endedAt time.Time, op *v1alpha1.Ope
 	return last.TakenBackAt.Time
 }
 
+// WithMerge notes that the branch got live edits at a time. If a revert has followed before their apply, the tip looks applied,
+// and only a run takes them out of the cluster. includes reports whether an applied commit has that merge, and may be slow.
+func (s Seen) WithMerge(at time.Time, includes func(applied string) bool) Seen {
+	op := s.Operation
+	ranSince := op != nil && op.Sparing == nil && op.RequestedAt.After(at)
+	if s.SameAs != "" && !ranSince && !includes(s.SameAs) {
+		s.Branch.RefusedAt = later(s.Branch.RefusedAt, at)
+	}
+	return s
+}
+
 // withReview adds the Review of a target. Such a target fetches by itself, so it may know of a merge that own, whose tip is
 // applied, has not seen yet.
 func (b Branch) withReview(t, own Target) Branch {

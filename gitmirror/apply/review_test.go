@@ -81,3 +81,12 @@ func TestAfterARestartAClosedRequestIsTakenBackOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestAMergeThatIsRevertedBeforeItsApplyNeedsARun(t *testing.T) {
+	for applied, want := range map[bool]v1alpha1.ApplyReason{false: v1alpha1.ApplyRefusal, true: v1alpha1.ApplyPublish} {
+		s := due(func(s *Seen) { s.SameAs = old }).WithMerge(noon, func(string) bool { return applied })
+		if d := Decide(s); d.Ask == nil || d.Ask.Reason != want {
+			t.Errorf("if the merge was applied: %v, it asks for %+v", applied, d.Ask)
+		}
+	}
+}

@@ -118,6 +118,7 @@ func TestAConflictingRequestIsPlannedAnew(t *testing.T) {
 	}{
 		{"on a push to its line", twoFiles(), map[string]string{"apps/web.yaml": manifestOf("web", "5")}, []string{"-5", "+2"}},
 		{"in a renamed file", twoFiles(), map[string]string{"-apps/web.yaml": "", "apps/shop.yaml": manifestOf("web", "1")}, []string{"-1", "+2"}},
+		{"with one patch file if its entry conflicts", overlay, map[string]string{"apps/kustomization.yaml": "{resources: [../base], namespace: team-a}\n"}, []string{"+2"}},
 		{"as a patch of an overlay", overlay, map[string]string{"apps/db.yaml": manifestOf("db", "1"), "apps/kustomization.yaml": "resources:\n- ../base\n- db.yaml\n"}, []string{"+2"}},
 	} {
 		t.Run(row.rule, func(t *testing.T) {

@@ -156,6 +156,9 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		seen.RunIfTouched = flux.Spec.OnPush == v1alpha1.OnPushRunIfTouched
 	}
 	_, seen.ArgoCD = t.(*v1alpha1.ArgoCDTrigger)
+	for _, merge := range targets.merges {
+		seen = seen.WithMerge(merge.At, func(applied string) bool { return r.Mirror.Includes(targets.own, applied, merge.Tip) })
+	}
 	d := apply.Decide(seen)
 	var clearing apply.Decision
 	next.Clearance, clearing = apply.Clear(seen, st.ClearanceRequest, st.Clearance)

@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
@@ -35,6 +36,7 @@ type targets struct {
 	unpushed []object.Identity      // objects with edits that are not in Git yet
 
 	stuck     []branch.StuckObject // the edited objects of those that can push nothing, and those in review
+	merges    []proposal.Arrival   // the newest of each that has pull requests
 	pushed    []string             // the newest commit of each; "" if it has made none
 	unfetched *mirror.Unfetched    // nil if own can fetch its branch
 

@@ -14,6 +14,9 @@ func (found *targets) addProposal(p *proposal.State, last *v1alpha1.Operation, t
 		return
 	}
 	target.Review = apply.ReviewOf(p.Open)
+	if len(p.Arrivals) > 0 {
+		found.merges = append(found.merges, p.Arrivals[len(p.Arrivals)-1])
+	}
 	for _, o := range p.Objects {
 		found.stuck = append(found.stuck, branch.StuckObject{Object: object.Referred(o.Object), Gone: o.Action == v1alpha1.EditDelete})
 	}

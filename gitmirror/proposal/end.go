@@ -129,21 +129,29 @@ func (l *look) countDecided(verdict v1alpha1.ReviewState, final string) (int, er
 			break
 		}
 	}
-	if verdict != v1alpha1.ReviewMerged || personal(decided) || r.call.request.MergeCommit == "" {
+	if verdict != v1alpha1.ReviewMerged || rewritten || r.call.request.MergeCommit == "" {
 		return count, nil
 	}
-	// A host may count a commit that was pushed while it merged.
 	merged, err := l.version(r.call.request.MergeCommit, r.seen.base)
-	for count > 0 && len(merged.lacking(commits[:count])) > 0 {
-		count--
+	return merged.countMerged(commits[:count]), err
+}
+
+// countMerged returns how many commits a merge has taken, by their content. A host may count one that was pushed while it merged.
+// Such a commit comes after the last one of a person, who may have changed all edits before that.
+func (v version) countMerged(commits []Commit) int {
+	count := len(commits)
+	for first := count - 1; first >= 0 && !commits[first].Personal; first-- {
+		if len(v.lacking(commits[first:count])) > 0 && len(v.lacking(reversed(commits[first:count]))) == 0 {
+			count = first
+		}
 	}
-	return count, err
+	return count
 }
 
 // record notes the end. left are the commits that no branch proposes any more.
 func (l *look) record(verdict v1alpha1.ReviewState, left []Commit) {
 	r := l.open
-	lost := slices.Concat(r.seen.atTip.lacking(left), r.rewritten())
+	lost := slices.Concat(r.seen.atTip.lacking(slices.Concat(r.absorbed, left)), r.rewritten())
 	before, last := cmp.Or(l.last, &v1alpha1.PullRequest{}), withObjects(r.status, lost)
 	last.State, last.Since, last.Commit, last.Message = verdict, status.Moment(l.now), l.tip, ""
 	if verdict == v1alpha1.ReviewClosed && r.call.endedAt.IsZero() && (r.seen.head == "" || !l.git.Same(r.seen.base, l.tip)) {

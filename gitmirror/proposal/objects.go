@@ -110,6 +110,15 @@ func towards(sum, step writeback.Transition) writeback.Transition {
 	return step
 }
 
+// reversed returns a commit that takes back what commits do.
+func reversed(commits []Commit) []Commit {
+	var back Commit
+	for _, o := range sum(commits) {
+		back.Parts = append(back.Parts, o.Sum.Reversed())
+	}
+	return []Commit{back}
+}
+
 // edits reports whether one of the commits edits an object.
 func edits(commits []Commit, ref v1alpha1.ObjectReference) bool {
 	return slices.ContainsFunc(commits, func(c Commit) bool {

@@ -47,6 +47,9 @@ func (l *look) read() (err error) {
 		r.status.Commit = next.head
 	}
 	r.call.due = r.call.due || next.remote != r.seen.remote || !l.git.Same(r.seen.tip, l.tip)
+	if len(next.commits) == 0 && len(r.seen.commits) > 0 {
+		r.absorbed = r.seen.commits
+	}
 	r.seen = next
 	l.noteArrivals()
 	r.objects = slices.Concat(next.atTip.lacking(next.commits), r.rewritten())
@@ -63,14 +66,15 @@ func (l *look) read() (err error) {
 // object for a later edit.
 type Arrival struct {
 	Tip string // the first that was seen with them
+	At  time.Time
 	Sum writeback.Transition
 }
 
 // noteArrivals records the objects of the last reading whose edits the tip has now.
 func (l *look) noteArrivals() {
 	for _, o := range l.open.objects {
-		if _, lacks := o.Sum.Lacking(l.open.seen.atTip.Objects[o.Sum.Key]); !lacks && o.Exact() && o.Action == v1alpha1.EditUpdate {
-			l.arrivals = append(l.arrivals[max(0, len(l.arrivals)-v1alpha1.MaxObjects):], Arrival{l.tip, o.Sum})
+		if _, lacks := o.Sum.Lacking(l.open.seen.atTip.Objects[o.Sum.Key]); !lacks && o.Exact() {
+			l.arrivals = append(l.arrivals[max(0, len(l.arrivals)-v1alpha1.MaxObjects):], Arrival{l.tip, l.now, o.Sum})
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -78,6 +80,11 @@ type State struct {
 	Again time.Time // when the next Look is due at the latest; may be zero
 }
 
+// Has reports whether an object is in review.
+func (s State) Has(ref v1alpha1.ObjectReference) bool {
+	return slices.ContainsFunc(s.Objects, func(o Object) bool { return render.SameObject(o.Object, ref) })
+}
+
 // Tracker follows the requests of one GitTarget. It is not safe for concurrent use.
 type Tracker struct {
 	origin   Origin
@@ -99,6 +106,7 @@ type review struct {
 	plan    plan
 	call    call
 
+	absorbed   []Commit  // those that it had when the tip got all of them
 	emptySince time.Time // since when nothing is left to merge; may be zero
 	appendOnly bool      // the server has refused to replace commits
 	push       retry
@@ -215,6 +223,10 @@ func (t *Tracker) state(tip string) State {
 // advice returns what a person must do, or "".
 func (r *review) advice(base string) string {
 	switch {
+	case r.call.request.State == v1alpha1.ReviewMerged && r.push.err == nil:
+		return fmt.Sprintf("it is merged, but %s lacks the merge; if that lasts for %.0f minutes, its edits are taken back", base, mergedWithin.Minutes())
+	case len(r.objects) == 0 && personal(r.seen.commits):
+		return "it has a commit of a person, so merge or close it yourself"
 	case r.plan.conflict != nil:
 		return r.plan.conflict.Error()
 	case r.call.noAPI != nil:

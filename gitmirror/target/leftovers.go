@@ -28,7 +28,9 @@ func (s *State) checkApply(w World) {
 	}
 	var takenBack []proposal.Object
 	if len(s.unchecked) > 0 && !s.spec.AppliedAt.Before(s.proposed.Last.Since.Time) {
-		takenBack, s.unchecked = s.unchecked, nil
+		spared := func(o proposal.Object) bool { return s.proposed.Has(o.Object) }
+		takenBack = slices.DeleteFunc(slices.Clone(s.unchecked), spared)
+		s.unchecked = slices.DeleteFunc(s.unchecked, func(o proposal.Object) bool { return !spared(o) })
 	}
 	if before := cmp.Or(s.checked, applied); before != applied || len(takenBack) > 0 {
 		s.out.Check = &Check{Before: before, Applied: applied, Live: w.live(), TakenBack: takenBack}

@@ -54,7 +54,7 @@ func isNews(is, was *v1alpha1.PullRequest) bool {
 // open returns the edits that applies must leave alone.
 func (e Proposed) open() []v1alpha1.CommittedEdit {
 	return slices.DeleteFunc(slices.Clone(e.Edits), func(edit v1alpha1.CommittedEdit) bool {
-		return !edit.InReview() || !slices.ContainsFunc(e.Objects, func(o proposal.Object) bool { return render.SameObject(o.Object, edit.Document()) })
+		return !edit.InReview() || !e.Has(edit.Document())
 	})
 }
 

@@ -33,7 +33,7 @@ func undoneInReview(edit v1alpha1.CommittedEdit, field string, r v1alpha1.PullRe
 // requestEnded returns the Events for the end of a request. edits are those of the trail.
 func requestEnded(r v1alpha1.PullRequest, edits []v1alpha1.CommittedEdit) []Notice {
 	if r.State == v1alpha1.ReviewObsolete {
-		return []Notice{notice(object.Identity{}, v1alpha1.ReasonPullRequestMerged, "%s is over, because its edits cancel out, or the branch has them already", r)}
+		return []Notice{notice(object.Identity{}, v1alpha1.ReasonPullRequestObsolete, "%s is over, because its edits cancel out, or the branch has them already", r)}
 	}
 	reason, cause := v1alpha1.ReasonPullRequestClosed, fmt.Sprintf("%s was closed", r)
 	var all []Notice
@@ -77,5 +77,5 @@ func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alph
 				what, object.Referred(edit.Object), status.ShellWord(edit.Helm.Release.Name), status.ShellWord(edit.Helm.Release.Namespace))
 		}
 	}
-	return "the next apply takes back the edit of " + what
+	return "the next apply takes back the edit of " + what + ", unless the object has a new edit in review by then"
 }

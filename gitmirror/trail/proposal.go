@@ -5,7 +5,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
-	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // FollowProposal notes what has become of the edits in review. p is nil if the target has no pull requests any more. If outdated, p
@@ -29,14 +28,13 @@ func (t *Trail) FollowProposal(p *proposal.State, outdated bool) {
 
 func reviewOf(edit v1alpha1.CommittedEdit, p *proposal.State, outdated bool) v1alpha1.EditReview {
 	r := *edit.Review
-	hasDocument := func(o proposal.Object) bool { return render.SameObject(o.Object, edit.Document()) }
 	switch {
 	case p == nil:
 		r.State = v1alpha1.ReviewObsolete
 	case p.Tip == "", p.Open == nil && r.Branch == p.Branch: // the branch is not read yet
 	case p.Open != nil && (r.Branch == p.Branch || slices.Contains(p.Carried, edit.Commit)):
 		r.Branch, r.URL = p.Branch, p.Open.URL
-		if !outdated && len(p.Objects) > 0 && !slices.ContainsFunc(p.Objects, hasDocument) {
+		if !outdated && len(p.Objects) > 0 && !p.Has(edit.Document()) {
 			r.State = v1alpha1.ReviewObsolete
 		}
 	case p.Last != nil && r.Branch == p.Last.Branch:

@@ -139,7 +139,7 @@ var token = regexp.MustCompile(`(?s)^(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|` + 
 func operandLength(text string) int {
 	const space = " \t\r\n"
 	rest, depth := strings.TrimLeft(text, space), 0
-	for rest != "" && (depth > 0 || !strings.Contains(space+"|)}", rest[:1])) {
+	for rest != "" && (depth > 0 || !strings.ContainsAny(rest[:1], space+"|)}")) {
 		switch rest[0] {
 		case '(':
 			depth++

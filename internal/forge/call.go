@@ -145,7 +145,7 @@ func (e endpoint) exchange(ctx context.Context, method, path string, body []byte
 	}
 	req.Header.Set("Accept", "application/json")
 	req.Header.Set("User-Agent", "holdfast")
-	req.Header.Set("X-GitHub-Api-Version", "2022-11-28") // other hosts ignore it
+	req.Header.Set("X-GitHub-Api-Version", "2022-11-28") // a later one lacks merge_commit_sha; other hosts ignore it
 	if body != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}

@@ -10,6 +10,9 @@ import (
 // InReview returns the message for an open pull request.
 func InReview(r v1alpha1.PullRequest) string {
 	text := fmt.Sprintf("%s has live edits in review", r)
+	if r.ObjectCount == 0 {
+		text = fmt.Sprintf("%s has no live edit any more", r)
+	}
 	if r.Message != "" {
 		text += "; " + r.Message
 	}

@@ -47,7 +47,11 @@ func (pl Planner) Revert(folder string, r Reading, now render.Tree, rev Reversal
 	if out.InTheWay != "" || len(out.Objects) == 0 {
 		return out, nil
 	}
-	files, err := v.files(rev, now)
+	texts, err := oldTexts(rev, now)
+	if err != nil {
+		return out, err
+	}
+	files, err := v.firstComplete(texts, map[string][]byte{})
 	out.Files, out.Unwritten = files, err == nil && files == nil
 	return out, err
 }
@@ -190,13 +194,9 @@ type reverter struct {
 	inverses []inverse
 }
 
-// files returns the files that give the inverses, with the texts of rev.Before if possible. It returns nil if none do.
-func (v reverter) files(rev Reversal, now render.Tree) (map[string][]byte, error) {
-	texts, err := oldTexts(rev, now)
-	if err != nil {
-		return nil, err
-	}
-	for _, start := range []map[string][]byte{texts, {}} {
+// firstComplete returns the first result of complete that has files, or nil.
+func (v reverter) firstComplete(starts ...map[string][]byte) (map[string][]byte, error) {
+	for _, start := range starts {
 		files, err := v.complete(start)
 		if err != nil || len(files) > 0 {
 			return files, err

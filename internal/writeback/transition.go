@@ -1,9 +1,11 @@
 package writeback
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -48,6 +50,13 @@ func (t Transition) to(after map[string]any) Transition {
 		t.Changes = differences(t.Before, after)
 	}
 	return t
+}
+
+// Reversed returns the transition that takes t back.
+func (t Transition) Reversed() Transition {
+	before := t.Before
+	t.Before = t.After
+	return t.to(before)
 }
 
 // Then returns t and a later transition as one. What other commits have changed between them is left out.
@@ -155,7 +164,15 @@ func (pl Planner) Replay(folder string, r Reading, now render.Tree, commit Rever
 	if len(v.lacking(tip.output)) == 0 {
 		return nil, nil
 	}
-	files, err := v.files(Reversal{Before: commit.After, After: commit.Before}, now)
+	texts, err := oldTexts(Reversal{Before: commit.After, After: commit.Before}, now)
+	if err != nil {
+		return nil, err
+	}
+	files, err := v.complete(texts)
+	if err == nil && (files == nil || !maps.EqualFunc(files, texts, bytes.Equal)) {
+		// With only some of the texts, a new patch file would stay behind without its entry.
+		files, err = v.firstComplete(map[string][]byte{}, texts)
+	}
 	if err == nil && files == nil {
 		err = fmt.Errorf("%s: %w", parts[0].Object, ErrNoPlace)
 	}
