@@ -111,6 +111,9 @@ func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err e
 	if err != nil {
 		return err
 	}
+	if err := live.checkPorts(); err != nil {
+		return err
+	}
 	printUndo(u.out, plan, live)
 	u.printReview(ctx, plan.Commit)
 	switch {

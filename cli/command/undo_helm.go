@@ -59,6 +59,23 @@ func removeSharedOwners(ctx context.Context, c client.Client, ref v1alpha1.Objec
 	return c.Patch(ctx, handed, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1alpha1.UndoFieldManager))
 }
 
+// checkPorts returns an error if the undo would need an upgrade that fails. That is so for a Service's port that helm-controller
+// has never deployed.
+func (all editedObjects) checkPorts() error {
+	for _, o := range all {
+		if o.HelmRelease == nil || o.before == nil || o.Object.Group != "" || o.Object.Kind != "Service" {
+			continue
+		}
+		for _, field := range o.Fields {
+			if field.Path[len(field.Path)-1].Key == "port" && !o.deployed(o.before, field) {
+				return fmt.Errorf("nothing was changed, because Helm cannot replace a port that it has not deployed; set %s of %s back with kubectl",
+					object.PathOf(field), object.Referred(o.Object))
+			}
+		}
+	}
+	return nil
+}
+
 // upgradeReleases has each HelmRelease upgraded whose objects still have edited values after the apply, and reports whether there
 // is one. If helm-controller never got the values of an edit, it sees no change in their undo.
 func (all editedObjects) upgradeReleases(ctx context.Context, c client.Client, out io.Writer) (bool, error) {

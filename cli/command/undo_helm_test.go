@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
+	"k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
@@ -22,6 +22,24 @@ func TestAFieldThatARollbackHasRestoredNeedsNoUpgrade(t *testing.T) {
 		}}
 		if left := o.unrestored(live); (left == "") != restored {
 			t.Errorf("a field of %s: %q is left", manager, left)
+		}
+	}
+}
+
+func TestOnlyAPortThatHelmHasDeployedCanBeUndone(t *testing.T) {
+	for manager, possible := range map[string]bool{"helm-controller": true, "kubectl": false} {
+		live := &unstructured.Unstructured{}
+		text := `{spec: {ports: [{name: http, port: 81, protocol: TCP}]}, metadata: {managedFields: [{manager: ` + manager +
+			`, fieldsV1: {"f:spec": {"f:ports": {'k:{"port":81,"protocol":"TCP"}': {"f:port": {}}}}}}]}}`
+		if err := yaml.Unmarshal([]byte(text), &live.Object); err != nil {
+			t.Fatal(err)
+		}
+		all := editedObjects{{before: live, UndoneObject: v1alpha1.UndoneObject{
+			Object: v1alpha1.ObjectReference{Kind: "Service"}, HelmRelease: &v1alpha1.NamespacedReference{Name: "web"},
+			Fields: []v1alpha1.UndoneField{{Path: []v1alpha1.FieldStep{{Key: "spec"}, {Key: "ports"}, {Name: "http"}, {Key: "port"}}}},
+		}}}
+		if err := all.checkPorts(); (err == nil) != possible {
+			t.Errorf("a port of %s: %v", manager, err)
 		}
 	}
 }
