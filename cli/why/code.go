@@ -59,7 +59,7 @@ var remedies = map[Code]string{
 	Code(writeback.Withheld):   "add the file yourself, with the variable in place of its value",
 	Code(writeback.Variable):   "change the variable at its source, or the line that has it in Git",
 	Code(writeback.Overridden): "do what the message says, or change the line that it names",
-	Code(writeback.SideEffect): "make the change in Git, or give this object a patch of its own",
+	Code(writeback.SideEffect): "make the change in Git, or give this object a patch of its own; for a Helm release, change the value in Git",
 	Code(writeback.Steering):   "make the change in Git",
 	Code(writeback.Overtaken):  "make the edit again after the next apply, or set the value in Git",
 	Code(writeback.Outside):    "change the file in Git, or give its folder a GitTarget",

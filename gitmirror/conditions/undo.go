@@ -40,7 +40,7 @@ func (s RequestSeen) undoObstacle(plan *v1alpha1.UndoPlan) (_ v1alpha1.Reason, c
 	pushed := status.Get(s.Target.Status.Conditions, v1alpha1.ConditionPushed)
 	for _, edit := range s.Target.Status.Waiting {
 		undone := slices.ContainsFunc(plan.Objects, func(o v1alpha1.UndoneObject) bool { return o.Object == edit.Object })
-		if !undone && pushed != nil && pushed.Status == metav1.ConditionFalse {
+		if !undone && pushed != nil && pushed.Status == metav1.ConditionFalse && pushed.Reason != string(v1alpha1.ReasonProgressing) {
 			return v1alpha1.Reason(pushed.Reason), fmt.Sprintf("it would undo an edit of %s that cannot be pushed: %s", object.Referred(edit.Object), pushed.Message)
 		}
 	}
