@@ -233,6 +233,11 @@ var _ = Describe("A crash in an operation", Label("flux", "attack", "soak"), fun
 	})
 
 	It("of the API server is survived: whatever became of the run, it is not called what it was not", storyBound, func(ctx SpecContext) {
+		// An earlier story may have started this holder. It exits if the outage costs it its Lease, and no kubelet restarts it here.
+		if world.Running(cluster.ArgoCDHolder) {
+			Expect(world.Kill(cluster.ArgoCDHolder)).To(Succeed())
+			DeferCleanup(func(ctx SpecContext) error { return world.Revive(ctx, cluster.ArgoCDHolder) }, NodeTimeout(time.Minute))
+		}
 		t := stillTeam(ctx, "attack-api")
 		commit, thaw := settling(ctx, t, "debug")
 		Expect(world.Restart(ctx, cluster.APIServer)).To(Succeed())
