@@ -45,6 +45,7 @@ type Source struct {
 	Path           string                `json:"path,omitempty"`
 	TargetRevision string                `json:"targetRevision,omitempty"`
 	Chart          string                `json:"chart,omitempty"`
+	Ref            string                `json:"ref,omitempty"` // by which other sources name its files, as in $REF/values.yaml
 	Helm           *runtime.RawExtension `json:"helm,omitempty"`
 	Kustomize      *runtime.RawExtension `json:"kustomize,omitempty"`
 	Directory      *runtime.RawExtension `json:"directory,omitempty"`
@@ -142,6 +143,7 @@ type ResourceStatus struct {
 type Revision struct {
 	ID              int64       `json:"id"` // counts from 0
 	Revision        string      `json:"revision,omitempty"`
+	Revisions       []string    `json:"revisions,omitempty"` // in place of Revision, one for each of spec.sources
 	DeployStartedAt metav1.Time `json:"deployStartedAt,omitempty"`
 	InitiatedBy     Initiator   `json:"initiatedBy,omitempty"`
 }
@@ -192,6 +194,7 @@ type OperationState struct {
 // SyncResult is what a sync applied.
 type SyncResult struct {
 	Revision  string     `json:"revision,omitempty"`
+	Revisions []string   `json:"revisions,omitempty"` // in place of Revision, one for each of spec.sources
 	Resources []Resource `json:"resources,omitempty"` // what was applied so far
 }
 

@@ -1,0 +1,151 @@
+package argocd
+
+import (
+	"cmp"
+	"encoding/json"
+	"io/fs"
+	"net/url"
+	"os"
+	"path"
+	"slices"
+	"strings"
+)
+
+// Helm is the field helm of a source.
+//
+// +kubebuilder:object:generate=false
+type Helm struct {
+	ReleaseName string   `json:"releaseName,omitempty"`
+	Namespace   string   `json:"namespace,omitempty"`
+	KubeVersion string   `json:"kubeVersion,omitempty"`
+	APIVersions []string `json:"apiVersions,omitempty"`
+
+	ValueFiles     []string        `json:"valueFiles,omitempty"`
+	Values         string          `json:"values,omitempty"`
+	ValuesObject   json.RawMessage `json:"valuesObject,omitempty"` // if it is set, Values do not count
+	Parameters     []Parameter     `json:"parameters,omitempty"`
+	FileParameters []Parameter     `json:"fileParameters,omitempty"`
+
+	IgnoreMissingValueFiles bool `json:"ignoreMissingValueFiles,omitempty"`
+	SkipCRDs                bool `json:"skipCrds,omitempty"`
+	SkipSchemaValidation    bool `json:"skipSchemaValidation,omitempty"`
+}
+
+// Parameter sets one value, to Value or to the content of the file at Path.
+//
+// +kubebuilder:object:generate=false
+type Parameter struct {
+	Name        string `json:"name"`
+	Value       string `json:"value,omitempty"`
+	ForceString bool   `json:"forceString,omitempty"`
+	Path        string `json:"path,omitempty"`
+}
+
+// Environment is what the parameters and file names of one source can refer to.
+//
+// +kubebuilder:object:generate=false
+type Environment struct {
+	Application, Namespace, Project string
+	RepoURL, Path, TargetRevision   string
+	Revision                        string // the commit, or the chart's version; "": not known
+
+	InGit bool
+	Refs  []string // of the sources in Git, each with its $
+}
+
+// EnvironmentOf returns the environment of one of the Application's sources, without a Revision.
+func (a *Application) EnvironmentOf(s *Source) Environment {
+	e := Environment{
+		Application: a.InstanceName(), Namespace: a.Spec.Destination.Namespace, Project: cmp.Or(a.Spec.Project, "default"),
+		RepoURL: s.RepoURL, Path: s.Path, TargetRevision: s.TargetRevision, InGit: s.InGit(),
+	}
+	for _, other := range a.Spec.Sources {
+		if other.Ref != "" && other.InGit() {
+			e.Refs = append(e.Refs, "$"+other.Ref)
+		}
+	}
+	return e
+}
+
+// RevisionVariable begins the names of the variables that have another value in each commit.
+const RevisionVariable = "ARGOCD_APP_REVISION"
+
+// Expand replaces the variables in a text. An unknown one is empty, and $$ is a $.
+func (e Environment) Expand(text string) string {
+	variables := map[string]string{
+		"$":                                 "$",
+		"ARGOCD_APP_NAME":                   e.Application,
+		"ARGOCD_APP_NAMESPACE":              e.Namespace,
+		"ARGOCD_APP_PROJECT_NAME":           e.Project,
+		"ARGOCD_APP_SOURCE_REPO_URL":        e.RepoURL,
+		"ARGOCD_APP_SOURCE_PATH":            e.Path,
+		"ARGOCD_APP_SOURCE_TARGET_REVISION": e.TargetRevision,
+		RevisionVariable:                    e.Revision,
+		RevisionVariable + "_SHORT":         e.Revision[:min(len(e.Revision), 7)],
+		RevisionVariable + "_SHORT_8":       e.Revision[:min(len(e.Revision), 8)],
+	}
+	return os.Expand(text, func(name string) string { return variables[name] })
+}
+
+// Place says where a file of a source is.
+type Place int
+
+// The places of a file.
+const (
+	Elsewhere    Place = iota // at a URL, or outside the repository
+	InRepository              // its path is from the root of the Git repository
+	InChart                   // its path is from the root of a chart that is pulled
+)
+
+// Locate returns the path that an entry of valueFiles or fileParameters names. It may be a pattern.
+func (e Environment) Locate(entry string) (string, Place) {
+	place := InChart
+	if e.InGit {
+		place = InRepository
+	}
+	if ref, rest, _ := strings.Cut(entry, "/"); slices.Contains(e.Refs, ref) {
+		entry, place = "/"+rest, InRepository
+	}
+	entry = e.Expand(entry)
+	file := path.Join(".", e.Path, entry)
+	if path.IsAbs(entry) {
+		file = path.Join(".", entry)
+	}
+	if address, err := url.Parse(entry); err == nil && address.Scheme != "" || !fs.ValidPath(file) {
+		return "", Elsewhere
+	}
+	return file, place
+}
+
+// IsPattern reports whether a path of Locate stands for all files that match it.
+func IsPattern(file string) bool { return strings.ContainsAny(file, "*?[") }
+
+// FolderOf returns the innermost folder that has a file, or all files of a pattern.
+func FolderOf(file string) string {
+	folder := path.Dir(file)
+	for IsPattern(folder) {
+		folder = path.Dir(folder)
+	}
+	return folder
+}
+
+// ValueFiles returns, for each source that has some, its valueFiles in the Git repository. The last one wins, and is the
+// Application's own. A path may be a pattern.
+func (a *Application) ValueFiles() (all [][]string) {
+	for _, source := range a.Spec.AllSources() {
+		var helm Helm
+		if source.Helm == nil || json.Unmarshal(source.Helm.Raw, &helm) != nil {
+			continue
+		}
+		var files []string
+		for _, entry := range helm.ValueFiles {
+			if file, place := a.EnvironmentOf(&source).Locate(entry); place == InRepository {
+				files = append(files, file)
+			}
+		}
+		if len(files) > 0 {
+			all = append(all, files)
+		}
+	}
+	return all
+}
