@@ -53,7 +53,8 @@ type EditTrail struct {
 	// +optional
 	FileCount int32 `json:"fileCount,omitempty"`
 
-	// Files are the first 500 of these objects, each with its file.
+	// Files are the first 500 of these objects, each with its file. For each chart of an Application, an entry of the
+	// kind ValuesFile follows.
 	// +listType=atomic
 	// +optional
 	Files []ObjectFile `json:"files,omitempty"`
@@ -91,7 +92,7 @@ type CommittedEdit struct {
 	At metav1.Time `json:"at"`
 
 	// AppliedWith is the commit of the first operation that gitmirror saw apply the edit. Absent until then, and
-	// without a trigger. For an object that Helm makes, it is absent until the release is deployed.
+	// without a trigger. For an object of a HelmRelease, it is absent until the release is deployed.
 	// +optional
 	AppliedWith string `json:"appliedWith,omitempty"`
 

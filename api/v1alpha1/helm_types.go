@@ -1,11 +1,11 @@
 package v1alpha1
 
-// GitTargetHelm says what becomes of edits of the objects that a HelmRelease of Flux has installed.
+// GitTargetHelm says what becomes of edits of the objects that a chart makes, for a HelmRelease of Flux or an Application of Argo CD.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.allowSideEffects) || !self.allowSideEffects || has(self.writeValues) && self.writeValues",message="allowSideEffects needs writeValues"
 type GitTargetHelm struct {
-	// WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease. Each edit then
-	// causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
+	// WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease or the
+	// Application's values file. With Flux, each edit then causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
 	// +optional
 	WriteValues bool `json:"writeValues,omitempty"`
 
@@ -17,11 +17,18 @@ type GitTargetHelm struct {
 
 // HelmEdit says how a commit has an edit of an object that Helm makes.
 type HelmEdit struct {
-	// Release is the HelmRelease of the object.
+	// Release is the HelmRelease or the Application of the object.
 	Release NamespacedReference `json:"release"`
 
-	// Document is the object whose document has the values: the HelmRelease, or a ConfigMap of its valuesFrom.
+	// Document is the object whose document has the values: the HelmRelease, or a ConfigMap of its valuesFrom. For an
+	// Application, its kind is ValuesFile, and its name is the path of the file.
 	Document ObjectReference `json:"document"`
+
+	// Followers are the first ten other objects of an Application that the values change, such as a Deployment with the
+	// checksum of a ConfigMap. The sync of the edit names them too.
+	// +listType=atomic
+	// +optional
+	Followers []ObjectReference `json:"followers,omitempty"`
 
 	// Values are the first ten values that the commit changes for the object, such as resources.limits.memory.
 	// +listType=atomic
@@ -48,6 +55,12 @@ type HelmEdit struct {
 	// +optional
 	Remedy string `json:"remedy,omitempty"`
 }
+
+// ValuesFileKind is the kind by which a status names a values file of an Application.
+const ValuesFileKind = "ValuesFile"
+
+// OfHelmRelease reports whether helm-controller deploys the values, and not Argo CD. e may be nil.
+func (e *HelmEdit) OfHelmRelease() bool { return e != nil && e.Document.Kind != ValuesFileKind }
 
 // Reasons of edits of Helm releases.
 const (

@@ -101,6 +101,7 @@ var Holdfast = Rules{
 		"internal/argocd",
 		"internal/binding",
 		"internal/gate",
+		"internal/argochart/layers.go",
 		"internal/helmvalues",
 		"internal/marks",
 		"internal/object",

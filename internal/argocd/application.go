@@ -102,7 +102,8 @@ type IgnoreDifference struct {
 type Status struct {
 	ControllerNamespace string `json:"controllerNamespace,omitempty"`
 
-	SourceType     string           `json:"sourceType,omitempty"` // Directory, Kustomize, Helm or Plugin
+	SourceType     string           `json:"sourceType,omitempty"`  // Directory, Kustomize, Helm or Plugin
+	SourceTypes    []string         `json:"sourceTypes,omitempty"` // the same for spec.sources
 	Sync           SyncStatus       `json:"sync,omitempty"`
 	Resources      []ResourceStatus `json:"resources,omitempty"`   // as of that comparison
 	ReconciledAt   metav1.Time      `json:"reconciledAt,omitzero"` // when the last comparison with the tip began

@@ -133,19 +133,28 @@ func FolderOf(file string) string {
 // Application's own. A path may be a pattern.
 func (a *Application) ValueFiles() (all [][]string) {
 	for _, source := range a.Spec.AllSources() {
-		var helm Helm
-		if source.Helm == nil || json.Unmarshal(source.Helm.Raw, &helm) != nil {
-			continue
-		}
-		var files []string
-		for _, entry := range helm.ValueFiles {
-			if file, place := a.EnvironmentOf(&source).Locate(entry); place == InRepository {
-				files = append(files, file)
-			}
-		}
-		if len(files) > 0 {
+		if files := a.ValueFilesOf(&source); len(files) > 0 {
 			all = append(all, files)
 		}
 	}
 	return all
+}
+
+// ValueFilesOf is ValueFiles for one source.
+func (a *Application) ValueFilesOf(source *Source) (files []string) {
+	var helm Helm
+	if source.Helm == nil || json.Unmarshal(source.Helm.Raw, &helm) != nil {
+		return nil
+	}
+	for _, entry := range helm.ValueFiles {
+		if file, place := a.EnvironmentOf(source).Locate(entry); place == InRepository {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// MayHaveCharts reports whether a source may be a chart. For a folder without the field helm, only its files can tell.
+func (a *Application) MayHaveCharts() bool {
+	return len(a.Spec.Sources) > 0 || a.Status.SourceType == "Helm" || a.Status.SourceType == ""
 }

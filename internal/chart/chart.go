@@ -52,6 +52,12 @@ type Release struct {
 	// APIVersions are the APIs of the cluster, such as apps/v1 and apps/v1/Deployment. Empty: Helm's default.
 	APIVersions []string
 
+	// BuiltInAPIs adds Helm's default to APIVersions, as helm template does.
+	BuiltInAPIs bool
+
+	// Parameters are what WithParameters sets, in their order.
+	Parameters []Parameter
+
 	// BuildMetadata replaces what follows the + in the chart's version. Empty: the version stays.
 	BuildMetadata string
 
@@ -151,7 +157,11 @@ func (c *Chart) Outline(values map[string]any) (helmvalues.Outline, error) {
 // Render returns the objects and hooks that the chart makes of the user's values, without the files in crds/. The
 // caller may change them. It refuses values that give tpl an action which the first render did not give it.
 func (c *Chart) Render(values map[string]any) ([]map[string]any, error) {
-	result, err := c.ask(request{Verb: verbRender, Values: values})
+	return c.objects(request{Verb: verbRender, Values: values})
+}
+
+func (c *Chart) objects(r request) ([]map[string]any, error) {
+	result, err := c.ask(r)
 	if err != nil {
 		return nil, err
 	}

@@ -31,8 +31,8 @@ func (l *loaded) outline(values map[string]any) (helmvalues.Outline, *helmvalues
 	if errDefaults != nil || errMerged != nil {
 		return helmvalues.Outline{}, rejected("the values of a subchart are not a map")
 	}
-	if countFields(defaults.AsMap(), 0) > maxDefaults {
-		return helmvalues.Outline{}, unusable("its values have more than %d fields or %d levels", maxDefaults, maxDepth)
+	if _, refusal := bounded(defaults.AsMap()); refusal != nil {
+		return helmvalues.Outline{}, refusal
 	}
 	found := paths{}
 	found.addChart(l.schemas, chart, nil, merged)

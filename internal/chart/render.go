@@ -23,8 +23,9 @@ type loaded struct {
 	release      Release
 	capabilities *common.Capabilities
 	schemas      schemas
-	modeIsKnown  bool    // a render has worked, so release.IsUpgrade stays
-	firstActions actions // of the first render that has worked
+	set          map[string]any // by the parameters
+	modeIsKnown  bool           // a render has worked, so release.IsUpgrade stays
+	firstActions actions        // of the first render that has worked
 
 	// parsed has the templates of the last render by their text. Most are the same in the next one.
 	parsed map[string]manifests
@@ -48,10 +49,15 @@ func load(archive []byte, release Release) (*loaded, *helmvalues.Refusal) {
 		}
 		capabilities.KubeVersion = *version
 	}
-	if len(release.APIVersions) > 0 {
+	if release.BuiltInAPIs {
+		capabilities.APIVersions = slices.Concat(capabilities.APIVersions, release.APIVersions)
+	} else if len(release.APIVersions) > 0 {
 		capabilities.APIVersions = release.APIVersions
 	}
-	return &loaded{chart: chart, release: release, capabilities: capabilities, schemas: schemas{}}, nil
+	l := &loaded{chart: chart, release: release, capabilities: capabilities, schemas: schemas{}}
+	set, refusal := l.withParameters(nil)
+	l.set = set
+	return l, refusal
 }
 
 // withSubcharts returns a copy of the chart that has the subcharts which the values enable, under their aliases.

@@ -23,9 +23,14 @@ const tooSlow = "out of processor time"
 type verb string
 
 const (
-	verbLoad    verb = "load"
-	verbOutline verb = "outline"
-	verbRender  verb = "render"
+	verbLoad     verb = "load"
+	verbOutline  verb = "outline"
+	verbRender   verb = "render"
+	verbCRDs     verb = "crds"
+	verbDefaults verb = "defaults"
+	verbFile     verb = "file"
+	verbParse    verb = "parse"
+	verbSet      verb = "set"
 )
 
 // request is what a process gets on its standard input.
@@ -34,12 +39,16 @@ type request struct {
 	Archive []byte
 	Release Release
 	Values  map[string]any
+	Path    string
+	Text    []byte
 }
 
 // answer is what a process writes to its standard output, for each request.
 type answer struct {
 	Outline helmvalues.Outline
 	Objects []json.RawMessage
+	Values  map[string]any
+	Text    []byte
 	Refusal *helmvalues.Refusal
 }
 
@@ -79,16 +88,35 @@ func serve(in io.Reader, out io.Writer) error {
 			return err
 		}
 		var result answer
-		switch r.Verb {
-		case verbLoad:
+		if r.Verb == verbLoad {
 			chart, result.Refusal = load(r.Archive, r.Release)
-		case verbOutline:
-			result.Outline, result.Refusal = chart.outline(r.Values)
-		case verbRender:
-			result.Objects, result.Refusal = chart.render(r.Values)
+		} else {
+			result = chart.answer(r)
 		}
 		if err := answers.Encode(result); err != nil {
 			return err
 		}
 	}
+}
+
+func (l *loaded) answer(r request) (result answer) {
+	restoreIntegers(r.Values, l.set)
+	switch r.Verb {
+	case verbLoad: // serve does that
+	case verbOutline:
+		result.Outline, result.Refusal = l.outline(r.Values)
+	case verbRender:
+		result.Objects, result.Refusal = l.render(r.Values)
+	case verbCRDs:
+		result.Objects, result.Refusal = l.crds(r.Values)
+	case verbDefaults:
+		l.chart.Values = r.Values
+	case verbFile:
+		result.Text = l.file(r.Path)
+	case verbParse:
+		result.Values, result.Refusal = parseValues(r.Text)
+	case verbSet:
+		result.Values, result.Refusal = l.withParameters(r.Values)
+	}
+	return result
 }

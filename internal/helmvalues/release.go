@@ -1,6 +1,8 @@
 package helmvalues
 
 import (
+	"slices"
+
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -82,6 +84,29 @@ func Apply(values map[string]any, writes []Write) map[string]any {
 		}
 	}
 	return out
+}
+
+// ApplyAndPrune returns a copy of values with the writes, and without the maps that a removal has emptied.
+func ApplyAndPrune(values map[string]any, writes []Write) map[string]any {
+	out := Apply(values, writes)
+	for _, w := range writes {
+		for n := len(w.Path) - 1; w.Remove && n > 0; n-- {
+			parent, _ := object.Lookup(out, w.Path[:n])
+			if object.SameValue(parent, map[string]any{}) {
+				out = Apply(out, []Write{{Path: w.Path[:n], Remove: true}})
+			}
+		}
+	}
+	return out
+}
+
+// AsNulls returns writes in which each removal sets null, and so also hides the value of a weaker source.
+func AsNulls(writes []Write) []Write {
+	nulls := slices.Clone(writes)
+	for i := range nulls {
+		nulls[i].Remove = false
+	}
+	return nulls
 }
 
 // writesBetween returns the writes that make new out of old, which are the values at p. Each sets a scalar or a list.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"reflect"
 	"strings"
 
 	"github.com/gobwas/glob"
@@ -15,12 +16,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 )
 
-// Application has the fields of spec.source that a file .argocd-source.yaml can replace.
+// Application is one source of an Application. A file .argocd-source.yaml can replace the fields of the tools.
 type Application struct {
-	Name      string           `json:"application"` // of the Application, as in .argocd-source-NAME.yaml
+	Environment argocd.Environment `json:"environment"`
+	Chart       string             `json:"chart,omitempty"`
+	OnlyRef     bool               `json:"onlyRef,omitempty"` // it gives files to other sources, and no objects
+
 	Kustomize *KustomizeSource `json:"kustomize,omitempty"`
 	Directory *DirectorySource `json:"directory,omitempty"`
-	Helm      *HelmSource      `json:"helm,omitempty"`
+	Helm      *argocd.Helm     `json:"helm,omitempty"`
 	Plugin    *struct{}        `json:"plugin,omitempty"`
 }
 
@@ -51,41 +55,60 @@ type DirectorySource struct {
 	DisableExtensionFilter bool   `json:"disableExtensionFilter"`
 }
 
-// HelmSource is spec.source.helm.
-type HelmSource struct {
-	ValueFiles []string `json:"valueFiles"`
-}
-
 // skipMark in a file keeps Argo CD from reading it as a plain manifest.
 const skipMark = "+argocd:skip-file-rendering"
 
 // SetArgoCD adds the fields of an Application.
 func (s *Settings) SetArgoCD(a *argocd.Application) error {
-	s.Tool, s.Application = ArgoCD, Application{Name: a.InstanceName()}
-	s.Decrypts = a.Status.SourceType == "Plugin"
-	text, err := json.Marshal(a.Spec.Source)
-	if err != nil {
-		return err
+	s.Tool, s.Decrypts, s.Sources = ArgoCD, a.Status.SourceType == "Plugin", nil
+	for _, source := range a.Spec.AllSources() {
+		one := Application{Environment: a.EnvironmentOf(&source), OnlyRef: len(a.Spec.Sources) > 0 && source.InGit() && source.Path == ""}
+		text, err := json.Marshal(source)
+		if err == nil {
+			err = json.Unmarshal(text, &one)
+		}
+		if err != nil {
+			return err
+		}
+		s.Sources = append(s.Sources, one)
 	}
-	return json.Unmarshal(text, &s.Application)
+	if len(s.Sources) == 1 {
+		s.Application = s.Sources[0]
+	}
+	return nil
 }
 
-// readSourceFiles completes the settings of an Application with those in its folder.
-func (s *Snapshot) readSourceFiles() *Problem {
-	set := &s.Settings
-	for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + set.Application.Name + ".yaml"} {
-		file := path.Join(set.From, name)
+// SameSources reports whether two settings have the same sources of an Application.
+func (s Settings) SameSources(other Settings) bool {
+	return reflect.DeepEqual(s.Sources, other.Sources)
+}
+
+// withSourceFiles returns a source as the files .argocd-source*.yaml in its folder change it, and these files.
+func (s *Snapshot) withSourceFiles(source Application, folder string) (_ Application, files []string, _ *Problem) {
+	for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + source.Environment.Application + ".yaml"} {
+		file := path.Join(folder, name)
 		text, err := s.Read(file)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err == nil {
-			set.Application, err = set.Application.patched(text)
+			source, err = source.patched(text)
 		}
 		if err != nil {
-			return unreadable(file, err)
+			return source, files, unreadable(file, err)
 		}
-		set.Applier += " or " + file
+		files = append(files, file)
+	}
+	return source, files, nil
+}
+
+// readSourceFiles completes the settings of an Application with those in its folder.
+func (s *Snapshot) readSourceFiles() *Problem {
+	set := &s.Settings
+	source, files, problem := s.withSourceFiles(set.Application, set.From)
+	set.Application, set.Applier = source, strings.Join(append([]string{set.Applier}, files...), " or ")
+	if problem != nil {
+		return problem
 	}
 	k := set.Application.Kustomize
 	if k == nil {

@@ -48,6 +48,9 @@ func (s *Snapshot) list(at string) []File {
 // Files returns all files of the snapshot's folder, applied or not.
 func (s *Snapshot) Files() []File { return s.list(s.Folder) }
 
+// Below returns all files of any folder of the repository.
+func (s *Snapshot) Below(folder string) []File { return s.list(folder) }
+
 // Reads reports whether the applier reads a file, as a manifest or by a kustomization.
 func (s *Snapshot) Reads(file string) bool { return s.inputs[file] != nil }
 
@@ -112,6 +115,7 @@ const (
 	asKustomization
 	asPatch
 	asBytes
+	asValues
 )
 
 type scanKey struct {
@@ -193,6 +197,9 @@ func parse(text []byte, as role) *scanned {
 			s.listsNothing = len(s.kustomization.Resources) == 0
 			s.kustomization.FixKustomization()
 		}
+		return s
+	case asValues:
+		s.documents, s.err = scanValues(text)
 		return s
 	case asBytes:
 		return s

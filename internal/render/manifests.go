@@ -1,6 +1,7 @@
 package render
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"path"
@@ -10,6 +11,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 
 // listManifests fills the applier's layer, for a folder without a kustomization.
@@ -77,7 +79,7 @@ func (s *Snapshot) isManifest(file string) bool {
 
 // Skips returns why the applier would not read a manifest at this path, or nil.
 func (s *Snapshot) Skips(file string) *Problem {
-	return cmp.Or(s.chartAround(path.Dir(file)), s.notInArtifact(file), s.notInDirectory(file))
+	return cmp.Or(s.notInSource(file), s.chartAround(path.Dir(file)), s.notInArtifact(file), s.notInDirectory(file))
 }
 
 // chartAround returns a problem if a folder is part of a Helm chart.
@@ -89,15 +91,10 @@ func (s *Snapshot) chartAround(folder string) *Problem {
 	if folder != "." {
 		p = s.chartAround(path.Dir(folder))
 	}
-	if s.kustomizationIn(folder) != "" && s.Settings.Application.Helm == nil {
+	if s.kustomizationIn(folder) != "" {
 		p = nil
 	} else if _, chart := s.stat(path.Join(folder, "Chart.yaml")); chart && p == nil && (Within(s.Settings.From, folder) || Within(path.Join(folder, "templates"), s.Folder)) {
-		values := "values.yaml"
-		if h := s.Settings.Application.Helm; h != nil && len(h.ValueFiles) > 0 && !remote.MatchString(h.ValueFiles[len(h.ValueFiles)-1]) {
-			values = h.ValueFiles[len(h.ValueFiles)-1]
-		}
-		values = path.Join(folder, values)
-		p = Chart.In(values, "%s is a Helm chart; change %s, or the chart's templates", folder, values)
+		p = errChart(folder, path.Join(folder, "values.yaml"))
 		if s.Settings.Tool == Flux {
 			p.Message += ". Flux applies a chart only through a HelmRelease"
 		}
@@ -155,4 +152,25 @@ func (s *Snapshot) Unapplied(id object.Identity) *Object {
 		}
 	}
 	return cmp.Or(s.unapplied.find(id)...)
+}
+
+// maxSearched bounds the files that FilesWith reads.
+const maxSearched = 5000
+
+// FilesWith returns the first three files of the whole repository that have a document of this kind and name. It is for
+// messages, so it ignores errors.
+func (s *Snapshot) FilesWith(id object.Identity) (found []string) {
+	files, _ := s.tree.Below(".")
+	files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Other || !s.isManifest(f.Path) })
+	for _, f := range files[:min(len(files), maxSearched)] {
+		text, _ := s.tree.Read(f.Path)
+		if !bytes.Contains(text, []byte(id.Group+"/")) || !bytes.Contains(text, []byte(id.Name)) {
+			continue
+		}
+		documents, _ := yamledit.Scan(text)
+		if slices.ContainsFunc(documents, func(d yamledit.Document) bool { return keyOf(d.Identity) == keyOf(id) }) {
+			found = append(found, f.Path)
+		}
+	}
+	return found[:min(len(found), 3)]
 }

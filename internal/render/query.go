@@ -12,6 +12,9 @@ import (
 
 // Find returns the object with a live identity, or nil. The name of a generated object may have an older hash.
 func (s *Snapshot) Find(id object.Identity) *Object {
+	if IsValuesFile(id) {
+		return s.findValuesFile(id)
+	}
 	found := s.byName.find(id)
 	if stem, hashed := Stem(id.Name); len(found) == 0 && hashed {
 		id.Name = stem
@@ -41,6 +44,9 @@ func (s *Snapshot) Connected() bool { return s.connected }
 
 // Source returns what the document of an object says.
 func (s *Snapshot) Source(o *Object) (map[string]any, error) {
+	if o.Unwritten() {
+		return map[string]any{ValuesKey: map[string]any{}}, nil
+	}
 	text, err := s.Document(o.File, o.Source.Index)
 	if err != nil {
 		return nil, cmp.Or[error](s.err, unreadable(o.File, err))
@@ -48,6 +54,9 @@ func (s *Snapshot) Source(o *Object) (map[string]any, error) {
 	doc, err := yamledit.Decode(text)
 	if err != nil {
 		return nil, unreadable(o.File, err)
+	}
+	if IsValuesFile(o.Identity) {
+		return map[string]any{ValuesKey: doc}, nil
 	}
 	if o.Source.Item > 0 {
 		item, _ := object.Lookup(doc, object.Path{{Key: "items"}, {Position: o.Source.Item}})

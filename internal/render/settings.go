@@ -49,7 +49,10 @@ type Settings struct {
 	// Decrypts reports whether the applier may decrypt files of SOPS.
 	Decrypts bool
 
-	Artifact    Artifact
+	Artifact Artifact
+
+	// Sources are those of an Application. In a snapshot, Application is the one whose manifests are in From.
+	Sources     []Application
 	Application Application
 }
 

@@ -26,12 +26,16 @@ type Snapshot struct {
 	Omitted  []*Problem // what may give more objects
 	Overlays []string   // see Settings.Loose
 
+	Releases    []*Release // the charts of an Application. Each is among Omitted too
+	ValuesFiles []*Object  // the documents with their values
+
 	renderer *Renderer
 	tree     Tree
 	given    Settings
 	err      error
 
-	pathsOnly bool // the walk reads no file but the kustomizations
+	onlyCharts bool
+	pathsOnly  bool // the walk reads no file but the kustomizations
 
 	listed map[string][]File
 	files  map[string]File

@@ -38,12 +38,16 @@ func (s *Snapshot) nameOf(l *Layer) string { return cmp.Or(l.File, s.Settings.Ap
 // walk reads the applier's folder, and all that it refers to.
 func (s *Snapshot) walk() {
 	var problem *Problem
+	if !s.readSources() {
+		s.root, s.onlyCharts = s.newLayer(nil, s.Settings.From, ""), true
+		return
+	}
 	if s.Settings.Tool == ArgoCD {
 		problem = s.readSourceFiles()
 	}
 	set := s.Settings
 	file := s.kustomizationIn(set.From)
-	if set.Application.directory() != (DirectorySource{}) || set.Application.Helm != nil {
+	if set.Application.directory() != (DirectorySource{}) {
 		file = ""
 	}
 	s.root = s.newLayer(nil, set.From, file)

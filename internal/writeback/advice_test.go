@@ -6,6 +6,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/objecttest"
@@ -83,7 +84,9 @@ func TestAnObjectWithoutAPlainDocumentIsWrittenOrItsSourceIsNamed(t *testing.T) 
 	released.Whole = objecttest.Parse(t, `{'metadata': {'annotations': {'meta.helm.sh/release-name': 'shop'}}}`)
 	chart := files{"apps/Chart.yaml": "name: shop", "apps/templates/web.yaml": web}
 	named := files{"apps/web.yaml": strings.NewReplacer("web", "${APP}", "team-a", "${SPACE}").Replace(web), "apps/other.yaml": other}
-	argo := render.Settings{Tool: render.ArgoCD, Application: render.Application{Helm: &render.HelmSource{ValueFiles: []string{"prod.yaml"}}}}
+	argo := render.Settings{Tool: render.ArgoCD, Sources: []render.Application{
+		{Environment: argocd.Environment{InGit: true}, Helm: &argocd.Helm{ValueFiles: []string{"prod.yaml"}}},
+	}}
 	for _, row := range []struct {
 		files    files
 		settings render.Settings

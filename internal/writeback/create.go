@@ -108,12 +108,15 @@ func (d *draft) addFile(id object.Identity, resource string, fields map[string]a
 
 func (d *draft) pathFor(id object.Identity, resource string) (string, error) {
 	folder := d.now.Folder
+	if from := d.now.Settings.From; render.Within(folder, from) { // beside the values of a chart, another source has the manifests
+		folder = from
+	}
 	file, err := NewFilePath(folder, id, resource)
 	switch usual := d.habit(id); {
 	case err != nil:
 		return "", NoPlace.In("", "%v", err)
 	case d.NewFile != "":
-		return path.Join(folder, newFileOf(d.NewFile, id, resource)), nil
+		return path.Join(d.now.Folder, newFileOf(d.NewFile, id, resource)), nil
 	case usual != "" && segment.MatchString(id.Name) && d.existing(usual) == "" && d.owns(usual):
 		return usual, nil
 	}

@@ -52,6 +52,8 @@ func (d *draft) write(j *job, w way) error {
 	switch {
 	case j.object == nil:
 		return d.create(j, w)
+	case render.IsValuesFile(j.object.Identity):
+		return d.editValuesFile(j)
 	case j.Gone:
 		return d.remove(j, w)
 	}

@@ -17,6 +17,9 @@ type Forecast struct {
 	// Objects are those that the applier applies through the folder.
 	Objects []object.Identity
 
+	// Charts reports whether the applier is an Application with a chart.
+	Charts bool
+
 	reading Reading
 	built   map[*render.Object]bool
 
@@ -56,7 +59,7 @@ func (pl Planner) Forecast(folder string, r Reading, t render.Tree, editable fun
 		return nil, err
 	}
 	r.Secrets, r.History, r.Schemas = nil, nil, nil // each of them may wait
-	f := &Forecast{reading: r, snapshot: s, built: map[*render.Object]bool{}}
+	f := &Forecast{Charts: len(s.Releases) > 0, reading: r, snapshot: s, built: map[*render.Object]bool{}}
 	var objects []*render.Object
 	for _, o := range s.Objects {
 		if o.PassesThrough(s.Folder) {

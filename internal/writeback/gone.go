@@ -10,7 +10,7 @@ import (
 // remove takes away the source of an object, and the patches that are for it alone. An object of a base gets a patch
 // that deletes it.
 func (d *draft) remove(j *job, w way) error {
-	if d.removed++; d.removed >= len(d.now.Objects) {
+	if d.removed++; d.removed >= len(d.now.Objects)+len(d.now.Releases) {
 		return Unsafe.In(j.object.File, "it is the last object in the folder, and an applier cannot apply an empty folder; delete the GitTarget and the applier instead")
 	}
 	if len(listOf(j.have["items"])) > 0 {

@@ -39,7 +39,7 @@ type Result struct {
 	Notes   []Note
 	Values  []WrittenValues // for those of Written that Helm makes
 
-	// Rehashed reports whether a generated object gets another name, or a release other values. Then the commit says more than is live.
+	// Rehashed reports whether a generated object gets another name, or a HelmRelease other values. Then the commit says more than is live.
 	Rehashed bool
 }
 

@@ -51,7 +51,7 @@ func outputOf(s *render.Snapshot) (output, error) {
 		return value
 	}
 	out := output{}
-	for _, o := range s.Objects {
+	for _, o := range slices.Concat(s.Objects, s.ValuesFiles) {
 		content, err := s.Content(o)
 		if err != nil {
 			content = map[string]any{"unreadable": true}

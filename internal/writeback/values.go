@@ -17,11 +17,14 @@ import (
 
 // Values is an edit of an object that Helm makes, as an edit of the document with the values of its release.
 type Values struct {
-	Release  v1alpha1.NamespacedReference // the HelmRelease
-	Document object.Identity              // the HelmRelease, or a ConfigMap of its valuesFrom
+	Release  v1alpha1.NamespacedReference // the HelmRelease or the Application
+	Document object.Identity              // the HelmRelease, a ConfigMap of its valuesFrom, or a values file
 	Changes  []object.Change              // of Document; none: the values give the edit already
-	Whole    map[string]any               // the live object of Document, sanitized, with Changes
+	Whole    map[string]any               // the live object of Document, sanitized, with Changes; nil for a file
 	Names    []string                     // of the changed values, such as resources.limits.memory
+
+	// Followers are the other objects that a change of a values file changes.
+	Followers []object.Identity
 
 	// Found reports whether the edit was made while gitmirror did not run. Then each push counts as newer.
 	Found bool
@@ -32,10 +35,11 @@ type Values struct {
 
 // WrittenValues are the values that a commit changes for one object.
 type WrittenValues struct {
-	Object   object.Identity
-	Release  v1alpha1.NamespacedReference
-	Document object.Identity
-	Names    []string
+	Object    object.Identity
+	Release   v1alpha1.NamespacedReference
+	Document  object.Identity
+	Names     []string
+	Followers []object.Identity
 
 	// Private reports whether the name of an edited field may come from a Secret.
 	Private bool
@@ -82,6 +86,8 @@ func (p *plan) checkValues(in *Intent, o *render.Object) error {
 	switch {
 	case v == nil:
 		return nil
+	case v.Refusal != nil && v.InFile():
+		return v.Refusal.Code.In(v.Document.Name, "%s", v.Refusal.Message)
 	case o == nil:
 		return NoDocument.In("", "Helm makes it, and this folder has no document of %s, which has its values", v.Document)
 	case v.Refusal != nil:
@@ -188,6 +194,11 @@ func (p *plan) addValues(result *Result, in Intent) Intent {
 		texts := fmt.Sprint(c.Path, object.KeysOf(c.Path, c.Old))
 		return postbuild.Redact(texts, p.variables.Secrets) != texts
 	})
-	result.Rehashed = true
+	for _, id := range v.Followers {
+		if !slices.Contains(written.Followers, id) {
+			written.Followers = append(written.Followers, id)
+		}
+	}
+	result.Rehashed = result.Rehashed || v.OfHelmRelease()
 	return edited
 }

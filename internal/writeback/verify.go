@@ -74,6 +74,8 @@ func (d *draft) stays(before, now *render.Object, after *view) bool {
 
 func (d *draft) verifyJob(j *job, o *render.Object, after *view) error {
 	switch {
+	case render.IsValuesFile(j.Object):
+		return verifyValuesFile(j, after.now)
 	case j.Gone && o != nil && o.Namespace == j.object.Namespace:
 		return Overridden.In(o.File, "%s would still give it; remove it in Git", o.File)
 	case j.Gone, j.object == nil && o != nil && after.now.Plain(o):
@@ -107,6 +109,9 @@ func (d *draft) verifyJob(j *job, o *render.Object, after *view) error {
 // differences returns what got lacks of want, apart from its identity and from what the API server drops.
 func differences(got, want map[string]any) []object.Change {
 	return slices.DeleteFunc(object.Diff(got, want), func(c object.Change) bool {
+		if got["kind"] == nil && c.Path[0].Key == render.ValuesKey { // Helm drops nothing of a values file
+			return false
+		}
 		droppable := slices.Contains([]string{"labels", "annotations", "data"}, c.Path[len(c.Path)-1].Key)
 		void := func(value any) bool {
 			return value == nil || object.SameValue(value, []any{}) || droppable && object.SameValue(value, map[string]any{})

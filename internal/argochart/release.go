@@ -1,0 +1,218 @@
+package argochart
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/chart"
+	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
+	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// Charts opens the charts of Applications for one destination.
+type Charts struct {
+	Renderer *chart.Renderer
+	Pull     Pull
+	Team     string // it can have one Release open at a time
+
+	// KubeVersion and APIVersions are those of the destination, as in chart.Release.
+	KubeVersion string
+	APIVersions []string
+}
+
+// Release is a chart that runs, with the values of one commit. It is for one goroutine and a few edits, and must be closed.
+//
+// An error of this package is final if it has a *render.Problem. After another one, a later try may succeed.
+type Release struct {
+	source   *render.Release
+	snapshot *render.Snapshot
+	chart    *chart.Chart
+	layers   layers
+}
+
+// Open starts the chart of one of a snapshot's releases. revision is what Argo CD has resolved the source's targetRevision to, or "".
+func (c Charts) Open(ctx context.Context, s *render.Snapshot, source *render.Release, revision string) (*Release, error) {
+	if source.Problem != nil {
+		return nil, source.Problem
+	}
+	r := &Release{source: source, snapshot: s}
+	options, err := c.options(s, source, revision)
+	if err != nil {
+		return nil, err
+	}
+	archive, err := c.Pull.archive(ctx, s, source, revision)
+	if err == nil {
+		r.chart, err = c.Renderer.Open(ctx, c.Team, archive, options)
+	}
+	if err != nil {
+		return nil, r.explain(err)
+	}
+	if err := r.readLayers(); err != nil {
+		r.Close()
+		return nil, r.explain(err)
+	}
+	return r, nil
+}
+
+// Close ends the process of the chart.
+func (r *Release) Close() { r.chart.Close() }
+
+// options returns what Argo CD gives to helm template, apart from the files with values.
+func (c Charts) options(s *render.Snapshot, r *render.Release, revision string) (chart.Release, error) {
+	env := r.Environment
+	env.Revision = revision
+	options := chart.Release{
+		Name:      cmp.Or(r.Helm.ReleaseName, marks.Instance(env.Application).Reference("").Name),
+		Namespace: cmp.Or(r.Helm.Namespace, env.Namespace, "default"),
+
+		APIVersions: c.APIVersions, BuiltInAPIs: true, SkipSchema: r.Helm.SkipSchemaValidation,
+	}
+	if len(r.Helm.APIVersions) > 0 {
+		options.APIVersions = r.Helm.APIVersions
+	}
+	if numbers, err := version.ParseGeneric(cmp.Or(r.Helm.KubeVersion, c.KubeVersion)); err == nil {
+		options.KubeVersion = numbers.String()
+	}
+	for _, p := range r.Helm.Parameters {
+		flag := chart.Set
+		if p.ForceString {
+			flag = chart.SetString
+		}
+		options.Parameters = append(options.Parameters, chart.Parameter{Flag: flag, Name: p.Name, Value: escapeCommas(env.Expand(p.Value))})
+	}
+	slices.SortStableFunc(options.Parameters, func(a, b chart.Parameter) int { return cmp.Compare(a.Flag, b.Flag) })
+	for _, p := range r.Helm.FileParameters {
+		file, place := env.Locate(p.Path)
+		if place != argocd.InRepository {
+			return options, render.Chart.In(r.OwnFile(), "the file of the parameter %s is not in Git; change the values in Git", p.Name)
+		}
+		text, err := read(s, file)
+		if err != nil {
+			return options, err
+		}
+		options.Parameters = append(options.Parameters, chart.Parameter{Flag: chart.SetFile, Name: p.Name, Value: string(text)})
+	}
+	return options, nil
+}
+
+// escapeCommas keeps Helm from splitting the value of a parameter, unless that is a list in braces.
+func escapeCommas(value string) string {
+	if strings.HasPrefix(value, "{") && strings.HasSuffix(value, "}") {
+		return value
+	}
+	return strings.NewReplacer(`\,`, `\,`, `,`, `\,`).Replace(value)
+}
+
+// readLayers reads all values of the release, the weakest first.
+func (r *Release) readLayers() error {
+	for _, document := range r.source.Defaults {
+		r.addDocument(defaults, document)
+	}
+	for _, v := range r.source.Values {
+		if v.Document != nil {
+			r.addDocument(valuesFile, v.Document)
+			continue
+		}
+		text, err := r.chart.File(v.InChart)
+		if err == nil {
+			err = r.addText(packaged, v.InChart, text)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	text := []byte(r.source.Helm.Values)
+	if r.source.Helm.ValuesObject != nil {
+		text = r.source.Helm.ValuesObject
+	}
+	if err := r.addText(inline, "", text); err != nil {
+		return err
+	}
+	set, err := r.chart.WithParameters(nil)
+	r.layers = append(r.layers, layer{origin: parameters, values: set})
+	return cmp.Or(r.snapshot.Err(), err)
+}
+
+// addDocument adds a layer, unless the document is encrypted. Helm still reads a values.yaml that Holdfast cannot edit.
+func (r *Release) addDocument(from origin, document *render.Object) {
+	if content, err := r.snapshot.Content(document); err == nil && !document.Source.Sealed {
+		r.layers = append(r.layers, layer{origin: from, file: document.File, document: document.Identity, values: object.MapOf(content[render.ValuesKey])})
+	}
+}
+
+func (r *Release) addText(from origin, file string, text []byte) error {
+	values, err := r.chart.ParseValues(text)
+	r.layers = append(r.layers, layer{origin: from, file: file, values: values})
+	return err
+}
+
+// load gives the defaults among some layers to the chart, and returns the other values.
+func (r *Release) load(all layers) (map[string]any, error) {
+	ofChart, ofUser := all.split()
+	if len(ofChart) > 0 {
+		if err := r.chart.ReplaceDefaults(merged(ofChart)); err != nil {
+			return nil, err
+		}
+	}
+	return r.chart.WithParameters(merged(ofUser))
+}
+
+// merged returns the values of layers without the parameters, which can set one element of a list.
+func merged(all layers) map[string]any {
+	values := map[string]any{}
+	for _, l := range all {
+		if l.origin != parameters {
+			values = chart.Merge(values, l.values)
+		}
+	}
+	return values
+}
+
+// render returns the objects and hooks that the chart makes of some layers.
+func (r *Release) render(all layers) ([]map[string]any, error) {
+	values, err := r.load(all)
+	if err != nil {
+		return nil, err
+	}
+	return r.chart.Render(values)
+}
+
+// Objects returns what Argo CD applies, without the hooks. An object has no namespace if the chart names none.
+func (r *Release) Objects() ([]map[string]any, error) {
+	values, err := r.load(r.layers)
+	var crds, objects []map[string]any
+	if err == nil && !r.source.Helm.SkipCRDs {
+		crds, err = r.chart.CRDs(values)
+	}
+	if err == nil {
+		objects, err = r.chart.Render(values)
+	}
+	return slices.DeleteFunc(slices.Concat(crds, objects), isHook), r.explain(err)
+}
+
+// Find returns what the templates give for a live object, or nil.
+func (r *Release) Find(id object.Identity) (map[string]any, error) {
+	objects, err := r.render(r.layers)
+	for _, rendered := range objects {
+		if isOf(rendered, id) && !isHook(rendered) {
+			return rendered, nil
+		}
+	}
+	return nil, r.explain(err)
+}
+
+func isOf(rendered map[string]any, live object.Identity) bool {
+	id := object.IdentityOf(rendered)
+	return id.Name == live.Name && render.SameObject(id.Reference(), live.Reference())
+}
+
+func isHook(rendered map[string]any) bool {
+	return helmvalues.IsHook(rendered) || object.Has(rendered, object.Path{{Key: "metadata"}, {Key: "annotations"}, {Key: "argocd.argoproj.io/hook"}})
+}

@@ -1,0 +1,168 @@
+package argochart
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
+	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// Rules say what an edit may write, within the folder of the snapshot.
+type Rules struct {
+	AllowSideEffects bool
+
+	// Shared reports whether a values file is also that of another release. SharedFiles makes it.
+	Shared func(file string) bool
+
+	// Declared returns where the Application is written, such as its file, or "". Only a refusal calls it.
+	Declared func() string
+}
+
+// Add makes the changes of earlier edits in the values of the release, if the commit lacks them.
+func (r *Release) Add(earlier []*writeback.Values) {
+	for _, v := range earlier {
+		i := slices.IndexFunc(r.layers, func(l layer) bool { return l.document == v.Document })
+		if i < 0 {
+			continue
+		}
+		content := contentOf(r.layers[i].values)
+		if object.Make(content, v.Changes...) == nil {
+			r.layers = r.layers.with(v.Document, object.MapOf(content[render.ValuesKey]))
+		}
+	}
+}
+
+// contentOf returns a copy of values as a snapshot has the content of their file.
+func contentOf(values map[string]any) map[string]any {
+	return map[string]any{render.ValuesKey: object.Copy(values)}
+}
+
+// Trace returns the change of a values file that gives an edit. Its Release is not set.
+func (r *Release) Trace(edit helmvalues.Edit, rules Rules) (*writeback.Values, error) {
+	if err := writeback.CheckSteering(object.Sanitize(edit.Before), object.Sanitize(edit.After)); err != nil {
+		return nil, err
+	}
+	t := tracer{Release: r, Rules: rules, edit: edit, all: r.layers.withAccess(r.snapshot.Folder, rules.Shared)}
+	values, err := t.trace()
+	return values, r.explain(err)
+}
+
+// tracer traces one edit.
+type tracer struct {
+	*Release
+	Rules
+	edit helmvalues.Edit
+	all  layers // with their access
+}
+
+func (t tracer) trace() (*writeback.Values, error) {
+	before, err := t.render(t.all) // the first render says which templates values may run
+	if err != nil {
+		return nil, err
+	}
+	answer, err := t.search()
+	if err != nil {
+		return nil, err
+	}
+	values := &writeback.Values{Document: render.ValuesFile(t.source.OwnFile())}
+	var paths []object.Path
+	for _, w := range answer.Writes {
+		paths, values.Names = append(paths, w.Path), append(values.Names, w.Path.String())
+	}
+	if len(paths) == 0 {
+		return values, nil
+	}
+	chosen, blocked := t.all.choose(paths)
+	if blocked != nil {
+		return nil, t.inTheWay(chosen, blocked)
+	}
+	written, after, err := t.prove(chosen, answer.Writes)
+	if err != nil {
+		return nil, err
+	}
+	values.Document, values.Changes = chosen.document, object.Diff(contentOf(chosen.values), contentOf(written))
+	values.Followers = followers(before, after, object.IdentityOf(t.edit.Before))
+	return values, nil
+}
+
+// search finds the writes as if all layers were one file. So it also finds a value that a parameter decides.
+func (t tracer) search() (helmvalues.Answer, error) {
+	release := helmvalues.Release{AllowSideEffects: t.AllowSideEffects}
+	ofChart, ofUser := t.all.split()
+	renderValues := t.chart.Render
+	if len(ofChart) > 0 && ofChart[0].access == writable { // the defaults are the user's, as in an umbrella chart
+		ofUser = t.all
+		renderValues = func(values map[string]any) ([]map[string]any, error) {
+			if err := t.chart.ReplaceDefaults(values); err != nil {
+				return nil, err
+			}
+			return t.chart.Render(nil)
+		}
+		if err := t.chart.ReplaceDefaults(map[string]any{}); err != nil {
+			return helmvalues.Answer{}, err
+		}
+	}
+	release.Render = func(values map[string]any) ([]map[string]any, error) { return t.tracked(renderValues(values)) }
+	var err error
+	release.Values, err = t.chart.WithParameters(merged(ofUser))
+	if err == nil {
+		release.Outline, err = t.chart.Outline(release.Values)
+	}
+	if err != nil {
+		return helmvalues.Answer{}, err
+	}
+	return helmvalues.Find(release, t.edit)
+}
+
+// prove returns the first way to write to a layer that gives the edit, and its render.
+func (t tracer) prove(l layer, writes []helmvalues.Write) (written map[string]any, rendered []map[string]any, err error) {
+	release := helmvalues.Release{Values: l.values, AllowSideEffects: t.AllowSideEffects, Render: func(values map[string]any) (_ []map[string]any, err error) {
+		rendered, err = t.render(t.all.with(l.document, values))
+		return t.tracked(rendered, err)
+	}}
+	for _, written = range l.ways(writes, merged(t.all)) {
+		_, err = helmvalues.Prove(release, t.edit, written)
+		if _, refused := errors.AsType[*helmvalues.Refusal](err); !refused {
+			break
+		}
+	}
+	return written, rendered, err
+}
+
+// tracked returns a render in which the edited object has Argo CD's label, if Argo CD tracks the live one by that.
+func (t tracer) tracked(objects []map[string]any, err error) ([]map[string]any, error) {
+	label := object.Change{Path: object.Path{{Key: "metadata"}, {Key: "labels"}, {Key: marks.InstanceLabel}}, Value: t.source.Environment.Application}
+	objects = slices.Clone(objects)
+	for i, rendered := range objects {
+		if isOf(rendered, object.IdentityOf(t.edit.Before)) && label.In(t.edit.Before) {
+			objects[i] = object.MapOf(object.Copy(rendered))
+			_, _ = object.Apply(objects[i], label) // else the render differs from the live object
+		}
+	}
+	return objects, err
+}
+
+// followers returns the objects that differ between two renders, without the hooks and the edited one.
+func followers(before, after []map[string]any, edited object.Identity) (all []object.Identity) {
+	byIdentity := func(objects []map[string]any) map[object.Identity]map[string]any {
+		found := map[object.Identity]map[string]any{}
+		for _, o := range objects {
+			if !isHook(o) && !isOf(o, edited) {
+				found[object.IdentityOf(o)] = o
+			}
+		}
+		return found
+	}
+	was, is := byIdentity(before), byIdentity(after)
+	for _, o := range slices.Concat(before, after) {
+		if id := object.IdentityOf(o); !slices.Contains(all, id) && !reflect.DeepEqual(was[id], is[id]) {
+			all = append(all, id)
+		}
+	}
+	return all
+}

@@ -1,0 +1,76 @@
+package writeback
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
+)
+
+// InFile reports whether the values are in a values file of an Application, and not in a document of a HelmRelease.
+func (v *Values) InFile() bool { return render.IsValuesFile(v.Document) }
+
+// OfHelmRelease reports whether helm-controller deploys the values. v may be nil.
+func (v *Values) OfHelmRelease() bool { return v != nil && !v.InFile() }
+
+// editValuesFile writes the job of a document in a values file. Only Helm reads that, so no other line can decide.
+func (d *draft) editValuesFile(j *job) error {
+	o := j.object
+	text, values := d.read(o.File), object.MapOf(j.want[render.ValuesKey])
+	var err error
+	switch {
+	case o.Unwritten():
+		text, err = withFirstValues(text, values)
+	case len(values) == 0, len(object.MapOf(j.have[render.ValuesKey])) == 0:
+		text, err = withOnlyValues(text, o.Source.Index, values)
+	default:
+		text, err = yamledit.Rewrite(text, o.Source.Index, values)
+	}
+	if err != nil {
+		return NoPlace.In(o.File, "%s: %v", o.File, err)
+	}
+	d.texts[o.File] = text
+	return nil
+}
+
+// withOnlyValues returns a file in which one document has its outermost comments, and then values. Rewrite cannot fill or
+// empty a whole document.
+func withOnlyValues(file []byte, index int, values map[string]any) ([]byte, error) {
+	documents, err := yamledit.Split(file)
+	if err != nil {
+		return nil, err
+	}
+	var comments []byte
+	for line := range bytes.Lines(documents[index]) {
+		if bytes.HasPrefix(line, []byte("#")) || bytes.HasPrefix(line, []byte("---")) {
+			comments = append(comments, line...)
+		}
+	}
+	documents[index], err = withFirstValues(comments, values)
+	return slices.Concat(documents...), err
+}
+
+// withFirstValues returns a file that has only comments, with values after them.
+func withFirstValues(comments []byte, values map[string]any) ([]byte, error) {
+	text, err := yamledit.Marshal(values)
+	if len(comments) > 0 && !bytes.HasSuffix(comments, []byte("\n")) {
+		text = slices.Concat([]byte("\n"), text)
+	}
+	if bytes.Contains(comments, []byte("\r\n")) {
+		text = bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))
+	}
+	return slices.Concat(comments, text), err
+}
+
+// verifyValuesFile is verifyJob for a document in a values file. To Helm, a null and an empty list are values too.
+func verifyValuesFile(j *job, after *render.Snapshot) error {
+	if _, content := contentOf(after, j.object.Identity); !object.SameValue(content, j.want) {
+		return NoPlace.In(j.object.File, "%s would not have the edited values; change them in Git", j.object.File)
+	}
+	return nil
+}
+
+// CheckSteering returns a problem if an edit of an object that has no document would steer its applier. Both states are sanitized.
+func CheckSteering(before, after map[string]any) error { return checkSteering("", before, after) }
