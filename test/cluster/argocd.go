@@ -74,6 +74,9 @@ func (w *World) StartArgoCDServers(ctx context.Context) (ArgoCDServers, error) {
 	if err := programs.linkInto(w.path("bin")); err != nil {
 		return ArgoCDServers{}, err
 	}
+	if _, err := w.HelmPath(ctx); err != nil { // the repo-server finds it beside kustomize
+		return ArgoCDServers{}, err
+	}
 	module, err := w.ArgoCDModule(ctx)
 	if err != nil {
 		return ArgoCDServers{}, err

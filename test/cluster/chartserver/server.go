@@ -1,4 +1,5 @@
-// Package chartserver serves one chart on loopback, as a Helm repository and as an OCI registry. It can only be read.
+// Package chartserver serves the versions of one chart on loopback, as a Helm repository and as an OCI registry. Clients can
+// only read.
 package chartserver
 
 import (
@@ -6,6 +7,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,12 +16,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Server serves a chart until Close.
 type Server struct {
 	*httptest.Server
 	name string
+
+	mu        sync.Mutex
+	versions  []string
+	documents map[string]document // by path
 }
 
 // document is what the server has at one path.
@@ -44,25 +51,55 @@ func (d document) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 
 // Start serves the chart with these files, by their paths in the chart.
 func Start(name, version string, files map[string]string) (*Server, error) {
-	packed, err := pack(name, files)
+	s := &Server{name: name, documents: map[string]document{"/v2/": {"application/json", []byte("{}")}}}
+	if err := s.Publish(version, files); err != nil {
+		return nil, err
+	}
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET /", s.serve)
+	s.Server = httptest.NewServer(routes)
+	return s, nil
+}
+
+// Publish adds a version of the chart. Its Chart.yaml must name that version.
+func (s *Server) Publish(version string, files map[string]string) error {
+	packed, err := pack(s.name, files)
 	if err != nil {
-		return nil, fmt.Errorf("pack the chart %s: %w", name, err)
+		return fmt.Errorf("pack the chart %s: %w", s.name, err)
 	}
 	const manifestType = "application/vnd.oci.image.manifest.v1+json"
 	chart := document{"application/vnd.cncf.helm.chart.content.v1.tar+gzip", packed}
-	config := document{"application/vnd.cncf.helm.config.v1+json", fmt.Appendf(nil, `{"apiVersion":"v2","name":%q,"version":%q}`, name, version)}
+	config := document{"application/vnd.cncf.helm.config.v1+json", fmt.Appendf(nil, `{"apiVersion":"v2","name":%q,"version":%q}`, s.name, version)}
 	manifest := document{manifestType, fmt.Appendf(nil, `{"schemaVersion":2,"mediaType":%q,"config":%s,"layers":[%s]}`, manifestType, config.descriptor(), chart.descriptor())}
-	index := fmt.Appendf(nil, "apiVersion: v1\nentries:\n  %[1]s:\n  - {apiVersion: v2, name: %[1]s, version: %[2]s, urls: [%[1]s.tgz]}\n", name, version)
 
-	routes, registry := http.NewServeMux(), "GET /v2/charts/"+name
-	routes.Handle("GET /index.yaml", document{"application/yaml", index})
-	routes.Handle("GET /"+name+".tgz", chart)
-	routes.Handle("GET /v2/{$}", document{"application/json", []byte("{}")})
-	routes.Handle(registry+"/manifests/"+version, manifest)
-	routes.Handle(registry+"/manifests/"+manifest.digest(), manifest)
-	routes.Handle(registry+"/blobs/"+config.digest(), config)
-	routes.Handle(registry+"/blobs/"+chart.digest(), chart)
-	return &Server{Server: httptest.NewServer(routes), name: name}, nil
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.versions = append(s.versions, version)
+	index := fmt.Appendf(nil, "apiVersion: v1\nentries:\n  %s:\n", s.name)
+	for _, v := range s.versions {
+		index = fmt.Appendf(index, "  - {apiVersion: v2, name: %[1]s, version: %[2]s, urls: [%[1]s-%[2]s.tgz]}\n", s.name, v)
+	}
+	tags, _ := json.Marshal(map[string]any{"name": "charts/" + s.name, "tags": s.versions}) // strings do not fail
+	registry := "/v2/charts/" + s.name
+	s.documents["/index.yaml"] = document{"application/yaml", index}
+	s.documents["/"+s.name+"-"+version+".tgz"] = chart
+	s.documents[registry+"/tags/list"] = document{"application/json", tags}
+	s.documents[registry+"/manifests/"+version] = manifest
+	s.documents[registry+"/manifests/"+manifest.digest()] = manifest
+	s.documents[registry+"/blobs/"+config.digest()] = config
+	s.documents[registry+"/blobs/"+chart.digest()] = chart
+	return nil
+}
+
+func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
+	s.mu.Lock()
+	found, ok := s.documents[r.URL.Path]
+	s.mu.Unlock()
+	if !ok {
+		http.NotFound(w, r)
+		return
+	}
+	found.ServeHTTP(w, r)
 }
 
 // OCI returns the URL of the chart for an OCIRepository. That for a HelmRepository is URL.
