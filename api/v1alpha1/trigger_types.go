@@ -27,7 +27,8 @@ const (
 	// ApplyCatchUp: the trigger has begun to hold, and the newest commit may not be applied yet.
 	ApplyCatchUp ApplyReason = "CatchUp"
 
-	// ApplySpecChanged: the applier's spec has changed, or a ConfigMap, Secret or include that it reads.
+	// ApplySpecChanged: the applier's spec has changed, or a ConfigMap, Secret or include that it reads, or the version of
+	// an Application's chart.
 	ApplySpecChanged ApplyReason = "SpecChanged"
 
 	// ApplyDependency: another Kustomization depends on this one, and Flux wants both at the same commit. Or its last run
@@ -202,6 +203,10 @@ type Rest struct {
 	// +optional
 	FirstSpecDigest string `json:"firstSpecDigest,omitempty"`
 
+	// FirstInputsDigest identifies the versions of an Application's charts when the hold began.
+	// +optional
+	FirstInputsDigest string `json:"firstInputsDigest,omitempty"`
+
 	Baseline `json:",inline"`
 }
 
@@ -258,9 +263,14 @@ type Operation struct {
 	SpecDigest string `json:"specDigest,omitempty"`
 
 	// InputsDigest identifies the versions of the ConfigMaps, Secrets and includes that the Kustomization reads, and not
-	// their content. Absent if it reads none.
+	// their content. For an Application, it identifies the chart versions for which no further sync is due. Absent if there are none.
 	// +optional
 	InputsDigest string `json:"inputsDigest,omitempty"`
+
+	// Charts are the versions that the operation syncs, of the sources of an Application that are not in Git.
+	// +listType=atomic
+	// +optional
+	Charts ChartVersions `json:"charts,omitempty"`
 
 	// Objects are the only objects that the operation syncs. Absent if it is about all.
 	// +kubebuilder:validation:MaxItems=200
@@ -408,9 +418,21 @@ type TriggerSource struct {
 	// +kubebuilder:validation:MaxLength=255
 	Branch string `json:"branch"`
 
-	// Path of the folder that the applier applies, from the root of the repository. "." is the root itself.
+	// Path of the folder that the applier applies, from the root of the repository. "." is the root itself. If paths or
+	// valueFiles is set, it is the first of paths, or else the folder of the first values file.
 	// +optional
 	Path string `json:"path,omitempty"`
+
+	// Paths are the folders that the Git sources of an Application apply. Absent if it has one folder and no valueFiles.
+	// +listType=atomic
+	// +optional
+	Paths []string `json:"paths,omitempty"`
+
+	// ValueFiles are the Application's own values files: for each chart, the last of its valueFiles that is in the repository.
+	// Each is a path from the root, or a pattern. A GitTarget may write a folder that contains one.
+	// +listType=atomic
+	// +optional
+	ValueFiles []string `json:"valueFiles,omitempty"`
 
 	// Destination is the address or name of the cluster that the applier applies to. Absent if that is the applier's own cluster.
 	// +optional

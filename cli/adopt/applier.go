@@ -145,7 +145,7 @@ func OfApplication(app *argocd.Application) Applier {
 		a.Obstacle = otherCluster()
 	case why != "":
 		a.Obstacle = install.Problemf("it %s", why)
-	case app.Spec.Source.LooksPinned():
+	case app.GitSource().LooksPinned():
 		a.Obstacle = install.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
 	case app.Status.SourceType == "Helm", app.Status.SourceType == "Plugin":
 		a.Obstacle = install.Problemf("its source is of the type %s, so no edit can be written to its files", app.Status.SourceType).

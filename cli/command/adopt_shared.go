@@ -6,15 +6,15 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 // findSharedFolders names the other appliers of each planned folder, also those of other clusters. Only the repository knows them.
 // If it cannot be read from here, the first adoption of that repository gets a warning.
 func findSharedFolders(ctx context.Context, adopter adopt.Adopter, planned []*adopt.Adoption) {
-	byBranch := map[binding.Source][]*adopt.Adoption{}
+	type remoteBranch struct{ url, name string }
+	byBranch := map[remoteBranch][]*adopt.Adoption{}
 	for _, a := range planned {
-		branch := binding.Source{URL: a.Source().URL, Branch: a.Source().Branch}
+		branch := remoteBranch{a.Source().URL, a.Source().Branch}
 		byBranch[branch] = append(byBranch[branch], a)
 	}
 	for _, adoptions := range byBranch {

@@ -291,11 +291,7 @@ func editsCondition(l *list, s TargetSeen) Fault {
 // Binds returns whether the target makes the trigger act, as far as the trigger's status tells what its applier
 // applies. provider is nil if it does not exist.
 func Binds(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider, clusters binding.Providers) binding.Verdict {
-	var source *binding.Source
-	if src := trigger.Reported().Source; src != nil {
-		source = &binding.Source{URL: src.URL, Branch: src.Branch, Path: src.Path, Destination: src.Destination}
-	}
-	return binding.Judge(trigger, source, []binding.Candidate{{Target: *target, Provider: provider, Providers: clusters}})
+	return binding.Judge(trigger, binding.Published(trigger), []binding.Candidate{{Target: *target, Provider: provider, Providers: clusters}})
 }
 
 func triggerFault(s TargetSeen) Fault {

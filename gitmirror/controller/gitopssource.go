@@ -130,9 +130,9 @@ func (r *GitOpsSourceReconciler) resolve(ctx context.Context, s *v1alpha1.GitOps
 	}
 	kept, _ := r.resolved.Load(client.ObjectKeyFromObject(s))
 	found, _ := kept.(resolution)
-	if key := fmt.Sprint(gate.VersionOf(s), commits, st.Source.Path, r.Mirror.Components(target)); found.key != key || !r.Clock.Now().Before(found.until) {
+	if key := fmt.Sprint(gate.VersionOf(s), commits, st.Source.Path, st.Source.Paths, r.Mirror.Components(target)); found.key != key || !r.Clock.Now().Before(found.until) {
 		found = resolution{key: key, until: r.Clock.Now().Add(s.Interval())}
-		if found.revisions, found.err = r.check(ctx, s, target, repo, commits, path.Join(".", st.Source.Path)); found.err != nil {
+		if found.revisions, found.err = r.check(ctx, s, target, repo, commits, st.Source); found.err != nil {
 			for _, commit := range commits {
 				found.revisions = append(found.revisions, v1alpha1.Revision{Commit: commit, Problem: status.Message("%v", found.err)})
 			}
@@ -144,7 +144,7 @@ func (r *GitOpsSourceReconciler) resolve(ctx context.Context, s *v1alpha1.GitOps
 }
 
 // check verifies those of commits that are fetched.
-func (r *GitOpsSourceReconciler) check(ctx context.Context, s *v1alpha1.GitOpsSource, name types.NamespacedName, repo *gitstore.Repository, commits []string, folder string) (all []v1alpha1.Revision, err error) {
+func (r *GitOpsSourceReconciler) check(ctx context.Context, s *v1alpha1.GitOpsSource, name types.NamespacedName, repo *gitstore.Repository, commits []string, applied *v1alpha1.TriggerSource) (all []v1alpha1.Revision, err error) {
 	var target v1alpha1.GitTarget
 	if err := r.Get(ctx, name, &target); err != nil {
 		return nil, err
@@ -163,7 +163,14 @@ func (r *GitOpsSourceReconciler) check(ctx context.Context, s *v1alpha1.GitOpsSo
 		return nil, err
 	}
 	for _, commit := range commits {
-		if revision, err := r.verifier.Check(repo, commit, folder, keys, spec.SignedCommitsRequired, r.Mirror.Components(name)...); err == nil {
+		revision, err := r.verifier.Check(repo, commit, path.Join(".", applied.Path), keys, spec.SignedCommitsRequired, r.Mirror.Components(name)...)
+		for _, folder := range applied.Paths {
+			if folder != applied.Path {
+				further, errFurther := r.verifier.Check(repo, commit, path.Join(".", folder), nil, false)
+				revision.Problem, err = cmp.Or(revision.Problem, further.Problem), cmp.Or(err, errFurther)
+			}
+		}
+		if err == nil {
 			revision.SyncOptions = r.Mirror.SyncOptions(name, commit)
 			all = append(all, revision)
 		}

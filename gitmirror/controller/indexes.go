@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 // The indexes of the cache. With them, the write of one trigger costs the same among any number of others.
@@ -77,12 +78,19 @@ func targetOfRule(rule *v1alpha1.WatchRule) client.ObjectKey {
 	return client.ObjectKey{Namespace: rule.Namespace, Name: rule.Spec.GitTargetRef.Name}
 }
 
-func appliedFolderKeys(o client.Object) []string {
-	source := o.(v1alpha1.Trigger).Reported().Source
+func appliedFolderKeys(o client.Object) []string { return sourceKeys(o.(v1alpha1.Trigger), folderKeys) }
+
+// sourceKeys returns the keys for all folders that the applier of a trigger reads.
+func sourceKeys(trigger v1alpha1.Trigger, keysOf func(branch, folder string) []string) (keys []string) {
+	source := binding.Published(trigger)
 	if source == nil {
 		return nil
 	}
-	return folderKeys(source.Branch, source.Path)
+	for _, folder := range source.Folders() {
+		keys = append(keys, keysOf(source.Branch, folder)...)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 // folderKeys returns the keys of an object with a folder: it is at that folder, and below each one around it.
@@ -94,7 +102,7 @@ func folderKeys(branch, folder string) []string {
 	return keys
 }
 
-// overlapKeys returns the keys of the objects that are at a folder, below it or around it. Each object has at most one of them.
+// overlapKeys returns the keys of the objects that are at a folder, below it or around it.
 func overlapKeys(branch, folder string) []string {
 	keys := []string{keyAt(branch, folder), keyBelow(branch, folder)}
 	for _, around := range foldersAround(folder) {
@@ -133,13 +141,11 @@ func targetsNear(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger)
 	if err != nil {
 		return nil, err
 	}
-	if source := trigger.Reported().Source; source != nil {
-		sharing, err := targetsWith(ctx, c, byFolder, overlapKeys(source.Branch, source.Path)...)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, sharing...)
+	sharing, err := targetsWith(ctx, c, byFolder, sourceKeys(trigger, overlapKeys)...)
+	if err != nil {
+		return nil, err
 	}
+	all = append(all, sharing...)
 	slices.SortFunc(all, func(a, b *v1alpha1.GitTarget) int { return byName(a, b) })
 	return slices.CompactFunc(all, func(a, b *v1alpha1.GitTarget) bool { return byName(a, b) == 0 }), nil
 }
@@ -157,7 +163,8 @@ func targetsWith(ctx context.Context, c client.Reader, index string, keys ...str
 	return all, nil
 }
 
-// triggersSharing returns the triggers that share a folder with a target, in the order of byName. The caller must not change them.
+// triggersSharing returns the triggers that share a folder with a target, in the order of byName. One with several folders may be
+// there more than once. The caller must not change them.
 func triggersSharing(ctx context.Context, c client.Reader, target *v1alpha1.GitTarget) (all []v1alpha1.Trigger, _ error) {
 	for _, key := range overlapKeys(target.Spec.Branch, target.Spec.Path) {
 		found, err := triggers(ctx, c, client.MatchingFields{byFolder: key})

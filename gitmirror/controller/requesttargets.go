@@ -231,6 +231,6 @@ func overlaps(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger, ta
 
 // sharesFolder is overlaps, if both have the same repository and cluster.
 func sharesFolder(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget) bool {
-	source, folder := trigger.Reported().Source, target.Spec.Path
-	return source != nil && target.Spec.Branch == source.Branch && (binding.Contains(folder, source.Path) || binding.Contains(source.Path, folder))
+	source := binding.Published(trigger)
+	return source != nil && target.Spec.Branch == source.Branch && source.Overlaps(target.Spec.Path)
 }

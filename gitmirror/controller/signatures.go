@@ -81,11 +81,11 @@ func (r *GitTargetReconciler) rejectionElsewhere(ctx context.Context, s conditio
 // rejectedByProject is rejection for an Application. Argo CD verifies only OpenPGP, and gitmirror signs only with SSH.
 func rejectedByProject(ctx context.Context, appliers client.Reader, t v1alpha1.Trigger) (string, error) {
 	a, err := get(ctx, appliers, t.Applier().Namespace, t.Applier().Name, &argocd.Application{})
-	if err != nil || a == nil || a.Spec.Source == nil {
+	if err != nil || a == nil || a.GitSource() == nil {
 		return "", err
 	}
 	project, err := get(ctx, appliers, cmp.Or(a.Status.ControllerNamespace, a.Namespace), cmp.Or(a.Spec.Project, "default"), &argocd.AppProject{})
-	if err != nil || project == nil || !project.WantsOpenPGP(a.Spec.Source.RepoURL) {
+	if err != nil || project == nil || !project.WantsOpenPGP(a.GitSource().RepoURL) {
 		return "", err
 	}
 	return fmt.Sprintf("project %s of %s accepts only commits with an OpenPGP signature, which gitmirror cannot make; "+

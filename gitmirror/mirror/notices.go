@@ -5,12 +5,14 @@ import (
 
 	fluxgit "github.com/fluxcd/pkg/git"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
 )
 
 // The resources of a Fetcher.
@@ -31,11 +33,15 @@ func (f Fetcher) commitIn(o *unstructured.Unstructured) string {
 	if o == nil || o.GetName() != f.Name {
 		return ""
 	}
-	part := "sync"
-	if f.Resource == GitRepositories {
-		part = "artifact"
+	if f.Resource == Applications {
+		var a argocd.Application
+		sync, _, _ := unstructured.NestedMap(o.Object, "status", "sync")
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(sync, &a.Status.Sync); err != nil {
+			return ""
+		}
+		return a.SeenRevision()
 	}
-	revision, _, _ := unstructured.NestedString(o.Object, "status", part, "revision")
+	revision, _, _ := unstructured.NestedString(o.Object, "status", "artifact", "revision")
 	return fluxgit.ExtractHashFromRevision(revision).String()
 }
 

@@ -115,12 +115,14 @@ type Status struct {
 type SyncStatus struct {
 	Status     SyncCode   `json:"status,omitempty"`
 	Revision   string     `json:"revision,omitempty"`
+	Revisions  []string   `json:"revisions,omitempty"` // in place of Revision, one for each of ComparedTo.Sources
 	ComparedTo ComparedTo `json:"comparedTo,omitzero"`
 }
 
 // ComparedTo is the part of the spec that a comparison used.
 type ComparedTo struct {
-	Source *runtime.RawExtension `json:"source,omitempty"`
+	Source  *runtime.RawExtension  `json:"source,omitempty"`
+	Sources []runtime.RawExtension `json:"sources,omitempty"`
 }
 
 // SyncCode says whether live objects are as Git has them.
@@ -143,7 +145,9 @@ type ResourceStatus struct {
 type Revision struct {
 	ID              int64       `json:"id"` // counts from 0
 	Revision        string      `json:"revision,omitempty"`
-	Revisions       []string    `json:"revisions,omitempty"` // in place of Revision, one for each of spec.sources
+	Revisions       []string    `json:"revisions,omitempty"` // in place of Revision, one for each of Sources
+	Source          Origin      `json:"source,omitzero"`
+	Sources         []Origin    `json:"sources,omitempty"`
 	DeployStartedAt metav1.Time `json:"deployStartedAt,omitempty"`
 	InitiatedBy     Initiator   `json:"initiatedBy,omitempty"`
 }
@@ -194,7 +198,9 @@ type OperationState struct {
 // SyncResult is what a sync applied.
 type SyncResult struct {
 	Revision  string     `json:"revision,omitempty"`
-	Revisions []string   `json:"revisions,omitempty"` // in place of Revision, one for each of spec.sources
+	Revisions []string   `json:"revisions,omitempty"` // in place of Revision, one for each of Sources
+	Source    Origin     `json:"source,omitzero"`
+	Sources   []Origin   `json:"sources,omitempty"`
 	Resources []Resource `json:"resources,omitempty"` // what was applied so far
 }
 

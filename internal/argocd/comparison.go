@@ -1,6 +1,11 @@
 package argocd
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime"
+)
 
 // Tip is a commit that Argo CD has found at the tip of a branch.
 //
@@ -13,27 +18,51 @@ type Tip struct {
 
 // TipAt returns commit as a tip of the branch that the Application follows now.
 func (a *Application) TipAt(commit string) Tip {
-	if a.Spec.Source == nil {
+	source := a.GitSource()
+	if source == nil {
 		return Tip{}
 	}
-	return Tip{RepoURL: a.Spec.Source.RepoURL, TargetRevision: a.Spec.Source.TargetRevision, Commit: commit}
+	return Tip{RepoURL: source.RepoURL, TargetRevision: source.TargetRevision, Commit: commit}
 }
 
-// ComparedCommit returns the commit of Argo CD's last comparison. It returns "" if that comparison failed, or if the
-// Application followed another repository or branch then.
-func (a *Application) ComparedCommit() string {
-	compared := a.Status.Sync
-	if !compared.Status.Known() || compared.ComparedTo.Source == nil || a.Spec.Source == nil {
-		return ""
+// Compared returns the revisions of Argo CD's last comparison. It returns nil if that comparison failed, if it had no single
+// commit, or if the Application followed other repositories, branches or versions then.
+func (a *Application) Compared() Resolution {
+	sync, origins := a.Status.Sync, a.Status.Sync.ComparedTo.origins()
+	if !sync.Status.Known() || len(sync.ComparedTo.Sources) != len(a.Spec.Sources) || !slices.Equal(origins, a.origins()) {
+		return nil
 	}
-	var source Source
-	if err := json.Unmarshal(compared.ComparedTo.Source.Raw, &source); err != nil {
-		return ""
+	if compared := a.resolve(Origin{}, sync.Revision, origins, sync.Revisions); compared.Commit() != "" {
+		return compared
 	}
-	if source.RepoURL != a.Spec.Source.RepoURL || source.TargetRevision != a.Spec.Source.TargetRevision {
-		return ""
+	return nil
+}
+
+// ComparedCommit returns the commit of Compared, or "".
+func (a *Application) ComparedCommit() string { return a.Compared().Commit() }
+
+// SeenRevision returns the revision of Git in the last comparison, also if that has failed. It may then be the name of a branch.
+func (a *Application) SeenRevision() string {
+	sync := a.Status.Sync
+	if len(sync.ComparedTo.Sources) == 0 {
+		return sync.Revision
 	}
-	return compared.Revision
+	return a.resolve(Origin{}, "", sync.ComparedTo.origins(), sync.Revisions).Commit()
+}
+
+// origins returns nil if a source cannot be read.
+func (c ComparedTo) origins() []Origin {
+	sources := c.Sources
+	if len(sources) == 0 && c.Source != nil {
+		sources = []runtime.RawExtension{*c.Source}
+	}
+	all := make([]Origin, len(sources))
+	for i, source := range sources {
+		if err := json.Unmarshal(source.Raw, &all[i]); err != nil {
+			return nil
+		}
+	}
+	return all
 }
 
 // Known reports whether the comparison has a result.

@@ -1,6 +1,9 @@
 package argocd
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // AllSources returns spec.sources, or else spec.source.
 func (s Spec) AllSources() []Source {
@@ -11,7 +14,7 @@ func (s Spec) AllSources() []Source {
 }
 
 // InGit reports whether a source is a Git repository, and no Helm repository or OCI registry.
-func (s *Source) InGit() bool { return s.Chart == "" && !strings.HasPrefix(s.RepoURL, "oci://") }
+func (s *Source) InGit() bool { return s.origin().InGit() }
 
 // GitSource returns the first source that is a Git repository, or nil. All such sources of a held Application name one
 // repository and branch.
@@ -24,22 +27,34 @@ func (a *Application) GitSource() *Source {
 	return nil
 }
 
-// SyncedRevisions returns the revisions that live objects may come from: those of the last sync, and then those of the last
-// full one. Each list has a commit or a chart's version for each of AllSources.
-func (a *Application) SyncedRevisions() (all [][]string) {
-	add := func(revision string, revisions []string) {
-		if len(a.Spec.Sources) == 0 && revision != "" {
-			revisions = []string{revision}
-		}
-		if len(revisions) == len(a.Spec.AllSources()) {
-			all = append(all, revisions)
+// Paths returns the folders that the sources in Git apply. An entry of spec.sources with a ref and no path applies none.
+func (a *Application) Paths() (all []string) {
+	for _, source := range a.Spec.AllSources() {
+		onlyRef := len(a.Spec.Sources) > 0 && source.Ref != "" && source.Path == ""
+		if source.InGit() && !onlyRef {
+			all = append(all, cmp.Or(source.Path, "."))
 		}
 	}
-	if last := a.Status.OperationState; last != nil && last.SyncResult != nil {
-		add(last.SyncResult.Revision, last.SyncResult.Revisions)
-	}
-	if n := len(a.Status.History); n > 0 {
-		add(a.Status.History[n-1].Revision, a.Status.History[n-1].Revisions)
+	return all
+}
+
+// Origin is the part of a source that decides its revision.
+type Origin struct {
+	RepoURL        string `json:"repoURL"`
+	Chart          string `json:"chart,omitempty"`
+	TargetRevision string `json:"targetRevision,omitempty"`
+}
+
+// InGit is Source.InGit.
+func (o Origin) InGit() bool { return o.Chart == "" && !strings.HasPrefix(o.RepoURL, "oci://") }
+
+func (s *Source) origin() Origin {
+	return Origin{RepoURL: s.RepoURL, Chart: s.Chart, TargetRevision: s.TargetRevision}
+}
+
+func (a *Application) origins() (all []Origin) {
+	for _, source := range a.Spec.AllSources() {
+		all = append(all, source.origin())
 	}
 	return all
 }

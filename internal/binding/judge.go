@@ -19,6 +19,9 @@ type Source struct {
 	Branch string
 	Path   string // folder from the root of the repository; "." or empty is the root
 
+	// As in v1alpha1.TriggerSource. If one of them is set, Path decides nothing.
+	Paths, ValueFiles []string
+
 	Destination string // Address or name of the cluster that it applies to; "": its own
 }
 
@@ -151,9 +154,8 @@ func judge(c Candidate, trigger v1alpha1.Trigger, source *Source) (fate, string)
 	case source.Branch != Head && spec.Branch != source.Branch:
 		return mismatched, fmt.Sprintf("GitTarget %s writes branch %s (spec.branch), but the %s applies branch %s; make a GitTarget for that branch",
 			name, spec.Branch, applier, source.Branch)
-	case !Contains(source.Path, spec.Path):
-		return mismatched, fmt.Sprintf("GitTarget %s writes folder %s (spec.path), but the %s applies folder %s; make a GitTarget for that folder or a folder below it",
-			name, spec.Path, applier, source.Path)
+	case !source.Binds(spec.Path):
+		return mismatched, fmt.Sprintf("GitTarget %s writes folder %s (spec.path), but the %s %s", name, spec.Path, applier, source.explainFolders())
 	case !Accepted(c.Provider) && trigger.Reported().AtRest == nil:
 		return undecided, fmt.Sprintf("GitTarget %s waits until the Git server accepts the credentials of GitProvider %s for reading and pushing; see the status of that GitProvider",
 			name, c.Provider.Name)

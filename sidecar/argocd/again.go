@@ -29,7 +29,7 @@ const (
 func (s State) repeats(op v1alpha1.Operation) int32 {
 	last := s.Last()
 	switch {
-	case last == nil, last.SpecDigest != op.SpecDigest:
+	case last == nil, last.SpecDigest != op.SpecDigest, last.InputsDigest != op.InputsDigest:
 		return 0
 	case op.Phase == v1alpha1.OperationFailed && last.Retry != nil && last.Commit == op.Commit,
 		op.Phase == v1alpha1.OperationSucceeded && op.Reason == v1alpha1.ApplyDrift && last.Reason == op.Reason && s.Since(last.RequestedAt) < 2*healMax:
@@ -58,7 +58,7 @@ func retry(a *argocd.Application, op v1alpha1.Operation) *v1alpha1.Retry {
 
 // healAfter returns how long after the last operation self-heal would sync a; 0 if it would not.
 func (s State) healAfter(a *argocd.Application) time.Duration {
-	if !a.Automation().SelfHeal || len(outOfSync(a)) == 0 {
+	if !a.Automation().SelfHeal || len(outOfSync(a)) == 0 || s.chartsRolledBack() {
 		return 0
 	}
 	if last := s.Last(); last != nil && last.Reason == v1alpha1.ApplyDrift {

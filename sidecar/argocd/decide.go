@@ -74,13 +74,17 @@ func (s State) otherSynced() bool {
 // recordOther records a sync of another client that has ended.
 func (s State) recordOther() hold.Action {
 	state := s.Seen.Application.Status.OperationState
-	by := initiator(state.Operation)
+	by, synced := initiator(state.Operation), s.Seen.Application.LastSync()
 	op := s.NewOperation(v1alpha1.OriginExternal)
-	op.By, op.SpecDigest, op.Commit = fmt.Sprintf("%.256s", by), s.Applier.SpecDigest, revisionOf(state)
+	op.By, op.SpecDigest, op.Commit = fmt.Sprintf("%.256s", by), s.Applier.SpecDigest, synced.Commit()
+	_, op.InputsDigest = s.handledDigests() // a new version stays due, because this sync may have left it out
+	if len(state.Operation.Sync.Resources) == 0 && state.Phase == argocd.Succeeded {
+		op.Charts = synced.Charts()
+	}
 	op.RequestedAt, op.StartedAt = state.StartedAt, &state.StartedAt
-	v := hold.Verdict{Phase: v1alpha1.OperationSucceeded, Reason: v1alpha1.ReasonApplied, Message: "synced to " + op.Commit}
+	v := applied(op)
 	if n := len(state.Operation.Sync.Resources); n > 0 {
-		v.Message = fmt.Sprintf("synced %d of its objects to %s, and not the others", n, op.Commit)
+		v.Message = fmt.Sprintf("synced %d of its objects to %s, and not the others", n, describe(op.Commit, synced.Charts()))
 	}
 	if state.Phase != argocd.Succeeded {
 		v = hold.Failed(v1alpha1.ReasonSyncFailed, "%s", state.Message)
@@ -97,7 +101,7 @@ func (s State) serve() hold.Action {
 	case ask == nil:
 		return act
 	case s.Due() == v1alpha1.ApplySpecChanged:
-	case ask.Reason == v1alpha1.ApplyDrift && s.IsRollback(s.Last()): // asked for while the rollback ran
+	case ask.Reason == v1alpha1.ApplyDrift && (s.IsRollback(s.Last()) || s.chartsRolledBack()): // asked for while the rollback ran
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "a rollback is no drift, and stays until the next commit")
 	case ask.Reason == v1alpha1.ApplyCatchUp && hold.IsAt(s.Applier.Applied, ask.Commit):
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "the commit is synced already")
@@ -118,11 +122,11 @@ func (s State) serve() hold.Action {
 	op := s.NewOperation(ask.Origin)
 	op.RequestID, op.Reason, op.Commit, op.Message = ask.ID, ask.Reason, ask.Commit, "recorded; to be synced"
 	op.SpecDigest, op.Objects = s.Applier.SpecDigest, s.editedObjects(ask)
-	switch { // what differs is drift only if the commit and the spec were synced before
+	switch { // what differs is drift only if the commit, the spec and the charts were synced before
 	case op.Reason != v1alpha1.ApplyDrift:
 	case s.Due() == v1alpha1.ApplySpecChanged:
 		op.Reason = v1alpha1.ApplySpecChanged
-	case !hold.IsAt(s.Applier.Applied, ask.SameAs):
+	case !hold.IsAt(s.Applier.Applied, ask.SameAs), s.comparesOtherCharts():
 		op.Reason = v1alpha1.ApplyCatchUp
 	}
 	return hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}

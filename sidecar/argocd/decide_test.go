@@ -163,7 +163,7 @@ func TestDecide(t *testing.T) {
 			hold.Wait, "NotConfigured", "Application root applies it from Git"},
 		{"after automated sync was on, the hold begins anew", seen(says(t, seen(held, automates(nil)))), hold.Suspend, "Suspending", ""},
 
-		{"several sources are refused", seen(func(s *Seen) { s.Application.Spec.Sources = make([]argocd.Source, 2) }), hold.Wait, "NotConfigured", "several sources"},
+		{"sources in two repositories are refused", seen(func(s *Seen) { s.Application.Spec.Sources = []argocd.Source{{RepoURL: "a:b"}, {RepoURL: "a:c"}} }), hold.Wait, "NotConfigured", "several sources"},
 		{"a GitTarget of another cluster than its destination is refused", seen(func(s *Seen) {
 			s.Application.Spec.Destination = argocd.Destination{Name: "prod"}
 			target := v1alpha1.GitTarget{ObjectMeta: s.Trigger.ObjectMeta, Spec: v1alpha1.GitTargetSpec{ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "ArgoCDTrigger", Name: s.Trigger.Name}}}
@@ -316,7 +316,7 @@ func TestPatch(t *testing.T) {
 func TestASpecKeepsItsReleasedDigest(t *testing.T) {
 	const want = "sha256:cb08957851baa78d30ed7a2c3c9a9254"
 	const spec = `{"project":"shop","revisionHistoryLimit":3,"destination":{"server":"s","name":"n","namespace":"shop"},
-		"source":{"repoURL":"u","path":"p","targetRevision":"main","helm":{"a":1},"kustomize":{"b":2},"directory":{"c":3},"plugin":{}},
+		"source":{"repoURL":"u","path":"p","ref":"r","targetRevision":"main","helm":{"a":1},"kustomize":{"b":2},"directory":{"c":3},"plugin":{}},
 		"syncPolicy":{"automated":{"prune":true,"allowEmpty":true},"syncOptions":["A=b"],"retry":{"limit":1}}}`
 	var a argocd.Application
 	if err := json.Unmarshal([]byte(spec), &a.Spec); err != nil {

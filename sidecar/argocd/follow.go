@@ -3,6 +3,7 @@ package argocd
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -61,7 +62,7 @@ func (s State) end(op v1alpha1.Operation, v hold.Verdict) hold.Action {
 	case v.Phase == v1alpha1.OperationSucceeded:
 		s.Applier.Applied = op.Commit // the history has only full syncs
 	case v.Reason == v1alpha1.ReasonSyncFailed:
-		op.Commit = cmp.Or(op.Commit, revisionOf(s.Seen.Application.Status.OperationState))
+		op.Commit = cmp.Or(op.Commit, s.Seen.Application.LastSync().Commit())
 		op.Retry = retry(s.Seen.Application, op)
 		if op.Retry.After == nil {
 			v.Message = fmt.Sprintf("%.850s; no retry is left, so the next sync needs a new commit or a request by annotation", v.Message)
@@ -91,8 +92,12 @@ func (s State) start(op v1alpha1.Operation) hold.Action {
 	a := s.Seen.Application
 	switch done := entryOf(&op, a); {
 	case done != nil: // another sync has replaced its state already
-		op.Commit = cmp.Or(op.Commit, done.Revision)
-		return s.RecordVerdict(op, applied(done.Revision))
+		synced := a.ResolutionOf(*done)
+		if !hasRevisions(op, synced) {
+			return s.RecordVerdict(op, mismatched(op, synced))
+		}
+		op.Commit = synced.Commit()
+		return s.RecordVerdict(op, applied(op))
 	case s.Since(op.RequestedAt) >= hold.ResolveDeadline:
 		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonNothingRan, "the sync could not be started within %s of its record", hold.ResolveDeadline))
 	}
@@ -135,27 +140,37 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 // resources and has its own entry in status.history, which partial syncs do not get.
 func judge(op *v1alpha1.Operation, a *argocd.Application) hold.Verdict {
 	state := a.Status.OperationState
-	revision := revisionOf(state)
+	synced := a.LastSync()
 	switch {
 	case op.Abandoned == v1alpha1.ReasonBlockedByWindow && state.Phase != argocd.Succeeded:
 		return hold.Failed(op.Abandoned, "a sync window of the project blocks syncs")
 	case state.Phase != argocd.Succeeded:
 		return hold.Failed(v1alpha1.ReasonSyncFailed, "%s", state.Message)
-	case op.Commit != "" && revision != op.Commit:
-		return hold.Failed(v1alpha1.ReasonRevisionMismatch, "Argo CD synced %q, and the commit is %q", revision, op.Commit)
+	case !hasRevisions(*op, synced):
+		return mismatched(*op, synced)
 	case len(op.Objects) > 0:
-		v := applied(revision)
-		v.Message = fmt.Sprintf("synced %d of its objects to %s, without hooks", len(op.Objects), revision)
+		v := applied(*op)
+		v.Message = fmt.Sprintf("synced %d of its objects to %s, without hooks", len(op.Objects), describe(op.Commit, op.Charts))
 		return v
 	case len(state.Operation.Sync.Resources) > 0, entryOf(op, a) == nil:
 		return hold.Failed(v1alpha1.ReasonPartialSync, "Argo CD reports success, but it has synced only some of the objects")
 	}
-	op.Commit, op.Abandoned = revision, ""
-	return applied(revision)
+	op.Commit, op.Abandoned = synced.Commit(), ""
+	return applied(*op)
 }
 
-func applied(revision string) hold.Verdict {
-	return hold.Verdict{Phase: v1alpha1.OperationSucceeded, Reason: v1alpha1.ReasonApplied, Message: "synced to " + revision}
+// hasRevisions reports whether each source was synced with the revision that op names.
+func hasRevisions(op v1alpha1.Operation, synced argocd.Resolution) bool {
+	return (op.Commit == "" || synced.Commit() == op.Commit) && slices.Equal(synced.Charts(), op.Charts)
+}
+
+func mismatched(op v1alpha1.Operation, synced argocd.Resolution) hold.Verdict {
+	return hold.Failed(v1alpha1.ReasonRevisionMismatch, "Argo CD synced %q, and the commit is %q",
+		describe(synced.Commit(), synced.Charts()), describe(op.Commit, op.Charts))
+}
+
+func applied(op v1alpha1.Operation) hold.Verdict {
+	return hold.Verdict{Phase: v1alpha1.OperationSucceeded, Reason: v1alpha1.ReasonApplied, Message: "synced to " + describe(op.Commit, op.Charts)}
 }
 
 // entryOf returns the entry of op in the Application's history, or nil.
@@ -166,12 +181,4 @@ func entryOf(op *v1alpha1.Operation, a *argocd.Application) *argocd.Revision {
 		}
 	}
 	return nil
-}
-
-// revisionOf returns the commit that an operation has synced.
-func revisionOf(state *argocd.OperationState) string {
-	if state.SyncResult == nil {
-		return ""
-	}
-	return state.SyncResult.Revision
 }

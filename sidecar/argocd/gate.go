@@ -1,6 +1,9 @@
 package argocd
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -24,6 +27,10 @@ func (s State) gate(op v1alpha1.Operation) hold.Action {
 func (s State) plan(op v1alpha1.Operation) (*v1alpha1.Plan, hold.Action) {
 	if why := forbiddenObject(s.Seen.Project, s.Seen.Application); why != "" {
 		return s.Unplannable(op.Commit, why), hold.Action{}
+	}
+	if !slices.Equal(op.Charts, s.Applier.Charts) {
+		return s.Unplannable(op.Commit, fmt.Sprintf("it cannot be planned, because the sync of an edit keeps %s, and Argo CD compares only %s. "+
+			"Sync that version with holdfast apply, or set targetRevision to the synced one", op.Charts, s.Applier.Charts)), hold.Action{}
 	}
 	return s.Plan(op.Token, op.Commit, s.ReportOn(&op))
 }

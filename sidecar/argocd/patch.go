@@ -75,7 +75,7 @@ func automated(enabled any) object {
 // automated unless a user asked for it, because a sync window may allow manual syncs only.
 func operation(seen Seen) object {
 	op, a := seen.Trigger.Status.Operation, seen.Application
-	sync := object{"revision": cmp.Or(op.Commit, a.Spec.Source.TargetRevision)}
+	sync := pinnedSources(seen)
 	if options := SyncOptions(a, op); len(options) > 0 {
 		sync["syncOptions"] = options
 	}
@@ -85,14 +85,25 @@ func operation(seen Seen) object {
 	if prunes(seen, op) {
 		sync["prune"] = true
 	}
-	if compared := a.Status.Sync.ComparedTo.Source; compared != nil && (op.Plan != nil || a.RefusesEmpty() && len(op.Objects) == 0) {
-		sync["source"] = compared // a later change of spec.source was not checked
-	}
 	return object{
 		"initiatedBy": argocd.Initiator{Username: op.Token, Automated: op.Origin != v1alpha1.OriginManual},
 		"info":        []any{object{"name": "Requested by", "value": "ArgoCDTrigger " + seen.Trigger.Namespace + "/" + seen.Trigger.Name}},
 		"sync":        sync,
 	}
+}
+
+// pinnedSources returns the fields of the recorded sync that say what it applies.
+func pinnedSources(seen Seen) object {
+	op, a := seen.Trigger.Status.Operation, seen.Application
+	compared := a.Status.Sync.ComparedTo
+	if len(a.Spec.Sources) > 0 { // the revisions would not fit a later change of spec.sources
+		return object{"sources": compared.Sources, "revisions": Observe(seen).sourcesFor(*op).Revisions(op.Commit)}
+	}
+	sync := object{"revision": cmp.Or(op.Commit, a.Spec.Source.TargetRevision)}
+	if compared.Source != nil && (op.Plan != nil || a.RefusesEmpty() && len(op.Objects) == 0) {
+		sync["source"] = compared.Source // a later change of spec.source was not checked
+	}
+	return sync
 }
 
 // guarded returns a patch with annotations that is for this state of a only.

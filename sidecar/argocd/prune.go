@@ -18,7 +18,7 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 	a := s.Seen.Application
 	tip := a.ComparedCommit()
 	atTip := tip != "" && tip == op.Commit
-	needsTip := s.Gated() || a.RefusesEmpty() || op.Reason == v1alpha1.ApplyDrift || op.Reason == v1alpha1.ApplySpecChanged
+	needsTip := s.Gated() || a.RefusesEmpty() || op.Reason == v1alpha1.ApplyDrift || op.Reason == v1alpha1.ApplySpecChanged || s.lacksRevisions(op)
 	_, refreshing := a.Annotations[refreshAnnotation]
 	op.Message = "waiting for Argo CD to compare the commit with the cluster"
 	switch {

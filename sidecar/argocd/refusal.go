@@ -64,15 +64,17 @@ func managedPart(a *argocd.Application) string {
 
 // unsupportedSource returns what is wrong with the source of a, or "".
 func unsupportedSource(a *argocd.Application, orElse string) string {
-	switch from := a.Spec.Source; {
-	case len(a.Spec.Sources) > 0:
-		return "has several sources (spec.sources), which Holdfast does not support yet; use spec.source"
+	switch {
 	case a.Spec.SourceHydrator != nil:
 		return "has a source hydrator (spec.sourceHydrator), which Holdfast does not support yet; use spec.source"
 	case a.Spec.RevisionHistoryLimit != nil && *a.Spec.RevisionHistoryLimit == 0:
 		return "keeps no history, which shows whether a sync was complete; set spec.revisionHistoryLimit to 1 or more"
-	case from == nil, from.Chart != "":
+	case a.GitSource() == nil:
 		return "applies no Git repository; name one in spec.source" + orElse
+	case !followsOneBranch(a):
+		return "has several sources in different Git repositories or branches; give all Git sources of spec.sources the same repoURL and targetRevision" + orElse
+	case BoundSource(a) == nil:
+		return "reads no folder and no values file of its Git repository; name a file in helm.valueFiles of its chart, such as $values/values.yaml" + orElse
 	}
 	return ""
 }

@@ -39,7 +39,7 @@ func TestAnApplicationThatManagesArgoCDIsNotHeld(t *testing.T) {
 
 func TestUnsupportedHasEachRefusalThatNeedsNoTrigger(t *testing.T) {
 	for says, cause := range map[string]change{
-		"several sources":         func(s *Seen) { s.Application.Spec.Sources = make([]argocd.Source, 2) },
+		"several sources":         func(s *Seen) { s.Application.Spec.Sources = []argocd.Source{{RepoURL: "a:b"}, {RepoURL: "a:c"}} },
 		"not accepted by Argo CD": reports("Unknown", "InvalidSpecError", "Application referencing project shop which does not exist"),
 		"argocd-repo-server":      compared(commit, repoServer),
 	} {

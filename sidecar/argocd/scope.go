@@ -27,6 +27,13 @@ func (s State) editedObjects(ask *hold.Ask) []v1alpha1.ObjectReference {
 func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 	a := s.Seen.Application
 	forced := op.Origin == v1alpha1.OriginManual || op.Reason.ChangesLive() || s.isRetry(op)
+	if s.lacksRevisions(op) {
+		act, _ = s.checkComparison(op)
+		return act, false
+	}
+	if act, pinned := s.pinCharts(op); !pinned {
+		return act, false
+	}
 	if s.isOfBranch(op) && s.Passed(op) && (s.Gated() || len(op.Objects) > 0 || forced && !a.RefusesEmpty()) {
 		return act, true
 	}
@@ -35,7 +42,7 @@ func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 	}
 	differing, last := outOfSync(a), s.Last()
 	switch {
-	case forced, len(op.Objects) > 0, a.Status.Sync.Revision != op.Commit:
+	case forced, len(op.Objects) > 0, s.Applier.Tip != op.Commit:
 	case op.Reason == v1alpha1.ApplyDrift && len(differing) == 0 && (last == nil || last.Phase == v1alpha1.OperationSucceeded):
 		return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeCurrent, Message: "the drift has ended"}), false
 	case op.Reason == v1alpha1.ApplyDrift && len(differing) > 0:
@@ -44,8 +51,8 @@ func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 		act.Again = true
 		return act, false
 	case a.Status.Sync.Status == argocd.Synced, len(differing) == 0 && !a.Automation().Prune:
-		v := applied(op.Commit)
-		v.Message = "no sync is needed, because the live objects agree with " + op.Commit
+		v := applied(op)
+		v.Message = "no sync is needed, because the live objects agree with " + describe(op.Commit, op.Charts)
 		return s.end(op, v), false
 	}
 	return act, true
@@ -54,7 +61,7 @@ func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 // isRetry reports whether the last full sync failed with the commit of op. A hook may fail while all objects are in sync.
 func (s State) isRetry(op v1alpha1.Operation) bool {
 	last := s.Last()
-	return last != nil && last.Retry != nil && last.Retry.After != nil && last.Commit == op.Commit && len(last.Objects) == 0
+	return last != nil && last.Retry != nil && last.Retry.After != nil && last.Commit == op.Commit && last.InputsDigest == op.InputsDigest && len(last.Objects) == 0
 }
 
 // outOfSync returns the objects that a sync of the compared commit would change.

@@ -5,12 +5,14 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -129,7 +131,7 @@ func (s *State) observe(a *argocd.Application) {
 	to.Owned = turnedOff(a)
 	to.Fenced = a.Annotations[v1alpha1.GatedAnnotation] == s.Trigger.Namespace+"/"+s.Trigger.Name
 	to.Marked = to.Owned && s.Adopted() // a trigger that waits in line has turned nothing off
-	to.Source, to.Tip = sourceOf(a, s.Binding.Branch), a.Status.Sync.Revision
+	to.Source, to.Tip = sourceOf(a, s.Binding.Branch), a.SeenRevision()
 	to.Blocked = blockingWindow(s.Seen.Project, a, s.Now)
 	if s.WasHeld() {
 		to.Holder = hold.HeldBy(s.ClusterUID, s.Trigger.UID)
@@ -150,11 +152,12 @@ func (s *State) observe(a *argocd.Application) {
 		to.Ready = state.Phase == argocd.Succeeded
 	}
 	if n := len(a.Status.History); n > 0 {
-		to.Applied, to.Baseline.HistoryTotal = a.Status.History[n-1].Revision, a.Status.History[n-1].ID+1
+		to.Applied, to.Baseline.HistoryTotal = a.CommitOf(a.Status.History[n-1]), a.Status.History[n-1].ID+1
 	}
 	if last := s.Last(); last != nil && last.Before.HistoryTotal == to.Baseline.HistoryTotal { // no full sync came since
 		to.Applied = last.AppliedRevision
 	}
+	s.observeCharts(a)
 	to.Hold, to.DriftAfter = s.holdOf(a), s.healAfter(a)
 }
 
@@ -243,6 +246,7 @@ func sourceOf(a *argocd.Application, branch string) *v1alpha1.TriggerSource {
 		return nil
 	}
 	published := &v1alpha1.TriggerSource{URL: status.Redact(source.URL), Branch: branch, Path: source.Path, Destination: source.Destination, Namespace: a.Spec.Destination.Namespace}
+	published.Paths, published.ValueFiles = source.Paths, source.ValueFiles
 	for _, i := range a.Spec.IgnoreDifferences[:min(len(a.Spec.IgnoreDifferences), maxIgnored)] {
 		published.Ignored = append(published.Ignored, v1alpha1.IgnoredFields{
 			Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name, JSONPointers: i.JSONPointers, ManagedFieldsManagers: i.ManagedFieldsManagers,
@@ -253,14 +257,24 @@ func sourceOf(a *argocd.Application, branch string) *v1alpha1.TriggerSource {
 
 // BoundSource returns the folder and branch that a applies, or nil if it applies something else.
 func BoundSource(a *argocd.Application) *binding.Source {
-	if a == nil || a.Spec.Source == nil || len(a.Spec.Sources) > 0 || a.Spec.SourceHydrator != nil {
+	if a == nil || a.Spec.SourceHydrator != nil || !followsOneBranch(a) {
 		return nil
 	}
-	from := a.Spec.Source
-	if from.Chart != "" {
+	from := a.GitSource()
+	source := &binding.Source{URL: from.RepoURL, Branch: branchOf(from)}
+	for _, files := range a.ValueFiles() {
+		source.ValueFiles = append(source.ValueFiles, files[len(files)-1])
+	}
+	switch paths := a.Paths(); {
+	case len(paths) == 1 && len(source.ValueFiles) == 0:
+		source.Path = paths[0]
+	case len(paths) > 0:
+		source.Path, source.Paths = paths[0], paths
+	case len(source.ValueFiles) > 0:
+		source.Path = argocd.FolderOf(source.ValueFiles[0])
+	default:
 		return nil
 	}
-	source := &binding.Source{URL: from.RepoURL, Branch: strings.TrimPrefix(cmp.Or(from.TargetRevision, binding.Head), "refs/heads/"), Path: cmp.Or(from.Path, ".")}
 	switch to := a.Spec.Destination; {
 	case to.InCluster():
 	case to.Server != "":
@@ -271,10 +285,26 @@ func BoundSource(a *argocd.Application) *binding.Source {
 	return source
 }
 
+// followsOneBranch reports whether a has sources in Git, and all of them name one repository and branch.
+func followsOneBranch(a *argocd.Application) bool {
+	first := a.GitSource()
+	return first != nil && !slices.ContainsFunc(a.Spec.Sources, func(s argocd.Source) bool {
+		return s.InGit() && (!repourl.Same(s.RepoURL, first.RepoURL) || branchOf(&s) != branchOf(first))
+	})
+}
+
+func branchOf(s *argocd.Source) string {
+	return strings.TrimPrefix(cmp.Or(s.TargetRevision, binding.Head), "refs/heads/")
+}
+
 // specDigest identifies what a's spec applies. It leaves out what only decides when a syncs on its own.
 func specDigest(a *argocd.Application) string {
 	spec := a.Spec
 	spec.IgnoreDifferences = nil
+	if spec.Source != nil { // ref means nothing there, and stored digests lack it
+		spec.Source = new(*spec.Source)
+		spec.Source.Ref = ""
+	}
 	if spec.SyncPolicy != nil {
 		policy := *spec.SyncPolicy
 		policy.Automated, policy.Retry = nil, nil

@@ -45,8 +45,9 @@ func (s State) IsRollback(op *v1alpha1.Operation) bool {
 // spec at the beginning of the hold counts.
 func (s State) specChanged(last *v1alpha1.Operation) bool {
 	if last == nil {
-		first := s.Trigger.Status.AtRest.FirstSpecDigest
-		return first != "" && first != s.Applier.SpecDigest
+		rest := s.Trigger.Status.AtRest
+		return rest.FirstSpecDigest != "" && rest.FirstSpecDigest != s.Applier.SpecDigest ||
+			rest.FirstInputsDigest != "" && rest.FirstInputsDigest != s.Applier.InputsDigest
 	}
 	return last.SpecDigest != "" && (last.SpecDigest != s.Applier.SpecDigest || last.InputsDigest != s.Applier.InputsDigest)
 }

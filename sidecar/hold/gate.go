@@ -125,7 +125,7 @@ func (s State) Judge(id, commit string, r *Report) (*v1alpha1.Plan, Action) {
 		return nil, Action{Reason: v1alpha1.ReasonProgressing, Report: r, Survey: key}
 	case found.Failure != "" && s.onlyEarlierEnforces(): // the earlier policy lasts while it blocks, so a user must be able to end it
 		plan := v1alpha1.Plan{PlanRecord: v1alpha1.PlanRecord{Verdict: v1alpha1.PlanBlocked, Digest: gate.Digest(commit)}, Message: "it cannot be planned: " + found.Failure}
-		gate.Approve(&plan, s.Trigger.Annotations[v1alpha1.ApprovalAnnotation], found.ApprovalsCount)
+		s.approve(&plan)
 		return s.complete(plan, commit), Action{}
 	case len(s.Gate.Sources) > 1:
 		return s.Unplannable(commit, fmt.Sprintf("GitOpsSources %s and %s both name this trigger; delete one", s.Gate.Sources[0].Name, s.Gate.Sources[1].Name)), Action{}
@@ -133,8 +133,17 @@ func (s State) Judge(id, commit string, r *Report) (*v1alpha1.Plan, Action) {
 		return s.Unplannable(commit, "it cannot be planned: "+found.Failure), Action{}
 	}
 	plan := gate.Judge(s.safety(), s.own().Guard(commit, found.Objects))
-	gate.Approve(&plan, s.Trigger.Annotations[v1alpha1.ApprovalAnnotation], found.ApprovalsCount)
+	s.approve(&plan)
 	return s.complete(plan, commit), Action{}
+}
+
+// approve opens a blocked plan that a user has approved. No commit shows what a chart does, so an approval is for its version only.
+func (s State) approve(plan *v1alpha1.Plan) {
+	if plan.Digest != "" && len(s.Applier.Charts) > 0 {
+		plan.Digest = gate.Digest(plan.Digest, s.Applier.InputsDigest)
+		plan.Message = fmt.Sprintf("with %.200s, %s", s.Applier.Charts, plan.Message)
+	}
+	gate.Approve(plan, s.Trigger.Annotations[v1alpha1.ApprovalAnnotation], s.Gate.Survey.ApprovalsCount)
 }
 
 func (s State) onlyEarlierEnforces() bool { return !s.sourceEnforces() && s.earlier() != nil }

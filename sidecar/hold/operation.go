@@ -2,6 +2,7 @@ package hold
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -143,7 +144,7 @@ func changesNothing(op v1alpha1.Operation, history []v1alpha1.Operation) bool {
 	return op.Phase == v1alpha1.OperationSucceeded && last.Phase == v1alpha1.OperationSucceeded &&
 		op.Origin == last.Origin && op.Origin == v1alpha1.OriginRequest && !op.Reason.ChangesLive() &&
 		(op.Plan == nil || op.Plan.Verdict == v1alpha1.PlanAllowed) && len(op.Objects) == 0 && op.InputsDigest == last.InputsDigest &&
-		op.ApplierUID == last.ApplierUID && op.SpecDigest == last.SpecDigest && op.AppliedRevision == last.AppliedRevision
+		op.ApplierUID == last.ApplierUID && op.SpecDigest == last.SpecDigest && op.AppliedRevision == last.AppliedRevision && slices.Equal(op.Charts, last.Charts)
 }
 
 // Withdraw removes the record of an operation that never ran. The operation before it becomes the newest one again.

@@ -108,6 +108,9 @@ type Applier struct {
 	Needed       bool          // a dependent waits until it has applied Tip
 	Undecided    bool          // it is not Ready and has not failed, and only a run changes that
 	DriftAfter   time.Duration // how long after an operation it would correct drift if it were alone; 0: it would not
+
+	Charts            v1alpha1.ChartVersions // the versions that a plan is made with; InputsDigest identifies them
+	FirstInputsDigest string                 // the inputs that need no apply if the hold begins now; empty if they do not count before an operation
 }
 
 // HeldBy returns how an applier names a trigger as its holder.

@@ -182,11 +182,13 @@ func (s State) remember(st *v1alpha1.TriggerStatus, r Report, held claim) {
 	switch {
 	case atRest, ended, !s.InFlight() && !s.WasHeld() && !s.Leaving() && s.Applier.Hold == Held:
 		rest := v1alpha1.Rest{ApplierUID: s.Applier.UID, Baseline: s.Applier.Baseline, Commit: CommitOf(s.Applier.Applied), FirstSpecDigest: s.Applier.SpecDigest}
+		rest.FirstInputsDigest = s.Applier.FirstInputsDigest
 		if ended {
 			rest.Commit = CommitOf(op.AppliedRevision)
 		}
 		if s.WasHeld() {
 			rest.FirstSpecDigest = cmp.Or(st.AtRest.FirstSpecDigest, rest.FirstSpecDigest)
+			rest.FirstInputsDigest = cmp.Or(st.AtRest.FirstInputsDigest, rest.FirstInputsDigest)
 		}
 		st.AtRest = &rest
 	case !s.WasHeld(), held.reason == v1alpha1.ReasonReleasing && !s.InFlight(), held.reason == v1alpha1.ReasonNotReferenced:

@@ -61,7 +61,7 @@ func (t *Team) applied(ctx context.Context) (revision, says string, err error) {
 		says += "; " + c.Type + ": " + c.Message
 	}
 	if n := len(a.Status.History); n > 0 {
-		revision = a.Status.History[n-1].Revision
+		revision = a.CommitOf(a.Status.History[n-1])
 	}
 	return revision, says, nil
 }
