@@ -172,7 +172,7 @@ func TestWhichFileGetsAnEditAndThatItCanBeTakenBack(t *testing.T) {
 		{"below the key of a dependency", umbrella(exact, nil), debug, "top/values.yaml", "shop:\n  level: debug\n"},
 		{"below its alias", umbrella("alias: app, "+exact, files{"top/values.yaml": "app:\n  level: a\n"}), debug, "top/values.yaml", "app:\n  level: debug\n"},
 		{"a removal takes the line out", site{spec: inGit(ab), files: two("", "x: 1\n"+red)}, noColor, "own/b.yaml", "x: 1\n"},
-		{"also the last line", site{spec: inGit(ab), files: two("", red)}, noColor, "own/b.yaml", "{}\n"},
+		{"also the last line", site{spec: inGit(ab), files: two("", red)}, noColor, "own/b.yaml", "\n"},
 		{"a null hides the value of a base", site{spec: inGit(ab), folder: "own", files: two(red, "")}, noColor, "own/b.yaml", "extra:\n  color: null\n"},
 	} {
 		t.Run(row.rule, func(t *testing.T) {

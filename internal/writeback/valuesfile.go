@@ -54,6 +54,9 @@ func withOnlyValues(file []byte, index int, values map[string]any) ([]byte, erro
 
 // withFirstValues returns a file that has only comments, with values after them.
 func withFirstValues(comments []byte, values map[string]any) ([]byte, error) {
+	if len(values) == 0 {
+		return slices.Concat(comments, []byte("\n")), nil // no content at all would remove the file
+	}
 	text, err := yamledit.Marshal(values)
 	if len(comments) > 0 && !bytes.HasSuffix(comments, []byte("\n")) {
 		text = slices.Concat([]byte("\n"), text)
