@@ -22,6 +22,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/notice"
 	"github.com/holdfast-gitops/holdfast/gitmirror/release"
 	"github.com/holdfast-gitops/holdfast/internal/chart"
+	"github.com/holdfast-gitops/holdfast/internal/chart/pull"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 )
@@ -80,7 +81,8 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, ports *authors.Port
 		EndWatches: func() { clusters.EndWatches() },
 		Metrics:    counts,
 	}
-	options.Charts = release.NewCharts(chart.NewRenderer(self), options.Build, s.artifacts)
+	puller := pull.New(s.charts, "helm.chartHosts of Holdfast's chart")
+	options.Charts = release.NewCharts(chart.NewRenderer(self), options.Build, s.artifacts, puller, mgr.GetAPIReader())
 	m, mirroring := newMirror(mgr, options, types.NamespacedName{Namespace: s.namespace, Name: s.backup})
 	adviser := m.Adviser(ports.Wake)
 	if ports.Advise(adviser) {

@@ -13,6 +13,11 @@ type GitTargetHelm struct {
 	// object can then change those too. Default: such an edit is refused.
 	// +optional
 	AllowSideEffects bool `json:"allowSideEffects,omitempty"`
+
+	// Pull has the credentials for the charts of an Application that are not in Git. gitmirror pulls only from the hosts in
+	// helm.chartHosts of Holdfast's chart.
+	// +optional
+	Pull *ChartPull `json:"pull,omitempty"`
 }
 
 // HelmEdit says how a commit has an edit of an object that Helm makes.

@@ -256,6 +256,9 @@ helm:
   # -- The only hosts from which gitmirror takes the charts of HelmReleases, such as
   # `source-controller.flux-system.svc.cluster.local`. Set it if teams may write the status of Flux's sources. Default: all.
   artifactHosts: []
+  # -- The only hosts from which gitmirror pulls the charts of Applications, with the hosts that they redirect to, such as
+  # `[ghcr.io, "*.githubusercontent.com"]`. Default: none, so gitmirror pulls no chart.
+  chartHosts: []
   # -- Let gitmirror change who owns a field in the objects of HelmReleases. A ValidatingAdmissionPolicy keeps it from changing
   # anything else. Without this right, `git revert` leaves a field that a live edit has added.
   handOverFields: false
@@ -332,6 +335,11 @@ networkPolicy:
     peers: []
     # -- Ports of the Git hosts.
     ports: [443, 80, 22]
+  chartHosts:
+    # -- Addresses of `helm.chartHosts`, and of proxies to them, as a list of NetworkPolicyPeers. Default: those of `networkPolicy.git.peers`.
+    peers: []
+    # -- Ports of these hosts. gitmirror gets this rule only if `helm.chartHosts` has an entry.
+    ports: [443, 80]
 
 uninstall:
   # -- When the chart is uninstalled, first run a Job that hands back everything that is held with `holdfast release`.

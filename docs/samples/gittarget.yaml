@@ -29,6 +29,9 @@ spec:
     writeValues: true
     # true: also if the value changes other fields of the release. Default: false.
     allowSideEffects: false
+    # For private charts of an Application. The Secret has the keys url, username and password. Default: anonymous pulls.
+    #pull:
+    #  repositories: [{url: "oci://ghcr.io/acme", secretRef: {name: acme-charts}}]
   # For a protected branch: propose edits in a pull request, instead of pushing them. {} is enough (docs/pull-requests.md).
   #pullRequest:
   #  labels: [live-edit]

@@ -17,9 +17,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/internal/chart"
+	"github.com/holdfast-gitops/holdfast/internal/chart/pull"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -39,24 +41,27 @@ const (
 // chartResources are the resources of the kinds whose artifact can be a chart.
 var chartResources = map[string]string{"HelmChart": "helmcharts", "OCIRepository": "ocirepositories", "ExternalArtifact": "externalartifacts"}
 
-// Charts gets charts from source-controller, and starts their processes. It is safe for concurrent use.
+// Charts gets charts from source-controller or from their repositories, and starts their processes. It is safe for concurrent use.
 type Charts struct {
 	renderer *chart.Renderer
 	build    render.Build
 	hosts    gitstore.Hosts
 	client   *http.Client
 	archives *lru.Cache[digest.Digest, []byte]
+	puller   *pull.Puller
+	secrets  client.Reader
 }
 
-// NewCharts returns Charts that contact only these hosts. build runs the post-renderers of a release.
-func NewCharts(renderer *chart.Renderer, build render.Build, hosts gitstore.Hosts) *Charts {
+// NewCharts returns Charts that take artifacts only from these hosts. build runs the post-renderers of a release. secrets reads
+// the credentials for puller, without a cache.
+func NewCharts(renderer *chart.Renderer, build render.Build, hosts gitstore.Hosts, puller *pull.Puller, secrets client.Reader) *Charts {
 	archives, _ := lru.New[digest.Digest, []byte](keptArchives) // it fails only for a size below 1
-	client := &http.Client{
+	artifacts := &http.Client{
 		Transport:     &http.Transport{DialContext: (&net.Dialer{Timeout: connectWithin}).DialContext, DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Timeout:       downloadWithin,
 	}
-	return &Charts{renderer: renderer, build: build, hosts: hosts, client: client, archives: archives}
+	return &Charts{renderer: renderer, build: build, hosts: hosts, client: artifacts, archives: archives, puller: puller, secrets: secrets}
 }
 
 // open loads the chart of a release that has been installed.

@@ -43,7 +43,7 @@ func TestOnlyTheArchiveWithTheDigestIsTaken(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		archive, err := NewCharts(nil, nil, hosts).download(t.Context(), server.URL+row.path, digest.FromString("the chart"))
+		archive, err := NewCharts(nil, nil, hosts, nil, nil).download(t.Context(), server.URL+row.path, digest.FromString("the chart"))
 		switch {
 		case row.want == "" && string(archive) != "the chart":
 			t.Errorf("%s: %v", row.path, err)

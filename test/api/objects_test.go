@@ -56,7 +56,7 @@ spec:
   allowedCommitRequests: {namespaceSelectors: [{matchLabels: {team: a}}]}
   deletions: Mirror
   onRefusal: Report
-  helm: {writeValues: true}
+  helm: {writeValues: true, pull: {repositories: [{url: "oci://ghcr.io/acme", secretRef: {name: charts}}]}}
   pullRequest: {labels: [live], reviewers: [bob]}
   applyTriggerRef: {kind: FluxTrigger, name: app}
 status:

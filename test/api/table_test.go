@@ -92,7 +92,15 @@ var providerRules = slices.Concat([]row{
 	named("GitProvider", "spec.commit.signingKey.secretRef.name", 253),
 )
 
+const aChartURL = "url must be https://host/path, http://host/path or oci://host/path without password, query or fragment"
+
+var aChartRepository = map[string]any{"url": "oci://a", "secretRef": map[string]any{"name": "a"}}
+
 var targetRules = slices.Concat([]row{
+	{"GitTarget", "spec.helm.pull.repositories", "maxItems", same(32, aChartRepository), same(33, aChartRepository), "must have at most 32 items"},
+	{"GitTarget", "spec.helm.pull.repositories[].url", aChartURL, "https://a:8443/b", "https://user:word@a/b", aChartURL},
+	{"GitTarget", "spec.helm.pull.repositories[].url", aChartURL, "oci://a", "a/b", aChartURL},
+	{"GitTarget", "spec.helm.pull.repositories[].url", "maxLength", "oci://" + letters(2042), "oci://" + letters(2043), tooLong + "2048"},
 	{"GitTarget", "spec.helm", "allowSideEffects needs writeValues", map[string]any{"writeValues": true, "allowSideEffects": true}, map[string]any{"allowSideEffects": true}, "allowSideEffects needs writeValues"},
 	{"GitTarget", "spec.branch", aBranch, "release/1.2", "-x", aBranch},
 	{"GitTarget", "spec.branch", aBranch, "feat/a_b-c", "a..b", aBranch},
@@ -143,6 +151,7 @@ var targetRules = slices.Concat([]row{
 },
 	located("GitTarget", "status.committed[].helm.release"),
 	located("GitTarget", "status.committed[].helm.undo[].helmRelease"),
+	named("GitTarget", "spec.helm.pull.repositories[].secretRef.name", 253),
 	named("GitTarget", "spec.gitProviderRef.name", 253),
 	named("GitTarget", "spec.kubeProviderRef.name", 253),
 	named("GitTarget", "spec.branch", 255),

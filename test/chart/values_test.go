@@ -89,6 +89,7 @@ var others = map[string]any{
 	"gitmirror.allowedHosts":                  []any{"git.example.org"},
 	"gitmirror.authors":                       "admission",
 	"helm.artifactHosts":                      []any{"source-controller.example"},
+	"helm.chartHosts":                         []any{"charts.example"},
 	"helm.handOverIn":                         values{"team-z": true},
 	"gitmirror.admission.namespaces":          []any{"team-z"},
 	"gitmirror.admission.resources":           []any{"configmaps"},
@@ -109,6 +110,7 @@ var others = map[string]any{
 	"monitoring.podMonitor.interval":          "99s",
 	"monitoring.alerts.overrides":             values{"HoldfastBehind": values{"for": "2h"}},
 	"networkPolicy.apiServer.ports":           []any{4711},
+	"networkPolicy.chartHosts.ports":          []any{4711},
 	"networkPolicy.git.ports":                 []any{4711},
 	"uninstall.timeout":                       "99s",
 	"uninstall.within":                        "99s",
@@ -123,6 +125,8 @@ var others = map[string]any{
 
 // alone are values that only show without what hides them.
 var alone = map[string]values{
+	"networkPolicy.chartHosts.peers":     {"helm": values{"chartHosts": []any{"charts.example"}}},
+	"networkPolicy.chartHosts.ports":     {"helm": values{"chartHosts": []any{"charts.example"}}},
 	"image.tag":                          {"image": values{"digest": ""}},
 	"gitmirror.admission.namespaces":     {"gitmirror": values{"authors": "admission"}},
 	"gitmirror.admission.resources":      {"gitmirror": values{"authors": "admission"}},

@@ -264,6 +264,51 @@ spec:
                       AllowSideEffects also writes a value that changes other fields, objects or hooks of the same release. An editor of one
                       object can then change those too. Default: such an edit is refused.
                     type: boolean
+                  pull:
+                    description: |-
+                      Pull has the credentials for the charts of an Application that are not in Git. gitmirror pulls only from the hosts in
+                      helm.chartHosts of Holdfast's chart.
+                    properties:
+                      repositories:
+                        description: |-
+                          Repositories are those that need a Secret. gitmirror pulls from others anonymously. If several entries match a chart,
+                          the one with the longest path counts.
+                        items:
+                          description: ChartRepository names the Secret for a Helm
+                            repository or an OCI registry.
+                          properties:
+                            secretRef:
+                              description: |-
+                                SecretRef names a Secret in this namespace. Its key url must match the chart too, so that a GitTarget cannot send the
+                                Secret elsewhere. Optional keys: username and password, ca.crt for a private authority, and insecureOCIForceHttp with
+                                the value true for a registry without TLS.
+                              properties:
+                                name:
+                                  description: Name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            url:
+                              description: URL of the repository, such as https://charts.example.org/stable
+                                or oci://ghcr.io/acme. It also matches each path below.
+                              maxLength: 2048
+                              type: string
+                              x-kubernetes-validations:
+                              - message: url must be https://host/path, http://host/path
+                                  or oci://host/path without password, query or fragment
+                                rule: self.matches('^(https?|oci)://[^/@?# ]+(/[^@?#
+                                  ]*)?$')
+                          required:
+                          - secretRef
+                          - url
+                          type: object
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   writeValues:
                     description: |-
                       WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease. Each edit then

@@ -48,6 +48,9 @@ spec:
             {{- with $v.allowedHosts }}
             - {{ printf "--allowed-hosts=%s" (join "," .) | quote }}
             {{- end }}
+            {{- with (.Values.helm).chartHosts }}
+            - {{ printf "--chart-hosts=%s" (join "," .) | quote }}
+            {{- end }}
             {{- with (.Values.helm).artifactHosts }}
             - {{ printf "--artifact-hosts=%s" (join "," .) | quote }}
             {{- end }}

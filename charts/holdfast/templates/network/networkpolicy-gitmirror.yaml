@@ -35,6 +35,12 @@ spec:
       {{- with include "holdfast.peers" (dict "field" "to" "peers" .git.peers) | trim }}
       {{- . | nindent 6 }}
       {{- end }}
+    {{- if ($.Values.helm).chartHosts }}
+    - {{ include "holdfast.ports" ((.chartHosts).ports | default (list 443 80)) | nindent 6 | trim }}
+      {{- with include "holdfast.peers" (dict "field" "to" "peers" ((.chartHosts).peers | default .git.peers)) | trim }}
+      {{- . | nindent 6 }}
+      {{- end }}
+    {{- end }}
     {{- if $.Values.flux.enabled }}
     - {{ include "holdfast.ports" (list 9090) | nindent 6 | trim }}
       to:
