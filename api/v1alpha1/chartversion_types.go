@@ -12,6 +12,7 @@ type ChartVersion struct {
 }
 
 // ChartVersions are in the order of an Application's spec.sources.
+// +listType=atomic
 type ChartVersions []ChartVersion
 
 // String returns the versions for messages, such as "chart shop 1.2.0".

@@ -268,7 +268,6 @@ type Operation struct {
 	InputsDigest string `json:"inputsDigest,omitempty"`
 
 	// Charts are the versions that the operation syncs, of the sources of an Application that are not in Git.
-	// +listType=atomic
 	// +optional
 	Charts ChartVersions `json:"charts,omitempty"`
 

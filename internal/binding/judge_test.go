@@ -57,6 +57,8 @@ func deleting(c *Candidate) {
 func TestJudge(t *testing.T) {
 	source := &Source{URL: "ssh://git@GIT.example/team/app.git", Branch: "main"}
 	apps := &Source{URL: source.URL, Branch: "main", Path: "apps"}
+	values := &Source{URL: source.URL, Branch: "main", Path: "envs/prod", ValueFiles: []string{"envs/prod/*/values.yaml"}}
+	chart := &Source{URL: source.URL, Branch: "main", Path: "chart", Paths: []string{"chart", "apps"}, ValueFiles: []string{"prod/values.yaml"}}
 	head := &Source{URL: source.URL, Branch: Head}
 	headIsMain := func(c *Candidate) { c.Provider.Status.DefaultBranch = "main" }
 	tests := []struct {
@@ -72,6 +74,11 @@ func TestJudge(t *testing.T) {
 		{"an absent kubeProviderRef is default", source, []Candidate{target("a", sameCluster)}, v1alpha1.ReasonSucceeded, false, nil},
 		{"a single target that fits is enough, and the others are named", source, []Candidate{target("b", otherBranch), target("a")}, v1alpha1.ReasonSucceeded, false, []string{"used by GitTarget a", "GitTarget b"}},
 		{"another branch", source, []Candidate{target("a", otherBranch)}, v1alpha1.ReasonSourceMismatch, true, []string{"spec.branch", "dev", "main"}},
+		{"a folder that contains the values", values, []Candidate{target("a", in("envs"))}, v1alpha1.ReasonSucceeded, false, nil},
+		{"a folder below that of the values", values, []Candidate{target("a", in("envs/prod/eu"))}, v1alpha1.ReasonSourceMismatch, true, values.ValueFiles},
+		{"values outside the chart", chart, []Candidate{target("a", in("prod"))}, v1alpha1.ReasonSucceeded, false, nil},
+		{"a folder of the second source", chart, []Candidate{target("a", in("apps/web"))}, v1alpha1.ReasonSucceeded, false, nil},
+		{"a folder of no source", chart, []Candidate{target("a", in("dev"))}, v1alpha1.ReasonSourceMismatch, true, []string{"chart and apps", "prod/values.yaml"}},
 		{"HEAD is the default branch", head, []Candidate{target("a", headIsMain)}, v1alpha1.ReasonSucceeded, false, nil},
 		{"HEAD is no other branch", head, []Candidate{target("a", headIsMain, otherBranch)}, v1alpha1.ReasonSourceMismatch, true, []string{"HEAD, which is branch main"}},
 		{"HEAD waits until the default branch is known", head, []Candidate{target("a")}, v1alpha1.ReasonNotBound, false, []string{"follows HEAD"}},

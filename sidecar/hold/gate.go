@@ -133,6 +133,9 @@ func (s State) Judge(id, commit string, r *Report) (*v1alpha1.Plan, Action) {
 		return s.Unplannable(commit, "it cannot be planned: "+found.Failure), Action{}
 	}
 	plan := gate.Judge(s.safety(), s.own().Guard(commit, found.Objects))
+	if len(s.Applier.Charts) > 0 {
+		plan.Summary += fmt.Sprintf(", with %.200s", s.Applier.Charts)
+	}
 	s.approve(&plan)
 	return s.complete(plan, commit), Action{}
 }

@@ -215,6 +215,10 @@ spec:
                     description: Commit is the commit that was applied last. An Application's
                       own history lacks the syncs of single objects.
                     type: string
+                  firstInputsDigest:
+                    description: FirstInputsDigest identifies the versions of an Application's
+                      charts when the hold began.
+                    type: string
                   firstSpecDigest:
                     description: FirstSpecDigest identifies the applier's spec when
                       the hold began.
@@ -617,6 +621,26 @@ spec:
                         origin is External, caused it. If there were several, it is the last.
                       maxLength: 256
                       type: string
+                    charts:
+                      description: Charts are the versions that the operation syncs,
+                        of the sources of an Application that are not in Git.
+                      items:
+                        description: ChartVersion is the version of a source of an
+                          Application that is not in Git.
+                        properties:
+                          name:
+                            description: Name of the chart.
+                            type: string
+                          version:
+                            description: Version of the chart. It is a digest if the
+                              source's repoURL begins with oci://.
+                            type: string
+                        required:
+                        - name
+                        - version
+                        type: object
+                      type: array
+                      x-kubernetes-list-type: atomic
                     commit:
                       description: |-
                         Commit to apply, as a full hash. If the origin is External, it is the commit that was applied, as soon as that is
@@ -645,7 +669,7 @@ spec:
                     inputsDigest:
                       description: |-
                         InputsDigest identifies the versions of the ConfigMaps, Secrets and includes that the Kustomization reads, and not
-                        their content. Absent if it reads none.
+                        their content. For an Application, it identifies the chart versions for which no further sync is due. Absent if there are none.
                       type: string
                     message:
                       description: Message says why the operation failed, or what
@@ -1010,6 +1034,26 @@ spec:
                       origin is External, caused it. If there were several, it is the last.
                     maxLength: 256
                     type: string
+                  charts:
+                    description: Charts are the versions that the operation syncs,
+                      of the sources of an Application that are not in Git.
+                    items:
+                      description: ChartVersion is the version of a source of an Application
+                        that is not in Git.
+                      properties:
+                        name:
+                          description: Name of the chart.
+                          type: string
+                        version:
+                          description: Version of the chart. It is a digest if the
+                            source's repoURL begins with oci://.
+                          type: string
+                      required:
+                      - name
+                      - version
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   commit:
                     description: |-
                       Commit to apply, as a full hash. If the origin is External, it is the commit that was applied, as soon as that is
@@ -1038,7 +1082,7 @@ spec:
                   inputsDigest:
                     description: |-
                       InputsDigest identifies the versions of the ConfigMaps, Secrets and includes that the Kustomization reads, and not
-                      their content. Absent if it reads none.
+                      their content. For an Application, it identifies the chart versions for which no further sync is due. Absent if there are none.
                     type: string
                   message:
                     description: Message says why the operation failed, or what it
@@ -1469,9 +1513,17 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   path:
-                    description: Path of the folder that the applier applies, from
-                      the root of the repository. "." is the root itself.
+                    description: |-
+                      Path of the folder that the applier applies, from the root of the repository. "." is the root itself. If paths or
+                      valueFiles is set, it is the first of paths, or else the folder of the first values file.
                     type: string
+                  paths:
+                    description: Paths are the folders that the Git sources of an
+                      Application apply. Absent if it has one folder and no valueFiles.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   prefetch:
                     description: Prefetch is true if there are no other consumers.
                       The GitRepository then fetches a push during the quiet period.
@@ -1491,6 +1543,14 @@ spec:
                     description: URL of the repository.
                     maxLength: 2048
                     type: string
+                  valueFiles:
+                    description: |-
+                      ValueFiles are the Application's own values files: for each chart, the last of its valueFiles that is in the repository.
+                      Each is a path from the root, or a pattern. A GitTarget may write a folder that contains one.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   verified:
                     description: Verified reports whether the GitRepository accepts
                       only signed commits.
