@@ -311,8 +311,8 @@ spec:
                     type: object
                   writeValues:
                     description: |-
-                      WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease. Each edit then
-                      causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
+                      WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease or the
+                      Application's values file. With Flux, each edit then causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
                     type: boolean
                 type: object
                 x-kubernetes-validations:
@@ -517,7 +517,7 @@ spec:
                     appliedWith:
                       description: |-
                         AppliedWith is the commit of the first operation that gitmirror saw apply the edit. Absent until then, and
-                        without a trigger. For an object that Helm makes, it is absent until the release is deployed.
+                        without a trigger. For an object of a HelmRelease, it is absent until the release is deployed.
                       type: string
                     at:
                       description: At is when the commit was pushed, UTC.
@@ -561,8 +561,9 @@ spec:
                             when the release is deployed.
                           type: string
                         document:
-                          description: 'Document is the object whose document has
-                            the values: the HelmRelease, or a ConfigMap of its valuesFrom.'
+                          description: |-
+                            Document is the object whose document has the values: the HelmRelease, or a ConfigMap of its valuesFrom. For an
+                            Application, its kind is ValuesFile, and its name is the path of the file.
                           properties:
                             group:
                               description: Group of the object. Optional.
@@ -585,8 +586,35 @@ spec:
                           description: Failure says what has become of the upgrade.
                             Absent unless that has failed, and no later one is deployed.
                           type: string
+                        followers:
+                          description: |-
+                            Followers are the first ten other objects of an Application that the values change, such as a Deployment with the
+                            checksum of a ConfigMap. The sync of the edit names them too.
+                          items:
+                            description: ObjectReference names an object of any kind.
+                            properties:
+                              group:
+                                description: Group of the object. Optional.
+                                type: string
+                              kind:
+                                description: Kind of the object.
+                                type: string
+                              name:
+                                description: Name of the object.
+                                type: string
+                              namespace:
+                                description: Namespace of the object. Absent if it
+                                  has none.
+                                type: string
+                            required:
+                            - kind
+                            - name
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
                         release:
-                          description: Release is the HelmRelease of the object.
+                          description: Release is the HelmRelease or the Application
+                            of the object.
                           properties:
                             name:
                               description: Name of the object.
@@ -846,8 +874,9 @@ spec:
                 format: int32
                 type: integer
               files:
-                description: Files are the first 500 of these objects, each with its
-                  file.
+                description: |-
+                  Files are the first 500 of these objects, each with its file. For each chart of an Application, an entry of the
+                  kind ValuesFile follows.
                 items:
                   description: ObjectFile says where an object comes from.
                   properties:
