@@ -169,6 +169,9 @@ func (q Question) reportedBy(m Mirror) Finding {
 	}
 	f.History = q.historyOf(f.Edits, t.Status.Changes)
 	q.addRelease(t, &f)
+	if f.File == "" && t.Spec.Helm.WriteValues {
+		f.File = q.valuesFiles(m, f)
+	}
 	dropped := droppedEdit(f.History)
 	closed := closedEdit(f.History)
 	authors, reviewedSince := q.inReview(t, f.Edits)

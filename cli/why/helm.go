@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
@@ -17,7 +18,7 @@ func (q Question) addRelease(t *v1alpha1.GitTarget, f *Finding) {
 		release = capture.ReleaseOf(q.Live)
 	}
 	document := v1alpha1.ObjectReference{Group: "helm.toolkit.fluxcd.io", Kind: "HelmRelease", Namespace: release.Namespace, Name: release.Name}
-	if len(f.Edits) > 0 && f.Edits[0].Helm != nil {
+	if len(f.Edits) > 0 && f.Edits[0].Helm.OfHelmRelease() {
 		release, document = f.Edits[0].Helm.Release, f.Edits[0].Helm.Document
 	}
 	if release.Name != "" && f.File == "" {
@@ -28,6 +29,23 @@ func (q Question) addRelease(t *v1alpha1.GitTarget, f *Finding) {
 		note.Remedy = cmp.Or(remedy, note.Remedy)
 		f.Notes = append(f.Notes, *note)
 	}
+}
+
+// valuesFiles returns the files with the values for an object that a chart of the GitTarget's Application makes, or "".
+func (q Question) valuesFiles(m Mirror, f Finding) string {
+	if len(f.Edits) > 0 && f.Edits[0].Helm != nil && !f.Edits[0].Helm.OfHelmRelease() {
+		return f.Edits[0].Helm.Document.Name
+	}
+	if q.Live == nil || m.Trigger == nil || !capture.TrackedBy(q.Live, m.Trigger.Applier().NamespacedReference) {
+		return ""
+	}
+	var files []string
+	for _, entry := range m.Target.Status.Files {
+		if entry.Object.Kind == v1alpha1.ValuesFileKind {
+			files = append(files, entry.File)
+		}
+	}
+	return strings.Join(files, " or ")
 }
 
 // failedUpgrade reports whether the newest upgrade of a release has failed, with its capture.RemedyFor. The HelmRelease also knows

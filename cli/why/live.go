@@ -69,7 +69,7 @@ func (q Question) judgeLive(m Mirror, f Finding) (State, *Reason) {
 	switch skip := whyNoFile(seen, m.Target); {
 	case f.HelmRelease != "":
 		return Unknown, NotReported.because("its edits become values if the folder has its HelmRelease, which the status does not name")
-	case skip == capture.AppliedElsewhere: // of the objects in the GitTarget's own namespace, only those of Helm
+	case skip == capture.AppliedElsewhere, q.valuesFiles(m, f) != "": // of the objects in the GitTarget's own namespace, only those of Helm
 		return NotMirrored, Code(render.Chart).because("Helm makes it, so it has no document")
 	case filesCut && skip != capture.Derived && skip != capture.OneOff:
 		return Unknown, NotReported.because(fmt.Sprintf("the status names the files of only %d of %d objects", len(st.Files), st.FileCount))

@@ -20,7 +20,9 @@ func (t Target) verdictOnValues(in writeback.Intent, w Write, o *Outlook) (write
 		return writeback.Verdict{}, false
 	}
 	release := capture.ReleaseOf(w.Old)
-	if release.Name == "" || !o.Forecast.Applies(target.HelmRelease(release)) {
+	ofRelease := release.Name != "" && o.Forecast.Applies(target.HelmRelease(release))
+	ofApplication := o.Forecast.Charts && t.MayBeOfChart(w.Old) && !o.Forecast.Applies(in.Object)
+	if !ofRelease && !ofApplication {
 		return writeback.Verdict{}, false
 	}
 	verdict := writeback.Verdict{Concerned: true}

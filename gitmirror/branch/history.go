@@ -40,14 +40,14 @@ type madeCommit struct {
 	more    bool // it changes other objects too
 }
 
-type digestKey struct{ commit, folder, components string }
+type digestKey struct{ commit, folder, components, sources string }
 
 // View is what one applier reads of a repository.
 type View struct {
 	Repository *gitstore.Repository
 	Folder     string
 	Reading    writeback.Reading
-	Closed     bool // it reads nothing from other folders but what kustomizations name
+	Closed     bool // it reads nothing from other folders but what kustomizations and sources name
 }
 
 // NewHistory returns a History that knows no commit.
@@ -58,8 +58,11 @@ func NewHistory() *History {
 }
 
 // record notes that a commit has the edits of w.
-func (h *History) record(commit string, w Write, more bool) {
-	c := madeCommit{target: w.Target, more: more}
+func (h *History) record(commit string, w Write, plan writeback.Result) {
+	c := madeCommit{target: w.Target, more: plan.Rehashed}
+	for _, v := range plan.Values {
+		c.objects = append(c.objects, v.Followers...)
+	}
 	for _, in := range w.Intents {
 		c.objects = append(c.objects, in.Object)
 	}
@@ -112,7 +115,10 @@ func (h *History) digest(v View, commit string) string {
 	if !v.Closed {
 		return commit
 	}
-	key := digestKey{commit, v.Folder, strings.Join(v.Reading.Components(), "\n")}
+	key := digestKey{commit, v.Folder, strings.Join(v.Reading.Components(), "\n"), ""}
+	if len(v.Reading.Sources) > 0 {
+		key.sources = v.Reading.Key()
+	}
 	digest, ok := h.digests.Get(key)
 	if ok {
 		return digest
@@ -130,8 +136,12 @@ func (v View) digest(commit string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	named, known := render.SourceInputs(v.Folder, v.Reading.Settings, files)
+	if !known {
+		return commit, nil
+	}
 	sum, seen := sha256.New(), map[string]bool{}
-	for todo := append([]string{path.Clean(v.Folder)}, v.Reading.Components()...); len(todo) > 0; todo = todo[1:] {
+	for todo := slices.Concat([]string{path.Clean(v.Folder)}, v.Reading.Components(), named); len(todo) > 0; todo = todo[1:] {
 		at := todo[0]
 		if seen[at] {
 			continue

@@ -14,6 +14,8 @@ type storedValues struct {
 	Names    []string       `json:"Names,omitempty"`
 	Found    bool           `json:"Found,omitempty"`
 	Refusal  *storedRefusal `json:"Refusal,omitempty"`
+
+	Followers []v1alpha1.ObjectReference `json:"Followers,omitempty"`
 }
 
 type storedRefusal struct {
@@ -32,6 +34,9 @@ func storeValues(in writeback.Intent) *storedValues {
 		Document: storeIntent(writeback.Intent{Object: v.Document, Changes: v.Changes, Whole: v.Whole}),
 		Names:    v.Names, Found: v.Found,
 	}
+	for _, id := range v.Followers {
+		out.Followers = append(out.Followers, id.Reference())
+	}
 	if v.Refusal != nil {
 		out.Refusal = &storedRefusal{Code: string(v.Refusal.Code), Message: v.Refusal.Message}
 		for _, step := range v.Refusal.Path {
@@ -49,6 +54,9 @@ func loadValues(v *storedValues) *writeback.Values {
 	out := &writeback.Values{
 		Release:  v1alpha1.NamespacedReference{Namespace: v.Release.Namespace, Name: v.Release.Name},
 		Document: document.Object, Changes: document.Changes, Whole: document.Whole, Names: v.Names, Found: v.Found,
+	}
+	for _, ref := range v.Followers {
+		out.Followers = append(out.Followers, object.Referred(ref))
 	}
 	if v.Refusal != nil {
 		out.Refusal = &render.Problem{Code: render.Code(v.Refusal.Code), Message: v.Refusal.Message}

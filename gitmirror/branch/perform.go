@@ -238,7 +238,7 @@ func (p *performer) commitOne(ctx context.Context, parent, tip string, w Write, 
 	d.Commit, d.Written = made.Hash, writtenBy(plan, w.Intents)
 	p.made[made.Hash] = made
 	if !w.Proposed { // its merge is a push like any other
-		p.history.record(made.Hash, w, plan.Rehashed)
+		p.history.record(made.Hash, w, plan)
 	}
 	return d, nil
 }

@@ -159,7 +159,7 @@ func (s State) newestUnwritten(target types.NamespacedName, ref v1alpha1.ObjectR
 func Withdrawal(intents []writeback.Intent) (v1alpha1.UndoneObject, bool) {
 	first, last := intents[0], intents[len(intents)-1]
 	undone := v1alpha1.UndoneObject{Object: first.Object.Reference(), Action: v1alpha1.EditUpdate}
-	if last.Values != nil {
+	if last.Values.OfHelmRelease() {
 		undone.HelmRelease = &last.Values.Release
 	}
 	switch {

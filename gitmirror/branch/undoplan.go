@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -47,6 +48,8 @@ func (c UndoChoice) Plan(asked v1alpha1.UndoRequest, patient bool) (Undo, string
 	u, refusal, err := c.Revert(asked)
 	for _, o := range u.Objects {
 		switch newest, intents := c.unsettledOf(o.Object); {
+		case render.IsValuesFile(object.Referred(o.Object)): // no right in the cluster stands for a file
+			return Undo{}, "the status does not have all fields that this undo would change; revert the commit in Git, or change the object back with kubectl", err
 		case len(intents) == 0:
 		case waits:
 			return Undo{}, "", ErrUnsettled

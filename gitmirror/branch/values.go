@@ -39,6 +39,9 @@ func helmEdit(id object.Identity, plan writeback.Result, intents []writeback.Int
 	for _, name := range v.Names[:min(len(v.Names), v1alpha1.MaxFields)] {
 		edit.Values = append(edit.Values, fmt.Sprintf("%.*s", object.MaxFieldRunes, name))
 	}
+	for _, follower := range v.Followers[:min(len(v.Followers), v1alpha1.MaxFields)] {
+		edit.Followers = append(edit.Followers, follower.Reference())
+	}
 	return edit
 }
 
@@ -100,8 +103,12 @@ func (u Undo) namingEdited(plan writeback.Result) writeback.Result {
 		for _, e := range u.Values {
 			if render.SameObject(e.Helm.Document, document.Reference()) {
 				id := object.Referred(e.Object)
-				plan.Written, plan.Rehashed = append(plan.Written, id), true
-				plan.Values = append(plan.Values, writeback.WrittenValues{Object: id, Release: e.Helm.Release, Document: document, Names: e.Helm.Values})
+				values := writeback.WrittenValues{Object: id, Release: e.Helm.Release, Document: document, Names: e.Helm.Values}
+				for _, follower := range e.Helm.Followers {
+					values.Followers = append(values.Followers, object.Referred(follower))
+				}
+				plan.Written, plan.Values = append(plan.Written, id), append(plan.Values, values)
+				plan.Rehashed = plan.Rehashed || e.Helm.OfHelmRelease() || len(values.Followers) == v1alpha1.MaxFields
 			}
 		}
 		if len(plan.Written) == before {

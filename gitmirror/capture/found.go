@@ -195,7 +195,7 @@ func WrittenAt(live *unstructured.Unstructured, now time.Time) time.Time {
 // there what they applied.
 func lastSynced(live *unstructured.Unstructured) map[string]any {
 	for key, entry := range entries(live) {
-		if key.manager != "argocd-controller" || !owns(entry, "annotations", lastApplied) {
+		if key.manager != ArgoCDManager || !owns(entry, "annotations", lastApplied) {
 			continue
 		}
 		var obj map[string]any

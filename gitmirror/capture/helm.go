@@ -1,6 +1,7 @@
 package capture
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -18,8 +19,11 @@ import (
 
 // These rules are for a GitTarget that writes values. There, helm-controller is to the objects of a release what an applier is to others.
 
-// helmController is the field manager and the user agent of Flux's helm-controller.
-const helmController = "helm-controller"
+// HelmManager is the field manager and the user agent of Flux's helm-controller.
+const HelmManager = "helm-controller"
+
+// ArgoCDManager is the field manager of Argo CD's syncs.
+const ArgoCDManager = "argocd-controller"
 
 // Before returns the live object before the change. It is nil for a new object and for a deleted one.
 func (c Candidate) Before() *unstructured.Unstructured { return c.old }
@@ -35,9 +39,34 @@ func ReleaseOf(live *unstructured.Unstructured) v1alpha1.NamespacedReference {
 // OwnedByHelm returns a function that reports whether helm-controller owns a field of live, or one below it. It returns nil if
 // helm-controller owns none.
 func OwnedByHelm(live *unstructured.Unstructured) func(object.Path) bool {
+	return ownedBy(HelmManager, live)
+}
+
+// OwnedByChart reports whether the program that deploys the chart of live owns a field, or one below it.
+func OwnedByChart(live *unstructured.Unstructured, field object.Path) bool {
+	return slices.ContainsFunc([]string{HelmManager, ArgoCDManager}, func(manager string) bool {
+		owned := ownedBy(manager, live)
+		return owned != nil && owned(field)
+	})
+}
+
+// TrackedBy reports whether an object belongs to an Application, by its tracking id or else by Argo CD's label.
+func TrackedBy(live *unstructured.Unstructured, application v1alpha1.NamespacedReference) bool {
+	m := marks.Of(live)
+	instance := m.Application
+	switch {
+	case instance != "" && !m.Tracks(IdentityOf(live).Reference()):
+		return false
+	case instance == "" && ownedBy(ArgoCDManager, live) != nil:
+		instance = marks.Instance(cmp.Or(live.GetLabels()[marks.ArgoCDInstanceLabel], live.GetLabels()[marks.InstanceLabel]))
+	}
+	return instance.Reference(application.Namespace) == application
+}
+
+func ownedBy(manager string, live *unstructured.Unstructured) func(object.Path) bool {
 	var found []map[string]any
 	for key, entry := range entries(live) {
-		if key.manager == helmController && key.subresource == "" {
+		if key.manager == manager && key.subresource == "" {
 			found = append(found, entry)
 		}
 	}
@@ -51,7 +80,7 @@ func OwnedByHelm(live *unstructured.Unstructured) func(object.Path) bool {
 
 // upgraded reports whether the field managers show only helm-controller as the writer of a change.
 func (c Candidate) upgraded() bool {
-	return c.helm && slices.Equal(c.writers, writers{helmController})
+	return c.helm && slices.Equal(c.writers, writers{HelmManager})
 }
 
 // byHelm reports whether helm-controller made a change, also as the account that a HelmRelease names. f may be nil.
@@ -59,7 +88,7 @@ func (c Candidate) byHelm(f *fact.Fact) bool {
 	if f == nil || !mayApply(f) {
 		return f == nil && c.upgraded()
 	}
-	return c.upgraded() || c.helm && len(c.writers) == 0 && strings.HasPrefix(f.UserAgent, helmController+"/")
+	return c.upgraded() || c.helm && len(c.writers) == 0 && strings.HasPrefix(f.UserAgent, HelmManager+"/")
 }
 
 // Traced notes the values that give an edit. A commit has the edit if it has them.
@@ -89,18 +118,28 @@ func (e *Edits) TakeMissed() []Undone {
 	return missed
 }
 
-// deployedSince reports whether helm-controller has set all that a refused edit had set. Then the values have it by now.
+// deployedSince reports whether helm-controller or Argo CD has set all that a refused edit had set. Then the values have it by now.
 func deployedSince(refused writeback.Intent, live *unstructured.Unstructured) bool {
-	return refused.Values != nil && !slices.ContainsFunc(refused.Changes, func(c object.Change) bool { return c.Remove || !SetByHelm(live, c.Path) })
+	if refused.Values == nil {
+		return false
+	}
+	synced := lastSynced(live) // a client-side apply takes over no field that has its value already
+	return !slices.ContainsFunc(refused.Changes, func(c object.Change) bool {
+		return c.Remove || !SetByHelm(live, c.Path) && !setBy(ArgoCDManager, live, c.Path) && !c.In(synced)
+	})
 }
 
 // SetByHelm reports whether a field of a live object has the value that helm-controller has applied last.
 func SetByHelm(live *unstructured.Unstructured, field object.Path) bool {
+	return setBy(HelmManager, live, field)
+}
+
+func setBy(manager string, live *unstructured.Unstructured, field object.Path) bool {
 	value, _ := object.Lookup(live.Object, field)
 	_, isList := value.([]any)
 	_, isMap := value.(map[string]any)
 	shared := (isList || isMap) && len(ownersOf(object.Change{Path: field, Value: value}, live)) > 1
-	owned := OwnedByHelm(live)
+	owned := ownedBy(manager, live)
 	return owned != nil && owned(field) && !shared
 }
 
@@ -128,7 +167,7 @@ func (e Editors) mayEdit(key entryKey) bool {
 // FoundInRelease returns what editors have set in an object since then, and what the chart does not give. A removal leaves no trace
 // among the field managers, so it is not found.
 func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unstructured, then time.Time, ignored []Ignored) (edits []object.Change) {
-	editors, ownedByHelm := e.editorsSince(live, then), OwnedByHelm(live)
+	editors := e.editorsSince(live, then)
 	var consider func(c object.Change)
 	consider = func(c object.Change) {
 		_, isList := c.Value.([]any)
@@ -136,12 +175,12 @@ func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unst
 		switch {
 		case c.Remove, object.Identifies(c.Path), object.Contains(c.Path, c.Value, c.Old) && c.Old != nil && !isList:
 		case !slices.ContainsFunc(editors, func(entry map[string]any) bool { return has(live, entry, c.Path) }):
-		case isMap && ownedByHelm(c.Path):
+		case isMap && OwnedByChart(live, c.Path):
 			for _, part := range object.Diff(map[string]any{}, added) {
 				part.Path = slices.Concat(c.Path, part.Path)
 				consider(part)
 			}
-		case isList && !object.Contains(c.Path, c.Value, c.Old), !ownedByHelm(c.Path):
+		case isList && !object.Contains(c.Path, c.Value, c.Old), !OwnedByChart(live, c.Path):
 			edits = append(edits, c)
 		}
 	}
@@ -157,7 +196,7 @@ func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unst
 func (e Editors) HandedToHelm(live *unstructured.Unstructured) (managed []any, shared bool) {
 	var applied map[string]any
 	for key, entry := range entries(live) {
-		if key == (entryKey{manager: helmController, operation: "Apply", apiVersion: live.GetAPIVersion()}) {
+		if key == (entryKey{manager: HelmManager, operation: "Apply", apiVersion: live.GetAPIVersion()}) {
 			applied = object.MapOf(entry["fieldsV1"])
 		}
 	}

@@ -240,7 +240,7 @@ func (e *Edits) Judge(d Doubts) []Undone {
 		}
 		k.fate, k.judged = FateOf(d.applied[i], d.tip[i], b.InHand), b
 		if k.fate == Overridden && k.values != nil {
-			k.fate = Superseded // helm-controller has the values, and the trail follows its upgrade
+			k.fate = Superseded // the chart has the values, and for a HelmRelease the trail follows the upgrade
 			e.noteMissed(k)
 		}
 		if k.fate == Overridden && b.Ended+clockSkew < k.undone.Unix() {
@@ -252,7 +252,7 @@ func (e *Edits) Judge(d Doubts) []Undone {
 		if k.undone.IsZero() {
 			return false
 		}
-		u := Undone{Object: k.object, Field: k.field(), Fate: k.fate, Since: k.undone, ByHelm: k.values != nil}
+		u := Undone{Object: k.object, Field: k.field(), Fate: k.fate, Since: k.undone, ByHelm: k.values.OfHelmRelease()}
 		if k.fate != k.told && (k.fate == Overtaken || k.fate == Overridden) {
 			k.told, u.New = k.fate, true
 		}

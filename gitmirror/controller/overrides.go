@@ -2,6 +2,7 @@ package controller
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -29,8 +30,11 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 	ref := types.NamespacedName(t.Applier().NamespacedReference)
 	if _, ofArgoCD := t.(*v1alpha1.ArgoCDTrigger); ofArgoCD {
 		a, err := get(ctx, c, ref.Namespace, ref.Name, &argocd.Application{})
-		if err != nil || a == nil || a.Spec.Source == nil {
+		if err != nil || a == nil || a.GitSource() == nil {
 			return err
+		}
+		if a.MayHaveCharts() {
+			target.Applications = c
 		}
 		target.Fetcher = mirror.Fetcher{Resource: mirror.Applications, NamespacedName: ref}
 		r.ClientSide = a.Spec.SyncPolicy == nil || !slices.Contains(a.Spec.SyncPolicy.SyncOptions, "ServerSideApply=true")
@@ -38,7 +42,7 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 		if n := len(a.Status.History); n > 0 && t.Reported().Operation == nil && !target.Unheld {
 			// The hold began without a sync. The next one would undo edits that Argo CD has left alone.
 			last := a.Status.History[n-1]
-			target.Compare, target.Applied, target.AppliedAt = true, last.Revision, last.DeployStartedAt.Time
+			target.Compare, target.Applied, target.AppliedAt = true, a.CommitOf(last), last.DeployStartedAt.Time
 		}
 		if err := r.SetArgoCD(a); err != nil {
 			return fmt.Errorf("read spec.source of Application %s: %w", ref, err)
@@ -83,8 +87,16 @@ func pruneGuard(a *argocd.Application, last *v1alpha1.Operation) writeback.Prune
 	return writeback.GuardOn
 }
 
-// closed reports whether an Application applies nothing but its folder, and what kustomizations name.
+// closed reports whether an Application reads nothing of its repository but what its sources and their kustomizations name.
 func closed(a *argocd.Application) bool {
-	plain := a.Spec.Source.Directory == nil || !bytes.Contains(a.Spec.Source.Directory.Raw, []byte(`"jsonnet"`))
-	return a.Status.SourceType == "Kustomize" || a.Status.SourceType == "Directory" && plain
+	for _, source := range a.Spec.AllSources() {
+		if source.Plugin != nil || source.Directory != nil && bytes.Contains(source.Directory.Raw, []byte(`"jsonnet"`)) {
+			return false
+		}
+	}
+	types := a.Status.SourceTypes
+	if len(a.Spec.Sources) == 0 {
+		types = []string{a.Status.SourceType}
+	}
+	return cmp.Or(types...) != "" && !slices.Contains(types, "Plugin")
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -216,6 +217,7 @@ func (r *RequestReconciler) nameObjects(ask *v1alpha1.ApplyRequest, of targets, 
 			objects = append(objects, o)
 		}
 	}
+	only = only && !slices.ContainsFunc(edited, render.IsValuesFile) // a closed pull request names the file, and not its objects
 	if only && len(objects) > 0 && len(objects) <= v1alpha1.MaxObjects {
 		ask.EditedSince, ask.Objects = applied, objects
 	}

@@ -25,6 +25,14 @@ func (r *running) releases(ctx context.Context, t *setup) (release.Releases, err
 	return all, err
 }
 
+// application returns the charts of the target's Application.
+func (r *running) application(t *setup, all release.Releases) release.Application {
+	return release.Application{
+		Releases: all, Name: t.Applier.NamespacedReference, Applications: t.Applications, Pull: all.Charts.Pull(r.name.Namespace, t.Helm),
+		Applied: t.Applied, FolderAt: r.commits(t).Render,
+	}
+}
+
 // trace runs a Trace, and gives its edit to the branch worker.
 func (r *running) trace(t *setup, q target.Trace) {
 	ctx, cancel := context.WithTimeout(r.ctx, release.Within)
@@ -34,6 +42,8 @@ func (r *running) trace(t *setup, q target.Trace) {
 	switch {
 	case err != nil:
 		answer.Err = err
+	case q.OfApplication:
+		answer.Values, answer.Err = r.application(t, all).Trace(ctx, q)
 	case all.InFolder(q.Release):
 		answer.Values, answer.Err = all.Trace(ctx, q)
 	default:
@@ -66,11 +76,14 @@ func (r *running) findInReleases(t *setup, q target.Search, began time.Time) (fo
 	return found
 }
 
-// rendered returns what its chart gives for a live object, or nil if the folder does not have the HelmRelease.
+// rendered returns what its chart gives for a live object, or nil if the folder does not have its release.
 func (r *running) rendered(t *setup, live *unstructured.Unstructured) (map[string]any, error) {
 	ctx, cancel := context.WithTimeout(r.waits, release.Within)
 	defer cancel()
 	all, err := r.releases(ctx, t)
+	if err == nil && t.spec().MayBeOfChart(live) {
+		return r.application(t, all).Rendered(ctx, capture.IdentityOf(live))
+	}
 	if err != nil || !all.InFolder(capture.ReleaseOf(live)) {
 		return nil, err
 	}

@@ -21,5 +21,8 @@ func (r *running) asNeighbour(t *setup) target.Neighbour {
 	return target.Neighbour{Spec: t.spec(), Created: t.Created, Folder: t.Folder, Has: func(id object.Identity) bool {
 		docs, err := r.commits(t).Documents(r.branchState().Head(), []object.Identity{id})
 		return err == nil && len(docs) > 0
+	}, OnlyCharts: func() bool {
+		folder, err := r.commits(t).Render(r.branchState().Head())
+		return err == nil && folder.OnlyCharts()
 	}}
 }

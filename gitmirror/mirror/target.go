@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
@@ -70,9 +71,11 @@ type Target struct {
 	Trail      v1alpha1.EditTrail     // the same
 	InlineOnly bool                   // the Kustomization takes no variable from a Secret or ConfigMap
 
-	Closed bool // the applier applies nothing from other folders but what kustomizations name
+	Closed bool // the applier applies nothing from other folders but what kustomizations and sources name
 
 	Helm v1alpha1.GitTargetHelm
+	// Applications reads the cluster of the applier. It is nil unless that is an Application that may have a chart.
+	Applications client.Reader
 
 	Proposes *proposal.Origin // nil: edits are pushed to Branch
 	Proposal branch.ProposalSettings
@@ -98,7 +101,7 @@ func (t *Target) spec() target.Spec {
 	return target.Spec{
 		Name: t.Name, Resources: t.Resources, Triggered: t.Triggered, Unheld: t.Unheld, Compare: t.Compare,
 		Applied: t.Applied, Tried: t.Tried, AppliedAt: t.AppliedAt, Applier: t.Applier, ApplierAccount: t.ApplierAccount,
-		Spoke: t.Spoke, Editors: t.Editors.Listed, Ignored: t.Ignored, Drift: t.Drift, Helm: t.Helm.WriteValues,
+		Spoke: t.Spoke, Editors: t.Editors.Listed, Ignored: t.Ignored, Drift: t.Drift, Helm: t.Helm.WriteValues, Charts: t.Applications != nil,
 		MayHaveSecrets: t.applier().MayHaveSecrets(), Suspended: t.Suspended, KeepDeleted: t.KeepDeleted, Confirmed: t.Confirmed, Refused: t.Refused,
 	}
 }

@@ -76,15 +76,15 @@ func (c *Charts) open(ctx context.Context, in *cluster.Cluster, team string, h *
 		Tests: h.Spec.Test.Enable, SkipSchema: h.Spec.Upgrade.DisableSchemaValidation,
 	}
 	_, release.BuildMetadata, _ = strings.Cut(newest.ChartVersion, "+")
-	release.KubeVersion, release.APIVersions, err = capabilities(in.Served)
+	release.KubeVersion, release.APIVersions, err = Capabilities(in.Served)
 	if err != nil {
 		return nil, fmt.Errorf("read the version and the APIs of the cluster: %w", err)
 	}
 	return c.renderer.Open(ctx, team, archive, release)
 }
 
-// capabilities returns the version and the APIs of a cluster, as Helm gives them to a chart.
-func capabilities(served discovery.DiscoveryInterface) (version string, apis []string, _ error) {
+// Capabilities returns the version and the APIs of a cluster, as Helm gives them to a chart.
+func Capabilities(served discovery.DiscoveryInterface) (version string, apis []string, _ error) {
 	info, err := served.ServerVersion()
 	if err != nil {
 		return "", nil, err

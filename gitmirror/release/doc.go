@@ -3,6 +3,8 @@
 // It reads the HelmRelease, its ConfigMaps and the artifact of its chart. internal/chart renders the chart, and internal/helmvalues
 // searches. helmrelease.go and documents.go are the core: they say what a status means, and which document gets a value.
 //
+// application.go does the same for the charts of an Application, whose values are files. internal/argochart renders those.
+//
 // It reads no Secret but those of chart repositories, and never writes a HelmRelease or a chart.
 // internal/writeback finds the lines of the document.
 package release

@@ -74,11 +74,7 @@ func (d documents) places(writes []helmvalues.Write, mayWrite func(name string) 
 	if !slices.ContainsFunc(writes, func(w helmvalues.Write) bool { return w.Remove }) {
 		return all
 	}
-	nulls := slices.Clone(writes)
-	for i := range nulls {
-		nulls[i].Remove = false
-	}
-	return append(all, d.inRelease(nulls))
+	return append(all, d.inRelease(helmvalues.AsNulls(writes)))
 }
 
 // sourceOfAll returns the entry of valuesFrom that decides each of the values now.
@@ -109,7 +105,7 @@ func (d documents) text(ref fluxmeta.ValuesReference) []byte {
 
 func (d documents) inConfigMap(ref fluxmeta.ValuesReference, writes []helmvalues.Write) (place, bool) {
 	values, _ := yamledit.Decode(d.text(ref)) // sourceOfAll has read it
-	text, err := yamledit.Rewrite(d.text(ref), 0, written(values, writes))
+	text, err := yamledit.Rewrite(d.text(ref), 0, helmvalues.ApplyAndPrune(values, writes))
 	if err != nil {
 		return place{}, false
 	}
@@ -122,25 +118,11 @@ func (d documents) inConfigMap(ref fluxmeta.ValuesReference, writes []helmvalues
 func (d documents) inRelease(writes []helmvalues.Write) place {
 	p := place{before: d.release, after: object.MapOf(object.Copy(d.release))}
 	spec := object.MapOf(p.after["spec"])
-	spec["values"] = written(d.ownValues(), writes)
+	spec["values"] = helmvalues.ApplyAndPrune(d.ownValues(), writes)
 	if len(object.MapOf(spec["values"])) == 0 {
 		delete(spec, "values")
 	}
 	return p
-}
-
-// written returns a copy of values with the writes, and without the maps that a removal has emptied.
-func written(values map[string]any, writes []helmvalues.Write) map[string]any {
-	out := helmvalues.Apply(values, writes)
-	for _, w := range writes {
-		for n := len(w.Path) - 1; w.Remove && n > 0; n-- {
-			parent, _ := object.Lookup(out, w.Path[:n])
-			if object.SameValue(parent, map[string]any{}) {
-				out = helmvalues.Apply(out, []helmvalues.Write{{Path: w.Path[:n], Remove: true}})
-			}
-		}
-	}
-	return out
 }
 
 // noticesChanges reports whether a change of a ConfigMap makes helm-controller upgrade at once: by its label, or by a new name.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
@@ -144,11 +145,13 @@ func (r Releases) traceWith(ctx context.Context, q target.Trace, earlier []*writ
 
 // trace fills in values. After a refusal with a value, they name the document that has it.
 func (r Releases) trace(ctx context.Context, o *opened, q target.Trace, values *writeback.Values) error {
-	edit := editOf(q.Before, q.Intent.Changes)
+	edit := editOf(q.Before, q.Intent.Changes, capture.HelmManager)
 	answer, err := helmvalues.Find(o.search, edit)
 	if differs(err) { // an upgrade may have come between the edit and now
-		edit, err = r.editNow(ctx, q)
+		var before *unstructured.Unstructured
+		before, err = beforeNow(ctx, r.Cluster, q)
 		if err == nil {
+			edit = editOf(before, q.Intent.Changes, capture.HelmManager)
 			answer, err = helmvalues.Find(o.search, edit)
 		}
 	}
@@ -207,32 +210,32 @@ func differs(err error) bool {
 	return refused && refusal.Code == helmvalues.Differs
 }
 
-// editOf returns the edit that makes changes in a live object.
-func editOf(before *unstructured.Unstructured, changes []object.Change) helmvalues.Edit {
+// editOf returns the edit that makes changes in a live object. manager is the field manager of its applier.
+func editOf(before *unstructured.Unstructured, changes []object.Change, manager string) helmvalues.Edit {
 	after := before.DeepCopy()
 	for _, c := range changes {
 		_, _ = object.Apply(after.Object, c) // if an upgrade has removed its place, the search finds no value
 	}
-	return helmvalues.Edit{Before: before.Object, After: after.Object, Manager: "helm-controller"}
+	return helmvalues.Edit{Before: before.Object, After: after.Object, Manager: manager}
 }
 
-// editNow returns an edit as one of the object that the cluster has now.
-func (r Releases) editNow(ctx context.Context, q target.Trace) (helmvalues.Edit, error) {
+// beforeNow returns the object that the cluster has now, without the edit.
+func beforeNow(ctx context.Context, in *cluster.Cluster, q target.Trace) (*unstructured.Unstructured, error) {
 	id := q.Intent.Object
 	resource := schema.GroupVersionResource{Group: id.Group, Version: id.Version, Resource: q.Intent.Resource}
-	live, err := r.Cluster.Objects.Resource(resource).Namespace(id.Namespace).Get(ctx, id.Name, metav1.GetOptions{})
+	live, err := in.Objects.Resource(resource).Namespace(id.Namespace).Get(ctx, id.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
-		return editOf(q.Before, q.Intent.Changes), nil
+		return q.Before, nil
 	}
 	if err != nil {
-		return helmvalues.Edit{}, err
+		return nil, err
 	}
 	for _, c := range slices.Backward(q.Intent.Changes) {
 		if c.In(live.Object) {
 			_, _ = object.Apply(live.Object, object.Change{Path: c.Path, Value: c.Old, Remove: c.Old == nil}) // the object has that place
 		}
 	}
-	return editOf(live, q.Intent.Changes), nil
+	return live, nil
 }
 
 // problemOf words a refusal, with what to do. o may be nil.

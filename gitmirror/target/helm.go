@@ -35,9 +35,11 @@ const (
 
 // Trace asks for the values that give an edit.
 type Trace struct {
-	Intent  writeback.Intent
-	Release v1alpha1.NamespacedReference
-	Before  *unstructured.Unstructured // the live object before the edit
+	Intent        writeback.Intent
+	Release       v1alpha1.NamespacedReference // the HelmRelease or the Application
+	OfApplication bool
+	Found         bool                       // the edit is from before the start
+	Before        *unstructured.Unstructured // the live object before the edit
 	// Earlier are the values of edits that Before has, oldest first. The release may not have them yet.
 	Earlier []*writeback.Values
 	// Proposed are the changes that are in review. Before has them, unless an upgrade has undone them.
@@ -47,8 +49,9 @@ type Trace struct {
 // untraced is an edit that waits for its Trace.
 type untraced struct {
 	Edit
-	release v1alpha1.NamespacedReference
-	found   bool // it is from before the start
+	release       v1alpha1.NamespacedReference
+	ofApplication bool
+	found         bool // it is from before the start
 
 	failedAt time.Time // when its first Trace failed; zero if none has
 	againAt  time.Time
@@ -76,9 +79,11 @@ func (t traces) ready() (edits []*untraced) {
 	return edits
 }
 
-// inHand reports whether an apply must wait for a Trace. It does not wait for a chart that cannot be read.
+// inHand reports whether an apply must wait for a Trace. It does not wait for a HelmRelease whose chart cannot be read, because
+// only an upgrade undoes such an edit. Each sync of an Application would.
 func (t traces) inHand() bool {
-	return t.running != nil && t.running.isNew() || slices.ContainsFunc(t.ready(), (*untraced).isNew)
+	delays := func(u *untraced) bool { return u != nil && (u.isNew() || u.ofApplication) }
+	return delays(t.running) || slices.ContainsFunc(t.ready(), delays)
 }
 
 // WithUntraced adds the edits that wait for their values to a status's list of waiting edits, and to their count. The list names
@@ -96,7 +101,12 @@ func (s *State) WithUntraced(waiting []v1alpha1.WaitingEdit, count int) ([]v1alp
 
 // WritesValuesOf reports whether the edits of a live object become values. live may be nil.
 func (t Spec) WritesValuesOf(live *unstructured.Unstructured) bool {
-	return t.Helm && live != nil && capture.ReleaseOf(live).Name != ""
+	return t.Helm && live != nil && (capture.ReleaseOf(live).Name != "" || t.MayBeOfChart(live))
+}
+
+// MayBeOfChart reports whether a live object belongs to the target's Application, and that may have a chart.
+func (t Spec) MayBeOfChart(live *unstructured.Unstructured) bool {
+	return t.Charts && capture.TrackedBy(live, t.Applier.NamespacedReference)
 }
 
 // Traces reports whether n gets the edit of a Trace too, and writes the values of its HelmRelease.
@@ -110,6 +120,9 @@ func (s *State) queueTrace(edit Edit, found bool) bool {
 		return false
 	}
 	u := &untraced{Edit: edit, release: capture.ReleaseOf(edit.before), found: found}
+	if s.spec.MayBeOfChart(edit.before) {
+		u.release, u.ofApplication = s.spec.Applier.NamespacedReference, true
+	}
 	if len(s.traces.queue) >= maxUntraced {
 		s.passOn(u, u.refusal(fmt.Sprintf("%d edits wait for their values already", maxUntraced)))
 		return true
@@ -120,7 +133,11 @@ func (s *State) queueTrace(edit Edit, found bool) bool {
 }
 
 func (u *untraced) refusal(cause string) *writeback.Values {
-	return &writeback.Values{Release: u.release, Document: HelmRelease(u.release), Refusal: render.Chart.In("", "Helm makes it, and %s", cause)}
+	document := HelmRelease(u.release)
+	if u.ofApplication {
+		document = render.ValuesFile("")
+	}
+	return &writeback.Values{Release: u.release, Document: document, Refusal: render.Chart.In("", "Helm makes it, and %s", cause)}
 }
 
 // HelmRelease returns the identity of a HelmRelease.
@@ -141,7 +158,7 @@ func (s *State) beginTrace() {
 	u := ready[i]
 	s.traces.running = u
 	s.traces.done = slices.DeleteFunc(s.traces.done, func(e Edit) bool { return s.now.Sub(e.Seen) > keepTraced })
-	s.out.Trace = &Trace{Intent: u.Intent, Release: u.release, Before: u.before, Proposed: s.proposed.values()}
+	s.out.Trace = &Trace{Intent: u.Intent, Release: u.release, OfApplication: u.ofApplication, Found: u.found, Before: u.before, Proposed: s.proposed.values()}
 	for _, e := range s.traces.done {
 		if e.Intent.Object == u.Intent.Object && slices.ContainsFunc(e.Intent.Changes, func(c object.Change) bool { return isUndeployed(c, u.before) }) {
 			s.out.Trace.Earlier = append(s.out.Trace.Earlier, e.Intent.Values)
@@ -149,13 +166,13 @@ func (s *State) beginTrace() {
 	}
 }
 
-// isUndeployed reports whether a live object has a change that may not come from helm-controller.
+// isUndeployed reports whether a live object has a change that may not come from its chart.
 func isUndeployed(c object.Change, live *unstructured.Unstructured) bool {
 	_, isList := c.Value.([]any)
-	return c.In(live.Object) && (isList || !capture.OwnedByHelm(live)(c.Path))
+	return c.In(live.Object) && (isList || !capture.OwnedByChart(live, c.Path))
 }
 
-// Traced answers a Trace. Its fields are all zero if the folder of no target has the HelmRelease.
+// Traced answers a Trace. Its fields are all zero if the folder of no target has the HelmRelease, or if the object has a document.
 type Traced struct {
 	Values    *writeback.Values
 	Elsewhere bool  // the folder of another target has the HelmRelease

@@ -13,6 +13,8 @@ import (
 
 const helm = "helm-controller"
 
+var chartedApplication = v1alpha1.ApplierReference{Kind: "Application", NamespacedReference: v1alpha1.NamespacedReference{Namespace: "argocd", Name: "shop"}}
+
 // asReleased makes a ConfigMap the object of a HelmRelease with its name.
 func asReleased(live *unstructured.Unstructured) {
 	live.SetLabels(map[string]string{"helm.toolkit.fluxcd.io/namespace": "shop", "helm.toolkit.fluxcd.io/name": live.GetName()})
@@ -27,6 +29,8 @@ func (p *player) traced(how string) Traced {
 	switch how {
 	case "failed":
 		return Traced{Err: errors.New("no answer")}
+	case "document":
+		return Traced{}
 	case "elsewhere":
 		return Traced{Elsewhere: true}
 	}
@@ -71,5 +75,21 @@ func TestWhichNeighbourTracesAnEdit(t *testing.T) {
 		if n.Traces(Trace{Intent: editOfWeb}) != row.want {
 			t.Errorf("%s: want %t", row.rule, row.want)
 		}
+	}
+}
+
+func TestANewObjectGoesToANeighbourWithManifests(t *testing.T) {
+	neighbour := func(name string, onlyCharts bool) Neighbour {
+		n := Neighbour{Has: func(object.Identity) bool { return false }, OnlyCharts: func() bool { return onlyCharts }}
+		n.Name.Name, n.Applier.Name, n.Charts, n.Resources = name, name, true, []Resource{configMaps}
+		return n
+	}
+	older, newer, created := neighbour("a", true), neighbour("b", false), editOfWeb
+	created.Create = true
+	if older.Among([]Neighbour{newer}, created).Create || !newer.Among([]Neighbour{older}, created).Create {
+		t.Error("the target of a chart takes the object")
+	}
+	if !older.Among([]Neighbour{neighbour("c", true)}, created).Create {
+		t.Error("no target refuses the object")
 	}
 }

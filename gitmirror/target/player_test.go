@@ -167,6 +167,8 @@ func (p *player) set(settings []string) Effects {
 			p.spec.Editors = &v1alpha1.Editors{}
 		case "helm":
 			p.spec.Helm = true
+		case "charts":
+			p.spec.Charts, p.spec.Applier = true, chartedApplication
 		case "versioned":
 			p.spec.Resources[0].Served = "v1 v2"
 		default:
@@ -252,6 +254,9 @@ func (p *player) write(assignment, manager string) capture.Seen {
 	}}
 	if manager == helm || seen.Old != nil && capture.ReleaseOf(seen.Old).Name != "" {
 		asReleased(seen.New)
+	}
+	if manager == capture.ArgoCDManager || seen.Old != nil && capture.TrackedBy(seen.Old, chartedApplication.NamespacedReference) {
+		seen.New.SetAnnotations(map[string]string{"argocd.argoproj.io/tracking-id": "shop:/ConfigMap:shop/" + name})
 	}
 	p.live[name] = seen.New
 	return seen

@@ -23,7 +23,7 @@ func requestFailed(r v1alpha1.PullRequest, cause string) Notice {
 
 func undoneInReview(edit v1alpha1.CommittedEdit, field string, r v1alpha1.PullRequest) Notice {
 	id, by := object.Referred(edit.Object), "an apply"
-	if edit.Helm != nil {
+	if edit.Helm.OfHelmRelease() {
 		by = "helm-controller"
 	}
 	return notice(id, v1alpha1.ReasonEditOvertaken,
@@ -72,7 +72,7 @@ func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alph
 		return "the next apply takes back the deletion of " + what
 	}
 	for _, edit := range edits {
-		if edit.Helm != nil && edit.Review != nil && edit.Review.Branch == r.Branch && render.SameObject(edit.Document(), o.Object) {
+		if edit.Helm.OfHelmRelease() && edit.Review != nil && edit.Review.Branch == r.Branch && render.SameObject(edit.Document(), o.Object) {
 			return fmt.Sprintf("the edit of %s stays live in %s until an upgrade. To cause one, run: flux reconcile helmrelease %s -n %s --force",
 				what, object.Referred(edit.Object), status.ShellWord(edit.Helm.Release.Name), status.ShellWord(edit.Helm.Release.Namespace))
 		}

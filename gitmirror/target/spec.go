@@ -42,7 +42,8 @@ type Spec struct {
 	MayHaveSecrets bool
 	Suspended      bool
 	KeepDeleted    bool
-	Helm           bool // edits of the objects of HelmReleases become values
+	Helm           bool // edits of the objects of charts become values
+	Charts         bool // the applier is an Application that may have a chart
 	Confirmed      string
 	Refused        []v1alpha1.RefusedEdit // as the status has them now
 }

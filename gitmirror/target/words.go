@@ -35,7 +35,7 @@ func worded(edit standingEdit) standingEdit {
 }
 
 func editRefused(edit Refused) Notice {
-	if edit.Values != nil {
+	if edit.Values.OfHelmRelease() {
 		return notice(edit.Object, v1alpha1.ReasonEditRefused,
 			"an edit of %s by %s cannot be written to Git: %s (the next upgrade of the release may undo the edit)", edit.Object, edit.Author.Name, edit.Reason)
 	}

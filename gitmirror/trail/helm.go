@@ -7,7 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// An apply only gives values to helm-controller. So an edit of an object that Helm makes is applied when its release is deployed.
+// An apply only gives values to helm-controller. So an edit of an object of a HelmRelease is applied when its release is deployed.
 
 const (
 	// followClosely is how long after an apply the releases are read each time. Later they are read every followEvery.
@@ -31,7 +31,7 @@ const (
 
 // withApply returns an edit after the first apply of a commit that has it.
 func withApply(edit v1alpha1.CommittedEdit, commit string) v1alpha1.CommittedEdit {
-	if edit.Helm == nil {
+	if !edit.Helm.OfHelmRelease() {
 		edit.AppliedWith = commit
 		return edit
 	}

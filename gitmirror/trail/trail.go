@@ -47,7 +47,7 @@ func (t *Trail) lacks(committed []v1alpha1.CommittedEdit) bool {
 	return len(committed) > 0 && committed[0].Commit != t.joined
 }
 
-// Sample takes the first edits that wait, and the number of all. It reports whether they are others than before.
+// Sample takes the first edits that wait, and the number of all. The values files of an Application follow them. It reports whether they are others than before.
 func (t *Trail) Sample(waiting []v1alpha1.WaitingEdit, count int) bool {
 	changed := int(t.WaitingCount) != count || !slices.Equal(t.Waiting, waiting)
 	t.Waiting, t.WaitingCount = waiting, int32(count)
@@ -154,6 +154,11 @@ func Files(rendered *render.Snapshot, mirrors func(*render.Snapshot, *render.Obj
 		count++
 		if count <= v1alpha1.MaxFiles {
 			files = append(files, v1alpha1.ObjectFile{Object: o.Reference(), File: o.File})
+		}
+	}
+	for _, r := range rendered.Releases {
+		if own := r.OwnFile(); own != "" && len(files) < v1alpha1.MaxFiles {
+			files = append(files, v1alpha1.ObjectFile{Object: render.ValuesFile(own).Reference(), File: own})
 		}
 	}
 	return files, count

@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"io/fs"
 	"net/url"
-	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -70,6 +70,9 @@ func (a *Application) EnvironmentOf(s *Source) Environment {
 // RevisionVariable begins the names of the variables that have another value in each commit.
 const RevisionVariable = "ARGOCD_APP_REVISION"
 
+// variable matches ${NAME}, $NAME, and the names of one character that a shell has.
+var variable = regexp.MustCompile(`\$(\{[^}]*\}|[-*#$@!?\d]|\w+)`)
+
 // Expand replaces the variables in a text. An unknown one is empty, and $$ is a $.
 func (e Environment) Expand(text string) string {
 	variables := map[string]string{
@@ -84,7 +87,7 @@ func (e Environment) Expand(text string) string {
 		RevisionVariable + "_SHORT":         e.Revision[:min(len(e.Revision), 7)],
 		RevisionVariable + "_SHORT_8":       e.Revision[:min(len(e.Revision), 8)],
 	}
-	return os.Expand(text, func(name string) string { return variables[name] })
+	return variable.ReplaceAllStringFunc(text, func(match string) string { return variables[strings.Trim(match[1:], "{}")] })
 }
 
 // Place says where a file of a source is.

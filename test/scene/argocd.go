@@ -1,8 +1,10 @@
 package scene
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -17,6 +19,8 @@ func (t *Team) application(ctx context.Context) error {
 	if t.Files[t.Path+"/kustomization.yaml"] != "" {
 		as = "kustomize: {}"
 	}
+	sources := cmp.Or(t.Sources, fmt.Sprintf("source: {GIT, path: %s, %s}", t.Path, as))
+	sources = strings.ReplaceAll(sources, "GIT,", fmt.Sprintf("repoURL: %q, targetRevision: main,", t.World.Git.URL(t.Name)))
 	server, err := t.destination(ctx)
 	if err != nil {
 		return err
@@ -32,10 +36,10 @@ kind: Application
 metadata: {name: %[1]s, namespace: %[2]s}
 spec:
   project: default
-  source: {repoURL: %[3]q, path: %[6]s, targetRevision: main, %[7]s}
-  destination: {server: %[8]q, namespace: %[1]s}
+  %[6]s
+  destination: {server: %[7]q, namespace: %[1]s}
   syncPolicy: {automated: {selfHeal: true, prune: true}}
-`, t.Name, cluster.ArgoCDNamespace, t.World.Git.URL(t.Name), cluster.GitFlux, t.World.Git.Password(cluster.GitFlux), t.Path, as, server))
+`, t.Name, cluster.ArgoCDNamespace, t.World.Git.URL(t.Name), cluster.GitFlux, t.World.Git.Password(cluster.GitFlux), sources, server))
 }
 
 // Application reads the team's Application.

@@ -66,11 +66,14 @@ func (t *Team) releaseRules() []v1alpha1.ResourceRule {
 	if !t.Helm {
 		return nil
 	}
-	return []v1alpha1.ResourceRule{
+	rules := []v1alpha1.ResourceRule{
 		{APIGroups: []string{""}, Resources: []string{"services"}},
 		{APIGroups: []string{"networking.k8s.io"}, Resources: []string{"ingresses"}},
-		{APIGroups: []string{"helm.toolkit.fluxcd.io"}, Resources: []string{"helmreleases"}},
 	}
+	if t.ArgoCD {
+		return rules
+	}
+	return append(rules, v1alpha1.ResourceRule{APIGroups: []string{"helm.toolkit.fluxcd.io"}, Resources: []string{"helmreleases"}})
 }
 
 // AwaitInstalled waits until the HelmRelease web is ready.

@@ -39,6 +39,10 @@ type Options struct {
 	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
 	Spoke   *Spoke                   // nil: the team's objects are in the cluster of Holdfast
 
+	// Sources is the field source or sources of the Application, in which "GIT," stands for the team's repository and branch.
+	// "": it applies Path.
+	Sources string
+
 	// Tenant is the ServiceAccount as which Flux applies, in a namespace that exists already. Flux's objects are then in that
 	// namespace. "": they are in Flux's namespace, and New creates the team's.
 	Tenant string

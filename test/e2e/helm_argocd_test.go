@@ -1,0 +1,149 @@
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/scene"
+)
+
+const (
+	ownValues       = "apps/values.yaml"
+	nightValues     = "replicaCount: 1 # enough for the night\n"
+	checksumOfPods  = "{.spec.template.metadata.annotations.checksum/settings}"
+	syncedKinds     = "{.status.operationState.operation.sync.resources[*].kind}"
+	chartBesideApps = "source: {GIT, path: charts/shop, helm: {releaseName: web, valueFiles: [../../apps/values.yaml]%s}}"
+)
+
+// pullingFlags let gitmirror pull from the servers of a story.
+var pullingFlags = slices.Concat(quick, []string{"--chart-hosts=127.0.0.1"})
+
+// restartGitmirrorWith stops gitmirror, and starts it with these flags.
+func restartGitmirrorWith(ctx context.Context, flags []string) {
+	GinkgoHelper()
+	Expect(world.StopGitmirror(true)).To(Succeed())
+	Expect(world.StartGitmirror(ctx, flags...)).To(Succeed())
+}
+
+// chartedTeam creates a team whose held Application has a chart, and waits until its objects are mirrored.
+func chartedTeam(ctx context.Context, o scene.Options) (*scene.Team, application) {
+	GinkgoHelper()
+	o.Helm = true
+	t, a := heldApplication(ctx, o)
+	_, err := t.AwaitApplied(ctx, head(ctx, t))
+	Expect(err).NotTo(HaveOccurred())
+	seen(ctx, t)
+	return t, a
+}
+
+// chartInGit returns a repository with the chart of package scene, and the values of one Application.
+func chartInGit() map[string]string {
+	files := scene.Chart("charts/shop/")
+	files[ownValues] = nightValues
+	return files
+}
+
+var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("helm", "argocd", "alone"), Ordered, ContinueOnFailure, func() {
+	BeforeAll(func(ctx SpecContext) {
+		runArgoCD(ctx)
+		restartGitmirrorWith(ctx, pullingFlags)
+		DeferCleanup(func(ctx SpecContext) { restartGitmirrorWith(ctx, quick) }, NodeTimeout(time.Minute))
+	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+
+	It("goes to the values file of a chart in Git, is synced with its checksum and without a hook, and can be taken back", releaseBound, func(ctx SpecContext) {
+		files := chartInGit()
+		files["argocd/shop.yaml"] = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: chart-git}}\n"
+		t, a := chartedTeam(ctx, scene.Options{Name: "chart-git", Files: files, Sources: fmt.Sprintf(chartBesideApps, ", parameters: [{name: image.tag, value: '20260101'}]")})
+		hook, checksum := liveField(ctx, t.Name, "configmap/web-migration", "{.metadata.uid}"), liveField(ctx, t.Name, "deployment/web", checksumOfPods)
+
+		commit := deployedEdit(ctx, t, "scale deployment/web --replicas=3")
+		Expect(changedLines(ctx, t, commit)).To(HaveExactElements(
+			"update Deployment chart-git/web (values.replicaCount)", "-replicaCount: 1 # enough for the night", "+replicaCount: 3 # enough for the night"))
+
+		By("a line of a ConfigMap, with a push to another folder just before")
+		push(ctx, t, "Explain", map[string]string{"README.md": "The shop.\n"})
+		files = filesAtTip(ctx, t)
+		Expect(t.AwaitDeployed(ctx, committedConfigEdit(ctx, t))).To(Succeed())
+		Expect(strings.Fields(a.field(ctx, syncedKinds))).To(ConsistOf("ConfigMap", "Deployment"))
+		Expect(liveField(ctx, t.Name, "deployment/web", checksumOfPods)).NotTo(Equal(checksum))
+		Expect(holdfast(ctx, cluster.Admin, "why", "-n", t.Name, "configmap/web").out).To(And(ContainSubstring(ownValues), ContainSubstring("values: logLevel")))
+		takenBack(ctx, t, cluster.Alice, "configmap/web")
+		Expect(filesAtTip(ctx, t)).To(Equal(files))
+		Expect(liveField(ctx, t.Name, "deployment/web", checksumOfPods)).To(Equal(checksum))
+		Expect(liveField(ctx, t.Name, "configmap/web-migration", "{.metadata.uid}")).To(Equal(hook))
+
+		By("git revert of a variable")
+		deployedEdit(ctx, t, "set env deployment/web SALE=on")
+		push(ctx, t, "Revert", files)
+		awaitExactly(ctx, t, "deployment/web", firstContainer+".env[*].name}", "SCHEMA_VERSION")
+
+		By("a value of a parameter")
+		refused := refusedEdit(ctx, t, "set image deployment/web web=registry.example/web:2.0", "values.image.tag is set by a parameter")
+		Expect(refused.Reason).To(ContainSubstring("change it in argocd/shop.yaml"))
+	})
+
+	It("goes below the key of an umbrella chart's dependency, and waits while its repository is down", releaseBound, func(ctx SpecContext) {
+		var down atomic.Bool
+		charts := servedChart(scene.Chart(""))
+		repository := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if down.Load() {
+				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			charts.Config.Handler.ServeHTTP(w, r)
+		}))
+		DeferCleanup(repository.Close)
+		t, _ := chartedTeam(ctx, scene.Options{Name: "chart-umbrella", Sources: "source: {GIT, path: apps, helm: {releaseName: web}}", Files: map[string]string{
+			"apps/Chart.yaml": fmt.Sprintf("{apiVersion: v2, name: web, version: 0.0.0, dependencies: [{name: shop, version: 1.0.0, repository: %q}]}\n", repository.URL),
+			ownValues:         "shop:\n  " + nightValues,
+		}})
+		before := head(ctx, t)
+		down.Store(true)
+		badEdit(ctx, t, "set image deployment/web web=registry.example/web:2.0")
+		Eventually(ctx, func() string { return liveField(ctx, t.Name, "events", "{.items[*].reason}") }).Should(ContainSubstring("ChartUnavailable"))
+		down.Store(false)
+		commit, err := t.AwaitCommit(ctx, before, cluster.Alice)
+		Expect(err).NotTo(HaveOccurred())
+		Expect(filesAtTip(ctx, t)).To(HaveKeyWithValue(ownValues, "shop:\n  "+nightValues+"  image:\n    tag: \"2.0\"\n"))
+		Expect(t.AwaitDeployed(ctx, commit.Hash)).To(Succeed())
+
+		By("an edit while gitmirror does not run")
+		Expect(world.StopGitmirror(true)).To(Succeed())
+		badEdit(ctx, t, "scale deployment/web --replicas=5")
+		Expect(world.StartGitmirror(ctx, pullingFlags...)).To(Succeed())
+		Eventually(ctx, func() string { return filesAtTip(ctx, t)[ownValues] }).Should(ContainSubstring("replicaCount: 5 #"))
+	})
+
+	It("goes to the file of $values, beside a source with manifests, also while a push waits", releaseBound, func(ctx SpecContext) {
+		files := map[string]string{"common.yaml": "replicaCount: 2\n", ownValues: "# Only for this cluster.\n", "apps/more/settings.yaml": scene.Settings("chart-values", "info")}
+		t, a := chartedTeam(ctx, scene.Options{Name: "chart-values", Files: maps.Clone(files), Sources: fmt.Sprintf(`sources:
+  - {repoURL: %q, chart: shop, targetRevision: 1.x, helm: {releaseName: web, valueFiles: [$values/common.yaml, $values/apps/values.yaml]}}
+  - {GIT, ref: values, path: apps/more}`, servedChart(scene.Chart("")).URL)})
+		commit := deployedEdit(ctx, t, "scale deployment/web --replicas=3")
+		Expect(a.field(ctx, syncedKinds+" {.status.operationState.syncResult.revisions[*]}")).To(Equal("Deployment 1.0.0 " + commit))
+		deployedEdit(ctx, t, `patch configmap/settings -p {"data":{"level":"debug"}}`)
+		files[ownValues] += "replicaCount: 3\n"
+		files["apps/more/settings.yaml"] = scene.Settings(t.Name, "debug")
+		Expect(filesAtTip(ctx, t)).To(Equal(files))
+
+		By("a push that changes the same object, and is not applied yet")
+		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"quietPeriod":"1h","maxWait":"1h"}}`)
+		push(ctx, t, "Release", map[string]string{"common.yaml": "image: {tag: '3.0'}\n"})
+		committedBadEdit(ctx, t, `patch configmap/settings -p {"data":{"level":"warn"}}`) // gitmirror has the push then
+		commit = committedBadEdit(ctx, t, "scale deployment/web --replicas=4")
+		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"quietPeriod":"1s"}}`)
+		Expect(t.AwaitDeployed(ctx, commit)).To(Succeed())
+		Expect(liveField(ctx, t.Name, "deployment/web", replicasImageAndVariables)).To(Equal("4 registry.example/web:3.0 SCHEMA_VERSION"))
+	})
+})
