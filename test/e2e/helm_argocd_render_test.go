@@ -24,7 +24,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-// tellingChart adds to files a chart whose ConfigMap has all that a template can see.
+// tellingChart adds to files a chart whose ConfigMap has all that a template can see, but for a file that the repo-server
+// leaves for itself.
 func tellingChart(files map[string]string, prefix, name, more string) map[string]string {
 	files[prefix+"Chart.yaml"] = fmt.Sprintf("{apiVersion: v2, name: %s, version: 1.0.0, %s}\n", name, more)
 	files[prefix+"values.yaml"] = "{a: default, gone: {x: 1, z: 2}, list: [1, 2], number: 20260101}\n"
@@ -39,7 +40,7 @@ data:
   release: {{ toJson .Release | quote }}
   version: "{{ .Chart.Version }} {{ .Capabilities.KubeVersion }} {{ .Capabilities.KubeVersion.Minor }}"
   apis: "{{ range list "holdfast.dev/v1alpha1/GitTarget" "v1/Pod" "policy/v1beta1" "example.org/v1" }}{{ $.Capabilities.APIVersions.Has . }} {{ end }}"
-  files: "{{ range $name, $_ := .Files }}{{ $name }} {{ end }}"
+  files: "{{ range $name, $_ := .Files }}{{ if ne $name ".argocd-helm-dep-up" }}{{ $name }} {{ end }}{{ end }}"
 `
 	return files
 }

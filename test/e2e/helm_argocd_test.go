@@ -41,8 +41,7 @@ func chartedTeam(ctx context.Context, o scene.Options) (*scene.Team, application
 	GinkgoHelper()
 	o.Helm = true
 	t, a := heldApplication(ctx, o)
-	_, err := t.AwaitApplied(ctx, head(ctx, t))
-	Expect(err).NotTo(HaveOccurred())
+	awaitExactly(ctx, t, "argocdtrigger/web", "{.status.lastHandledRequest.outcome}", "Current")
 	seen(ctx, t)
 	return t, a
 }
