@@ -873,6 +873,7 @@ spec:
             - --data-size=5Gi
             - --memory-limit=$(MEMORY_LIMIT)
             - "--allowed-hosts=github.com,*.example.org:443,[2001:db8::1]"
+            - "--chart-hosts=ghcr.io,*.githubusercontent.com"
             - "--artifact-hosts=source-controller.flux-system.svc.cluster.local"
             - --notice-bind-address=:9292
             - --metrics-bind-address=:8080
@@ -2043,6 +2044,12 @@ spec:
     - ports:
         - {protocol: TCP, port: 443}
         - {protocol: TCP, port: 3128}
+      to:
+        - ipBlock:
+            cidr: 192.0.2.0/24
+    - ports:
+        - {protocol: TCP, port: 443}
+        - {protocol: TCP, port: 80}
       to:
         - ipBlock:
             cidr: 192.0.2.0/24
