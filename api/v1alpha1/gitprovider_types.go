@@ -131,6 +131,10 @@ type GitProviderStatus struct {
 	// +optional
 	DefaultBranch string `json:"defaultBranch,omitempty"`
 
+	// Failure is why the last connection to the server has failed. The message of the condition Ready adds the remedy.
+	// +optional
+	Failure string `json:"failure,omitempty"`
+
 	// Conditions: Ready, Reconciling, Stalled.
 	// +listType=map
 	// +listMapKey=type

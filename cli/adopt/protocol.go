@@ -1,6 +1,7 @@
 package adopt
 
 import (
+	"cmp"
 	"net/url"
 	"strings"
 
@@ -51,10 +52,7 @@ func (c Credential) misfit(address string) *install.Problem {
 // refused returns the problem that gitmirror has found with a new GitProvider. The remedy names flags of the command, because the
 // GitProvider is deleted again.
 func (c Credential) refused(g *v1alpha1.GitProvider, reason v1alpha1.Reason, message string) *install.Problem {
-	cause := message
-	if end := strings.LastIndex(message, "; "); end > 0 { // the advice after it is about a GitProvider that stays
-		cause = message[:end]
-	}
+	cause := cmp.Or(g.Status.Failure, message) // an earlier gitmirror reports only the message
 	address := g.Spec.URL
 	switch reason {
 	case v1alpha1.ReasonSecretNotFound:

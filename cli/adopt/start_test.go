@@ -125,3 +125,11 @@ func TestOnlyPlainHTTPIsUnencrypted(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusalLeavesOutTheRemedyForAGitProviderThatStays(t *testing.T) {
+	g := &v1alpha1.GitProvider{Status: v1alpha1.GitProviderStatus{Failure: "no route; twice"}}
+	problem := fmt.Sprint(*Credential{}.refused(g, v1alpha1.ReasonUnreachable, "no route; twice; check spec.url; then wait"))
+	if !strings.Contains(problem, "no route; twice") || strings.Contains(problem, "spec.url") {
+		t.Error(problem)
+	}
+}

@@ -13,8 +13,9 @@ import (
 type Fault struct {
 	Reason  v1alpha1.Reason
 	Message string
-	Passing bool // it ends by itself; no user needs to act
-	Unknown bool // the condition is Unknown rather than False
+	Cause   string // Message without its remedy; only for a failed connection to Git
+	Passing bool   // it ends by itself; no user needs to act
+	Unknown bool   // the condition is Unknown rather than False
 }
 
 // None reports whether there is no fault.

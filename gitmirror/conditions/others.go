@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Provider returns the whole status of a GitProvider. found and defaultBranch are what gitmirror found when it connected to
@@ -17,6 +18,7 @@ func Provider(p *v1alpha1.GitProvider, found Fault, defaultBranch string, now ti
 		ObservedGeneration: p.Generation,
 		AcceptedURL:        accepted,
 		DefaultBranch:      defaultBranch,
+		Failure:            status.Message("%s", found.Cause),
 		Conditions:         on(p.Status.Conditions, p.Generation, now).ready(found, "the repository can be read and pushed with the credentials"),
 	}
 }

@@ -360,6 +360,9 @@ func TestARepositorysFaultIsSaidInTheProvidersWords(t *testing.T) {
 	if got := repositoryFault(gitstore.ErrAuthentication, &v1alpha1.GitProvider{}); got.Reason != v1alpha1.ReasonAuthenticationFailed || !strings.HasPrefix(got.Message, "the Git server requires credentials") {
 		t.Errorf("asked without credentials: %v", got)
 	}
+	if got := conditions.Provider(provider, repositoryFault(gitstore.ErrHostKey, provider), "", time.Time{}); got.Failure != gitstore.ErrHostKey.Error() {
+		t.Errorf("the status has the failure %q", got.Failure)
+	}
 	if repositoryFault(nil, provider) != (conditions.Fault{}) {
 		t.Error("no error is a fault")
 	}

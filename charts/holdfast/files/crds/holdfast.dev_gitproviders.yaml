@@ -293,6 +293,10 @@ spec:
                   DefaultBranch is the branch that HEAD names in the repository at acceptedURL. gitmirror checks it once a minute. An
                   Application whose targetRevision is HEAD or empty follows this branch.
                 type: string
+              failure:
+                description: Failure is why the last connection to the server has
+                  failed. The message of the condition Ready adds the remedy.
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that
                   the conditions describe.
