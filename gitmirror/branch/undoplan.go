@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -19,7 +20,8 @@ var ErrUnsettled = errors.New("edits are on their way to Git")
 type UndoChoice struct {
 	Target    TargetState
 	Unsettled []Unsettled
-	Refused   *Refused // the edit of the asked object that it still has, and that no commit follows; may be nil
+	Refused   *Refused               // the edit of the asked object that it still has, and that no commit follows; may be nil
+	Untraced  []v1alpha1.WaitingEdit // edits that wait for their Helm values
 	Secrets   postbuild.SecretSource
 	// Revert is Reverts.Plan.
 	Revert func(v1alpha1.UndoRequest) (Undo, string, error)
@@ -32,6 +34,9 @@ type UndoChoice struct {
 func (c UndoChoice) Plan(asked v1alpha1.UndoRequest, patient bool) (Undo, string, error) {
 	if c.Target.Suspended {
 		return Undo{}, "the GitTarget is suspended, so nothing is committed or applied; change the object back with kubectl", nil
+	}
+	if asked.Object != nil && slices.ContainsFunc(c.Untraced, func(e v1alpha1.WaitingEdit) bool { return e.Object == *asked.Object }) {
+		return Undo{}, "its newest edit waits for the chart; try again later, or change the object back with kubectl", nil
 	}
 	waits := patient && c.Target.StuckSince.IsZero()
 	if asked.Commit == "" {

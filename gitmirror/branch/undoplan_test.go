@@ -34,6 +34,7 @@ func TestAnUndoTakesBack(t *testing.T) {
 		{"nothing until a commit window closes", "", UndoChoice{Unsettled: inWrite(""), Target: stuck}, "unsettled"},
 		{"no commit until a later edit is pushed", "c1", UndoChoice{Unsettled: inWrite("w-1")}, "unsettled"},
 		{"no commit below an edit that cannot be pushed", "c1", UndoChoice{Unsettled: inWrite("w-1"), Target: stuck}, "refusal"},
+		{"no commit below an edit that waits for its chart", "", UndoChoice{Untraced: []v1alpha1.WaitingEdit{{Object: web}}}, "refusal"},
 		{"nothing of a suspended target", "", UndoChoice{Target: TargetState{Suspended: true}}, "refusal"},
 	} {
 		row.choice.Secrets = noSecrets{}

@@ -29,6 +29,7 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 	reverts := branch.Reverts{Repository: t.repo, Planner: m.index, Target: t.settings(), Tip: snap.Head(), Proposal: snap.Proposal, Committed: trail.Join(own.Committed, before.Committed)}
 	reverts.Target.Reading.Secrets = r
 	choice := branch.UndoChoice{Target: own, Unsettled: snap.Unsettled[name], Secrets: r, Revert: reverts.Plan}
+	r.own(func() { choice.Untraced, _ = r.state.WithUntraced(nil, 0) })
 	choice.Refused = r.world(snap).RefusedToUndo(asked, reverts.Committed)
 	u, refusal, err := choice.Plan(asked, patient)
 	if errors.Is(err, ErrUnsettled) {
