@@ -115,7 +115,7 @@ func (h *History) digest(v View, commit string) string {
 	if !v.Closed {
 		return commit
 	}
-	key := digestKey{commit, v.Folder, strings.Join(v.Reading.Components(), "\n"), ""}
+	key := digestKey{commit: commit, folder: v.Folder, components: strings.Join(v.Reading.Components(), "\n")}
 	if len(v.Reading.Sources) > 0 {
 		key.sources = v.Reading.Key()
 	}
@@ -140,8 +140,11 @@ func (v View) digest(commit string) (string, error) {
 	if !known {
 		return commit, nil
 	}
+	if len(named) == 0 {
+		named = append([]string{path.Clean(v.Folder)}, v.Reading.Components()...)
+	}
 	sum, seen := sha256.New(), map[string]bool{}
-	for todo := slices.Concat([]string{path.Clean(v.Folder)}, v.Reading.Components(), named); len(todo) > 0; todo = todo[1:] {
+	for todo := named; len(todo) > 0; todo = todo[1:] {
 		at := todo[0]
 		if seen[at] {
 			continue

@@ -77,5 +77,10 @@ func TestAnApplierOverlapsOnlyTargetsOfTheClusterThatItAppliesTo(t *testing.T) {
 		if got := overlaps(t.Context(), holding(t, objs...), trigger, spec, git); got != want {
 			t.Errorf("destination %q: %t", destination, got)
 		}
+		ofChart := spec.DeepCopy()
+		ofChart.Status.Files = []v1alpha1.ObjectFile{{Object: v1alpha1.ObjectReference{Kind: v1alpha1.ValuesFileKind, Name: "apps/values.yaml"}}}
+		if overlaps(t.Context(), holding(t, objs...), trigger, ofChart, git) {
+			t.Errorf("destination %q: it waits for the values of another Application", destination)
+		}
 	}
 }

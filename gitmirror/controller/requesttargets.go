@@ -222,11 +222,20 @@ func (r *RequestReconciler) warn(ctx context.Context, kind string, obj client.Ob
 // never accepted does not count, because otherwise any team could delay the applies of all others.
 func overlaps(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider) bool {
 	source := trigger.Reported().Source
-	if !sharesFolder(trigger, target) || provider == nil || !binding.Accepted(provider) || !repourl.Same(provider.Spec.URL, source.URL) {
+	if !sharesFolder(trigger, target) || writesOnlyValues(target) {
+		return false
+	}
+	if provider == nil || !binding.Accepted(provider) || !repourl.Same(provider.Spec.URL, source.URL) {
 		return false
 	}
 	clusters, _ := providersOf(ctx, c, trigger, target) // it fails only while the cache stops
 	return clusters.Reaches(trigger, target, source.Destination)
+}
+
+// writesOnlyValues reports whether the Application of a target has only charts. Its edits go to values files that no other
+// Application reads, so the Applications whose files are in the same folder need not wait for them.
+func writesOnlyValues(target *v1alpha1.GitTarget) bool {
+	return target.Status.FileCount == 0 && len(target.Status.Files) > 0
 }
 
 // sharesFolder is overlaps, if both have the same repository and cluster.

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -66,9 +67,9 @@ func SourceInputs(folder string, settings Settings, t Tree) (paths []string, kno
 	s.pathsOnly = true
 	s.readSources()
 	for _, source := range settings.Sources {
-		if source.Environment.InGit && source.Environment.Path != "" {
-			paths = append(paths, path.Join(".", source.Environment.Path))
-			paths = append(paths, Settings{From: source.Environment.Path, Application: source}.Components()...)
+		if source.Environment.InGit && !source.OnlyRef {
+			from := s.folderOf(source)
+			paths = slices.Concat(paths, []string{from}, Settings{From: from, Application: source}.Components())
 		}
 	}
 	for _, r := range s.Releases {
@@ -77,14 +78,14 @@ func SourceInputs(folder string, settings Settings, t Tree) (paths []string, kno
 		if !filesKnown || !foldersKnown {
 			return nil, false
 		}
-		paths = append(append(paths, files...), folders...)
+		paths = slices.Concat(paths, files, folders)
 	}
 	return paths, s.err == nil
 }
 
 // namedFiles is SourceInputs for the field helm of a release.
 func (r *Release) namedFiles() (paths []string, known bool) {
-	entries := append([]string(nil), r.Helm.ValueFiles...)
+	entries := slices.Clone(r.Helm.ValueFiles)
 	for _, p := range r.Helm.FileParameters {
 		entries = append(entries, p.Path)
 	}

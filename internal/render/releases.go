@@ -48,7 +48,7 @@ func (r *Release) OwnFile() string {
 func (s *Snapshot) readSources() (hasManifests bool) {
 	set := &s.Settings
 	for i, source := range set.Sources {
-		folder := path.Join(".", cmp.Or(source.Environment.Path, set.From))
+		folder := s.folderOf(source)
 		switch {
 		case source.OnlyRef:
 		case s.readRelease(i, source, folder):
@@ -61,6 +61,10 @@ func (s *Snapshot) readSources() (hasManifests bool) {
 		}
 	}
 	return hasManifests || len(set.Sources) == 0
+}
+
+func (s *Snapshot) folderOf(source Application) string {
+	return path.Join(".", cmp.Or(source.Environment.Path, s.Settings.From))
 }
 
 // readRelease adds a source to the releases if it is a chart, and reports whether it is.
