@@ -16,7 +16,7 @@ func TestTheJournalKeepsValues(t *testing.T) {
 	want := &writeback.Values{
 		Release: v1alpha1.NamespacedReference{Namespace: "shop", Name: "web"}, Document: object.Identity{Kind: "HelmRelease", Name: "web"},
 		Changes: []object.Change{{Path: at, Old: "1", Value: "2"}}, Whole: map[string]any{"kind": "HelmRelease"}, Names: []string{"tag"}, Found: true,
-		Refusal: &render.Problem{Code: render.Chart, Path: at, Message: "no value decides"},
+		Refusal: &render.Problem{Code: render.Chart, Path: at, Message: "no value decides"}, Followers: []object.Identity{{Kind: "Pod", Name: "web"}},
 	}
 	if diff := cmp.Diff(want, loadIntent(storeIntent(writeback.Intent{Values: want})).Values); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

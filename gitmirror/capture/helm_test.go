@@ -43,6 +43,28 @@ func TestWhichObjectBelongsToARelease(t *testing.T) {
 	}
 }
 
+func TestWhichObjectBelongsToAnApplication(t *testing.T) {
+	id := func(text string) []string {
+		return []string{`"labels":`, `"annotations":{"argocd.argoproj.io/tracking-id":"` + text + `"},"labels":`}
+	}
+	label := []string{`"labels":{`, `"labels":{"app.kubernetes.io/instance":"shop",`}
+	for _, row := range []struct {
+		rule  string
+		pairs []string
+		want  bool
+	}{
+		{"its tracking id", id("shop:/ConfigMap:shop/web"), true},
+		{"not that of another Application", id("team_shop:/ConfigMap:shop/web"), false},
+		{"not that of the original", id("shop:/ConfigMap:shop/original"), false},
+		{"its label, if Argo CD has written it", pairs(label, []string{HelmManager, ArgoCDManager}), true},
+		{"not the label alone", label, false},
+	} {
+		if TrackedBy(parsed(t, released, row.pairs...), v1alpha1.NamespacedReference{Namespace: "argocd", Name: "shop"}) != row.want {
+			t.Error(row.rule)
+		}
+	}
+}
+
 func TestAnUpgradeIsNoEdit(t *testing.T) {
 	tenant := &fact.Fact{Username: "system:serviceaccount:shop:deployer", UserAgent: "helm-controller/v1.6.4"}
 	for _, row := range []struct {
@@ -70,6 +92,13 @@ func TestARefusalEndsWhenTheValuesGiveTheEdit(t *testing.T) {
 	}
 	if Stands(refused, parsed(t, released, pairs(withB, helmOwnsB, aliceOwnsB)...)) {
 		t.Error("it stands although helm-controller has set the field")
+	}
+	synced := []string{
+		HelmManager, ArgoCDManager, `"f:a":{}}`, `"f:a":{}},"f:metadata":{"f:annotations":{"f:` + lastApplied + `":{}}}`,
+		`"labels":`, `"annotations":{"` + lastApplied + `":"{\"data\":{\"b\":\"2\"}}"},"labels":`,
+	}
+	if Stands(refused, parsed(t, released, pairs(withB, aliceOwnsB, synced)...)) {
+		t.Error("it stands although a client-side apply of Argo CD had the field")
 	}
 }
 
