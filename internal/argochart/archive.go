@@ -42,6 +42,27 @@ func (pull Pull) archive(ctx context.Context, s *render.Snapshot, r *render.Rele
 	return chart.Pack(files)
 }
 
+// Repositories returns those from which Open would pull for a release. It contacts none.
+func Repositories(s *render.Snapshot, r *render.Release) (all []string, _ error) {
+	if r.Folder == "" {
+		return []string{r.Environment.RepoURL}, nil
+	}
+	files, err := filesOf(s, r.Folder)
+	if err != nil {
+		return nil, err
+	}
+	dependencies, err := s.Dependencies(r.Folder)
+	if !slices.ContainsFunc(dependencies, files.lacks) {
+		return nil, err
+	}
+	for _, d := range dependencies {
+		if _, local := d.Folder(r.Folder); !local && strings.Contains(d.Repository, "://") {
+			all = append(all, d.Repository)
+		}
+	}
+	return all, nil
+}
+
 // addDependencies does what helm dependency build does. Argo CD runs that if one dependency is missing, and it replaces all.
 func (pull Pull) addDependencies(ctx context.Context, s *render.Snapshot, folder string, all []render.Dependency, files chartFiles) error {
 	for i, d := range all {
