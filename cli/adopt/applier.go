@@ -2,7 +2,6 @@ package adopt
 
 import (
 	"cmp"
-	"path"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
@@ -40,6 +39,8 @@ type Applier struct {
 	Manual        bool             // it is an Application that only users sync
 	SignedOnly    bool             // its source takes only signed commits
 
+	layout              Layout
+	writesValues        bool                         // a new GitTarget gets spec.helm.writeValues
 	controllerNamespace string                       // of Argo CD
 	servers             []string                     // the accounts that make the edits of Argo CD's UI, as namespace/name
 	project             string                       // of an Application
@@ -76,12 +77,13 @@ func notAppliedYet() *install.Problem {
 
 // OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist.
 func OfKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) Applier {
-	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels}
+	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, writesValues: true}
 	if parent := marks.Of(k).Kustomization; parent.Name != "" {
 		a.Parent = reference(Kustomization, parent.Namespace, parent.Name)
 	}
 	if g != nil {
 		a.Source = binding.Source{URL: g.Spec.URL, Path: holdflux.PathOf(k)}
+		a.layout.Folder = a.Source.Path
 		a.Source.Branch, _ = holdflux.BranchOf(g)
 		a.SignedOnly = g.Spec.Verification != nil && g.Spec.Verification.VerifyHEAD()
 		if ref := g.Spec.SecretRef; ref != nil {
@@ -118,8 +120,8 @@ func adoptChildren(parent Applier) string {
 	return "holdfast adopt -A -l " + marks.KustomizationName + "=" + parent.Name + "," + marks.KustomizationNamespace + "=" + parent.Namespace
 }
 
-// OfApplication returns the applier of an Application.
-func OfApplication(app *argocd.Application) Applier {
+// OfApplication returns the applier of one of the known Applications.
+func OfApplication(app *argocd.Application, known *Applications) Applier {
 	a := Applier{
 		ApplierReference: reference(Application, app.Namespace, app.Name), Labels: app.Labels, project: app.Spec.Project,
 		controllerNamespace: cmp.Or(app.Status.ControllerNamespace, app.Namespace),
@@ -137,8 +139,8 @@ func OfApplication(app *argocd.Application) Applier {
 		}
 	}
 	if source := holdargocd.BoundSource(app); source != nil {
-		a.Source = *source
-		a.Source.Path = path.Join(".", source.Path)
+		a.Source, a.layout = *source, known.LayoutOf(app)
+		a.writesValues = len(a.layout.charts) > 0
 	}
 	switch why := holdargocd.Unsupported(app, ""); {
 	case !app.Spec.Destination.InCluster():
@@ -147,9 +149,11 @@ func OfApplication(app *argocd.Application) Applier {
 		a.Obstacle = install.Problemf("it %s", why)
 	case app.GitSource().LooksPinned():
 		a.Obstacle = install.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
-	case app.Status.SourceType == "Helm", app.Status.SourceType == "Plugin":
+	case app.Status.SourceType == "Plugin":
 		a.Obstacle = install.Problemf("its source is of the type %s, so no edit can be written to its files", app.Status.SourceType).
-			Mend("leave it to Argo CD, or keep its manifests as plain YAML or with kustomize")
+			Mend("leave it to Argo CD, or keep its manifests as plain YAML, with kustomize or as a chart")
+	case a.layout.OnlyValues && len(a.layout.ValuesFiles) == 0:
+		a.Obstacle = a.layout.noOwnFile()
 	case len(a.Applied) == 0:
 		a.Obstacle = notAppliedYet()
 	default:

@@ -132,13 +132,21 @@ func kustomizations(ctx context.Context, c client.Client, namespace string) (all
 
 func applications(ctx context.Context, c client.Client, namespace string) (all []Applier, _ error) {
 	var listed argocd.ApplicationList
-	if err := list(ctx, c, &listed, namespace); err != nil {
+	err := list(ctx, c, &listed, "") // those of other namespaces may read the same values files
+	if apierrors.IsForbidden(err) && namespace != "" {
+		err = list(ctx, c, &listed, namespace)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("list Applications: %w", err)
 	}
+	readers := &Applications{All: listed.Items}
 	sets := map[v1alpha1.ApplierReference]*install.Problem{}
 	servers := map[string][]string{} // by namespace of Argo CD
 	for _, app := range listed.Items {
-		a := OfApplication(&app)
+		if namespace != "" && app.Namespace != namespace {
+			continue
+		}
+		a := OfApplication(&app, readers)
 		if _, known := servers[a.controllerNamespace]; !known {
 			found, err := serverAccounts(ctx, c, a.controllerNamespace)
 			if err != nil {

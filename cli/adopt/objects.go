@@ -51,7 +51,7 @@ func (a *Adoption) target(o Options) *v1alpha1.GitTarget {
 	return &v1alpha1.GitTarget{ObjectMeta: marked(a.Namespace, a.Name), Spec: v1alpha1.GitTargetSpec{
 		GitProviderRef: v1alpha1.LocalReference{Name: a.provider.Name}, Branch: a.Branch, Path: a.Folder, PullRequest: a.PullRequest.DeepCopy(),
 		ApplyTriggerRef: new(a.triggerRef()), Editors: &v1alpha1.Editors{ServiceAccounts: slices.Compact(editors)},
-		AllowedCommitRequests: a.admitSaves(nil), Helm: v1alpha1.GitTargetHelm{WriteValues: a.applier.Kind == Kustomization},
+		AllowedCommitRequests: a.admitSaves(nil), Helm: v1alpha1.GitTargetHelm{WriteValues: a.applier.writesValues},
 	}}
 }
 

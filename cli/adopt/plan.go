@@ -82,8 +82,11 @@ type Adoption struct {
 	LeftOut    []string   `json:"leftOut,omitempty"`
 	NewFiles   []string   `json:"newFiles,omitempty"` // the live objects that get a file
 
-	// WritesValues reports whether the applier has HelmReleases, whose values a new GitTarget will write.
+	// WritesValues reports whether the applier has HelmReleases whose values a new GitTarget will write, or ValuesFiles that get edits.
 	WritesValues bool `json:"writesValues,omitempty"`
+
+	// ValuesFiles are the own files of an Application's charts.
+	ValuesFiles []string `json:"valuesFiles,omitempty"`
 
 	// PullRequest is spec.pullRequest of the GitTarget. It is nil if edits are pushed to the branch.
 	PullRequest *v1alpha1.GitTargetPullRequest `json:"pullRequest,omitempty"`
@@ -108,6 +111,8 @@ type Adoption struct {
 	editors  *rbacv1.RoleBinding    // nil if the editors are not known
 	existing string                 // the name of its GitTarget, if it had one before this run
 	oldGate  *v1alpha1.GitOpsSource // the gate of its name; nil if it has none
+
+	dependencies map[string][]string // the repositories of each chart in Git that was read, by its path
 }
 
 func (a *Adoption) end(outcome Outcome, p *install.Problem) { a.Outcome, a.Problem = outcome, p }
@@ -171,7 +176,7 @@ func (p *planner) plan(a *Adoption) {
 		}
 	}
 	a.Repository, _ = repourl.Key(applier.Source.URL)
-	a.Branch, a.Folder = applier.Source.Branch, applier.Source.Path
+	a.Branch, a.Folder = applier.Source.Branch, applier.layout.Folder
 	if a.Branch == binding.Head {
 		a.Branch = cmp.Or(p.Branch, a.Branch)
 	}
@@ -179,6 +184,7 @@ func (p *planner) plan(a *Adoption) {
 		a.Mirrored, a.LeftOut = chooseKinds(slices.Concat(applier.Applied, applier.Released), p.Mapper, p.Options)
 		a.makeOptional(p.Mapper, p.Options)
 		a.WritesValues = len(applier.Released) > 0 && i < 0
+		p.planValues(a)
 	}
 	if problem := p.obstacle(a, i >= 0); problem != nil {
 		a.end(Skipped, problem)
@@ -243,7 +249,7 @@ func (p *planner) collision(a *Adoption) *install.Problem {
 				Mend("delete the GitTarget, and run this again", "kubectl -n "+t.Namespace+" delete gittarget "+t.Name)
 		case own:
 			return taken("another GitTarget")
-		case writesFolder && p.mirrorsAny(t, a.Mirrored):
+		case writesFolder && p.mirrorsAny(t, a.Mirrored) && !p.writesOtherValues(t, a):
 			return p.mirroredBy(t, a)
 		}
 	}

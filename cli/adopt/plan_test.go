@@ -141,7 +141,7 @@ func (s *setting) ownTarget() {
 func (s *setting) outcome() string {
 	applier := OfKustomization(&s.k, &s.g)
 	if s.app != nil {
-		applier = OfApplication(s.app)
+		applier = OfApplication(s.app, &Applications{})
 	}
 	all, err := Plan(append(s.more, applier), s.Cluster, s.Options)
 	if err != nil {
@@ -181,7 +181,8 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"skips an Application of another cluster", func(s *setting) { s.argo().Spec.Destination.Server = "https://spoke" }, []string{"Skipped", "another cluster", "docs/clusters.md"}},
 		{"skips a tag of Flux", func(s *setting) { s.g.Spec.Reference.Name = "refs/tags/v1" }, []string{"Skipped", "set ref.branch"}},
 		{"skips a tag of Argo CD", func(s *setting) { s.argo().Spec.Source.TargetRevision = "v1.2.3" }, []string{"Skipped", "follow a branch"}},
-		{"skips a chart", func(s *setting) { s.argo().Status.SourceType = "Helm" }, []string{"Skipped", "type Helm"}},
+		{"skips a plugin", func(s *setting) { s.argo().Status.SourceType = "Plugin" }, []string{"Skipped", "type Plugin"}},
+		{"takes a chart", func(s *setting) { s.argo().Status.SourceType = "Helm" }, []string{"Planned in argocd: HEAD apps"}},
 		{"skips what manages Flux", func(s *setting) { s.applies("_flux-system__Namespace") }, []string{"Skipped", "adopt its children"}},
 		{"skips what a user has suspended", func(s *setting) { s.k.Spec.Suspend = true }, []string{"Skipped", "flux resume kustomization web"}},
 		{"skips what has never applied", func(s *setting) { s.applies() }, []string{"Skipped", "let it apply once"}},

@@ -175,6 +175,9 @@ func gitmirrorUser(ctx context.Context, c client.Client) (string, error) {
 // findNewFiles names the live objects that gitmirror would add to Git. Of the GitTargets in one namespace, the oldest gets them.
 func (r Adopter) findNewFiles(ctx context.Context, all []*Adoption, c Cluster) {
 	for i, a := range all {
+		if a.applier.layout.OnlyValues { // a chart gets no file
+			continue
+		}
 		for _, m := range a.Mirrored {
 			byTarget := func(t v1alpha1.GitTarget) bool { return t.Namespace == a.Namespace && c.mirrorsAny(t, []Mirrored{m}) }
 			byEarlier := func(b *Adoption) bool {

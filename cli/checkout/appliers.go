@@ -35,9 +35,10 @@ type declaration struct {
 type applier struct {
 	place
 	settings render.Settings
-	url      string // "": not known
-	obstacle string // why it cannot be held
-	skipped  string // why its objects are not judged
+	app      *argocd.Application // nil for a Kustomization
+	url      string              // "": not known
+	obstacle string              // why it cannot be held
+	skipped  string              // why its objects are not judged
 }
 
 func declares(id object.Identity) bool {
@@ -186,19 +187,19 @@ func ofInstance(instance declaration) []applier {
 }
 
 func ofApplication(at place, app *argocd.Application) applier {
-	a := applier{place: at, settings: render.Settings{Applier: "Application " + path.Join(app.Namespace, app.Name), Namespace: app.Spec.Destination.Namespace}}
+	a := applier{place: at, app: app, settings: render.Settings{Applier: "Application " + path.Join(app.Namespace, app.Name), Namespace: app.Spec.Destination.Namespace}}
 	if why := holdargocd.Unsupported(app, ""); why != "" {
 		a.obstacle = "it " + why
 	}
-	source := app.Spec.Source
-	if source == nil || source.Chart != "" {
-		a.skipped = "it applies no single folder"
+	source, bound := app.GitSource(), holdargocd.BoundSource(app)
+	if bound == nil {
+		a.skipped = "it has no folder or values file in one branch"
 		return a
 	}
 	if source.LooksPinned() {
 		a.obstacle = cmp.Or(a.obstacle, "its targetRevision looks like a tag or a commit; let it follow a branch")
 	}
-	if a.url, a.settings.From = source.RepoURL, path.Join(".", source.Path); a.settings.SetArgoCD(app) != nil {
+	if a.url, a.settings.From = source.RepoURL, path.Join(".", bound.Path); a.settings.SetArgoCD(app) != nil {
 		a.skipped = "its spec.source is not valid"
 	}
 	return a

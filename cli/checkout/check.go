@@ -2,6 +2,7 @@ package checkout
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"sync"
 
@@ -15,22 +16,30 @@ const ahead = 4
 
 // Reporter follows a check.
 type Reporter interface {
+	// Search is called before a chart is rendered to find the appliers in it.
+	Search(chart string)
 	// Begin is called before each applier or folder. number counts from 1. total grows if a folder has overlays.
 	Begin(name string, number, total int)
 	// Done is called after it.
 	Done(judged Applier)
 }
 
-// Check judges the folder of c. At the root of a checkout it finds the appliers. If none applies it, it also takes each overlay for one.
-func (c Checkout) Check(r *render.Renderer, report Reporter) error {
-	if c.Folder != "." {
-		return c.checkFolders(r, report)
+// Check judges the folder of c, which must come from WithCharts.
+// At the root of a checkout it finds the appliers. If none applies it, it also takes each overlay for one.
+// A chart that no Application names is judged with its own values.
+func (c Checkout) Check(r *render.Renderer, report Reporter) (err error) {
+	var all []instance
+	if c.Folder == "." {
+		all, err = c.find(r, report.Search)
 	}
-	all, err := c.find(r)
 	if err != nil {
 		return err
 	}
-	distinct := distinctOf(all)
+	unnamed, err := c.unnamedCharts(r, all)
+	if err != nil {
+		return err
+	}
+	distinct := append(distinctOf(all), unnamed...)
 	checks := make([]func() (Applier, error), len(distinct))
 	for i, one := range distinct {
 		checks[i] = sync.OnceValues(func() (Applier, error) { return c.checkApplier(r, one) })
@@ -41,18 +50,18 @@ func (c Checkout) Check(r *render.Renderer, report Reporter) error {
 			check := checks[started]
 			go func() { _, _ = check() }() // the loop gets the same result
 		}
-		report.Begin(one.settings.Applier, i+1, len(distinct))
+		report.Begin(cmp.Or(one.name(), one.layout.Folder), i+1, len(distinct))
 		judged, err := checks[i]()
 		if err != nil {
 			return err
 		}
-		if one.here {
+		if one.here && !one.unnamed {
 			judged.SharedWith = sharers(one, all)
 		}
 		report.Done(judged)
 	}
-	if !slices.ContainsFunc(all, func(one instance) bool { return one.here }) {
-		return c.checkFolders(r, report)
+	if !slices.ContainsFunc(all, func(one instance) bool { return one.here }) && !isApplied(c.Folder, unnamed) {
+		return c.checkFolders(r, report, unnamed)
 	}
 	return nil
 }
@@ -69,26 +78,27 @@ func distinctOf(all []instance) (distinct []instance) {
 	return distinct
 }
 
-// checkFolders judges the folder, and then each of its overlays.
-func (c Checkout) checkFolders(r *render.Renderer, report Reporter) error {
+// checkFolders judges the folder, and then each of its overlays. The charts have been judged already.
+func (c Checkout) checkFolders(r *render.Renderer, report Reporter, charts []instance) error {
 	folders := []string{c.Folder}
 	for i := 0; i < len(folders); i++ {
 		report.Begin(folders[i], i+1, len(folders))
 		judged := Applier{Folder: folders[i]}
-		s, err := c.judge(r, render.Settings{Loose: folders[i] == "."}, &judged)
+		s, err := c.judge(r, instance{applier: applier{settings: render.Settings{Loose: folders[i] == "."}}}, &judged)
 		if err != nil {
 			return err
 		}
 		if s != nil {
 			folders = slices.Insert(folders, i+1, s.Overlays...)
 		}
+		judged.Omitted = slices.DeleteFunc(judged.Omitted, func(cause Cause) bool { return cause.Code == render.Chart && isApplied(path.Dir(cause.File), charts) })
 		report.Done(judged)
 	}
 	return nil
 }
 
 func (c Checkout) checkApplier(r *render.Renderer, one instance) (Applier, error) {
-	judged := Applier{Name: one.settings.Applier, File: one.file, Folder: one.settings.From, Obstacle: one.obstacle}
+	judged := Applier{Name: one.name(), File: one.file, Folder: one.layout.Folder, Obstacle: one.obstacle}
 	if !one.here {
 		judged.Skipped = cmp.Or(one.skipped, "its folder is not in this checkout")
 		if one.skipped == "" && c.has(one.settings.From) {
@@ -96,7 +106,7 @@ func (c Checkout) checkApplier(r *render.Renderer, one instance) (Applier, error
 		}
 		return judged, nil
 	}
-	s, err := c.judge(r, one.settings, &judged)
+	s, err := c.judge(r, one, &judged)
 	if s != nil {
 		judged.Condition = selfManaged(s)
 	}
@@ -104,10 +114,10 @@ func (c Checkout) checkApplier(r *render.Renderer, one instance) (Applier, error
 }
 
 // judge adds the objects of its folder to an applier. If a build is slow, it adds that cause, and the snapshot may be nil.
-func (c Checkout) judge(r *render.Renderer, settings render.Settings, a *Applier) (*render.Snapshot, error) {
-	s, err := r.Render(a.Folder, settings, c.in(a.Folder))
+func (c Checkout) judge(r *render.Renderer, one instance, a *Applier) (*render.Snapshot, error) {
+	s, err := r.Render(a.Folder, one.settings, c.in(a.Folder))
 	if err == nil {
-		err = a.addObjects(s)
+		err = cmp.Or(a.addObjects(s, c.releasesOf(s, one, a)), c.ctx.Err())
 	}
 	if c.isSlow(err) {
 		a.Omitted = append(a.Omitted, Cause{Code: TooSlow, File: a.Folder, Message: "kustomize did not end in time; check this folder again on an idle machine"})

@@ -23,6 +23,7 @@ type Checkout struct {
 	Folder string // from the root, with slashes
 
 	ctx     context.Context
+	charts  *charts                // nil: none is rendered
 	remotes map[string]bool        // by their keys
 	folders func() map[string]bool // those that have files
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -15,72 +16,108 @@ type instance struct {
 	applier
 	root  place           // declares the applier from which it descends, or itself
 	here  bool            // it applies a folder of this checkout
-	files map[string]bool // the documents of its objects, and the kustomizations that list them
+	files map[string]bool // the documents of its objects, the kustomizations that list them, and its values files
+
+	values   []string // the values files among them
+	layout   adopt.Layout
+	isShared func(valuesFile string) bool
+	unnamed  bool // it stands for a chart that no Application names
+}
+
+func (i instance) name() string {
+	if i.unnamed {
+		return ""
+	}
+	return i.settings.Applier
 }
 
 // key is the same for instances of which a check says the same.
 func (i instance) key() string { return i.settings.Key() + i.file }
 
-// find returns each applier as its parent applies it, or else as it is written.
-func (c Checkout) find(r *render.Renderer) ([]instance, error) {
+// find returns each applier as its parent applies it, or else as it is written. It calls searching before it renders a chart.
+func (c Checkout) find(r *render.Renderer, searching func(chart string)) ([]instance, error) {
 	declared, err := c.declarations(r)
 	if err != nil {
 		return nil, err
 	}
-	written := c.appliersOf(declared, nil)
-	f := finder{Checkout: c, renderer: r, declared: declared, written: written}
+	f := &finder{Checkout: c, renderer: r, searching: searching, declared: declared, written: c.appliersOf(declared, nil),
+		applied: map[place]bool{}, seen: map[sighting]bool{}}
 	roots, err := f.parentsFirst()
 	if err != nil {
 		return nil, err
 	}
-	var all []instance
-	applied := map[place]bool{}
-	type sighting struct {
-		key  string
-		root place
+	charts, err := c.chartFolders()
+	if err != nil {
+		return nil, err
 	}
-	seen := map[sighting]bool{}
+	templates, roots := partition(roots, inTemplatesOf(charts))
+	if err := f.follow(roots); err != nil {
+		return nil, err
+	}
+	if err := f.followUnnamedCharts(); err != nil {
+		return nil, err
+	}
+	if err := f.follow(slices.DeleteFunc(templates, inTemplatesOf(f.rendered))); err != nil {
+		return nil, err
+	}
+	layOut(f.found)
+	return f.found, nil
+}
+
+// follow adds those of the roots that no earlier applier applies, each with its descendants.
+func (f *finder) follow(roots []applier) error {
 	for _, root := range roots {
-		if applied[root.place] {
+		if f.applied[root.place] {
 			continue
 		}
 		for queue := []applier{root}; len(queue) > 0; queue = queue[1:] {
 			one := instance{applier: queue[0], root: root.place}
-			if seen[sighting{one.key(), one.root}] {
+			if f.seen[sighting{one.key(), one.root}] {
 				continue
 			}
-			seen[sighting{one.key(), one.root}] = true
-			if len(seen) > maxAppliers {
-				return nil, fmt.Errorf("with %s, there are more than %d appliers", one.file, maxAppliers)
+			f.seen[sighting{one.key(), one.root}] = true
+			if len(f.seen) > maxAppliers {
+				return fmt.Errorf("with %s, there are more than %d appliers", one.file, maxAppliers)
 			}
 			children, err := f.read(&one)
 			if err != nil {
-				return nil, err
+				return err
 			}
-			all = append(all, one)
+			f.found = append(f.found, one)
 			for _, child := range children {
 				if child.place != root.place {
-					applied[child.place] = true
+					f.applied[child.place] = true
 					queue = append(queue, child)
 				}
 			}
 		}
 	}
-	return all, nil
+	return nil
+}
+
+type sighting struct {
+	key  string
+	root place
 }
 
 // finder has what the files of a checkout declare.
 type finder struct {
 	Checkout
-	renderer *render.Renderer
-	declared []declaration
-	written  []applier
+	renderer  *render.Renderer
+	searching func(chart string)
+	declared  []declaration
+	written   []applier
+
+	found    []instance
+	applied  map[place]bool
+	seen     map[sighting]bool
+	rendered []string // the folders of charts
 }
 
-func (f finder) appliesHere(a applier) bool { return a.skipped == "" && f.isHere(a, f.written) }
+func (f *finder) appliesHere(a applier) bool { return a.skipped == "" && f.isHere(a, f.written) }
 
 // snapshot returns what an applier applies. It returns nil if that is not in this checkout, or if its build is slow.
-func (f finder) snapshot(a applier) (*render.Snapshot, error) {
+func (f *finder) snapshot(a applier) (*render.Snapshot, error) {
 	if !f.appliesHere(a) {
 		return nil, nil
 	}
@@ -92,7 +129,7 @@ func (f finder) snapshot(a applier) (*render.Snapshot, error) {
 }
 
 // parentsFirst returns the written appliers, those that no other one applies first.
-func (f finder) parentsFirst() ([]applier, error) {
+func (f *finder) parentsFirst() ([]applier, error) {
 	rank := map[place]int{}
 	for _, a := range f.written {
 		s, err := f.snapshot(a)
@@ -113,7 +150,7 @@ func (f finder) parentsFirst() ([]applier, error) {
 }
 
 // read completes an instance, and returns the appliers that it applies.
-func (f finder) read(one *instance) ([]applier, error) {
+func (f *finder) read(one *instance) ([]applier, error) {
 	one.here = f.appliesHere(one.applier)
 	s, err := f.snapshot(one.applier)
 	if s == nil {
@@ -127,5 +164,12 @@ func (f finder) read(one *instance) ([]applier, error) {
 		}
 	}
 	delete(one.files, "") // a folder without a kustomization
-	return f.appliersOf(declarationsIn(s), f.declared), f.ctx.Err()
+	for _, o := range s.ValuesFiles {
+		one.values = append(one.values, o.File)
+		one.files[o.File] = true
+	}
+	if len(s.Releases) > 0 {
+		setSourceTypes(one.app, s.Releases)
+	}
+	return f.appliersOf(slices.Concat(declarationsIn(s), f.declarationsInCharts(s)), f.declared), f.ctx.Err()
 }

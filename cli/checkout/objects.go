@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// addObjects judges each object of a snapshot.
-func (a *Applier) addObjects(s *render.Snapshot) error {
+// addObjects judges each object of a snapshot, and of its charts.
+func (a *Applier) addObjects(s *render.Snapshot, releases []release) error {
 	findings, err := writeback.Check(s)
 	if err != nil {
 		return err
@@ -21,8 +21,14 @@ func (a *Applier) addObjects(s *render.Snapshot) error {
 	for _, f := range findings {
 		a.Objects = append(a.Objects, a.verdict(f, isClusterScoped(f.Object)))
 	}
+	for _, r := range releases {
+		r.addTo(a)
+	}
 	slices.SortStableFunc(a.Objects, func(x, y Object) int { return cmp.Or(cmp.Compare(x.File, y.File), cmp.Compare(x.String(), y.String())) })
 	for _, p := range slices.Concat(s.Omitted, s.Mistakes()) {
+		if p.Code == render.Chart && slices.ContainsFunc(s.Releases, func(r *render.Release) bool { return r.OwnFile() == p.File }) {
+			continue
+		}
 		a.Omitted = append(a.Omitted, Cause{Code: p.Code, File: cmp.Or(p.File, s.Folder), Message: p.Message})
 	}
 	return s.Err()

@@ -11,6 +11,8 @@ const (
 	NotMirrored render.Code = "NotMirrored" // holdfast adopt never mirrors the kind
 	UnknownKind render.Code = "UnknownKind" // the API server would reject the object
 	TooSlow     render.Code = "TooSlow"     // a build did not end in time, so the applier's objects are not counted
+	NotPulled   render.Code = "NotPulled"   // a chart is on a host that the user has not named
+	NotTried    render.Code = "NotTried"    // a chart has too many objects to try them all
 )
 
 // Report is what `holdfast check -o json` prints. Paths are from the root of the checkout.
@@ -50,6 +52,19 @@ type Object struct {
 
 	// Values is set for a HelmRelease. Edits of its objects can be written as values, where the chart has one.
 	Values bool `json:"values,omitempty"`
+
+	// Chart and Trials are set if the chart of an Application makes it. File has its values then.
+	Chart  string  `json:"chart,omitempty"`
+	Trials []Trial `json:"trials,omitempty"`
+}
+
+// Trial is the edit of one field, in an object of a chart.
+type Trial struct {
+	Name    string   `json:"name,omitempty"` // for a workload: replicas, image or limits
+	Field   string   `json:"field"`
+	File    string   `json:"file,omitempty"`    // that gets the edit
+	Values  []string `json:"values,omitempty"`  // that change there
+	Refusal *Cause   `json:"refusal,omitempty"` // nil: it is writable
 }
 
 func (o Object) String() string {
@@ -62,7 +77,8 @@ type Cause struct {
 	File    string      `json:"file,omitempty"`
 	Field   string      `json:"field,omitempty"`
 	Message string      `json:"message"`
-	Brief   string      `json:"-"` // a shorter Message, to follow Field; may be empty
+	Hosts   []string    `json:"hosts,omitempty"` // for NotPulled
+	Brief   string      `json:"-"`               // a shorter Message, to follow Field; may be empty
 }
 
 // Add counts an applier.

@@ -3,36 +3,41 @@ package checkout
 import (
 	"slices"
 
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // SharedWith returns a function that names the other appliers of a folder, for the applier of this name, such as
 // "Kustomization flux-system/apps". If several clusters have that name, it is not known which is meant, and all are named.
-func (c Checkout) SharedWith(r *render.Renderer) (func(name, folder string) []string, error) {
-	all, err := c.find(r)
-	return func(name, folder string) []string {
+func (c Checkout) SharedWith(r *render.Renderer) (func(name string, layout adopt.Layout) []string, error) {
+	all, err := c.find(r, func(string) {})
+	return func(name string, layout adopt.Layout) []string {
 		var names []string
 		isMeant := func(one instance) bool {
-			return one.here && one.settings.Applier == name && one.settings.From == folder
+			readsValues := slices.ContainsFunc(layout.ValuesFiles, func(file string) bool { return one.files[file] })
+			return one.here && one.settings.Applier == name && (one.layout.Folder == layout.Folder || readsValues)
 		}
 		for _, one := range all {
 			if isMeant(one) {
+				one.layout = layout
 				names = append(names, sharers(one, all)...)
 			}
 		}
 		if !slices.ContainsFunc(all, isMeant) { // a user has created it by hand
-			names = sharers(instance{applier: applier{settings: render.Settings{From: folder}}}, all)
+			names = sharers(instance{layout: layout}, all)
 		}
 		slices.Sort(names)
 		return slices.Compact(names)
 	}, err
 }
 
-// sharers names the other appliers that would apply an edit of one. They have its folder, or use a file of it as their base.
+// sharers names the other appliers that would apply an edit of one. They have its folder, use a file of it as their base,
+// or read its own values file.
 func sharers(one instance, all []instance) (names []string) {
-	var own []string
+	own := slices.Clone(one.layout.ValuesFiles)
+	sharesFolder := len(own) == 0 && !one.layout.OnlyValues
 	for file := range one.files {
-		if render.Within(one.settings.From, file) {
+		if render.Within(one.layout.Folder, file) && !slices.Contains(one.values, file) {
 			own = append(own, file)
 		}
 	}
@@ -40,7 +45,7 @@ func sharers(one instance, all []instance) (names []string) {
 		if !other.here || other.root == one.root && other.key() == one.key() {
 			continue
 		}
-		if other.settings.From == one.settings.From || slices.ContainsFunc(own, func(file string) bool { return other.files[file] }) {
+		if sharesFolder && other.settings.From == one.layout.Folder || slices.ContainsFunc(own, func(file string) bool { return other.files[file] }) {
 			names = append(names, other.String())
 		}
 	}

@@ -167,6 +167,7 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 		return err
 	}
 	findSharedFolders(cmd.Context(), adopter, withOutcome(all, adopt.Planned))
+	adopter.NoteChartHosts(cmd.Context(), all)
 	words := cmd.OutOrStdout()
 	if f.Export || f.output != "" {
 		words = cmd.ErrOrStderr()

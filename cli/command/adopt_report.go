@@ -47,7 +47,10 @@ func printPlanned(out io.Writer, all []*adopt.Adoption) {
 			line("mirrors", strings.Join(append(resources, m.String()), ", "))
 			resources = nil
 		}
-		if a.WritesValues {
+		if a.WritesValues && len(a.ValuesFiles) > 0 {
+			line("helm", "an edit of a chart's object becomes a value in "+strings.Join(a.ValuesFiles, " or ")+
+				", or in an earlier file of its own that sets it. Creating or deleting an object changes no value")
+		} else if a.WritesValues {
 			line("helm", "an edit of a release's object becomes a value. That causes an upgrade, which runs the chart's hooks")
 		}
 		if len(a.LeftOut) > 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
 )
 
-// findSharedFolders names the other appliers of each planned folder, also those of other clusters. Only the repository knows them.
-// If it cannot be read from here, the first adoption of that repository gets a warning.
+// findSharedFolders names the other appliers of each planned folder, also those of other clusters. Only the repository knows them,
+// and the dependencies of charts. If it cannot be read from here, the first adoption of that repository gets a warning.
 func findSharedFolders(ctx context.Context, adopter adopt.Adopter, planned []*adopt.Adoption) {
 	type remoteBranch struct{ url, name string }
 	byBranch := map[remoteBranch][]*adopt.Adoption{}
@@ -40,12 +40,14 @@ func findSharedIn(ctx context.Context, adopter adopt.Adopter, adoptions []*adopt
 	if err != nil {
 		return err
 	}
-	sharedWith, err := checkout.Of(ctx, commit, adoptions[0].Source().URL).SharedWith(renderer)
+	files := checkout.Of(ctx, commit, adoptions[0].Source().URL)
+	sharedWith, err := files.SharedWith(renderer)
 	if err != nil {
 		return err
 	}
 	for _, a := range adoptions {
-		a.SharedWith = sharedWith(a.Applier, a.Folder)
+		a.SharedWith = sharedWith(a.Applier, a.Layout())
+		a.ReadDependencies(func(folder string) ([]string, error) { return files.Repositories(renderer, folder) })
 	}
 	return nil
 }

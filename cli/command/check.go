@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -22,26 +23,28 @@ const checkedFiles = 50_000
 
 func checkCommand() *cobra.Command {
 	var output format
+	var hosts gitstore.Hosts
 	cmd := &cobra.Command{
 		Use:   "check [FOLDER]",
 		Short: "Say which objects of a repository Holdfast can edit, before you install it",
 		Long: `At the root of a checkout, finds the Kustomizations and Applications, and says whether each can be held. Elsewhere, reads the folder as
 gitmirror reads that of a GitTarget. It plans trial edits of each rendered object, and prints whether they can be written, or why not.
-It changes nothing, fetches nothing and needs no cluster.`,
-		Example: "  holdfast check\n  holdfast check clusters/production/team-a",
+On Linux, that includes the charts of Applications. It changes nothing, needs no cluster, and contacts only the hosts of --pull.`,
+		Example: "  holdfast check\n  holdfast check clusters/production/team-a\n  holdfast check --pull=charts.example.org",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := check(cmd, cmp.Or(append(args, ".")...), output); err != nil {
+			if err := check(cmd, cmp.Or(append(args, ".")...), hosts, output); err != nil {
 				return failure{err}
 			}
 			return nil
 		},
 	}
+	cmd.Flags().Func("pull", "pull the charts that are not in Git from these `HOSTS`, such as charts.example.org,*.example.com (default: none)", hosts.Add)
 	output.addTo(cmd)
 	return cmd
 }
 
-func check(cmd *cobra.Command, folder string, output format) error {
+func check(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output format) error {
 	d, err := checkout.Open(cmd.Context(), folder)
 	if err != nil {
 		return err
@@ -50,15 +53,34 @@ func check(cmd *cobra.Command, folder string, output format) error {
 	if err != nil {
 		return err
 	}
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
 	run := &checkRun{cmd: cmd, typed: folder, folder: d.Folder, output: output}
-	switch err := d.Check(renderer, run); {
+	switch err := d.WithCharts(self, hosts).Check(renderer, run); {
 	case err != nil:
 		return cmp.Or(cmd.Context().Err(), err)
 	case output != "":
 		return output.show(cmd.OutOrStdout(), run.report, nil)
 	}
 	printTotals(cmd.OutOrStdout(), run.report, run.report.Appliers[0].Name == "" && len(cmd.Flags().Args()) > 0)
+	printMissingHosts(cmd.OutOrStdout(), run.report)
 	return nil
+}
+
+// printMissingHosts prints the flag that all charts need which were not pulled.
+func printMissingHosts(out io.Writer, report checkout.Report) {
+	var hosts []string
+	for _, a := range report.Appliers {
+		for _, c := range a.Omitted {
+			hosts = append(hosts, c.Hosts...)
+		}
+	}
+	slices.Sort(hosts)
+	if len(hosts) > 0 {
+		printLine(out, "to check the charts that are not in Git, add --pull="+strings.Join(slices.Compact(hosts), ","))
+	}
 }
 
 // checkRun prints a check as it goes.
@@ -68,6 +90,11 @@ type checkRun struct {
 	folder string // the same, from the root
 	output format
 	report checkout.Report
+}
+
+// Search shows the progress before the first result.
+func (r *checkRun) Search(chart string) {
+	printLine(r.cmd.ErrOrStderr(), "looking for Applications in the chart "+chart)
 }
 
 // Begin shows the progress, unless the results do that.
@@ -125,7 +152,11 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 		printLine(out, indent+"shared: an edit can also be applied by "+other)
 	}
 	for _, c := range a.Omitted {
-		printLine(out, indent+shown(c.File)+": no: "+c.Message)
+		verdict := ": no: "
+		if c.Code == checkout.NotPulled || c.Code == checkout.NotTried {
+			verdict = ": "
+		}
+		printLine(out, indent+shown(c.File)+verdict+c.Message)
 	}
 	for _, o := range a.Objects {
 		verdict, separator := "yes", ", except "
@@ -133,6 +164,9 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 			verdict = "no: " + o.Refusal.Message
 		} else if o.Condition != "" {
 			verdict = "yes (adopt mirrors it " + o.Condition + ")"
+		}
+		if len(o.Trials) > 0 && o.Trials[0].Name != "" {
+			verdict, o.Except = describeTrials(o.Trials), nil
 		}
 		for _, c := range o.Except {
 			why := cmp.Or(c.Brief, c.Message)
@@ -143,6 +177,19 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 		}
 		printLine(out, fmt.Sprintf("%s%s: %s: %s", indent, shown(o.File), o, verdict))
 	}
+}
+
+// describeTrials returns the verdict for each field of a workload.
+func describeTrials(trials []checkout.Trial) string {
+	var parts []string
+	for _, t := range trials {
+		if t.Refusal != nil {
+			parts = append(parts, t.Name+" no ("+cmp.Or(t.Refusal.Brief, t.Refusal.Message)+")")
+		} else {
+			parts = append(parts, t.Name+" yes")
+		}
+	}
+	return strings.Join(parts, ", ")
 }
 
 // printLine prints text of a repository on one line, and without codes for the terminal.

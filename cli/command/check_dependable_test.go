@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -158,7 +159,7 @@ func TestTheOtherAppliersOfAFolderAreNamed(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(row.want, sharedWith(apps, "prod")); diff != "" {
+			if diff := cmp.Diff(row.want, sharedWith(apps, adopt.Layout{Folder: "prod"})); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
 			}
 		})

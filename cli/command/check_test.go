@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-gitops/holdfast/internal/chart"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 
 	"github.com/google/go-cmp/cmp"
@@ -128,8 +129,6 @@ func TestCheckKnowsTheFoldersThatPeopleHave(t *testing.T) {
 			[]string{"all.yaml: apps/Deployment web: yes", "all.yaml: Ingress web: yes", "all.yaml: Service web: yes"}},
 		{"a List", map[string]string{"list.yaml": "apiVersion: v1\nkind: List\nitems:\n- {apiVersion: v1, kind: Service, metadata: {name: web}}\n"},
 			[]string{"list.yaml: Service web: yes"}},
-		{"a chart", map[string]string{"here/Chart.yaml": "name: shop", "here/templates/web.yaml": web},
-			[]string{"values.yaml: no: here is a Helm chart; change here/values.yaml, or the chart's templates"}},
 		{"a component", map[string]string{"kustomization.yaml": "resources: [web.yaml]\ncomponents: [debug]", "web.yaml": web,
 			"debug/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [shell.yaml]", "debug/shell.yaml": strings.ReplaceAll(web, "web", "shell")},
 			[]string{"shell.yaml: apps/Deployment shell: yes", "web.yaml: apps/Deployment web: yes"}},
@@ -158,5 +157,6 @@ func TestCheckKnowsTheFoldersThatPeopleHave(t *testing.T) {
 
 func TestMain(m *testing.M) {
 	kustomize.ServeIfAsked()
+	chart.ServeIfAsked()
 	os.Exit(m.Run())
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/klog/v2"
 
+	"github.com/holdfast-gitops/holdfast/internal/chart"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/program"
 )
@@ -31,6 +32,7 @@ const (
 // Main runs the command as a program, and exits.
 func Main() {
 	kustomize.ServeIfAsked()
+	chart.ServeIfAsked()
 	klog.SetLogger(logr.Discard()) // client-go logs errors that it also returns
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	code := runAs(ctx, filepath.Base(os.Args[0]), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)

@@ -30,6 +30,9 @@ type Facts struct {
 	Access     *Access         // nil if the user may not read it
 	Helm       *Helm           // nil unless edits of HelmReleases become values
 
+	// ChartSources has the repositories of the charts that are sources, by Application. Only those whose edits become values count.
+	ChartSources map[string][]string
+
 	Branches []install.BranchAnswer // one for each GitTarget
 
 	KubeProviders []v1alpha1.KubeProvider

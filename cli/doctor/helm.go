@@ -57,7 +57,7 @@ func (f Facts) helm() Check {
 func (f Facts) releasedNamespaces() (namespaces []string) {
 	for _, rule := range f.Rules {
 		writesValues := slices.ContainsFunc(f.Targets, func(t v1alpha1.GitTarget) bool {
-			return t.Namespace == rule.Namespace && t.Name == rule.Spec.GitTargetRef.Name && t.Spec.Helm.WriteValues && inHomeCluster(t)
+			return t.Namespace == rule.Namespace && t.Name == rule.Spec.GitTargetRef.Name && writesHelmReleases(t)
 		})
 		for _, namespace := range f.Helm.Namespaces {
 			if writesValues && binding.Covers(&rule, namespace) {

@@ -16,9 +16,13 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// readHelm fills in Helm, if a GitTarget writes values and the cluster has a HelmRelease.
+func writesHelmReleases(t v1alpha1.GitTarget) bool {
+	return t.Spec.Helm.WriteValues && inHomeCluster(t) && !writesValuesFiles(t)
+}
+
+// readHelm fills in Helm, if a GitTarget writes values for Flux and the cluster has a HelmRelease.
 func (g gatherer) readHelm(ctx context.Context) error {
-	if !slices.ContainsFunc(g.Targets, func(t v1alpha1.GitTarget) bool { return t.Spec.Helm.WriteValues && inHomeCluster(t) }) {
+	if !slices.ContainsFunc(g.Targets, writesHelmReleases) {
 		return nil
 	}
 	releases := &unstructured.UnstructuredList{Object: map[string]any{"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmReleaseList"}}

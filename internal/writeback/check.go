@@ -58,6 +58,20 @@ func Check(s *render.Snapshot) ([]Finding, error) {
 	return findings, nil
 }
 
+// CheckValues plans one intent that has Values. If the plan refuses it, the error is a *render.Problem.
+func CheckValues(s *render.Snapshot, in Intent) error {
+	p := newPlan(Reading{Settings: s.Settings}, s)
+	result, err := p.run(p.inGit([]Intent{in}))
+	if err != nil || len(result.Refused) == 0 {
+		return err
+	}
+	r := result.Refused[0]
+	return r.Code.In(r.File, "%s", r.Reason)
+}
+
+// TrialEdits returns the edits of Check for an object that has no document.
+func TrialEdits(content map[string]any) []object.Change { return trialEdits(content, content, 0) }
+
 // trialEdits returns the edits that users make most: an annotation, the first image, the replicas, and the first other
 // value that the document has. n makes the values differ from those of other objects.
 func trialEdits(content, written map[string]any, n int) []object.Change {

@@ -1,0 +1,118 @@
+package adopt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+)
+
+// noOwnFile returns the problem of the charts without a values file of their own.
+func (l Layout) noOwnFile() *install.Problem {
+	return install.Problemf("no values file in Git can take an edit of the chart %s: it has none, or other sources read them too", strings.Join(l.fileless, " or ")).
+		Mend("end helm.valueFiles of that source with a file that only this Application reads; the file may be empty")
+}
+
+// planValues says what becomes of the edits of an Application's charts. A GitTarget that exists keeps its folder, if that is wide enough.
+func (p *planner) planValues(a *Adoption) {
+	l := a.applier.layout
+	for _, at := range l.outside {
+		a.Warnings = append(a.Warnings, fmt.Sprintf("edits are not written to %s, which is outside the folder %s", at, l.Folder))
+	}
+	if len(l.fileless) > 0 {
+		problem := l.noOwnFile()
+		a.Warnings = append(a.Warnings, problem.Message+"; "+problem.Remedy)
+	}
+	if len(l.ValuesFiles) == 0 {
+		return
+	}
+	a.ValuesFiles, a.WritesValues = l.ValuesFiles, true
+	for _, t := range p.Targets {
+		if t.Namespace != a.Namespace || t.Name != a.Name || !binding.Contains(t.Spec.Path, a.Folder) || !a.applier.Source.Binds(t.Spec.Path) {
+			continue
+		}
+		a.Folder, a.WritesValues = t.Spec.Path, t.Spec.Helm.WriteValues || p.Export
+		if !a.WritesValues {
+			a.Warnings = append(a.Warnings, fmt.Sprintf(`its GitTarget writes no values; run: kubectl -n %s patch gittarget %s --type=merge -p '%s'`,
+				t.Namespace, t.Name, `{"spec":{"helm":{"writeValues":true}}}`))
+		}
+	}
+}
+
+// writesOtherValues reports whether a GitTarget is for another Application, and so can share a folder of values files with an adoption.
+func (c Cluster) writesOtherValues(t v1alpha1.GitTarget, a *Adoption) bool {
+	return len(a.ValuesFiles) > 0 && slices.ContainsFunc(c.Triggers, func(trigger v1alpha1.Trigger) bool {
+		return binding.Names(&t, trigger) && trigger.Applier().Kind == Application && !a.applier.namedBy(trigger)
+	})
+}
+
+// Layout returns where the edits of the applier go.
+func (a *Adoption) Layout() Layout { return a.applier.layout }
+
+// ReadDependencies notes from where the charts in Git pull their dependencies. repositoriesOf answers for the folder of one chart.
+func (a *Adoption) ReadDependencies(repositoriesOf func(folder string) ([]string, error)) {
+	a.dependencies = map[string][]string{}
+	for _, source := range a.applier.layout.charts {
+		if !source.InGit() {
+			continue
+		}
+		if repositories, err := repositoriesOf(chartName(&source)); err == nil { // else NoteChartHosts says that they are not known
+			a.dependencies[source.Path] = repositories
+		}
+	}
+}
+
+// pulls returns the repositories from which gitmirror must pull for an adoption, and reports whether these are all.
+func (a *Adoption) pulls() (repositories []string, complete bool) {
+	complete = true
+	for _, source := range a.applier.layout.charts {
+		if !source.InGit() {
+			repositories = append(repositories, source.RepoURL)
+			continue
+		}
+		found, known := a.dependencies[source.Path]
+		repositories, complete = append(repositories, found...), complete && known
+	}
+	return repositories, complete
+}
+
+// NoteChartHosts warns of the charts that gitmirror may not pull, with the command that allows it.
+func (r Adopter) NoteChartHosts(ctx context.Context, all []*Adoption) {
+	all = slices.DeleteFunc(planned(all), func(a *Adoption) bool { return len(a.ValuesFiles) == 0 })
+	if len(all) == 0 {
+		return
+	}
+	var hosts install.ChartHosts
+	var found appsv1.DeploymentList
+	isGitmirror := client.MatchingLabels{"app.kubernetes.io/name": "holdfast", "app.kubernetes.io/component": "gitmirror"}
+	if r.Client.List(ctx, &found, isGitmirror) == nil && len(found.Items) == 1 { // else the warning says that the list is not known
+		hosts = install.ChartHostsOf(&found.Items[0])
+	}
+	noteChartHosts(all, hosts)
+}
+
+// noteChartHosts gives all adoptions the same command, because it replaces the list.
+func noteChartHosts(all []*Adoption, hosts install.ChartHosts) {
+	var needed []string
+	for _, a := range all {
+		repositories, _ := a.pulls()
+		needed = append(needed, hosts.Lacking(repositories)...)
+	}
+	for _, a := range all {
+		switch repositories, complete := a.pulls(); {
+		case !complete:
+			a.Warnings = append(a.Warnings, "if its chart has dependencies that are not in Git, gitmirror must pull them; list each HOST: "+
+				hosts.Allow(append(slices.Clone(needed), "HOST")))
+		case len(hosts.Lacking(repositories)) > 0:
+			p := hosts.CannotPull(repositories)
+			a.Warnings = append(a.Warnings, fmt.Sprintf("%s; %s: %s", p.Message, p.Remedy, hosts.Allow(needed)))
+		}
+	}
+}

@@ -1,0 +1,149 @@
+package adopt
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/argochart"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
+)
+
+// closeLevels is how far a GitTarget's folder may be above two folders, so that it covers both.
+const closeLevels = 2
+
+// Layout says where the edits of an applier go. It is zero for an Application without a folder or a file in Git.
+type Layout struct {
+	Folder      string   // of its GitTarget
+	ValuesFiles []string // in Folder, one for each chart that has a file of its own. Each may be a pattern
+	OnlyValues  bool     // Folder has no source with manifests
+
+	charts   []argocd.Source
+	fileless []string // the charts without a values file of their own
+	outside  []string // own values files and further sources that Folder lacks
+}
+
+// Applications are all that may read the same files. They are for one goroutine.
+type Applications struct {
+	All    []argocd.Application
+	shared map[argocd.Origin]func(file string) bool
+}
+
+// SharedFiles is argochart.SharedFiles, computed once for each branch.
+func (known *Applications) SharedFiles(own *argocd.Source) func(file string) bool {
+	branch := argocd.Origin{RepoURL: own.RepoURL, TargetRevision: own.TargetRevision}
+	if known.shared == nil {
+		known.shared = map[argocd.Origin]func(string) bool{}
+	}
+	if known.shared[branch] == nil {
+		known.shared[branch] = argochart.SharedFiles(own, known.All)
+	}
+	return known.shared[branch]
+}
+
+// LayoutOf returns the narrowest folder that has the own values file of one of the Applications, and that its trigger accepts.
+// The folder also covers further sources that are close, unless another Application applies them too.
+func (known *Applications) LayoutOf(app *argocd.Application) (l Layout) {
+	bound := holdargocd.BoundSource(app)
+	if bound == nil {
+		return l
+	}
+	var files, manifests []string
+	for i, source := range app.Spec.AllSources() {
+		if !isChart(app, i) {
+			if source.Path != "" {
+				manifests = append(manifests, path.Join(".", source.Path))
+			}
+			continue
+		}
+		l.charts = append(l.charts, source)
+		if file := known.ownFile(app, &source); file != "" {
+			files = append(files, file)
+		} else {
+			l.fileless = append(l.fileless, chartName(&source))
+		}
+	}
+	switch {
+	case len(files) > 0:
+		l.Folder = argocd.FolderOf(files[0])
+	case len(manifests) > 0:
+		l.Folder = manifests[0]
+	default:
+		l.Folder = path.Join(".", bound.Path)
+	}
+	for !bound.Binds(l.Folder) && len(files) > 0 && l.Folder != "." { // a shared file comes after the own one
+		l.Folder = path.Dir(l.Folder)
+	}
+	for _, file := range files {
+		l.widen(argocd.FolderOf(file), bound)
+	}
+	for _, folder := range manifests {
+		if len(files) > 0 && known.appliersOf(bound.URL, folder) < 2 {
+			l.widen(folder, bound)
+		}
+	}
+	isInside := func(at string) bool { return binding.Contains(l.Folder, at) }
+	l.outside = slices.DeleteFunc(slices.Concat(files, manifests), isInside)
+	l.ValuesFiles = slices.DeleteFunc(files, func(file string) bool { return !isInside(file) })
+	l.OnlyValues = len(l.charts) > 0 && !slices.ContainsFunc(manifests, isInside)
+	return l
+}
+
+// isChart reports whether the source with an index is a chart.
+func isChart(app *argocd.Application, index int) bool {
+	source, types := app.Spec.AllSources()[index], app.Status.SourceTypes
+	if len(app.Spec.Sources) == 0 {
+		types = []string{app.Status.SourceType}
+	}
+	return !source.InGit() || source.Helm != nil || index < len(types) && types[index] == "Helm"
+}
+
+func chartName(source *argocd.Source) string {
+	if source.InGit() {
+		return path.Join(".", source.Path)
+	}
+	return path.Base(path.Join(source.RepoURL, source.Chart))
+}
+
+// ownFile returns the strongest values file of a chart that no other source reads, or "".
+func (known *Applications) ownFile(app *argocd.Application, chart *argocd.Source) string {
+	files := app.ValueFilesOf(chart)
+	if chart.InGit() {
+		files = slices.Insert(files, 0, path.Join(".", chart.Path, "values.yaml"))
+	}
+	isShared := known.SharedFiles(app.GitSource())
+	for _, file := range slices.Backward(files) {
+		if !isShared(file) {
+			return file
+		}
+	}
+	return ""
+}
+
+// appliersOf counts the sources that apply a folder of a repository.
+func (known *Applications) appliersOf(url, folder string) (count int) {
+	for i := range known.All {
+		for _, source := range known.All[i].Spec.AllSources() {
+			if source.Path != "" && path.Join(".", source.Path) == folder && repourl.Same(source.RepoURL, url) {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// widen lets the folder cover another one, if their common folder is close to both. The repository's root is close to none.
+func (l *Layout) widen(other string, bound *binding.Source) {
+	common := l.Folder
+	for common != "." && !binding.Contains(common, other) {
+		common = path.Dir(common)
+	}
+	levels := max(strings.Count(l.Folder, "/"), strings.Count(other, "/")) - strings.Count(common, "/")
+	isClose := common == other || common != "." && levels <= closeLevels
+	if isClose && bound.Binds(common) {
+		l.Folder = common
+	}
+}

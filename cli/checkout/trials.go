@@ -1,0 +1,90 @@
+package checkout
+
+import (
+	"cmp"
+	"regexp"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// trialEdit is an edit of one field.
+type trialEdit struct {
+	name string // as in Trial
+	object.Change
+}
+
+var podOfTemplate = keys("spec", "template", "spec")
+
+// workloads are the kinds whose pods a user can change.
+var workloads = map[schema.GroupKind]struct {
+	pod         object.Path
+	hasReplicas bool
+}{
+	{Group: "apps", Kind: "Deployment"}:     {podOfTemplate, true},
+	{Group: "apps", Kind: "StatefulSet"}:    {podOfTemplate, true},
+	{Group: "apps", Kind: "DaemonSet"}:      {podOfTemplate, false},
+	{Group: "argoproj.io", Kind: "Rollout"}: {podOfTemplate, true},
+	{Group: "batch", Kind: "CronJob"}:       {keys("spec", "jobTemplate", "spec", "template", "spec"), false},
+}
+
+func keys(names ...string) (p object.Path) {
+	for _, name := range names {
+		p = append(p, object.Step{Key: name})
+	}
+	return p
+}
+
+// workloadEdits returns edits of the replicas, and of the first container's image and memory limit. Other objects have none.
+func workloadEdits(content map[string]any) (edits []trialEdit) {
+	id := object.IdentityOf(content)
+	kind, isWorkload := workloads[schema.GroupKind{Group: id.Group, Kind: id.Kind}]
+	list := kind.pod.With(object.Step{Key: "containers"})
+	containers, _ := object.Lookup(content, list)
+	if !isWorkload || len(object.MapsOf(containers)) == 0 {
+		return nil
+	}
+	add := func(name string, field object.Path, value any) {
+		old, _ := object.Lookup(content, field)
+		edits = append(edits, trialEdit{name, object.Change{Path: field, Old: old, Value: value}})
+	}
+	if kind.hasReplicas {
+		replicas, _ := object.MapOf(content["spec"])["replicas"].(int64)
+		add("replicas", keys("spec", "replicas"), max(replicas, 1)+1)
+	}
+	first := object.MapsOf(containers)[0]
+	container := list.With(object.Step{Name: object.NameOf(first)})
+	image, _ := first["image"].(string)
+	add("image", container.With(object.Step{Key: "image"}), nextImage(image))
+	add("limits", append(container, keys("resources", "limits", "memory")...), "12345Mi")
+	return edits
+}
+
+var lastNumber = regexp.MustCompile(`^(.*?)(\d{1,9})(\D*)$`)
+
+// nextImage returns an image with its next tag. Charts compare tags as versions, so another text would fail.
+func nextImage(text string) string {
+	image := render.ParseImage(text)
+	parts := lastNumber.FindStringSubmatch(image.NewTag)
+	if parts == nil {
+		return cmp.Or(image.Name, "trial") + ":99.0.0"
+	}
+	number, _ := strconv.Atoi(parts[2]) // it has only digits
+	return image.Name + ":" + parts[1] + strconv.Itoa(number+1) + parts[3]
+}
+
+// trialEdits returns those of a workload, or else those that a document gets.
+func trialEdits(content map[string]any) []trialEdit {
+	edits := workloadEdits(content)
+	if edits != nil {
+		return edits
+	}
+	for _, c := range writeback.TrialEdits(content) {
+		edits = append(edits, trialEdit{Change: c})
+	}
+	return edits
+}

@@ -1,0 +1,78 @@
+package install
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// ChartHosts is helm.chartHosts of an install. The zero value stands for a list that is not known.
+type ChartHosts struct {
+	release Release
+	listed  []string
+	known   bool
+}
+
+// ChartHostsOf returns the hosts from which the Deployment of gitmirror may pull charts.
+func ChartHostsOf(gitmirror *appsv1.Deployment) ChartHosts {
+	h := ChartHosts{release: ReleaseOf(gitmirror), known: true}
+	for _, arg := range gitmirror.Spec.Template.Spec.Containers[0].Args {
+		if list, ok := strings.CutPrefix(arg, "--chart-hosts="); ok {
+			h.listed = append(h.listed, strings.Split(list, ",")...)
+		}
+	}
+	return h
+}
+
+// Lacking is UnlistedHosts for this list.
+func (h ChartHosts) Lacking(repositories []string) []string {
+	var allowed gitstore.Hosts
+	for _, entry := range h.listed {
+		_ = allowed.Add(entry) // gitmirror does not start with a wrong entry
+	}
+	return UnlistedHosts(allowed, repositories)
+}
+
+// UnlistedHosts returns the hosts of Helm repositories and registries that a list lacks, sorted. It skips an address that no list can allow.
+func UnlistedHosts(allowed gitstore.Hosts, repositories []string) (hosts []string) {
+	for _, address := range repositories {
+		address = strings.TrimPrefix(address, "oci://")
+		if !strings.Contains(address, "://") {
+			address = "https://" + address
+		}
+		u, err := url.Parse(address)
+		if err != nil || strings.ContainsAny(u.Host, "*,") || new(gitstore.Hosts).Add(u.Host) != nil {
+			continue
+		}
+		if len(allowed) == 0 || !allowed.Allows(u) {
+			hosts = append(hosts, u.Host)
+		}
+	}
+	slices.Sort(hosts)
+	return slices.Compact(hosts)
+}
+
+// Allow returns the command that adds hosts to the list.
+func (h ChartHosts) Allow(hosts []string) string {
+	all := slices.Concat(h.listed, hosts)
+	slices.Sort(all)
+	return h.release.Upgrade(status.ShellWord("helm.chartHosts={" + strings.Join(slices.Compact(all), ",") + "}"))
+}
+
+// CannotPull returns the problem that the list lacks the host of one of the repositories, or nil.
+func (h ChartHosts) CannotPull(repositories []string) *Problem {
+	lacking := h.Lacking(repositories)
+	if len(lacking) == 0 {
+		return nil
+	}
+	remedy := "add to helm.chartHosts"
+	if !h.known {
+		remedy = "check helm.chartHosts, and keep its present entries in this command"
+	}
+	return Problemf("edits of its charts are refused unless gitmirror may pull from %s", strings.Join(lacking, ", ")).Mend(remedy, h.Allow(lacking))
+}
