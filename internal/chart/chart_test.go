@@ -191,6 +191,12 @@ func TestAChartIsRefusedWithoutItsValues(t *testing.T) {
 		{"a $ref to an address", schema(`{"$ref": "` + server.URL + `/schema.json"}`), unusable, "$ref to an address"},
 		{"a $schema at an address", schema(`{"$schema": "` + server.URL + `/schema.json"}`), unusable, "$ref to an address"},
 		{"a $ref to a file", schema(`{"$ref": "file://` + file + `"}`), unusable, "$ref to an address"},
+		{"a $ref to the $id of a subchart's schema", files{
+			"values.schema.json":            `{"$ref": "` + server.URL + `/values.schema.json"}`,
+			"charts/lib/Chart.yaml":         "apiVersion: v2\nname: lib\nversion: 1.0.0",
+			"charts/lib/values.schema.json": `{"$id": "` + server.URL + `/values.schema.json", "properties": {"password": {"$ref": "text.json"}}}`,
+			"charts/lib/text.json":          `{"pattern": "^a"}`,
+		}, rejected, "forbids values.password"},
 		{"a forbidden value", schema(`{"properties": {"password": {"pattern": "^a"}}}`), rejected, "forbids values.password"},
 		{"fail", printing("{{fail .Values.password}}"), rejected, "web/templates/a.yaml:4 fails"},
 		{"a value that is a bad template", printing(`{{tpl (print "{{" .Values.password) .}}`), rejected, "web/templates/a.yaml:4 fails"},

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -40,17 +41,29 @@ func (s schemas) of(chart *helmchart.Chart) (*jsonschema.Schema, *helmvalues.Ref
 // chartFiles loads what a schema refers to, from the chart alone.
 type chartFiles struct{ chart *helmchart.Chart }
 
-// Load returns a JSON file of the chart. A URN allows every value, as in Helm.
+// Load returns a JSON file of the chart, or of a subchart whose schema has that address. A URN allows every value, as in Helm.
 func (c chartFiles) Load(url string) (any, error) {
 	if strings.HasPrefix(url, "urn:") {
 		return true, nil
 	}
-	for _, file := range c.chart.Raw {
-		if "file:///"+file.Name == url {
-			return jsonschema.UnmarshalJSON(bytes.NewReader(file.Data))
+	for _, chart := range append([]*helmchart.Chart{c.chart}, c.chart.Dependencies()...) {
+		published := publishedAt(chart)
+		for _, file := range chart.Raw {
+			if chart == c.chart && "file:///"+file.Name == url || published+file.Name == url {
+				return jsonschema.UnmarshalJSON(bytes.NewReader(file.Data))
+			}
 		}
 	}
 	return nil, errors.New("not in the chart")
+}
+
+// publishedAt returns the folder in the $id of a chart's schema, or "". A chart may refer to the schema of its library by that address.
+func publishedAt(chart *helmchart.Chart) string {
+	var schema struct {
+		ID string `json:"$id"`
+	}
+	_ = json.Unmarshal(chart.Schema, &schema) // then it has no address
+	return schema.ID[:strings.LastIndexByte(schema.ID, '/')+1]
 }
 
 // validate checks the merged values of a chart, which are at path in the release's values, and those of its subcharts.
