@@ -25,7 +25,7 @@ func (p *proposer) images() {
 		return
 	}
 	old, new := parseImage(textOf(p.Old)), parseImage(textOf(p.Value))
-	for _, tag := range slices.Concat(p.named("tag"), p.named("version")) {
+	for _, tag := range slices.Concat(p.named("tag"), p.named("version"), p.unsetTags()) {
 		if object.MapOf(tag.value) != nil {
 			continue
 		}
@@ -44,6 +44,19 @@ func (p *proposer) images() {
 			}
 		}
 	}
+}
+
+// unsetTags returns the places for a tag beside the name of the old image. A chart may have that value only as a comment, and
+// give the whole map to a named template.
+func (p *proposer) unsetTags() (tags []node) {
+	for _, name := range p.subject.images {
+		n, isUnset := unsetNode(p.merged, name[:len(name)-1].With(object.Step{Key: "tag"}))
+		if isUnset && lastKey(name) != "image" {
+			n.score = p.score(n, n.key())
+			tags = append(tags, n)
+		}
+	}
+	return tags
 }
 
 // sibling returns the node beside n whose key ends in the first of these words that any has.

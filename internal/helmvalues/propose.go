@@ -26,6 +26,7 @@ const (
 	mostOfRule  = 8 // so that many equal values, such as true, leave room for the other rules
 	mostOfRules = 12
 	mostWhole   = 2
+	mostAlike   = 2
 )
 
 // candidate is a guess at the writes for a step.
@@ -56,7 +57,7 @@ func candidates(outline Outline, values map[string]any, s step) []candidate {
 			all = append(all, candidate{writes: c.writes, score: c.score + rule.points})
 		}
 	}
-	return append(best(mostOfRules, all), best(mostWhole, p.run((*proposer).wholeValues))...)
+	return slices.Concat(best(mostOfRules, all), best(mostAlike, p.run((*proposer).alikeValues)), best(mostWhole, p.run((*proposer).wholeValues)))
 }
 
 func (p *proposer) run(rule func(*proposer)) []candidate {

@@ -80,6 +80,35 @@ func (p *proposer) namedValues() {
 	}
 }
 
+// alikeValues sets a value that the chart names only for another entry of a map. If the image is below controllers.ui, then
+// controllers.main.replicas suggests controllers.ui.replicas.
+func (p *proposer) alikeValues() {
+	if p.Remove || len(p.added)+len(p.removed) > 0 {
+		return
+	}
+	places := p.placesFor(p.Path)
+	for _, image := range p.subject.images {
+		for length := 2; length < len(image); length++ {
+			if entry := image[:length]; !object.Has(p.defaults, entry) { // the user has added it
+				p.setAlike(entry, places)
+			}
+		}
+	}
+}
+
+// setAlike proposes for one entry those places that are in an entry of a map with the same name.
+func (p *proposer) setAlike(entry object.Path, places []node) {
+	for _, known := range places {
+		i := slices.Index(known.path, entry[len(entry)-2])
+		if i < 0 || i+2 >= len(known.path) {
+			continue
+		}
+		if n, isUnset := unsetNode(p.merged, slices.Concat(entry, known.path[i+2:])); isUnset {
+			p.set(known.score+len(entry), n.path, p.Value)
+		}
+	}
+}
+
 // openMaps are the maps of objects whose keys the user chooses.
 var openMaps = []string{"annotations", "data", "labels", "nodeSelector"}
 

@@ -133,6 +133,8 @@ func TestAScalarGoesToItsValue(t *testing.T) {
 			container("resources: {limits: {cpu: '2'}}"), "cores=2"},
 		{"below a named map", container("resources: <json .resources>"), "resources: {}", "",
 			container("resources: {limits: {cpu: 1m, memory: 1Gi}}"), "resources.limits.cpu='1m' resources.limits.memory='1Gi'"},
+		{"a value that only another entry has", container("image: <.apps.ui.image>, resources: <json .apps.ui.resources>"), "lib: {apps: {main: {resources: {}}}}",
+			"apps: {ui: {image: ui}}", container("image: ui, resources: {limits: {cpu: 1m}}"), "apps.ui.resources.limits.cpu='1m'"},
 		{"a pod's annotation", "spec: {template: {metadata: {annotations: <json .podAnnotations>}}}", "annotations: {}, podAnnotations: {}", "",
 			"spec: {template: {metadata: {annotations: {a.example/b: c}}}}", `podAnnotations["a.example/b"]='c'`},
 		{"the workload's own value before a global one", pod("nodeSelector: <json (or .web.nodeSelector .global.nodeSelector)>"),
@@ -157,6 +159,7 @@ func TestAnImageGoesToItsParts(t *testing.T) {
 	const parts = "image: {registry: r.example, repository: web, tag: v1, sha: aa}"
 	run(t, []example{
 		{"an empty tag", tagged, "image: {repository: web, tag: ''}", "", container("image: 'web:2'"), "image.tag='2'"},
+		{"a tag that no default names", tagged, "image: {repository: web}", "", container("image: 'web:2'"), "image.tag='2'"},
 		{"a digest in the tag", tagged, "image: {repository: web, tag: ''}", "", container("image: 'web:2@sha256:bb'"), "image.tag='2@sha256:bb'"},
 		{"a digest beside the tag", digested, parts, "", container("image: 'r.example/web:v2@sha256:bb'"), "image.sha='bb' image.tag='v2'"},
 		{"no digest any more", digested, parts, "", container("image: 'r.example/web:v2'"), "image.sha='' image.tag='v2'"},
