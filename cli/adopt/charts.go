@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
@@ -89,17 +90,17 @@ func (r Adopter) NoteChartHosts(ctx context.Context, all []*Adoption) {
 	if len(all) == 0 {
 		return
 	}
-	var hosts install.ChartHosts
+	var hosts access.ChartHosts
 	var found appsv1.DeploymentList
 	isGitmirror := client.MatchingLabels{"app.kubernetes.io/name": "holdfast", "app.kubernetes.io/component": "gitmirror"}
 	if r.Client.List(ctx, &found, isGitmirror) == nil && len(found.Items) == 1 { // else the warning says that the list is not known
-		hosts = install.ChartHostsOf(&found.Items[0])
+		hosts = access.ChartHostsOf(&found.Items[0])
 	}
 	noteChartHosts(all, hosts)
 }
 
 // noteChartHosts gives all adoptions the same command, because it replaces the list.
-func noteChartHosts(all []*Adoption, hosts install.ChartHosts) {
+func noteChartHosts(all []*Adoption, hosts access.ChartHosts) {
 	var needed []string
 	for _, a := range all {
 		repositories, _ := a.pulls()

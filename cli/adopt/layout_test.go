@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 )
 
 func inGit(files string) string {
@@ -110,7 +110,7 @@ func TestTheCommandForChartHosts(t *testing.T) {
 	} {
 		all := standard().planSources(t, row.sources)
 		all[0].ReadDependencies(func(string) ([]string, error) { return strings.Fields(row.dependencies), row.unread })
-		noteChartHosts(all, install.ChartHostsOf(&gitmirror))
+		noteChartHosts(all, access.ChartHostsOf(&gitmirror))
 		if got := fmt.Sprint(all[0].Warnings); !strings.Contains(got, row.want) {
 			t.Errorf("%s: %s, want %s", row.rule, got, row.want)
 		}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/internal/argochart"
 	"github.com/holdfast-gitops/holdfast/internal/chart"
 	"github.com/holdfast-gitops/holdfast/internal/chart/pull"
@@ -38,7 +38,7 @@ func (hosts unlistedError) Error() string {
 	return "it needs a chart that is not in Git; add --pull=" + strings.Join(hosts, ",")
 }
 
-// open starts a chart. Without a cluster, it has Helm's defaults for the version and the APIs of Kubernetes.
+// open starts a chart. Without a cluster, it sees Helm's default version of Kubernetes, and no CRD.
 func (c Checkout) open(s *render.Snapshot, source *render.Release) (*argochart.Release, error) {
 	if runtime.GOOS != "linux" {
 		return nil, errors.New("holdfast check renders charts only on Linux")
@@ -47,13 +47,13 @@ func (c Checkout) open(s *render.Snapshot, source *render.Release) (*argochart.R
 	if err != nil {
 		return nil, err
 	}
-	if hosts := install.UnlistedHosts(c.charts.hosts, repositories); len(hosts) > 0 {
+	if hosts := access.UnlistedHosts(c.charts.hosts, repositories); len(hosts) > 0 {
 		return nil, unlistedError(hosts)
 	}
 	anonymously := func(ctx context.Context, repository, name, version string) ([]byte, error) {
 		return c.charts.puller.Pull(ctx, pull.Chart{Repository: repository, Name: name, Version: version}, pull.Access{})
 	}
-	return argochart.Charts{Renderer: c.charts.renderer, Pull: anonymously, Team: s.Settings.Applier}.Open(c.ctx, s, source, "")
+	return argochart.Charts{Renderer: c.charts.renderer, Pull: anonymously, Team: s.Settings.Applier, APIVersions: builtInKinds()}.Open(c.ctx, s, source, "")
 }
 
 // objectsOf returns what Argo CD applies of a chart.

@@ -2,7 +2,9 @@ package checkout
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -13,6 +15,17 @@ const oldestMinor = 30
 
 // removable is a kind of a version that Kubernetes serves only for some releases.
 type removable interface{ APILifecycleRemoved() (major, minor int) }
+
+// builtInKinds returns the stable kinds of Kubernetes as a chart asks for them, such as batch/v1/CronJob.
+var builtInKinds = sync.OnceValue(func() (all []string) {
+	for kind := range scheme.Scheme.AllKnownTypes() {
+		if kind.Version == "v1" || kind.Version == "v2" {
+			all = append(all, kind.GroupVersion().String()+"/"+kind.Kind)
+		}
+	}
+	slices.Sort(all)
+	return all
+})
 
 // typoIn returns why Kubernetes would reject a kind of one of its groups, or "". Without a cluster, other groups are not known.
 func typoIn(kind schema.GroupVersionKind) string {

@@ -66,6 +66,7 @@ func TestCheckTriesTheFieldsOfAChartsWorkloads(t *testing.T) {
 		{"an Application that a chart renders", "", files{"top/Chart.yaml": "{apiVersion: v2, name: top, version: 1.0.0}",
 			"top/templates/a.yaml": app("{{ .Chart.Name }}-a", "") + argoApplication("top", "{GIT, path: top}")}, "Deployment top-a" + all, "shared"},
 		{"a chart of Argo CD itself", "", files{"a.yaml": app("argocd-repo-server", "")}, "cannot be held: it manages", "yes"},
+		{"a chart that asks for a kind", "shop", files{"shop/templates/a.yaml": "{{ if not (.Capabilities.APIVersions.Has `batch/v1/CronJob`) }}{{ fail `x` }}{{ end }}"}, all, "fails"},
 		{"a broken chart", "shop", files{"shop/templates/bad.yaml": "{{ fail `x` }}"}, "bad.yaml:1 fails", "yes"},
 		{"another kind", "shop", files{"shop/templates/c.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {a: b}}"}, "ConfigMap c: no: no value", "large"},
 		{"a large chart", "shop", files{"shop/templates/c.yaml": "{{ range until 99 }}\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c{{ . }}}}\n{{ end }}"},

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
@@ -22,7 +23,7 @@ func (f Facts) charts() Check {
 		return skipped("gitmirror is not installed")
 	}
 	c := Check{Summary: "helm.chartHosts has the host of each chart that is a source of an Application"}
-	hosts := install.ChartHostsOf(&f.Gitmirror.Deployment)
+	hosts := access.ChartHostsOf(&f.Gitmirror.Deployment)
 	ofAll := hosts.CannotPull(slices.Concat(slices.Collect(maps.Values(f.ChartSources))...))
 	for _, name := range slices.Sorted(maps.Keys(f.ChartSources)) {
 		if p := hosts.CannotPull(f.ChartSources[name]); p != nil {

@@ -1,4 +1,4 @@
-package install
+package access
 
 import (
 	"net/url"
@@ -7,20 +7,21 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 
+	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // ChartHosts is helm.chartHosts of an install. The zero value stands for a list that is not known.
 type ChartHosts struct {
-	release Release
+	release install.Release
 	listed  []string
 	known   bool
 }
 
 // ChartHostsOf returns the hosts from which the Deployment of gitmirror may pull charts.
 func ChartHostsOf(gitmirror *appsv1.Deployment) ChartHosts {
-	h := ChartHosts{release: ReleaseOf(gitmirror), known: true}
+	h := ChartHosts{release: install.ReleaseOf(gitmirror), known: true}
 	for _, arg := range gitmirror.Spec.Template.Spec.Containers[0].Args {
 		if list, ok := strings.CutPrefix(arg, "--chart-hosts="); ok {
 			h.listed = append(h.listed, strings.Split(list, ",")...)
@@ -65,7 +66,7 @@ func (h ChartHosts) Allow(hosts []string) string {
 }
 
 // CannotPull returns the problem that the list lacks the host of one of the repositories, or nil.
-func (h ChartHosts) CannotPull(repositories []string) *Problem {
+func (h ChartHosts) CannotPull(repositories []string) *install.Problem {
 	lacking := h.Lacking(repositories)
 	if len(lacking) == 0 {
 		return nil
@@ -74,5 +75,5 @@ func (h ChartHosts) CannotPull(repositories []string) *Problem {
 	if !h.known {
 		remedy = "check helm.chartHosts, and keep its present entries in this command"
 	}
-	return Problemf("edits of its charts are refused unless gitmirror may pull from %s", strings.Join(lacking, ", ")).Mend(remedy, h.Allow(lacking))
+	return install.Problemf("edits of its charts are refused unless gitmirror may pull from %s", strings.Join(lacking, ", ")).Mend(remedy, h.Allow(lacking))
 }
