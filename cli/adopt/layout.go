@@ -68,7 +68,7 @@ func (known *Applications) LayoutOf(app *argocd.Application) (l Layout) {
 	}
 	switch {
 	case len(files) > 0:
-		l.Folder = argocd.FolderOf(files[0])
+		l.Folder = binding.FolderOf(files[0])
 	case len(manifests) > 0:
 		l.Folder = manifests[0]
 	default:
@@ -78,7 +78,7 @@ func (known *Applications) LayoutOf(app *argocd.Application) (l Layout) {
 		l.Folder = path.Dir(l.Folder)
 	}
 	for _, file := range files {
-		l.widen(argocd.FolderOf(file), bound)
+		l.widen(binding.FolderOf(file), bound)
 	}
 	for _, folder := range manifests {
 		if len(files) > 0 && known.appliersOf(bound.URL, folder) < 2 {

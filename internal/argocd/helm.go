@@ -120,18 +120,6 @@ func (e Environment) Locate(entry string) (string, Place) {
 	return file, place
 }
 
-// IsPattern reports whether a path of Locate stands for all files that match it.
-func IsPattern(file string) bool { return strings.ContainsAny(file, "*?[") }
-
-// FolderOf returns the innermost folder that has a file, or all files of a pattern.
-func FolderOf(file string) string {
-	folder := path.Dir(file)
-	for IsPattern(folder) {
-		folder = path.Dir(folder)
-	}
-	return folder
-}
-
 // ValueFiles returns, for each source that has some, its valueFiles in the Git repository. The last one wins, and is the
 // Application's own. A path may be a pattern.
 func (a *Application) ValueFiles() (all [][]string) {

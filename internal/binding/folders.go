@@ -2,11 +2,11 @@ package binding
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/argocd"
 )
 
 // Published returns the source that a trigger's status has, or nil if it has none.
@@ -30,7 +30,7 @@ func (s *Source) applied() []string {
 func (s *Source) Folders() []string {
 	all := slices.Clone(s.applied())
 	for _, file := range s.ValueFiles {
-		all = append(all, argocd.FolderOf(file))
+		all = append(all, FolderOf(file))
 	}
 	return all
 }
@@ -38,7 +38,7 @@ func (s *Source) Folders() []string {
 // Binds reports whether a GitTarget's folder is within an applied folder, or contains one of the values files.
 func (s *Source) Binds(folder string) bool {
 	return slices.ContainsFunc(s.applied(), func(applied string) bool { return Contains(applied, folder) }) ||
-		slices.ContainsFunc(s.ValueFiles, func(file string) bool { return Contains(folder, argocd.FolderOf(file)) })
+		slices.ContainsFunc(s.ValueFiles, func(file string) bool { return Contains(folder, FolderOf(file)) })
 }
 
 // Overlaps reports whether a GitTarget's folder binds, or contains an applied folder.
@@ -57,4 +57,16 @@ func (s *Source) explainFolders() string {
 	}
 	return fmt.Sprintf("applies folder %s, and has its own values in %s; make a GitTarget for that folder, a folder below it, or one that contains that file",
 		folders, files)
+}
+
+// IsPattern reports whether the path of a values file stands for all files that match it.
+func IsPattern(file string) bool { return strings.ContainsAny(file, "*?[") }
+
+// FolderOf returns the innermost folder that has a file, or all files of a pattern.
+func FolderOf(file string) string {
+	folder := path.Dir(file)
+	for IsPattern(folder) {
+		folder = path.Dir(folder)
+	}
+	return folder
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 // Dependency is a chart that another one needs.
@@ -94,8 +95,8 @@ func (r *Release) namedFiles() (paths []string, known bool) {
 		case place == argocd.Elsewhere:
 			return nil, false
 		case place == argocd.InChart:
-		case argocd.IsPattern(file):
-			paths = append(paths, argocd.FolderOf(file))
+		case binding.IsPattern(file):
+			paths = append(paths, binding.FolderOf(file))
 		default:
 			paths = append(paths, file)
 		}

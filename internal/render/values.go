@@ -14,6 +14,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
@@ -69,11 +70,11 @@ func (s *Snapshot) readValueFiles(r *Release) {
 // matching returns the files of a pattern, those of a folder before those of its subfolders. Another path is returned also if
 // its file does not exist.
 func (s *Snapshot) matching(pattern string) (files []string, exist bool) {
-	if !argocd.IsPattern(pattern) {
+	if !binding.IsPattern(pattern) {
 		_, exist = s.stat(pattern)
 		return []string{pattern}, exist
 	}
-	for _, f := range s.list(argocd.FolderOf(pattern)) {
+	for _, f := range s.list(binding.FolderOf(pattern)) {
 		if Matches(pattern, f.Path) {
 			files = append(files, f.Path)
 		}
@@ -85,7 +86,7 @@ func (s *Snapshot) matching(pattern string) (files []string, exist bool) {
 
 // Matches reports whether a path or a pattern of valueFiles names a file.
 func Matches(pattern, file string) bool {
-	return pattern == file || argocd.IsPattern(pattern) && doublestar.MatchUnvalidated(pattern, file)
+	return pattern == file || binding.IsPattern(pattern) && doublestar.MatchUnvalidated(pattern, file)
 }
 
 // valuesIn returns the documents of a values file. A file that is empty or missing has one, without values.

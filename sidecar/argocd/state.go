@@ -271,7 +271,7 @@ func BoundSource(a *argocd.Application) *binding.Source {
 	case len(paths) > 0:
 		source.Path, source.Paths = paths[0], paths
 	case len(source.ValueFiles) > 0:
-		source.Path = argocd.FolderOf(source.ValueFiles[0])
+		source.Path = binding.FolderOf(source.ValueFiles[0])
 	default:
 		return nil
 	}
