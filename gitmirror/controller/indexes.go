@@ -163,15 +163,21 @@ func targetsWith(ctx context.Context, c client.Reader, index string, keys ...str
 	return all, nil
 }
 
-// triggersSharing returns the triggers that share a folder with a target, in the order of byName. One with several folders may be
-// there more than once. The caller must not change them.
+// triggersSharing returns the triggers that share a folder with a target, in the order of byName. The caller must not change them.
 func triggersSharing(ctx context.Context, c client.Reader, target *v1alpha1.GitTarget) (all []v1alpha1.Trigger, _ error) {
 	for _, key := range overlapKeys(target.Spec.Branch, target.Spec.Path) {
 		found, err := triggers(ctx, c, client.MatchingFields{byFolder: key})
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, found...)
+		for _, trigger := range found { // one with several folders has several keys
+			listed := func(t v1alpha1.Trigger) bool {
+				return v1alpha1.KindOf(t) == v1alpha1.KindOf(trigger) && byName(t, trigger) == 0
+			}
+			if len(binding.Published(trigger).Folders()) == 1 || !slices.ContainsFunc(all, listed) {
+				all = append(all, trigger)
+			}
+		}
 	}
 	slices.SortStableFunc(all, func(a, b v1alpha1.Trigger) int { return byName(a, b) })
 	return all, nil

@@ -37,6 +37,7 @@ func TestTheIndexesFindWhatAScanFinds(t *testing.T) {
 		var trigger v1alpha1.Trigger = &v1alpha1.FluxTrigger{ObjectMeta: name, Status: status}
 		switch i {
 		case 3:
+			status.Source.Paths = []string{folder, "apps2"}
 			trigger = &v1alpha1.ArgoCDTrigger{ObjectMeta: name, Status: status}
 		case 5:
 			g.Spec.ApplyTriggerRef = nil
