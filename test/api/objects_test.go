@@ -166,11 +166,12 @@ const triggerStatus = `status:
   clearance: {id: hand-back, token: t4, reason: WaitingForReview, spare: &spare [{kind: ConfigMap, name: limits}]}
   obstacle: {reason: FetchFailed, message: the token has expired}
   request: {objects: &objects [{kind: ConfigMap, name: settings}], spare: *spare, id: r1, reason: Publish, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, revision: "main@sha1:c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff", requestedAt: "2030-01-02T03:04:05Z"}
-  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, ignored: [{kind: Deployment}], otherConsumers: *objects}
+  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, paths: [apps], valueFiles: [prod/values.yaml], ignored: [{kind: Deployment}], otherConsumers: *objects}
   operation: &operation
     requestID: r1
     objects: *objects
     sparing: {marks: Set, objects: [{kind: ConfigMap, name: limits, version: v1}]}
+    charts: [{name: shop, version: 1.0.0}]
     retry: {after: 5s}
     plan: {verdict: Allowed}
     origin: Request
@@ -194,7 +195,7 @@ const triggerStatus = `status:
     message: NotReady
   lastHandledRequest: {id: r1, outcome: Failed, token: t1, message: NotReady}
   lastHandledManual: {id: manual-1, outcome: Current, message: ""}
-  atRest: {applierUID: k1, readyReason: Progressing, historyTotal: 7}
+  atRest: {applierUID: k1, firstInputsDigest: c0ffee, readyReason: Progressing, historyTotal: 7}
   releasingSince: "2030-01-02T03:04:05Z"
   behindSince: "2030-01-02T03:04:05Z"
   holder: flux-system/holdfast-holder-0
