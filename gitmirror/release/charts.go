@@ -17,9 +17,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/internal/chart"
+	"github.com/holdfast-gitops/holdfast/internal/chart/pull"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -39,24 +41,27 @@ const (
 // chartResources are the resources of the kinds whose artifact can be a chart.
 var chartResources = map[string]string{"HelmChart": "helmcharts", "OCIRepository": "ocirepositories", "ExternalArtifact": "externalartifacts"}
 
-// Charts gets charts from source-controller, and starts their processes. It is safe for concurrent use.
+// Charts gets charts from source-controller or from their repositories, and starts their processes. It is safe for concurrent use.
 type Charts struct {
 	renderer *chart.Renderer
 	build    render.Build
 	hosts    gitstore.Hosts
 	client   *http.Client
 	archives *lru.Cache[digest.Digest, []byte]
+	puller   *pull.Puller
+	secrets  client.Reader
 }
 
-// NewCharts returns Charts that contact only these hosts. build runs the post-renderers of a release.
-func NewCharts(renderer *chart.Renderer, build render.Build, hosts gitstore.Hosts) *Charts {
+// NewCharts returns Charts that take artifacts only from these hosts. build runs the post-renderers of a release. secrets reads
+// the credentials for puller, without a cache.
+func NewCharts(renderer *chart.Renderer, build render.Build, hosts gitstore.Hosts, puller *pull.Puller, secrets client.Reader) *Charts {
 	archives, _ := lru.New[digest.Digest, []byte](keptArchives) // it fails only for a size below 1
-	client := &http.Client{
+	artifacts := &http.Client{
 		Transport:     &http.Transport{DialContext: (&net.Dialer{Timeout: connectWithin}).DialContext, DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Timeout:       downloadWithin,
 	}
-	return &Charts{renderer: renderer, build: build, hosts: hosts, client: client, archives: archives}
+	return &Charts{renderer: renderer, build: build, hosts: hosts, client: artifacts, archives: archives, puller: puller, secrets: secrets}
 }
 
 // open loads the chart of a release that has been installed.
@@ -71,15 +76,15 @@ func (c *Charts) open(ctx context.Context, in *cluster.Cluster, team string, h *
 		Tests: h.Spec.Test.Enable, SkipSchema: h.Spec.Upgrade.DisableSchemaValidation,
 	}
 	_, release.BuildMetadata, _ = strings.Cut(newest.ChartVersion, "+")
-	release.KubeVersion, release.APIVersions, err = capabilities(in.Served)
+	release.KubeVersion, release.APIVersions, err = Capabilities(in.Served)
 	if err != nil {
 		return nil, fmt.Errorf("read the version and the APIs of the cluster: %w", err)
 	}
 	return c.renderer.Open(ctx, team, archive, release)
 }
 
-// capabilities returns the version and the APIs of a cluster, as Helm gives them to a chart.
-func capabilities(served discovery.DiscoveryInterface) (version string, apis []string, _ error) {
+// Capabilities returns the version and the APIs of a cluster, as Helm gives them to a chart.
+func Capabilities(served discovery.DiscoveryInterface) (version string, apis []string, _ error) {
 	info, err := served.ServerVersion()
 	if err != nil {
 		return "", nil, err

@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"io/fs"
 	"net/url"
-	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -70,6 +70,9 @@ func (a *Application) EnvironmentOf(s *Source) Environment {
 // RevisionVariable begins the names of the variables that have another value in each commit.
 const RevisionVariable = "ARGOCD_APP_REVISION"
 
+// variable matches ${NAME}, $NAME, and the names of one character that a shell has.
+var variable = regexp.MustCompile(`\$(\{[^}]*\}|[-*#$@!?\d]|\w+)`)
+
 // Expand replaces the variables in a text. An unknown one is empty, and $$ is a $.
 func (e Environment) Expand(text string) string {
 	variables := map[string]string{
@@ -84,7 +87,7 @@ func (e Environment) Expand(text string) string {
 		RevisionVariable + "_SHORT":         e.Revision[:min(len(e.Revision), 7)],
 		RevisionVariable + "_SHORT_8":       e.Revision[:min(len(e.Revision), 8)],
 	}
-	return os.Expand(text, func(name string) string { return variables[name] })
+	return variable.ReplaceAllStringFunc(text, func(match string) string { return variables[strings.Trim(match[1:], "{}")] })
 }
 
 // Place says where a file of a source is.
@@ -117,35 +120,32 @@ func (e Environment) Locate(entry string) (string, Place) {
 	return file, place
 }
 
-// IsPattern reports whether a path of Locate stands for all files that match it.
-func IsPattern(file string) bool { return strings.ContainsAny(file, "*?[") }
-
-// FolderOf returns the innermost folder that has a file, or all files of a pattern.
-func FolderOf(file string) string {
-	folder := path.Dir(file)
-	for IsPattern(folder) {
-		folder = path.Dir(folder)
-	}
-	return folder
-}
-
 // ValueFiles returns, for each source that has some, its valueFiles in the Git repository. The last one wins, and is the
 // Application's own. A path may be a pattern.
 func (a *Application) ValueFiles() (all [][]string) {
 	for _, source := range a.Spec.AllSources() {
-		var helm Helm
-		if source.Helm == nil || json.Unmarshal(source.Helm.Raw, &helm) != nil {
-			continue
-		}
-		var files []string
-		for _, entry := range helm.ValueFiles {
-			if file, place := a.EnvironmentOf(&source).Locate(entry); place == InRepository {
-				files = append(files, file)
-			}
-		}
-		if len(files) > 0 {
+		if files := a.ValueFilesOf(&source); len(files) > 0 {
 			all = append(all, files)
 		}
 	}
 	return all
+}
+
+// ValueFilesOf is ValueFiles for one source.
+func (a *Application) ValueFilesOf(source *Source) (files []string) {
+	var helm Helm
+	if source.Helm == nil || json.Unmarshal(source.Helm.Raw, &helm) != nil {
+		return nil
+	}
+	for _, entry := range helm.ValueFiles {
+		if file, place := a.EnvironmentOf(source).Locate(entry); place == InRepository {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// MayHaveCharts reports whether a source may be a chart. For a folder without the field helm, only its files can tell.
+func (a *Application) MayHaveCharts() bool {
+	return len(a.Spec.Sources) > 0 || a.Status.SourceType == "Helm" || a.Status.SourceType == ""
 }
