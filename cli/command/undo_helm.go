@@ -59,17 +59,24 @@ func removeSharedOwners(ctx context.Context, c client.Client, ref v1alpha1.Objec
 	return c.Patch(ctx, handed, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1alpha1.UndoFieldManager))
 }
 
-// checkPorts returns an error if the undo would need an upgrade that fails. That is so for a Service's port that helm-controller
-// has never deployed.
+// checkPorts returns an error if the undo would need an upgrade or a sync that fails. That is so if it would add a Service's old
+// port beside the edited one.
 func (all editedObjects) checkPorts() error {
 	for _, o := range all {
-		if o.HelmRelease == nil || o.before == nil || o.Object.Group != "" || o.Object.Kind != "Service" {
+		if o.before == nil || o.Object.Group != "" || o.Object.Kind != "Service" {
 			continue
 		}
 		for _, field := range o.Fields {
-			if field.Path[len(field.Path)-1].Key == "port" && !o.deployed(o.before, field) {
-				return fmt.Errorf("nothing was changed, because Helm cannot replace a port that it has not deployed; set %s of %s back with kubectl",
-					object.PathOf(field), object.Referred(o.Object))
+			cause := ""
+			switch {
+			case field.Path[len(field.Path)-1].Key != "port":
+			case o.HelmRelease != nil && !o.deployed(o.before, field):
+				cause = "Helm cannot replace a port that it has not deployed"
+			case capture.OutlastsSync(o.before, object.PathIn(o.before.Object, field)):
+				cause = "Argo CD cannot replace a port that kubectl owns"
+			}
+			if cause != "" {
+				return fmt.Errorf("nothing was changed, because %s; set %s of %s back with kubectl", cause, object.PathOf(field), object.Referred(o.Object))
 			}
 		}
 	}

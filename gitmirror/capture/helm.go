@@ -134,6 +134,12 @@ func SetByHelm(live *unstructured.Unstructured, field object.Path) bool {
 	return setBy(HelmManager, live, field)
 }
 
+// OutlastsSync reports whether Argo CD has applied an object, and would leave the element of a list that has this key. Only a
+// client-side apply removes an element that an editor owns, and only if it has applied that element before.
+func OutlastsSync(live *unstructured.Unstructured, key object.Path) bool {
+	return ownedBy(ArgoCDManager, live) != nil && !object.Same(lastSynced(live), live.Object, key)
+}
+
 func setBy(manager string, live *unstructured.Unstructured, field object.Path) bool {
 	value, _ := object.Lookup(live.Object, field)
 	_, isList := value.([]any)

@@ -100,6 +100,10 @@ func TestARefusalEndsWhenTheValuesGiveTheEdit(t *testing.T) {
 	if Stands(refused, parsed(t, released, pairs(withB, aliceOwnsB, synced)...)) {
 		t.Error("it stands although a client-side apply of Argo CD had the field")
 	}
+	key := refused.Changes[0].Path
+	if OutlastsSync(parsed(t, released, pairs(withB, aliceOwnsB, synced)...), key) || !OutlastsSync(parsed(t, released, pairs(withB, aliceOwnsB, synced[:2])...), key) {
+		t.Error("a sync removes only what a client-side apply has had")
+	}
 }
 
 func TestWhatAStartFindsInARelease(t *testing.T) {
