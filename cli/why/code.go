@@ -74,7 +74,7 @@ var remedies = map[Code]string{
 	Code(render.BuildFailed): "make kustomize build succeed for the folder, then make the edit again",
 	Code(render.NotApplied):  "list the file in its kustomization, or stop excluding it",
 	Code(render.Duplicate):   "keep one document of the object, then make the edit again",
-	Code(render.Chart):       "change the values of the Helm release; spec.helm.writeValues of the GitTarget does that for most edits",
+	Code(render.Chart):       "change the values of the Helm release in Git; if spec.helm.writeValues of the GitTarget is off, turn it on for later edits",
 	Code(render.Remote):      "change it at its source, or add a patch in Git",
 	Code(render.Plugin):      "change the input of the plugin in Git",
 }

@@ -72,9 +72,14 @@ func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alph
 		return "the next apply takes back the deletion of " + what
 	}
 	for _, edit := range edits {
-		if edit.Helm.OfHelmRelease() && edit.Review != nil && edit.Review.Branch == r.Branch && render.SameObject(edit.Document(), o.Object) {
+		switch {
+		case edit.Helm == nil, edit.Review == nil, edit.Review.Branch != r.Branch, !render.SameObject(edit.Document(), o.Object):
+		case edit.Helm.OfHelmRelease():
 			return fmt.Sprintf("the edit of %s stays live in %s until an upgrade. To cause one, run: flux reconcile helmrelease %s -n %s --force",
 				what, object.Referred(edit.Object), status.ShellWord(edit.Helm.Release.Name), status.ShellWord(edit.Helm.Release.Namespace))
+		default:
+			return fmt.Sprintf("the next sync takes back the edit of %s in %s. It leaves a field that the edit has added; remove that with kubectl",
+				what, object.Referred(edit.Object))
 		}
 	}
 	return "the next apply takes back the edit of " + what + ", unless the object has a new edit in review by then"

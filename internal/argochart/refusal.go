@@ -33,9 +33,10 @@ func (r *Release) explain(err error) error {
 	case refusal.Code == helmvalues.Unusable:
 		problem = render.Chart.In(file, "%v. Its values are in %s", refusal, place)
 	case refusal.Code == helmvalues.NoValue:
-		problem = render.Chart.In(file, "%v; set it with a value in %s, or change the chart", refusal, place)
+		problem = render.Chart.In(file, "%v; change the chart, or %s if you know such a value", refusal, place)
 	case refusal.Code == helmvalues.Wider:
-		problem = writeback.SideEffect.In(file, "%v; change the value in %s, or set spec.helm.allowSideEffects of the GitTarget", refusal, place)
+		problem = writeback.SideEffect.In(file, "%v; to keep this edit, set the value in %s. "+
+			"spec.helm.allowSideEffects of the GitTarget allows only later edits", refusal, place)
 	case refusal.Code == helmvalues.AddsTemplate:
 		problem.Code = writeback.Steering
 	case refusal.Code == helmvalues.Differs && len(refusal.Field) > 0:
