@@ -27,7 +27,7 @@ func (s RequestSeen) deployment(commit string) Fault {
 		return Fault{}
 	}
 	for _, e := range s.Target.Status.Committed {
-		if e.Commit != commit || e.Helm == nil || e.AppliedWith != "" || e.Review != nil {
+		if e.Commit != commit || !e.Helm.OfHelmRelease() || e.AppliedWith != "" || e.Review != nil {
 			continue
 		}
 		upgrade := fmt.Sprintf("the upgrade of HelmRelease %s/%s", e.Helm.Release.Namespace, e.Helm.Release.Name)

@@ -195,6 +195,9 @@ var phases = map[v1alpha1.Reason]string{
 // progress says what the request waits for.
 func (s RequestSeen) progress() string {
 	pushed := status.Get(s.Target.Status.Conditions, v1alpha1.ConditionPushed)
+	if s.Phase == v1alpha1.ReasonWaitingForWorker && pushed != nil && pushed.Reason == string(v1alpha1.ReasonChartUnavailable) {
+		return pushed.Message
+	}
 	if s.Phase != v1alpha1.ReasonWaitingForPush || pushed == nil || pushed.Status != metav1.ConditionFalse {
 		return phases[s.Phase]
 	}

@@ -37,6 +37,7 @@ type TargetSeen struct {
 	Pending      int    // how many edits wait for a commit or a push
 	PushErr      string // why the repository does not take commits; "" while it does
 	FetchErr     string // why the branch cannot be fetched
+	ChartErr     string // why the values of an edit cannot be found now
 	Rejection    string // why the applier would reject gitmirror's signature
 	PathErr      string // why the folder cannot be edited
 	Pushed       string // newest commit pushed for the target
@@ -255,6 +256,8 @@ func pushFault(s TargetSeen) Fault {
 		return Fault{Reason: v1alpha1.ReasonFetchFailed, Message: "gitmirror cannot fetch the branch, so it could push no edit: " + s.FetchErr}
 	case s.Proposal != nil && s.Proposal.Failure != "":
 		return Fault{Reason: v1alpha1.ReasonPullRequestFailed, Message: status.PullRequestFailed(*s.Proposal.Open, s.Proposal.Failure)}
+	case s.ChartErr != "":
+		return Fault{Reason: v1alpha1.ReasonChartUnavailable, Message: s.ChartErr}
 	case s.Pending > 0:
 		return Fault{Reason: v1alpha1.ReasonProgressing, Passing: true, Message: "edits are being collected or pushed"}
 	}

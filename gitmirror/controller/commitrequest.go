@@ -3,6 +3,7 @@ package controller
 import (
 	"cmp"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,10 +18,12 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 )
 
 // Saver commits the edits of users on request; a mirror.Mirror does.
 type Saver interface {
+	State(target types.NamespacedName) (mirror.State, bool)
 	Save(s branch.Save) bool
 	Saved(target types.NamespacedName, id string) (branch.Saved, bool)
 	ForgetSave(target types.NamespacedName, id string)
@@ -163,7 +166,11 @@ func (r *CommitRequestReconciler) save(key requestKey, seen *conditions.RequestS
 		Again: conditions.ClaimedBefore(c, r.Start),
 	}
 	r.remember(key, s)
-	seen.Mirrored = r.Mirror.Save(s)
+	if state, _ := r.Mirror.State(target); slices.Contains(state.Tracing, c.Status.Author) { // the branch worker lacks that edit yet
+		seen.Mirrored, seen.Phase = true, v1alpha1.ReasonWaitingForWorker
+	} else {
+		seen.Mirrored = r.Mirror.Save(s)
+	}
 	if saved, known := r.Mirror.Saved(target, s.ID); known {
 		seen.Phase, seen.Result, seen.Commit, seen.Text = v1alpha1.Reason(saved.Phase), v1alpha1.Reason(saved.Result), saved.Commit, saved.Text
 		seen.PullRequest = saved.PullRequest

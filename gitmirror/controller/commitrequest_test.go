@@ -14,6 +14,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -26,6 +27,7 @@ type saver struct {
 
 func (s *saver) Save(v branch.Save) bool { s.asked = append(s.asked, v); return true }
 
+func (s *saver) State(types.NamespacedName) (mirror.State, bool)         { return mirror.State{}, true }
 func (s *saver) Saved(types.NamespacedName, string) (branch.Saved, bool) { return s.ended, true }
 
 func (s *saver) ForgetSave(_ types.NamespacedName, id string) { s.forgot = append(s.forgot, id) }

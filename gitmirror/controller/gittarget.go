@@ -145,6 +145,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		}
 		seen.Pending, seen.Pushed, seen.Trail = state.Pending, state.Pushed, state.Trail
 		seen.PushErr, seen.PathErr, seen.Refused = state.PushErr, cmp.Or(seen.PathErr, state.PathErr), state.Refused
+		seen.ChartErr = state.ChartErr
 		if seen.FetchErr = state.FetchErr; state.Unserved && in != nil {
 			in.Mapper.Forget(seen.Now)
 			retry.RequeueAfter = rereadAfter

@@ -30,7 +30,7 @@ func (r *running) report() State {
 		Refused: core.Refused, RefusedObjects: core.RefusedObjects, Withheld: core.Withheld, LeftOut: core.LeftOut, Overridden: core.Overridden,
 		Pending: own.Pending, Suspended: own.Suspended, Pushed: own.Pushed, Unpushed: own.Unpushed, Trail: r.trail.EditTrail,
 		Tip: snap.Tip, Busy: own.Busy || inHand, EditedAt: own.EditedAt, MovedAt: snap.MovedAt, ForeignMoves: snap.ForeignMoves,
-		Proposal: snap.Proposal,
+		Proposal: snap.Proposal, Tracing: core.Tracing, ChartErr: core.ChartErr,
 	}
 	if !inHand {
 		s.StuckSince, s.Stuck = own.StuckSince, own.Stuck

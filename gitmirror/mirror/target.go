@@ -130,6 +130,9 @@ type State struct {
 
 	Proposal *proposal.State // nil: edits are pushed to the branch
 
+	Tracing  []string // the users whose edits wait for their Helm values
+	ChartErr string   // why those cannot be found now
+
 	Overridden []string // objects and fields of edits that the Kustomization overrides
 
 	Tip          string    // of the branch; "" while unknown

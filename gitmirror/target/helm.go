@@ -55,6 +55,7 @@ type untraced struct {
 
 	failedAt time.Time // when its first Trace failed; zero if none has
 	againAt  time.Time
+	failure  error // of its last Trace
 }
 
 // isNew reports whether no Trace of the edit has failed.
@@ -84,6 +85,20 @@ func (t traces) ready() (edits []*untraced) {
 func (t traces) inHand() bool {
 	delays := func(u *untraced) bool { return u != nil && (u.isNew() || u.ofApplication) }
 	return delays(t.running) || slices.ContainsFunc(t.ready(), delays)
+}
+
+// report returns the users whose edits wait for their values, and why the oldest of those that have failed still waits.
+func (t traces) report() (users []string, failure string) {
+	if t.running != nil {
+		users = append(users, t.running.Username)
+	}
+	for _, u := range t.queue {
+		users = append(users, u.Username)
+		if u.failure != nil && failure == "" {
+			failure = chartUnavailable(u.Intent.Object, u.failure).Message
+		}
+	}
+	return slices.Compact(users), failure
 }
 
 // WithUntraced adds the edits that wait for their values to a status's list of waiting edits, and to their count. The list names
@@ -181,6 +196,7 @@ type Traced struct {
 
 func (e Traced) fold(s *State) {
 	u := s.traces.running
+	u.failure = e.Err
 	if e.Err != nil && u.isNew() {
 		u.failedAt = s.now
 		s.tell(chartUnavailable(u.Intent.Object, e.Err))
@@ -226,7 +242,8 @@ type TraceEnded struct{}
 func (TraceEnded) fold(s *State) {
 	s.traces.running = nil
 	s.beginTrace()
-	s.out.News = !s.traces.inHand()
+	_, failure := s.traces.report()
+	s.out.News = !s.traces.inHand() || failure != ""
 }
 
 // Ticked says that time has passed, so that a failed Trace may be due again.

@@ -29,6 +29,9 @@ type Report struct {
 
 	Blind                      bool
 	PushErr, FetchErr, PathErr string
+
+	Tracing  []string
+	ChartErr string
 }
 
 // Report returns the Report. It forgets the refusals from before the start that have ended.
@@ -39,6 +42,7 @@ func (s *State) Report(now time.Time, w World) Report {
 	if err := cmp.Or(w.Branch.FolderErr, s.folder.unfit, s.comparison.err); err != nil {
 		r.PathErr = err.Error()
 	}
+	r.Tracing, r.ChartErr = s.traces.report()
 	r.LeftOut = s.editors.LeftOut
 	r.Withheld = s.withheldObjects(w, r.Blind)
 	for _, edit := range s.standing(w, r.Blind) {
