@@ -175,6 +175,10 @@ func (r *CommitRequestReconciler) save(key requestKey, seen *conditions.RequestS
 		seen.Phase, seen.Result, seen.Commit, seen.Text = v1alpha1.Reason(saved.Phase), v1alpha1.Reason(saved.Result), saved.Commit, saved.Text
 		seen.PullRequest = saved.PullRequest
 	}
+	if state, mirrored := r.Mirror.State(target); mirrored { // the status may still have a refusal that this commit has ended
+		seen.Target = seen.Target.DeepCopy()
+		seen.Target.Status.Refused = state.Refused
+	}
 }
 
 // remember notes that the mirror knows a request.
