@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -138,7 +139,24 @@ func (a Application) Rendered(ctx context.Context, id object.Identity) (map[stri
 // Trace returns the values that give an edit, or that say why it is refused. They are nil for an object with a document.
 // After an error, another try may succeed.
 func (a Application) Trace(ctx context.Context, q target.Trace) (*writeback.Values, error) {
-	if !a.isOfChart(q.Intent.Object) {
+	values, err := a.traceOfChart(ctx, q)
+	if problem, refused := errors.AsType[*render.Problem](err); refused {
+		if _, errFile := a.Folder.Read(problem.File); problem.Code == render.Unreadable && errors.Is(errFile, fs.ErrNotExist) {
+			return nil, err // the Application may name a file of a commit that is not fetched yet
+		}
+		values, err = &writeback.Values{Document: render.ValuesFile(problem.File), Refusal: problem}, nil
+	}
+	if values != nil {
+		values.Release = q.Release
+	}
+	return values, err
+}
+
+func (a Application) traceOfChart(ctx context.Context, q target.Trace) (*writeback.Values, error) {
+	switch {
+	case a.Name != q.Release && a.Folder.Find(q.Intent.Object) == nil:
+		return nil, render.Chart.In("", "its Application was handed back before its values were found; change the values in Git")
+	case !a.isOfChart(q.Intent.Object):
 		return nil, nil
 	}
 	s, err := a.read(ctx)
@@ -150,15 +168,7 @@ func (a Application) Trace(ctx context.Context, q target.Trace) (*writeback.Valu
 		return nil, fmt.Errorf("list the Applications that may share a values file: %w", err)
 	}
 	rules := argochart.Rules{AllowSideEffects: a.AllowSideEffects, Shared: argochart.SharedFiles(s.live.GitSource(), all.Items), Declared: s.declared}
-	values, err := s.trace(ctx, q, rules)
-	if problem, refused := errors.AsType[*render.Problem](err); refused {
-		values, err = &writeback.Values{Document: render.ValuesFile(problem.File), Refusal: problem}, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	values.Release = a.Name
-	return values, nil
+	return s.trace(ctx, q, rules)
 }
 
 // trace needs a commit whose render is the live object. If a push waits for its apply, that is an older one. The values are

@@ -116,7 +116,8 @@ func (s *Snapshot) OnlyCharts() bool { return s.onlyCharts }
 func (s *Snapshot) notInSource(file string) *Problem {
 	switch {
 	case s.onlyCharts && len(s.Omitted) > 0:
-		return s.Omitted[0]
+		first := s.Omitted[0]
+		return first.Code.In(first.File, "no new manifest is applied here, because %s", first.Message)
 	case len(s.Settings.Sources) > 1 && !Within(s.Settings.From, file):
 		return NotApplied.In(file, "%s is not applied, because %s has its manifests in %s", file, s.Settings.Applier, s.Settings.From)
 	}
