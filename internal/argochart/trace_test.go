@@ -230,6 +230,19 @@ func TestRefusalsNameThePlace(t *testing.T) {
 	}
 }
 
+func TestNoEditIsWrittenBelowAValueThatWasPushedSince(t *testing.T) {
+	o, err := site{spec: inGit("valueFiles: [/a.yaml, /b.yaml]"), files: files{"a.yaml": "level: a\n", "b.yaml": ""}}.open(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	values, errTrace := o.trace(debug)
+	pushed := o.files.Commit(map[string][]byte{"b.yaml": []byte("level: b\n")})
+	plan, err := planner.Plan(".", writeback.Reading{Settings: o.snapshot.Settings}, pushed.In("."), nil, []writeback.Intent{{Object: web, Values: values}})
+	if len(plan.Files) > 0 || len(plan.Refused) != 1 || plan.Refused[0].File != "b.yaml" {
+		t.Errorf("wrote %q, refused %+v: %v", plan.Files, plan.Refused, errors.Join(errTrace, err))
+	}
+}
+
 func TestWhichVersionOfADependencyRuns(t *testing.T) {
 	const anyVersion = "version: '*', repository: 'https://charts'"
 	for want, s := range map[string]site{

@@ -129,6 +129,22 @@ func scanValues(text []byte) (documents []yamledit.Document, _ error) {
 	return documents, err
 }
 
+// StrongerThan returns the documents whose values win over those of o.
+func (s *Snapshot) StrongerThan(o *Object) (all []*Object) {
+	for _, r := range s.Releases {
+		i := slices.Index(r.Values, Values{Document: o})
+		if i < 0 && !slices.Contains(r.Defaults, o) {
+			continue
+		}
+		for _, v := range r.Values[i+1:] {
+			if v.Document != nil {
+				all = append(all, v.Document)
+			}
+		}
+	}
+	return all
+}
+
 // Unwritten reports whether o stands for a values file that is missing, or has only comments.
 func (o *Object) Unwritten() bool { return o.Source.Index < 0 }
 

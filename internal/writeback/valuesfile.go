@@ -15,9 +15,34 @@ func (v *Values) InFile() bool { return render.IsValuesFile(v.Document) }
 // OfHelmRelease reports whether helm-controller deploys the values. v may be nil.
 func (v *Values) OfHelmRelease() bool { return v != nil && !v.InFile() }
 
+// checkStrongerFiles returns a problem if a later file of valueFiles sets a value of an edit. The search would have chosen that
+// file, so a push has come since. o is the document that gets the edit.
+func (p *plan) checkStrongerFiles(v *Values, o *render.Object) error {
+	for _, stronger := range p.now.StrongerThan(o) {
+		content, _ := p.now.Content(stronger) // then the next edit is refused
+		for _, c := range v.Changes {
+			for _, leaf := range object.LeavesOf(c.Path, c.Value) {
+				at := leaf.Path
+				if i := slices.IndexFunc(at, object.Step.InList); i >= 0 { // Helm replaces a list whole
+					at = at[:i]
+				}
+				if !c.Remove && object.Has(content, at) {
+					return Overtaken.In(stronger.File, "%s sets %s by now, and wins over %s; to have the edited value, set it there", stronger.File, at, o.File)
+				}
+			}
+		}
+	}
+	return nil
+}
+
 // editValuesFile writes the job of a document in a values file. Only Helm reads that, so no other line can decide.
 func (d *draft) editValuesFile(j *job) error {
 	o := j.object
+	if j.Values != nil {
+		if err := d.checkStrongerFiles(j.Values, o); err != nil {
+			return err
+		}
+	}
 	text, values := d.read(o.File), object.MapOf(j.want[render.ValuesKey])
 	var err error
 	switch {
