@@ -50,7 +50,8 @@ func (s State) pollAfter(now time.Time) time.Time {
 // pacedUntil returns until when the writes wait for their turn, or zero if they do not. A save, an apply and a stop do not wait.
 func (s State) pacedUntil(now time.Time) time.Time {
 	turn := s.pushedAt.Add(s.config.Pace)
-	if len(s.writes) == 0 || !now.Before(turn) || s.pushWanted || s.stopping || slices.ContainsFunc(s.writes, func(w *pending) bool { return s.saves[w.ID] != nil }) {
+	saved := func(w *pending) bool { return s.saves[w.ID] != nil || s.waitingSave(w.Target, w.Author) != nil }
+	if len(s.writes) == 0 || !now.Before(turn) || s.pushWanted || s.stopping || slices.ContainsFunc(s.writes, saved) {
 		return time.Time{}
 	}
 	return turn
