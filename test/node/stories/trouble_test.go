@@ -91,8 +91,8 @@ func troubleStories() {
 		runs(ctx, t, "r1")
 		Expect(kustomization(ctx, t).Spec.Suspend).To(BeFalse())
 
+		over() // the running health check goes on, and the next controller may lead before deletePod returns
 		gone := deletePod(ctx, controllerPod(ctx))
-		over()
 		Expect(gone.finished[v1alpha1.HolderContainer]).NotTo(BeTemporally("<", gone.finished[manager]))
 		controller := gone.logs[manager]
 		suspend, found := lastOf(gone.logs[v1alpha1.HolderContainer], "suspended because the holder stops")
