@@ -199,7 +199,8 @@ func ofApplication(at place, app *argocd.Application) applier {
 	if source.LooksPinned() {
 		a.obstacle = cmp.Or(a.obstacle, "its targetRevision looks like a tag or a commit; let it follow a branch")
 	}
-	if a.url, a.settings.From = source.RepoURL, path.Join(".", bound.Path); a.settings.SetArgoCD(app) != nil {
+	a.url, a.settings.From = source.RepoURL, path.Join(".", bound.Path)
+	if a.settings.SetArgoCD(app) != nil {
 		a.skipped = "its spec.source is not valid"
 	}
 	return a

@@ -103,7 +103,8 @@ func (s *synced) open(ctx context.Context, at state, id object.Identity, earlier
 		if err == nil {
 			r.Add(earlier)
 			var rendered map[string]any
-			if rendered, err = r.Find(id); rendered != nil {
+			rendered, err = r.Find(id)
+			if rendered != nil {
 				return r, rendered, nil
 			}
 			r.Close()
