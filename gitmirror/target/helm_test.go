@@ -2,6 +2,7 @@ package target
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -91,5 +92,16 @@ func TestANewObjectGoesToANeighbourWithManifests(t *testing.T) {
 	}
 	if !older.Among([]Neighbour{neighbour("c", true)}, created).Create {
 		t.Error("no target refuses the object")
+	}
+}
+
+func TestTheEventOfARefusedPortSaysToSetItBack(t *testing.T) {
+	for field, want := range map[string]string{"port": "set the port back", "targetPort": "may undo the edit"} {
+		var edit Refused
+		edit.Object, edit.Values = object.Identity{Kind: "Service", Name: "web"}, &writeback.Values{}
+		edit.Changes = []object.Change{{Path: object.Path{{Key: "spec"}, {Key: "ports"}, {Name: "http"}, {Key: field}}}}
+		if got := editRefused(edit).Message; !strings.Contains(got, want) {
+			t.Errorf("%s: got %q", field, got)
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -35,12 +36,20 @@ func worded(edit standingEdit) standingEdit {
 }
 
 func editRefused(edit Refused) Notice {
-	if edit.Values.OfHelmRelease() {
-		return notice(edit.Object, v1alpha1.ReasonEditRefused,
-			"an edit of %s by %s cannot be written to Git: %s (the next upgrade of the release may undo the edit)", edit.Object, edit.Author.Name, edit.Reason)
+	outlook := "if Git has this object, the next apply undoes the edit"
+	switch {
+	case edit.Values != nil && changesServicePort(edit):
+		outlook = "the chart's old port may not fit beside the new one, and then each sync or upgrade fails; set the port back with kubectl"
+	case edit.Values.OfHelmRelease():
+		outlook = "the next upgrade of the release may undo the edit"
 	}
 	return notice(edit.Object, v1alpha1.ReasonEditRefused,
-		"an edit of %s by %s cannot be written to Git: %s (if Git has this object, the next apply undoes the edit)", edit.Object, edit.Author.Name, edit.Reason)
+		"an edit of %s by %s cannot be written to Git: %s (%s)", edit.Object, edit.Author.Name, edit.Reason, outlook)
+}
+
+func changesServicePort(edit Refused) bool {
+	return edit.Object.Group == "" && edit.Object.Kind == "Service" &&
+		slices.ContainsFunc(edit.Changes, func(c object.Change) bool { return c.Path[len(c.Path)-1].Key == "port" })
 }
 
 func deletionUnseen(id object.Identity) Notice {
