@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -45,6 +47,18 @@ data:
 	return files
 }
 
+// lockOf returns the Chart.lock that helm writes for a Chart.yaml.
+func lockOf(ctx context.Context, chartYAML string) string {
+	GinkgoHelper()
+	folder := GinkgoT().TempDir()
+	Expect(os.WriteFile(filepath.Join(folder, "Chart.yaml"), []byte(chartYAML), 0o600)).To(Succeed())
+	out, err := world.Helm(ctx, cluster.Admin, "dependency", "update", folder)
+	Expect(err).NotTo(HaveOccurred(), out)
+	lock, err := os.ReadFile(filepath.Join(folder, "Chart.lock"))
+	Expect(err).NotTo(HaveOccurred())
+	return string(lock)
+}
+
 // chartsOfWorld returns Charts for the world's cluster, which pull from the servers of a story.
 func chartsOfWorld() argochart.Charts {
 	GinkgoHelper()
@@ -71,7 +85,9 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("is what the repo-server makes", storyBound, func(ctx SpecContext) {
-		url := servedChart(tellingChart(map[string]string{}, "", "shop", "")).URL
+		shop := tellingChart(map[string]string{}, "", "shop", "")
+		server := servedChart(shop)
+		url := server.URL
 		files := map[string]string{
 			"env/a.yaml": "{a: first, b: first, c: first}\n", "env/b/in.yaml": "{b: below, d: below}\n", "env/c.yaml": "{b: third, c: third}\n",
 			"chart-render.yaml": "\ufeffgone: {x: null}\r\nflag: on\r\n---\r\nb: second\r\n", "motd.txt": "Hello,\nworld\n",
@@ -88,10 +104,15 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 		tellingChart(files, "top/", "top", fmt.Sprintf(`dependencies: [{name: shop, version: 1.x, repository: %[1]q, alias: one},
   {name: shop, version: 1.x, repository: %[1]q, alias: two, condition: two.enabled}, {name: plain, version: 1.0.0, repository: "file://../plain"}]`, url))
 		files["top/values.yaml"] = "{global: {team: a}, one: {a: top, gone: {x: null}}, two: {enabled: false}}\n"
+		tellingChart(files, "locked/", "locked", fmt.Sprintf("dependencies: [{name: shop, version: 1.x, repository: %q}]", url))
+		files["locked/Chart.lock"] = lockOf(ctx, files["locked/Chart.yaml"])
+		shop["Chart.yaml"] = strings.Replace(shop["Chart.yaml"], "1.0.0", "1.1.0", 1)
+		Expect(server.Publish("1.1.0", shop)).To(Succeed())
 		t := team(ctx, scene.Options{Name: "chart-render", ArgoCD: true, NoHold: true, Files: files, Sources: fmt.Sprintf(`sources:
   - {GIT, ref: git}
   - {GIT, path: own}
   - {GIT, path: top, helm: {releaseName: umbrella}}
+  - {GIT, path: locked, helm: {releaseName: old}}
   - {GIT, path: patched, helm: {valueFiles: [large.yaml], parameters: [{name: c, value: spec}]}}
   - {GIT, path: plain, helm: {releaseName: files, ignoreMissingValueFiles: true, valueFiles: ["/env/**/*.yaml", missing.yaml, /env/a.yaml]}}
   - {GIT, path: plain, helm: {releaseName: patterns, valueFiles: ["/env/**/*.yaml"], values: "a: inline"}}
@@ -127,7 +148,8 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 			Expect(json.Unmarshal([]byte(text), &manifest)).To(Succeed())
 			theirs[r.Name] = bare(manifest)
 		}
-		Expect(theirs).To(HaveLen(12))
+		Expect(theirs).To(HaveLen(14))
+		Expect(theirs["old-shop"]["data"]).To(HaveKeyWithValue("version", HavePrefix("1.0.0")))
 		Expect(ours).To(BeComparableTo(theirs))
 	})
 })
