@@ -28,20 +28,20 @@ type Layout struct {
 
 // Applications are all that may read the same files. They are for one goroutine.
 type Applications struct {
-	All    []argocd.Application
-	shared map[argocd.Origin]func(file string) bool
+	All     []argocd.Application
+	readers map[argocd.Origin]argochart.Readers
 }
 
-// SharedFiles is argochart.SharedFiles, computed once for each branch.
-func (known *Applications) SharedFiles(own *argocd.Source) func(file string) bool {
+// ReadersBeside is argochart.ReadersBeside, computed once for each branch.
+func (known *Applications) ReadersBeside(own *argocd.Source) argochart.Readers {
 	branch := argocd.Origin{RepoURL: own.RepoURL, TargetRevision: own.TargetRevision}
-	if known.shared == nil {
-		known.shared = map[argocd.Origin]func(string) bool{}
+	if known.readers == nil {
+		known.readers = map[argocd.Origin]argochart.Readers{}
 	}
-	if known.shared[branch] == nil {
-		known.shared[branch] = argochart.SharedFiles(own, known.All)
+	if known.readers[branch] == nil {
+		known.readers[branch] = argochart.ReadersBeside(own, known.All)
 	}
-	return known.shared[branch]
+	return known.readers[branch]
 }
 
 // LayoutOf returns the narrowest folder that has the own values file of one of the Applications, and that its trigger accepts.
@@ -114,9 +114,9 @@ func (known *Applications) ownFile(app *argocd.Application, chart *argocd.Source
 	if chart.InGit() {
 		files = slices.Insert(files, 0, path.Join(".", chart.Path, "values.yaml"))
 	}
-	isShared := known.SharedFiles(app.GitSource())
+	readers := known.ReadersBeside(app.GitSource())
 	for _, file := range slices.Backward(files) {
-		if !isShared(file) {
+		if !readers.Shared(file) {
 			return file
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/argochart"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -18,10 +19,10 @@ type instance struct {
 	here  bool            // it applies a folder of this checkout
 	files map[string]bool // the documents of its objects, the kustomizations that list them, and its values files
 
-	values   []string // the values files among them
-	layout   adopt.Layout
-	isShared func(valuesFile string) bool
-	unnamed  bool // it stands for a chart that no Application names
+	values  []string // the values files among them
+	layout  adopt.Layout
+	readers argochart.Readers
+	unnamed bool // it stands for a chart that no Application names
 }
 
 func (i instance) name() string {

@@ -33,7 +33,7 @@ func (c Checkout) unnamedCharts(r *render.Renderer, found []instance) ([]instanc
 	var all []instance
 	isDependency := map[string]bool{}
 	for _, folder := range folders {
-		one := instance{applier: ofChart(folder), here: true, unnamed: true, layout: adopt.Layout{Folder: folder}, isShared: func(string) bool { return false }}
+		one := instance{applier: ofChart(folder), here: true, unnamed: true, layout: adopt.Layout{Folder: folder}}
 		s, err := r.Render(folder, one.settings, c.in(folder))
 		if err != nil && !c.isSlow(err) {
 			return nil, err
@@ -146,7 +146,7 @@ func layOut(all []instance) {
 	for i, one := range all {
 		all[i].layout.Folder = one.settings.From
 		if one.here && one.app != nil {
-			all[i].layout, all[i].isShared = known.LayoutOf(one.app), known.SharedFiles(one.app.GitSource())
+			all[i].layout, all[i].readers = known.LayoutOf(one.app), known.ReadersBeside(one.app.GitSource())
 		}
 	}
 }

@@ -37,7 +37,7 @@ func (c Checkout) releasesOf(s *render.Snapshot, one instance, a *Applier) (all 
 			a.Omitted = append(a.Omitted, notRendered(s, source, err))
 			continue
 		}
-		rules := argochart.Rules{Shared: one.isShared, Declared: func() string { return one.file }}
+		rules := argochart.Rules{Readers: one.readers, Declared: func() string { return one.file }}
 		all = append(all, release{Checkout: c, snapshot: s, source: source, rules: rules, objects: objects})
 		synced := one.app.DeepCopy()
 		for _, content := range objects {
@@ -60,7 +60,7 @@ func identityIn(source *render.Release, content map[string]any) object.Identity 
 // ownFile returns the strongest values file that is not shared. If all are, it returns one of them.
 func (r release) ownFile() string {
 	own := *r.source
-	own.Values = slices.DeleteFunc(slices.Clone(own.Values), func(v render.Values) bool { return v.Document != nil && r.rules.Shared(v.Document.File) })
+	own.Values = slices.DeleteFunc(slices.Clone(own.Values), func(v render.Values) bool { return v.Document != nil && r.rules.Readers.Shared(v.Document.File) })
 	return cmp.Or(own.OwnFile(), r.source.OwnFile())
 }
 

@@ -35,6 +35,7 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 		}
 		if a.MayHaveCharts() {
 			target.Applications = c
+			target.CorrectsDrift = t.Common().DriftCorrection == v1alpha1.DriftCorrectionEnabled
 		}
 		target.Fetcher = mirror.Fetcher{Resource: mirror.Applications, NamespacedName: ref}
 		r.ClientSide = a.Spec.SyncPolicy == nil || !slices.Contains(a.Spec.SyncPolicy.SyncOptions, "ServerSideApply=true")

@@ -29,7 +29,7 @@ func (r *running) releases(ctx context.Context, t *setup) (release.Releases, err
 func (r *running) application(t *setup, all release.Releases) release.Application {
 	return release.Application{
 		Releases: all, Name: t.Applier.NamespacedReference, Applications: t.Applications, Pull: all.Charts.Pull(r.name.Namespace, t.Helm),
-		Applied: t.Applied, FolderAt: r.commits(t).Render,
+		CorrectsDrift: t.CorrectsDrift, Applied: t.Applied, FolderAt: r.commits(t).Render,
 	}
 }
 

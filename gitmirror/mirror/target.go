@@ -75,7 +75,8 @@ type Target struct {
 
 	Helm v1alpha1.GitTargetHelm
 	// Applications reads the cluster of the applier. It is nil unless that is an Application that may have a chart.
-	Applications client.Reader
+	Applications  client.Reader
+	CorrectsDrift bool // the trigger of that Application does
 
 	Proposes *proposal.Origin // nil: edits are pushed to Branch
 	Proposal branch.ProposalSettings

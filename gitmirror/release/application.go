@@ -32,6 +32,8 @@ type Application struct {
 	Applications client.Reader // of the cluster that has the Application; nil: that has no chart
 	Pull         argochart.Pull
 
+	CorrectsDrift bool // its trigger does
+
 	Applied  string // the commit that was applied last; "" during an operation
 	FolderAt func(commit string) (*render.Snapshot, error)
 }
@@ -168,7 +170,10 @@ func (a Application) traceOfChart(ctx context.Context, q target.Trace) (*writeba
 	if err := a.Applications.List(ctx, &all); err != nil {
 		return nil, fmt.Errorf("list the Applications that may share a values file: %w", err)
 	}
-	rules := argochart.Rules{AllowSideEffects: a.AllowSideEffects, Shared: argochart.SharedFiles(s.live.GitSource(), all.Items), Declared: s.declared}
+	rules := argochart.Rules{
+		AllowSideEffects: a.AllowSideEffects, HealsSecrets: a.CorrectsDrift && s.live.HealsSecrets(),
+		Readers: argochart.ReadersBeside(s.live.GitSource(), all.Items), Declared: s.declared,
+	}
 	return s.trace(ctx, q, rules)
 }
 

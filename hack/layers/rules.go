@@ -101,7 +101,7 @@ var Holdfast = Rules{
 		"internal/argocd",
 		"internal/binding",
 		"internal/gate",
-		"internal/argochart/layers.go",
+		"internal/argochart/followers.go", "internal/argochart/layers.go",
 		"internal/helmvalues",
 		"internal/marks",
 		"internal/object",

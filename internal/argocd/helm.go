@@ -149,3 +149,13 @@ func (a *Application) ValueFilesOf(source *Source) (files []string) {
 func (a *Application) MayHaveCharts() bool {
 	return len(a.Spec.Sources) > 0 || a.Status.SourceType == "Helm" || a.Status.SourceType == ""
 }
+
+// HealsSecrets reports whether self-heal replaces each Secret that differs from its render.
+func (a *Application) HealsSecrets() bool {
+	for _, ignored := range a.Spec.IgnoreDifferences {
+		if ignored.Kind == "Secret" || ignored.Kind == "*" {
+			return false
+		}
+	}
+	return a.Automation().SelfHeal
+}

@@ -12,6 +12,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
+// namedReaders is how many Applications the refusal for a shared file names.
+const namedReaders = 3
+
 // explained is a refusal of the search, with the words for it.
 type explained struct {
 	*render.Problem
@@ -53,8 +56,10 @@ func (t tracer) inTheWay(l layer, value object.Path) *render.Problem {
 	case l.origin == parameters, l.origin == inline:
 		return t.setByApplication(l.origin, name)
 	case l.access == shared:
-		return writeback.SideEffect.In(l.file, "%s would have to change in %s, which another Application or source reads too; "+
-			"change it there, or end the valueFiles of %s with a file of its own", name, l.file, applier).Briefly("%s is shared", l.file)
+		readers := slices.Compact(t.Readers.of(l.file))
+		return writeback.SideEffect.In(l.file, "%s would have to change in %s, which another Application or source reads too (its readers include %s); "+
+			"change it there, or end the valueFiles of %s with a file of its own",
+			name, l.file, strings.Join(readers[:min(len(readers), namedReaders)], ", "), applier).Briefly("%s is shared", l.file)
 	case l.access == outside:
 		return writeback.Outside.In(l.file, "%s would have to change in %s, which is outside the folder of the GitTarget", name, l.file).
 			Briefly("%s is outside the folder", l.file)

@@ -201,16 +201,16 @@ func (r *Release) Objects() ([]map[string]any, error) {
 func (r *Release) Find(id object.Identity) (map[string]any, error) {
 	objects, err := r.render(r.layers)
 	for _, rendered := range objects {
-		if isOf(rendered, id) && !isHook(rendered) {
+		if isLive(object.IdentityOf(rendered), id) && !isHook(rendered) {
 			return rendered, nil
 		}
 	}
 	return nil, r.explain(err)
 }
 
-func isOf(rendered map[string]any, live object.Identity) bool {
-	id := object.IdentityOf(rendered)
-	return id.Name == live.Name && render.SameObject(id.Reference(), live.Reference())
+// isLive reports whether a rendered object, which may lack its namespace, is a live one.
+func isLive(rendered, live object.Identity) bool {
+	return rendered.Name == live.Name && render.SameObject(rendered.Reference(), live.Reference())
 }
 
 func isHook(rendered map[string]any) bool {

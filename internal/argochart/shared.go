@@ -10,10 +10,16 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
 
-// SharedFiles returns a function that reports whether several sources read a file as values, in the branch of own. all are the
-// known Applications, with that of own.
-func SharedFiles(own *argocd.Source, all []argocd.Application) func(file string) bool {
-	var readers [][]string
+// Readers are the sources of Applications that read values files in one branch.
+type Readers []reader
+
+type reader struct {
+	application string   // namespace/name
+	patterns    []string // of its files
+}
+
+// ReadersBeside returns the Readers in the branch of own. all are the known Applications, with that of own.
+func ReadersBeside(own *argocd.Source, all []argocd.Application) (readers Readers) {
 	for i := range all {
 		a := &all[i]
 		sources := a.Spec.AllSources()
@@ -25,18 +31,24 @@ func SharedFiles(own *argocd.Source, all []argocd.Application) func(file string)
 			if source.Path != "" && mayShareBranch(own, &source) {
 				files = append(files, path.Join(".", source.Path, "values.yaml"))
 			}
-			readers = append(readers, files)
+			readers = append(readers, reader{path.Join(a.Namespace, a.Name), files})
 		}
 	}
-	return func(file string) bool {
-		count := 0
-		for _, patterns := range readers {
-			if slices.ContainsFunc(patterns, func(pattern string) bool { return render.Matches(pattern, file) }) {
-				count++
-			}
+	return readers
+}
+
+// Shared reports whether several sources read a file.
+func (all Readers) Shared(file string) bool { return len(all.of(file)) > 1 }
+
+// of returns the Application of each source that reads a file, sorted.
+func (all Readers) of(file string) (applications []string) {
+	for _, r := range all {
+		if slices.ContainsFunc(r.patterns, func(pattern string) bool { return render.Matches(pattern, file) }) {
+			applications = append(applications, r.application)
 		}
-		return count > 1
 	}
+	slices.Sort(applications)
+	return applications
 }
 
 // mayShareBranch reports whether two sources may follow one branch. HEAD may be any.

@@ -2,7 +2,6 @@ package argochart
 
 import (
 	"errors"
-	"reflect"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
@@ -16,8 +15,10 @@ import (
 type Rules struct {
 	AllowSideEffects bool
 
-	// Shared reports whether a values file is also that of another release. SharedFiles makes it.
-	Shared func(file string) bool
+	// HealsSecrets says that drift correction replaces a Secret that differs from its render.
+	HealsSecrets bool
+
+	Readers Readers
 
 	// Declared returns where the Application is written, such as its file, or "". Only a refusal calls it.
 	Declared func() string
@@ -44,10 +45,10 @@ func contentOf(values map[string]any) map[string]any {
 
 // Trace returns the change of a values file that gives an edit. Its Release is not set.
 func (r *Release) Trace(edit helmvalues.Edit, rules Rules) (*writeback.Values, error) {
-	if err := writeback.CheckSteering(object.Sanitize(edit.Before), object.Sanitize(edit.After)); err != nil {
+	if err := steers(edit.Before, edit.After); err != nil {
 		return nil, err
 	}
-	t := tracer{Release: r, Rules: rules, edit: edit, all: r.layers.withAccess(r.snapshot.Folder, rules.Shared)}
+	t := tracer{Release: r, Rules: rules, edit: edit, all: r.layers.withAccess(r.snapshot.Folder, rules.Readers.Shared)}
 	values, err := t.trace()
 	return values, r.explain(err)
 }
@@ -86,7 +87,14 @@ func (t tracer) trace() (*writeback.Values, error) {
 		return nil, err
 	}
 	values.Document, values.Changes = chosen.document, object.Diff(contentOf(chosen.values), contentOf(written))
-	values.Followers = followers(before, after, object.IdentityOf(t.edit.Before))
+	if err := checkSteering(before, after); err != nil {
+		return nil, err
+	}
+	random, err := t.randomAmong(after, t.all.with(chosen.document, written))
+	if err != nil {
+		return nil, err
+	}
+	values.Followers = followers(differing(before, after), random, object.IdentityOf(t.edit.Before))
 	return values, nil
 }
 
@@ -134,35 +142,28 @@ func (t tracer) prove(l layer, writes []helmvalues.Write) (written map[string]an
 	return written, rendered, err
 }
 
+// randomAmong returns the objects of a render that have a random value, if drift correction would replace them.
+func (t tracer) randomAmong(rendered []map[string]any, of layers) ([]object.Identity, error) {
+	if !t.HealsSecrets {
+		return nil, nil
+	}
+	values, err := t.load(of)
+	if err != nil {
+		return nil, err
+	}
+	redrawn, err := t.chart.Redraw(values)
+	return differing(rendered, redrawn), err
+}
+
 // tracked returns a render in which the edited object has Argo CD's label, if Argo CD tracks the live one by that.
 func (t tracer) tracked(objects []map[string]any, err error) ([]map[string]any, error) {
 	label := object.Change{Path: object.Path{{Key: "metadata"}, {Key: "labels"}, {Key: marks.InstanceLabel}}, Value: t.source.Environment.Application}
 	objects = slices.Clone(objects)
 	for i, rendered := range objects {
-		if isOf(rendered, object.IdentityOf(t.edit.Before)) && label.In(t.edit.Before) {
+		if isLive(object.IdentityOf(rendered), object.IdentityOf(t.edit.Before)) && label.In(t.edit.Before) {
 			objects[i] = object.MapOf(object.Copy(rendered))
 			_, _ = object.Apply(objects[i], label) // else the render differs from the live object
 		}
 	}
 	return objects, err
-}
-
-// followers returns the objects that differ between two renders, without the hooks and the edited one.
-func followers(before, after []map[string]any, edited object.Identity) (all []object.Identity) {
-	byIdentity := func(objects []map[string]any) map[object.Identity]map[string]any {
-		found := map[object.Identity]map[string]any{}
-		for _, o := range objects {
-			if !isHook(o) && !isOf(o, edited) {
-				found[object.IdentityOf(o)] = o
-			}
-		}
-		return found
-	}
-	was, is := byIdentity(before), byIdentity(after)
-	for _, o := range slices.Concat(before, after) {
-		if id := object.IdentityOf(o); !slices.Contains(all, id) && !reflect.DeepEqual(was[id], is[id]) {
-			all = append(all, id)
-		}
-	}
-	return all
 }

@@ -118,7 +118,9 @@ func (s site) open(t *testing.T) (o opened, err error) {
 	a, folder := application(t, s.spec), cmp.Or(s.folder, ".")
 	o.files = shop("web/", "1.0.0")
 	maps.Copy(o.files, s.files)
-	o.rules = Rules{Shared: SharedFiles(a.GitSource(), []argocd.Application{a, application(t, s.other)}), Declared: func() string { return "apps/web.yaml" }}
+	other := application(t, s.other)
+	other.Name = "other"
+	o.rules = Rules{Readers: ReadersBeside(a.GitSource(), []argocd.Application{a, other}), Declared: func() string { return "apps/web.yaml" }}
 	settings := render.Settings{Applier: "Application web"}
 	program, errProgram := os.Executable()
 	errSettings := settings.SetArgoCD(&a)
@@ -211,7 +213,7 @@ func TestRefusalsNameThePlace(t *testing.T) {
 		{site{spec: inGit("values: 'level: a'")}, debug, writeback.Overridden, "values.level is set by the inline values"},
 		{site{spec: inGit("valuesObject: {level: a}")}, debug, writeback.Overridden, "values.level is set by the inline values"},
 		{site{spec: inGit(""), files: files{"web/.argocd-source-web.yaml": "helm: {" + parameter + "}"}}, debug, writeback.Overridden, "web/.argocd-source-web.yaml"},
-		{site{spec: inGit(""), other: inGit("valueFiles: [large.yaml]")}, debug, writeback.SideEffect, "web/values.yaml, which another Application"},
+		{site{spec: inGit(""), other: inGit("valueFiles: [large.yaml]")}, debug, writeback.SideEffect, "web/values.yaml, which another Application or source reads too (its readers include other, web)"},
 		{site{spec: inGit("valueFiles: [/a.yaml]"), folder: "web", files: files{"a.yaml": ""}}, debug, writeback.Outside, "a.yaml, which is outside"},
 		{site{spec: inGit("valueFiles: [gone.yaml]")}, debug, render.Unreadable, "web/gone.yaml, which does not exist"},
 		{site{spec: inGit("valueFiles: [/a.yaml]"), files: files{"a.yaml": "- list"}}, debug, render.Unreadable, "a.yaml cannot be read"},
@@ -301,7 +303,7 @@ func TestWhichApplicationsShareAFile(t *testing.T) {
 		pulled("valueFiles: [$git/web/values.yaml]"):            true,
 		pulled("valueFiles: [web/values.yaml]"):                 false,
 	} {
-		if got := SharedFiles(own.GitSource(), []argocd.Application{own, application(t, other)})("web/values.yaml"); got != want {
+		if got := ReadersBeside(own.GitSource(), []argocd.Application{own, application(t, other)}).Shared("web/values.yaml"); got != want {
 			t.Errorf("%s: shared is %t", other, got)
 		}
 	}

@@ -160,6 +160,11 @@ func (c *Chart) Render(values map[string]any) ([]map[string]any, error) {
 	return c.objects(request{Verb: verbRender, Values: values})
 }
 
+// Redraw is Render with other constants for the random values. So the objects that differ between both have such a value.
+func (c *Chart) Redraw(values map[string]any) ([]map[string]any, error) {
+	return c.objects(request{Verb: verbRedraw, Values: values})
+}
+
 func (c *Chart) objects(r request) ([]map[string]any, error) {
 	result, err := c.ask(r)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"text/template"
 
 	"helm.sh/helm/v4/pkg/chart/common"
 	valuesutil "helm.sh/helm/v4/pkg/chart/common/util"
@@ -84,11 +85,11 @@ func copyOf(chart *helmchart.Chart) *helmchart.Chart {
 	return &out
 }
 
-// render returns the objects of the release with these values.
-func (l *loaded) render(values map[string]any) ([]json.RawMessage, *helmvalues.Refusal) {
-	files, refusal := l.execute(values, l.release.IsUpgrade)
+// render returns the objects of the release with these values. draw replaces some of the stable functions, and may be nil.
+func (l *loaded) render(values map[string]any, draw template.FuncMap) ([]json.RawMessage, *helmvalues.Refusal) {
+	files, refusal := l.execute(values, draw, l.release.IsUpgrade)
 	if refusal != nil && refusal.Code == helmvalues.Rejected && l.release.IsUpgrade && !l.modeIsKnown {
-		files, refusal = l.execute(values, false)
+		files, refusal = l.execute(values, draw, false)
 		l.release.IsUpgrade = refusal != nil
 	}
 	if refusal != nil {
@@ -99,7 +100,7 @@ func (l *loaded) render(values map[string]any) ([]json.RawMessage, *helmvalues.R
 }
 
 // execute does what an install or an upgrade does before its post-renderers. It returns the text of each template.
-func (l *loaded) execute(values map[string]any, isUpgrade bool) (map[string]string, *helmvalues.Refusal) {
+func (l *loaded) execute(values map[string]any, draw template.FuncMap, isUpgrade bool) (map[string]string, *helmvalues.Refusal) {
 	chart, refusal := l.withSubcharts(values)
 	if refusal != nil {
 		return nil, refusal
@@ -118,7 +119,7 @@ func (l *loaded) execute(values map[string]any, isUpgrade bool) (map[string]stri
 		}
 	}
 	ran := actions{}
-	files, err := engine.Engine{CustomTemplateFuncs: ran.functions()}.Render(chart, top)
+	files, err := engine.Engine{CustomTemplateFuncs: ran.functions(draw)}.Render(chart, top)
 	if err != nil {
 		return nil, rejected("%s fails", placeOf(chart, err))
 	}

@@ -26,6 +26,7 @@ const (
 	verbLoad     verb = "load"
 	verbOutline  verb = "outline"
 	verbRender   verb = "render"
+	verbRedraw   verb = "redraw"
 	verbCRDs     verb = "crds"
 	verbDefaults verb = "defaults"
 	verbFile     verb = "file"
@@ -106,7 +107,9 @@ func (l *loaded) answer(r request) (result answer) {
 	case verbOutline:
 		result.Outline, result.Refusal = l.outline(r.Values)
 	case verbRender:
-		result.Objects, result.Refusal = l.render(r.Values)
+		result.Objects, result.Refusal = l.render(r.Values, nil)
+	case verbRedraw:
+		result.Objects, result.Refusal = l.render(r.Values, otherDraw)
 	case verbCRDs:
 		result.Objects, result.Refusal = l.crds(r.Values)
 	case verbDefaults:

@@ -43,6 +43,34 @@ var stableFunctions = template.FuncMap{
 	"buildCustomCert":          certificateOf,
 }
 
+// otherDraw replaces the random ones among stableFunctions with other constants.
+var otherDraw = template.FuncMap{
+	"randAlpha":    otherLetters,
+	"randAlphaNum": otherLetters,
+	"randAscii":    otherLetters,
+	"randNumeric":  func(count int) string { return strings.Repeat("1", max(count, 0)) },
+	"randBytes":    func(count int) string { return base64.StdEncoding.EncodeToString([]byte(otherLetters(count))) },
+	"randInt":      func(_, limit int) int { return limit - 1 },
+	"uuidv4":       func() string { return "11111111-1111-1111-1111-111111111111" },
+
+	"bcrypt":                   otherDigest,
+	"htpasswd":                 otherDigest,
+	"encryptAES":               otherDigest,
+	"genPrivateKey":            otherDigest,
+	"genCA":                    otherCertificate,
+	"genCAWithKey":             otherCertificate,
+	"genSelfSignedCert":        otherCertificate,
+	"genSelfSignedCertWithKey": otherCertificate,
+	"genSignedCert":            otherCertificate,
+	"genSignedCertWithKey":     otherCertificate,
+}
+
+func otherLetters(count int) string { return strings.Repeat("z", max(count, 0)) }
+
+func otherDigest(arguments ...any) string { return digestOf("other", arguments) }
+
+func otherCertificate(arguments ...any) certificate { return certificateOf("other", arguments) }
+
 func letters(count int) string { return strings.Repeat("x", max(count, 0)) }
 
 func digestOf(arguments ...any) string {

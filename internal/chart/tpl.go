@@ -19,8 +19,9 @@ const noteFunction = "holdfastNote"
 type actions map[string]bool
 
 // functions returns the functions for a render that fills a.
-func (a actions) functions() template.FuncMap {
+func (a actions) functions(draw template.FuncMap) template.FuncMap {
 	all := maps.Clone(stableFunctions)
+	maps.Copy(all, draw)
 	all[noteFunction] = a.note
 	return all
 }

@@ -2,6 +2,8 @@ package e2e
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"net/http"
@@ -90,6 +92,23 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		By("a value of a parameter")
 		refused := refusedEdit(ctx, t, "set image deployment/web web=registry.example/web:2.0", "values.image.tag is set by a parameter")
 		Expect(refused.Reason).To(ContainSubstring("change it in argocd/shop.yaml"))
+	})
+
+	It("is synced with the random password whose checksum it has", releaseBound, func(ctx SpecContext) {
+		files := chartInGit()
+		const deployment = "charts/shop/templates/deployment.yaml"
+		files[deployment] = `{{ $word := randAlphaNum 9 | b64enc }}
+{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {word: {{ $word }} }}
+---
+` + strings.Replace(files[deployment], "checksum/settings:", "checksum/login: {{ sha256sum $word }}\n        checksum/settings:", 1)
+		t, a := chartedTeam(ctx, scene.Options{Name: "chart-random", Files: files, Sources: fmt.Sprintf(chartBesideApps, "")})
+		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"driftCorrection":"Enabled"}}`)
+		awaitExactly(ctx, t, "argocdtrigger/web", "{.status.observedGeneration}", liveField(ctx, t.Name, "argocdtrigger/web", "{.metadata.generation}"))
+
+		deployedEdit(ctx, t, "scale deployment/web --replicas=3")
+		Expect(strings.Fields(a.field(ctx, syncedKinds))).To(ConsistOf("Deployment", "Secret"))
+		sum := sha256.Sum256([]byte(liveField(ctx, t.Name, "secret/login", "{.data.word}")))
+		Expect(liveField(ctx, t.Name, "deployment/web", "{..checksum/login}")).To(Equal(hex.EncodeToString(sum[:])))
 	})
 
 	It("goes below the key of an umbrella chart's dependency, and waits while its repository is down", releaseBound, func(ctx SpecContext) {
