@@ -3,7 +3,9 @@ package e2e
 import (
 	"context"
 	"encoding/json"
+	"encoding/pem"
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,6 +25,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/cluster/chartserver"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
@@ -47,26 +50,41 @@ data:
 	return files
 }
 
-// lockOf returns the Chart.lock that helm writes for a Chart.yaml.
-func lockOf(ctx context.Context, chartYAML string) string {
+// withTLS serves the same charts over HTTPS, and tells Argo CD. It follows a Chart.lock only for such a repository.
+func withTLS(ctx context.Context, charts *chartserver.Server) *httptest.Server {
 	GinkgoHelper()
-	folder := GinkgoT().TempDir()
+	server := httptest.NewTLSServer(charts.Config.Handler)
+	DeferCleanup(server.Close)
+	Expect(world.Apply(ctx, fmt.Sprintf(`apiVersion: v1
+kind: Secret
+metadata: {name: locked-charts, namespace: %s, labels: {argocd.argoproj.io/secret-type: repository}}
+stringData: {type: helm, name: locked, url: %q, insecure: "true"}`, cluster.ArgoCDNamespace, server.URL))).To(Succeed())
+	return server
+}
+
+// lockOf returns the Chart.lock that helm writes for a Chart.yaml with the dependencies of one repository.
+func lockOf(ctx context.Context, chartYAML, repository string) string {
+	GinkgoHelper()
+	folder, home := GinkgoT().TempDir(), GinkgoT().TempDir()
 	Expect(os.WriteFile(filepath.Join(folder, "Chart.yaml"), []byte(chartYAML), 0o600)).To(Succeed())
-	out, err := world.Helm(ctx, cluster.Admin, "dependency", "update", folder)
-	Expect(err).NotTo(HaveOccurred(), out)
+	for _, args := range [][]string{{"repo", "add", "locked", repository, "--insecure-skip-tls-verify"}, {"dependency", "update", folder}} {
+		args = append(args, "--repository-config", filepath.Join(home, "repositories.yaml"), "--repository-cache", home)
+		Expect(world.Helm(ctx, cluster.Admin, args...)).Error().NotTo(HaveOccurred())
+	}
 	lock, err := os.ReadFile(filepath.Join(folder, "Chart.lock"))
 	Expect(err).NotTo(HaveOccurred())
 	return string(lock)
 }
 
 // chartsOfWorld returns Charts for the world's cluster, which pull from the servers of a story.
-func chartsOfWorld() argochart.Charts {
+func chartsOfWorld(trusted *httptest.Server) argochart.Charts {
 	GinkgoHelper()
+	access := pull.Access{Authorities: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: trusted.Certificate().Raw}))}
 	var hosts gitstore.Hosts
 	Expect(hosts.Add("127.0.0.1")).To(Succeed())
 	charts := argochart.Charts{Renderer: helmchart.NewRenderer(world.ProgramPath(cluster.Gitmirror))}
 	charts.Pull = func(ctx context.Context, repository, name, version string) ([]byte, error) {
-		return pull.New(hosts, "").Pull(ctx, pull.Chart{Repository: repository, Name: name, Version: version}, pull.Access{})
+		return pull.New(hosts, "").Pull(ctx, pull.Chart{Repository: repository, Name: name, Version: version}, access)
 	}
 	var err error
 	charts.KubeVersion, charts.APIVersions, err = release.Capabilities(discovery.NewDiscoveryClientForConfigOrDie(world.RESTConfig(cluster.Admin)))
@@ -87,7 +105,7 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 	It("is what the repo-server makes", storyBound, func(ctx SpecContext) {
 		shop := tellingChart(map[string]string{}, "", "shop", "")
 		server := servedChart(shop)
-		url := server.URL
+		url, secure := server.URL, withTLS(ctx, server)
 		files := map[string]string{
 			"env/a.yaml": "{a: first, b: first, c: first}\n", "env/b/in.yaml": "{b: below, d: below}\n", "env/c.yaml": "{b: third, c: third}\n",
 			"chart-render.yaml": "\ufeffgone: {x: null}\r\nflag: on\r\n---\r\nb: second\r\n", "motd.txt": "Hello,\nworld\n",
@@ -104,8 +122,8 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 		tellingChart(files, "top/", "top", fmt.Sprintf(`dependencies: [{name: shop, version: 1.x, repository: %[1]q, alias: one},
   {name: shop, version: 1.x, repository: %[1]q, alias: two, condition: two.enabled}, {name: plain, version: 1.0.0, repository: "file://../plain"}]`, url))
 		files["top/values.yaml"] = "{global: {team: a}, one: {a: top, gone: {x: null}}, two: {enabled: false}}\n"
-		tellingChart(files, "locked/", "locked", fmt.Sprintf("dependencies: [{name: shop, version: 1.x, repository: %q}]", url))
-		files["locked/Chart.lock"] = lockOf(ctx, files["locked/Chart.yaml"])
+		tellingChart(files, "locked/", "locked", fmt.Sprintf("dependencies: [{name: shop, version: 1.x, repository: %q}]", secure.URL))
+		files["locked/Chart.lock"] = lockOf(ctx, files["locked/Chart.yaml"], secure.URL)
 		shop["Chart.yaml"] = strings.Replace(shop["Chart.yaml"], "1.0.0", "1.1.0", 1)
 		Expect(server.Publish("1.1.0", shop)).To(Succeed())
 		t := team(ctx, scene.Options{Name: "chart-render", ArgoCD: true, NoHold: true, Files: files, Sources: fmt.Sprintf(`sources:
@@ -130,7 +148,7 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 		Expect(settings.SetArgoCD(a)).To(Succeed())
 		snapshot, err := render.New(100, nil).Render(".", settings, rendertest.Files(files).In("."))
 		Expect(err).NotTo(HaveOccurred())
-		charts, ours := chartsOfWorld(), map[string]map[string]any{}
+		charts, ours := chartsOfWorld(secure), map[string]map[string]any{}
 		for _, source := range snapshot.Releases {
 			r, err := charts.Open(ctx, snapshot, source, a.SyncedRevisions()[0][source.Index])
 			Expect(err).NotTo(HaveOccurred())
