@@ -21,6 +21,10 @@ func Find(release Release, edit Edit) (Answer, error) {
 			return Answer{}, err
 		}
 	}
+	current, err = g.dropRemains(current)
+	if err != nil {
+		return Answer{}, err
+	}
 	return g.answer(current)
 }
 
@@ -89,6 +93,46 @@ func (g *goal) solve(from attempt, i int) (attempt, error) {
 		return attempt{}, refusal
 	}
 	return *best, nil
+}
+
+// dropRemains removes the rest of each map that the edit has removed whole, if that ends a side effect. A probe with another
+// handler needs "httpGet: null", because the chart still renders an httpGet if only its port is null.
+func (g *goal) dropRemains(a attempt) (attempt, error) {
+	last := len(g.steps) - 1
+	effects := g.sideEffects(a.rendered, last)
+	for _, w := range writesBetween(nil, g.release.Values, a.values) {
+		for n := len(w.Path); n > 0 && w.Value == nil; n-- {
+			around := w.Path[:n]
+			if !g.remains(effects, lastKey(around)) {
+				continue
+			}
+			values := Apply(a.values, []Write{{Path: around, Remove: !object.Has(g.release.Outline.Defaults, around)}})
+			rendered, err := render(g.release, values)
+			if refusalWith(Rejected, err) != nil {
+				continue
+			}
+			if err != nil {
+				return attempt{}, err
+			}
+			left := g.sideEffects(rendered, last)
+			if len(left) < len(effects) && g.missed(rendered, last) == nil {
+				a, effects = attempt{values: values, rendered: rendered}, left
+			}
+		}
+	}
+	return a, nil
+}
+
+// remains reports whether a side effect is at or below a field with this key that the edited object should lack.
+func (g *goal) remains(effects []SideEffect, key string) bool {
+	for _, effect := range effects {
+		for i, s := range effect.Field {
+			if effect.Object == g.edited.id && s.Key == key && !object.Has(g.final, effect.Field[:i+1]) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // answer judges an attempt against the whole edit.
