@@ -120,7 +120,8 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 	if len(work) > 0 {
 		warnUnwatched(ctx, reach, cmd.ErrOrStderr())
 	}
-	inReview := warnWaiting(ctx, reach, cmd.ErrOrStderr(), work)
+	var warned strings.Builder
+	inReview := warnWaiting(ctx, reach, io.MultiWriter(cmd.ErrOrStderr(), &warned), work)
 	blocked := warnBlocked(cmd.ErrOrStderr(), work)
 	if f.dryRun {
 		return r.Preview(out, work)
@@ -133,6 +134,9 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 		if !isTerminal(in) || !agrees(ctx, in, cmd.ErrOrStderr(), "Hand back, and have these edits undone?") {
 			return errors.New("nothing is handed back; merge or close the pull requests first, or add --yes")
 		}
+	}
+	if warned.Len() == 0 { // the status may lack an edit from just before the command
+		defer warnWaiting(ctx, reach, cmd.ErrOrStderr(), work)
 	}
 	if !f.all {
 		return r.HandBackAll(ctx, out, work)
