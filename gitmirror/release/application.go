@@ -171,7 +171,7 @@ func (a Application) traceOfChart(ctx context.Context, q target.Trace) (*writeba
 		return nil, fmt.Errorf("list the Applications that may share a values file: %w", err)
 	}
 	rules := argochart.Rules{
-		AllowSideEffects: a.AllowSideEffects, HealsSecrets: a.CorrectsDrift && s.live.HealsSecrets(),
+		AllowSideEffects: a.AllowSideEffects, Heals: a.CorrectsDrift && s.live.Automation().SelfHeal, IgnoresSecret: s.live.IgnoresSecret,
 		Readers: argochart.ReadersBeside(s.live.GitSource(), all.Items), Declared: s.declared,
 	}
 	return s.trace(ctx, q, rules)

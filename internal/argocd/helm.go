@@ -150,12 +150,12 @@ func (a *Application) MayHaveCharts() bool {
 	return len(a.Spec.Sources) > 0 || a.Status.SourceType == "Helm" || a.Status.SourceType == ""
 }
 
-// HealsSecrets reports whether self-heal replaces each Secret that differs from its render.
-func (a *Application) HealsSecrets() bool {
+// IgnoresSecret reports whether spec.ignoreDifferences has an entry for a Secret of this name.
+func (a *Application) IgnoresSecret(name string) bool {
 	for _, ignored := range a.Spec.IgnoreDifferences {
-		if ignored.Kind == "Secret" || ignored.Kind == "*" {
-			return false
+		if (ignored.Kind == "Secret" || ignored.Kind == "*") && (ignored.Name == "" || ignored.Name == name) {
+			return true
 		}
 	}
-	return a.Automation().SelfHeal
+	return false
 }

@@ -6,18 +6,17 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-func TestWhichApplicationHealsSecrets(t *testing.T) {
-	const heals = "syncPolicy: {automated: {enabled: false, selfHeal: true}}\n"
-	for spec, want := range map[string]bool{
-		heals: true,
-		heals + "ignoreDifferences: [{kind: Deployment}]": true,
-		heals + "ignoreDifferences: [{kind: Secret}]":     false,
-		heals + "ignoreDifferences: [{kind: '*'}]":        false,
-		"syncPolicy: {automated: {}}":                     false,
+func TestWhichEntriesIgnoreASecret(t *testing.T) {
+	for entry, want := range map[string]bool{
+		"kind: Secret":              true,
+		"kind: '*'":                 true,
+		"kind: Secret, name: login": true,
+		"kind: Secret, name: other": false,
+		"kind: Deployment":          false,
 	} {
 		var a Application
-		if err := yaml.Unmarshal([]byte(spec), &a.Spec); err != nil || a.HealsSecrets() != want {
-			t.Errorf("%s: want %t: %v", spec, want, err)
+		if err := yaml.Unmarshal([]byte("ignoreDifferences: [{"+entry+"}]"), &a.Spec); err != nil || a.IgnoresSecret("login") != want {
+			t.Errorf("%s: want %t: %v", entry, want, err)
 		}
 	}
 }

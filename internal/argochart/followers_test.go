@@ -25,6 +25,8 @@ func TestObjectsWithRandomValuesAreSyncedAllOrNone(t *testing.T) {
 	const template = `{{ $word := %s }}
 {apiVersion: v1, kind: Secret, metadata: {name: login}, data: {word: {{ b64enc $word }} }}
 ---
+{apiVersion: v1, kind: Secret, metadata: {name: ignored}, data: {word: {{ b64enc $word }} }}
+---
 {apiVersion: v1, kind: Pod, metadata: {name: user, annotations: {checksum: {{ print $word .Values.level | sha256sum }} }}}
 `
 	red := object.Change{Path: object.Path{{Key: "metadata"}, {Key: "annotations"}, {Key: "color"}}, Value: "red"}
@@ -43,7 +45,7 @@ func TestObjectsWithRandomValuesAreSyncedAllOrNone(t *testing.T) {
 	} {
 		t.Run(row.rule, func(t *testing.T) {
 			o := withTemplate(t, fmt.Sprintf(template, row.word))
-			o.rules.HealsSecrets = row.heals
+			o.rules.Heals, o.rules.IgnoresSecret = row.heals, func(name string) bool { return name == "ignored" }
 			values, err := o.trace(row.edit)
 			if err != nil {
 				t.Fatal(err)

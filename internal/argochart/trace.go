@@ -15,8 +15,9 @@ import (
 type Rules struct {
 	AllowSideEffects bool
 
-	// HealsSecrets says that drift correction replaces a Secret that differs from its render.
-	HealsSecrets bool
+	// Heals says that drift correction replaces the objects that differ from their render. IgnoresSecret has its exceptions.
+	Heals         bool
+	IgnoresSecret func(name string) bool
 
 	Readers Readers
 
@@ -144,7 +145,7 @@ func (t tracer) prove(l layer, writes []helmvalues.Write) (written map[string]an
 
 // randomAmong returns the objects of a render that have a random value, if drift correction would replace them.
 func (t tracer) randomAmong(rendered []map[string]any, of layers) ([]object.Identity, error) {
-	if !t.HealsSecrets {
+	if !t.Heals {
 		return nil, nil
 	}
 	values, err := t.load(of)
@@ -152,7 +153,9 @@ func (t tracer) randomAmong(rendered []map[string]any, of layers) ([]object.Iden
 		return nil, err
 	}
 	redrawn, err := t.chart.Redraw(values)
-	return differing(rendered, redrawn), err
+	// A sync respects the ignored fields of other kinds. The stringData of a Secret would replace its ignored data.
+	isKept := func(id object.Identity) bool { return id.Kind == "Secret" && t.IgnoresSecret(id.Name) }
+	return slices.DeleteFunc(differing(rendered, redrawn), isKept), err
 }
 
 // tracked returns a render in which the edited object has Argo CD's label, if Argo CD tracks the live one by that.
