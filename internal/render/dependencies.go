@@ -61,12 +61,10 @@ func SourceInputs(folder string, settings Settings, t Tree) (paths []string, kno
 	if len(settings.Sources) == 0 {
 		return nil, true
 	}
-	s, err := New(1, nil).newSnapshot(folder, settings, t)
+	s, err := onlySources(folder, settings, t)
 	if err != nil {
 		return nil, false
 	}
-	s.pathsOnly = true
-	s.readSources()
 	for _, source := range settings.Sources {
 		if source.Environment.InGit && !source.OnlyRef {
 			from := s.folderOf(source)
@@ -82,6 +80,26 @@ func SourceInputs(folder string, settings Settings, t Tree) (paths []string, kno
 		paths = slices.Concat(paths, files, folders)
 	}
 	return paths, s.err == nil
+}
+
+// HasOpenRange reports whether a chart of an Application may get another version of a dependency with each commit.
+func HasOpenRange(folder string, settings Settings, t Tree) bool {
+	s, err := onlySources(folder, settings, t)
+	return err != nil || slices.ContainsFunc(s.Releases, func(r *Release) bool {
+		_, known := s.localDependencies(r)
+		return !known
+	})
+}
+
+// onlySources returns a snapshot with the releases of an Application, and without objects.
+func onlySources(folder string, settings Settings, t Tree) (*Snapshot, error) {
+	s, err := New(1, nil).newSnapshot(folder, settings, t)
+	if err != nil {
+		return nil, err
+	}
+	s.pathsOnly = true
+	s.readSources()
+	return s, nil
 }
 
 // namedFiles is SourceInputs for the field helm of a release.

@@ -15,6 +15,8 @@ import (
 var chartsAndManifests = rendertest.Files{
 	"chart/Chart.yaml":      "dependencies: [{name: lib, repository: 'file://../lib'}, {name: db, repository: 'https://charts', version: 1.2.3}]",
 	"ranged/Chart.yaml":     "dependencies: [{name: db, repository: 'https://charts', version: 1.x}]",
+	"locked/Chart.yaml":     "dependencies: [{name: db, repository: 'https://charts', version: 1.x}]",
+	"locked/Chart.lock":     "dependencies: [{name: db, repository: 'https://charts', version: 1.2.3}]",
 	"shop/values.yaml":      "{apiVersion: v1, kind: ConfigMap, metadata: {name: only-values}}",
 	"shop/more/config.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: config}}",
 }
@@ -70,6 +72,20 @@ func TestWhichCommitsTouchAChart(t *testing.T) {
 		got, known := render.SourceInputs("shop", settingsOfSpec(t, spec), chartsAndManifests.In("shop"))
 		if !slices.Equal(got, want) || known != (want != nil) {
 			t.Errorf("%s: got %q, known: %t", spec, got, known)
+		}
+	}
+}
+
+func TestOnlyARangeWithoutALockIsOpen(t *testing.T) {
+	for spec, want := range map[string]bool{
+		"source: {path: ranged}":                                    true,
+		"source: {path: locked}":                                    false,
+		"source: {path: chart}":                                     false,
+		"source: {path: shop/more}":                                 false,
+		"sources: [{chart: shop, targetRevision: 1.x}, {ref: git}]": false, // the sync names its version
+	} {
+		if render.HasOpenRange("shop", settingsOfSpec(t, spec), chartsAndManifests.In("shop")) != want {
+			t.Errorf("%s: want %t", spec, want)
 		}
 	}
 }

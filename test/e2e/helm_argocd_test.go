@@ -152,6 +152,27 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		Eventually(ctx, func() string { return filesAtTip(ctx, t)[ownValues] }).Should(ContainSubstring("replicaCount: 5 #"))
 	})
 
+	It("gets a full sync if the range of a dependency has moved since its render", releaseBound, func(ctx SpecContext) {
+		shop := scene.Chart("")
+		charts := servedChart(shop)
+		t, _ := chartedTeam(ctx, scene.Options{Name: "chart-range", Sources: "source: {GIT, path: apps, helm: {releaseName: web}}", Files: map[string]string{
+			"apps/Chart.yaml": fmt.Sprintf("{apiVersion: v2, name: web, version: 0.0.0, dependencies: [{name: shop, version: 1.x, repository: %q}]}\n", charts.URL),
+		}})
+		hook := func() string { return liveField(ctx, t.Name, "configmap/web-migration", "{.metadata.uid}") }
+		first := hook()
+		deployedEdit(ctx, t, "scale deployment/web --replicas=2")
+		Expect(hook()).To(Equal(first))
+
+		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"quietPeriod":"1h","maxWait":"1h"}}`)
+		committedBadEdit(ctx, t, "scale deployment/web --replicas=3")
+		shop["Chart.yaml"] = strings.Replace(shop["Chart.yaml"], "version: 1.0.0", "version: 1.1.0", 1)
+		Expect(charts.Publish("1.1.0", shop)).To(Succeed())
+		// Argo CD may have rendered the edit's commit already, and keeps that render.
+		Expect(holdfast(ctx, cluster.Alice, "save", t.Name+"/web", "-m", "Apply", "--allow-empty", "--apply").code).To(BeZero())
+		Expect(liveField(ctx, t.Name, "deployment/web", `{.spec.replicas} {.metadata.labels.helm\.sh/chart}`)).To(Equal("3 shop-1.1.0"))
+		Expect(hook()).NotTo(Equal(first))
+	})
+
 	It("goes to the file of $values, beside a source with manifests, also while a push waits", releaseBound, func(ctx SpecContext) {
 		files := map[string]string{"common.yaml": "replicaCount: 2\n", ownValues: "# Only for this cluster.\n", "apps/more/settings.yaml": scene.Settings("chart-values", "info")}
 		t, a := chartedTeam(ctx, scene.Options{Name: "chart-values", Files: maps.Clone(files), Sources: fmt.Sprintf(`sources:
