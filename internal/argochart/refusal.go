@@ -43,7 +43,7 @@ func (r *Release) explain(err error) error {
 	case refusal.Code == helmvalues.AddsTemplate:
 		problem.Code = writeback.Steering
 	case refusal.Code == helmvalues.Differs && len(refusal.Field) > 0:
-		problem = render.Chart.In(file, "the chart renders %s differently from the live object. After a refused edit, run holdfast apply and edit again. "+
+		problem = render.Chart.In(file, "the chart renders %s differently from the live object. If an earlier edit was refused, run holdfast apply and edit again. "+
 			"If the range of a dependency has moved, commit a Chart.lock first. If that field is random or its value is not in Git, change the values in %s",
 			refusal.Field, place)
 	}

@@ -1,6 +1,7 @@
 package hold
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -191,5 +192,5 @@ func (s State) tellVerdict(op v1alpha1.Operation, v Verdict) *Event {
 	case len(h) > 0 && h[0].Phase == v1alpha1.OperationFailed && h[0].Origin != v1alpha1.OriginExternal && h[0].RequestID != op.RequestID && op.Abandoned == "":
 		return nil
 	}
-	return Warn(v1alpha1.ReasonApplyFailed, "%s, commit %s (%s): %s", s.Applier.Name, op.Commit, why, v.Message)
+	return Warn(v1alpha1.ReasonApplyFailed, "%s, commit %s (%s): %s", s.Applier.Name, cmp.Or(op.Commit, "unknown"), why, v.Message)
 }
