@@ -99,6 +99,11 @@ type ApplyRequest struct {
 	// +optional
 	Objects []ObjectReference `json:"objects,omitempty"`
 
+	// AllIfOutOfSync asks for a full sync in place of Objects, if any object differs from the commit. gitmirror sets it if the
+	// commit may bring a new version of a chart's dependency.
+	// +optional
+	AllIfOutOfSync bool `json:"allIfOutOfSync,omitempty"`
+
 	// Spare are objects with edits that cannot be pushed. The run of a Kustomization skips them, and applies no other commit.
 	// +kubebuilder:validation:MaxItems=200
 	// +listType=atomic
@@ -276,6 +281,10 @@ type Operation struct {
 	// +listType=atomic
 	// +optional
 	Objects []ObjectReference `json:"objects,omitempty"`
+
+	// AllIfOutOfSync says that the operation drops Objects, if any object differs from the commit.
+	// +optional
+	AllIfOutOfSync bool `json:"allIfOutOfSync,omitempty"`
 
 	// Sparing has the objects that the run skips. Absent if no edit has to be spared.
 	// +optional

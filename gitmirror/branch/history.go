@@ -92,9 +92,6 @@ func (h *History) Same(v View, a, b string) bool {
 // Edited returns the objects that were edited between two commits. It reports whether the edits of these targets are
 // all that has changed for the applier.
 func (h *History) Edited(v View, targets []types.NamespacedName, from, to string) (objects []object.Identity, only bool) {
-	if !h.Same(v, from, to) && v.hasOpenRange(to) {
-		return nil, false
-	}
 	for range maxEditedCommits {
 		if h.Same(v, from, to) {
 			return objects, true
@@ -113,8 +110,8 @@ func (h *History) Edited(v View, targets []types.NamespacedName, from, to string
 	return nil, false
 }
 
-// hasOpenRange reports whether Argo CD may take a new version of a dependency for a commit. That needs all objects and the hooks.
-func (v View) hasOpenRange(commit string) bool {
+// HasOpenRange reports whether Argo CD may take a new version of a dependency for a commit.
+func (v View) HasOpenRange(commit string) bool {
 	if len(v.Reading.Sources) == 0 {
 		return false
 	}

@@ -46,6 +46,8 @@ type Mirror interface {
 	Same(name types.NamespacedName, a, b string) bool
 	// Edited returns the objects that the writers have edited between two commits, and whether nothing else has changed.
 	Edited(name types.NamespacedName, writers []types.NamespacedName, from, to string) ([]object.Identity, bool)
+	// HasOpenRange reports whether the target's applier may take a new version of a chart's dependency for a commit.
+	HasOpenRange(name types.NamespacedName, commit string) bool
 	// Changed returns those of the objects that pushes add, change or remove between two commits. The writers' commits do not count.
 	Changed(name types.NamespacedName, writers []types.NamespacedName, from, to string, objects []object.Identity) ([]object.Identity, error)
 	// Unfetched returns nil unless the target's branch cannot be fetched.

@@ -220,6 +220,7 @@ func (r *RequestReconciler) nameObjects(ask *v1alpha1.ApplyRequest, of targets, 
 	only = only && !slices.ContainsFunc(edited, render.IsValuesFile) // a closed pull request names the file, and not its objects
 	if only && len(objects) > 0 && len(objects) <= v1alpha1.MaxObjects {
 		ask.EditedSince, ask.Objects = applied, objects
+		ask.AllIfOutOfSync = r.Mirror.HasOpenRange(of.own, ask.Commit)
 	}
 }
 

@@ -62,6 +62,8 @@ func (m *fakeMirror) Remove(name types.NamespacedName) { m.removed = append(m.re
 
 func (m *fakeMirror) Same(types.NamespacedName, string, string) bool { return false }
 
+func (m *fakeMirror) HasOpenRange(types.NamespacedName, string) bool { return false }
+
 func (m *fakeMirror) Edited(types.NamespacedName, []types.NamespacedName, string, string) ([]object.Identity, bool) {
 	return nil, false
 }

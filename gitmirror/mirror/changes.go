@@ -27,6 +27,12 @@ func (m *Mirror) Edited(name types.NamespacedName, writers []types.NamespacedNam
 	return m.history.Edited(v, writers, from, to)
 }
 
+// HasOpenRange reports whether the target's applier may take a new version of a chart's dependency for a commit.
+func (m *Mirror) HasOpenRange(name types.NamespacedName, commit string) bool {
+	v, ok := m.view(name)
+	return !ok || v.HasOpenRange(commit)
+}
+
 // view returns what the target's applier reads, and false if that is not known.
 func (m *Mirror) view(name types.NamespacedName) (branch.View, bool) {
 	r := m.running(name)

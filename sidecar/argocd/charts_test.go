@@ -96,6 +96,7 @@ func TestASyncNamesARevisionForEachSource(t *testing.T) {
 	push, due, moves := asks(v1alpha1.ApplyForeignCommit), asks(v1alpha1.ApplySpecChanged), finds("1.1.0")
 	manual := func(s *Seen) { s.Trigger.Annotations = map[string]string{v1alpha1.RequestedAtAnnotation: "now"} }
 	forged := func(s *Seen) { s.Trigger.Status.Operation.Charts[0].Version = "0.6.6" }
+	open := func(s *Seen) { s.Trigger.Status.Request.AllIfOutOfSync = true }
 	never := fields("status: {history: null, operationState: null}")
 	reordered := fields("status: {history: [{revisions: [%q, 0.9.0], sources: [%s, %s]}]}", commit, valuesSource, chartSource)
 	for _, row := range []struct {
@@ -111,6 +112,8 @@ func TestASyncNamesARevisionForEachSource(t *testing.T) {
 		{"a version that changed no object counts as synced", charted("1.0.0", moves, fields("status: {sync: {status: Synced}}"), due, proceeds, asks(v1alpha1.ApplyRefusal)), "1.1.0 for all"},
 		{"a refusal without objects keeps the version", charted("1.1.0", asks(v1alpha1.ApplyRefusal)), "1.0.0 for all"},
 		{"a version that is due takes the edit along", charted("1.0.0", moves, edit), "1.1.0 for all"},
+		{"an open range needs all objects if one differs", charted("1.0.0", edit, open), "1.0.0 for all"},
+		{"and else only the edited ones", charted("1.0.0", edit, open, fields("status: {sync: {status: Synced}}")), "1.0.0 for some"},
 		{"drift keeps the version", charted("1.0.0", drift), "1.0.0 for some"},
 		{"a new version is no drift", charted("1.0.0", drift, step, moves), "1.1.0 for all"},
 		{"nor is one from before the hold", charted("1.1.0", drift), "1.1.0 for all"},

@@ -34,6 +34,9 @@ func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 	if act, pinned := s.pinCharts(op); !pinned {
 		return act, false
 	}
+	if act, kept := s.keepObjects(op); !kept {
+		return act, false
+	}
 	if s.isOfBranch(op) && s.Passed(op) && (s.Gated() || len(op.Objects) > 0 || forced && !a.RefusesEmpty()) {
 		return act, true
 	}
@@ -56,6 +59,25 @@ func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 		return s.end(op, v), false
 	}
 	return act, true
+}
+
+// keepObjects reports whether op may sync the objects that it names. If not, it returns what to do. A new version of a
+// dependency shows only as objects that differ, and needs all objects and the hooks.
+func (s State) keepObjects(op v1alpha1.Operation) (act hold.Action, kept bool) {
+	if !op.AllIfOutOfSync || len(op.Objects) == 0 {
+		return act, true
+	}
+	if act, passed := s.checkComparison(op); !passed {
+		return act, false
+	}
+	a := s.Seen.Application
+	if a.ComparedCommit() == op.Commit && len(outOfSync(a)) == 0 {
+		return act, true
+	}
+	op.Objects, op.AllIfOutOfSync, op.Plan = nil, false, nil
+	act = s.ReportProgress(op)
+	act.Again = true
+	return act, false
 }
 
 // isRetry reports whether the last full sync failed with the commit of op. A hook may fail while all objects are in sync.

@@ -24,11 +24,12 @@ type Ask struct {
 	Judged string
 
 	// As in v1alpha1.ApplyRequest.
-	SameAs      string
-	OrNewer     bool
-	EditedSince string
-	Objects     []v1alpha1.ObjectReference
-	Spare       []v1alpha1.ObjectReference
+	SameAs         string
+	OrNewer        bool
+	EditedSince    string
+	AllIfOutOfSync bool
+	Objects        []v1alpha1.ObjectReference
+	Spare          []v1alpha1.ObjectReference
 }
 
 // Pending returns gitmirror's request if it has neither an answer nor an operation, else nil.
@@ -65,6 +66,7 @@ func (s State) next() (*Ask, Action) {
 		return &Ask{
 			ID: req.ID, Origin: v1alpha1.OriginRequest, Reason: req.Reason, Commit: req.Commit,
 			SameAs: req.SameAs, OrNewer: req.OrNewer, EditedSince: req.EditedSince, Objects: req.Objects, Spare: req.Spare,
+			AllIfOutOfSync: req.AllIfOutOfSync,
 		}, Action{}
 	}
 	return nil, act

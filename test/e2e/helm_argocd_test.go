@@ -155,12 +155,13 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 	It("gets a full sync if the range of a dependency has moved since its render", releaseBound, func(ctx SpecContext) {
 		shop := scene.Chart("")
 		charts := servedChart(shop)
-		t, _ := chartedTeam(ctx, scene.Options{Name: "chart-range", Sources: "source: {GIT, path: apps, helm: {releaseName: web}}", Files: map[string]string{
+		t, a := chartedTeam(ctx, scene.Options{Name: "chart-range", Sources: "source: {GIT, path: apps, helm: {releaseName: web}}", Files: map[string]string{
 			"apps/Chart.yaml": fmt.Sprintf("{apiVersion: v2, name: web, version: 0.0.0, dependencies: [{name: shop, version: 1.x, repository: %q}]}\n", charts.URL),
 		}})
 		hook := func() string { return liveField(ctx, t.Name, "configmap/web-migration", "{.metadata.uid}") }
 		first := hook()
 		deployedEdit(ctx, t, "scale deployment/web --replicas=2")
+		Expect(a.field(ctx, syncedKinds)).To(Equal("Deployment"))
 		Expect(hook()).To(Equal(first))
 
 		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"quietPeriod":"1h","maxWait":"1h"}}`)

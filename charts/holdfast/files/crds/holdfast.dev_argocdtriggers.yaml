@@ -576,6 +576,10 @@ spec:
                       description: Abandoned is the reason why the operation has failed
                         already, while the holder still waits for its end.
                       type: string
+                    allIfOutOfSync:
+                      description: AllIfOutOfSync says that the operation drops Objects,
+                        if any object differs from the commit.
+                      type: boolean
                     appliedRevision:
                       description: AppliedRevision is the revision that the controller
                         reported as applied at the end of the operation.
@@ -989,6 +993,10 @@ spec:
                     description: Abandoned is the reason why the operation has failed
                       already, while the holder still waits for its end.
                     type: string
+                  allIfOutOfSync:
+                    description: AllIfOutOfSync says that the operation drops Objects,
+                      if any object differs from the commit.
+                    type: boolean
                   appliedRevision:
                     description: AppliedRevision is the revision that the controller
                       reported as applied at the end of the operation.
@@ -1305,6 +1313,11 @@ spec:
               request:
                 description: Request is what gitmirror asks the holder to apply.
                 properties:
+                  allIfOutOfSync:
+                    description: |-
+                      AllIfOutOfSync asks for a full sync in place of Objects, if any object differs from the commit. gitmirror sets it if the
+                      commit may bring a new version of a chart's dependency.
+                    type: boolean
                   commit:
                     description: Commit to apply, as a full hash.
                     pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
