@@ -205,7 +205,8 @@ func (c *Chart) whyEnded() error {
 	switch {
 	case c.stderr.has(tooSlow):
 		return unusable("a render needs more than %s of processor time", cpuOfRender)
-	case c.stderr.has("out of memory", "cannot allocate memory", "stack overflow", "failed to allocate"):
+	case c.stderr.has("out of memory", "cannot allocate memory", "stack overflow", "failed to allocate"),
+		c.stderr.has("SIGSEGV") && c.stderr.has("runtime.(*spanQueue)"): // the collector of Go 1.26 does not check that it has got memory
 		return unusable("it needs more than %d MiB", maxMemory>>20)
 	case state != nil && state.UserTime()+state.SystemTime() > cpuOfProcess-time.Second:
 		return unusable("the search needs more than %s of processor time", cpuOfProcess)

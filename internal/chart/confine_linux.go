@@ -11,7 +11,7 @@ import (
 
 // confine has the kernel limit this process. A watchdog would be too late for one large allocation.
 func confine() error {
-	used, err := dataSize()
+	reserved, used, err := sizes()
 	if err != nil {
 		return err
 	}
@@ -28,20 +28,23 @@ func confine() error {
 	}
 	return errors.Join(
 		limit(syscall.RLIMIT_DATA, used+maxMemory),
+		// Go maps its heap over space that it has reserved. RLIMIT_DATA lets one such mapping of any size pass.
+		limit(syscall.RLIMIT_AS, reserved+maxMemory+spareSpace),
 		limit(syscall.RLIMIT_CORE, 0),
 		limit(syscall.RLIMIT_NOFILE, 0), // no new file or socket
 	)
 }
 
-// dataSize returns the bytes that count against RLIMIT_DATA now. Go has reserved most of them without using them.
-func dataSize() (uint64, error) {
+// sizes returns the bytes that count against RLIMIT_AS and RLIMIT_DATA now. Go has reserved most of them without using them.
+func sizes() (all, data uint64, _ error) {
 	text, err := os.ReadFile("/proc/self/statm")
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	var other, pages uint64
-	_, err = fmt.Sscan(string(text), &other, &other, &other, &other, &other, &pages)
-	return pages * uint64(os.Getpagesize()), err
+	var other uint64
+	_, err = fmt.Sscan(string(text), &all, &other, &other, &other, &other, &data)
+	page := uint64(os.Getpagesize())
+	return all * page, data * page, err
 }
 
 // grantProcessorTime lets the process work for cpuOfRender more, within cpuOfProcess.

@@ -1,0 +1,20 @@
+//go:build !cgo
+
+package chart
+
+import (
+	"syscall"
+	"testing"
+)
+
+// Without a limit on the address space, the process would fill the text unless its collector failed first. So there are several tries.
+func TestOneLargeAllocationIsNeverFilled(t *testing.T) {
+	for range 20 {
+		c := open(t, printing(`{{repeat 1000000000 "x"}}`), Release{})
+		_, err := c.Render(nil)
+		c.Close()
+		if peak := c.cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss << 10; err == nil || peak > 2*maxMemory {
+			t.Fatalf("the process has used %d MiB: %v", peak>>20, err)
+		}
+	}
+}

@@ -1,0 +1,7 @@
+//go:build cgo
+
+package chart
+
+// spareSpace is the address space that a process gets beyond its memory. glibc reserves 72 MiB for each thread.
+// The image and the released commands have no cgo.
+const spareSpace = 2 << 30
