@@ -19,7 +19,8 @@ import (
 )
 
 var _ = Describe("Unusual requests:", Label("meant"), func() {
-	It("a deleted collection has its author, and beyond ten documents it needs a confirmation that counts once", storyBound, func(ctx SpecContext) {
+	// The audit event comes when the whole request ends. Beside other worlds, that can be later than gitmirror waits for it.
+	It("a deleted collection has its author, and beyond ten documents it needs a confirmation that counts once", Label("alone"), Serial, storyBound, func(ctx SpecContext) {
 		files := scene.ConfigMaps("unusual-many", 26, "1")
 		files["README.md"] = "Many.\n"
 		t := mirrored(ctx, scene.Options{Name: "unusual-many", Files: files})
