@@ -154,12 +154,14 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 
 	It("gets a full sync if the range of a dependency has moved since its render", releaseBound, func(ctx SpecContext) {
 		shop := scene.Chart("")
+		shop["templates/login.yaml"] = "{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {word: {{ randAlpha 9 | b64enc | quote }} }}\n"
 		charts := servedChart(shop)
-		t, a := chartedTeam(ctx, scene.Options{Name: "chart-range", Sources: "source: {GIT, path: apps, helm: {releaseName: web}}", Files: map[string]string{
+		const spec = "source: {GIT, path: apps, helm: {releaseName: web}}\n  ignoreDifferences: [{kind: Secret, jsonPointers: [/data/word]}]"
+		t, a := chartedTeam(ctx, scene.Options{Name: "chart-range", Sources: spec, Files: map[string]string{
 			"apps/Chart.yaml": fmt.Sprintf("{apiVersion: v2, name: web, version: 0.0.0, dependencies: [{name: shop, version: 1.x, repository: %q}]}\n", charts.URL),
 		}})
 		hook := func() string { return liveField(ctx, t.Name, "configmap/web-migration", "{.metadata.uid}") }
-		first := hook()
+		first, word := hook(), liveField(ctx, t.Name, "secret/login", "{.data.word}")
 		deployedEdit(ctx, t, "scale deployment/web --replicas=2")
 		Expect(a.field(ctx, syncedKinds)).To(Equal("Deployment"))
 		Expect(hook()).To(Equal(first))
@@ -172,6 +174,7 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		Expect(holdfast(ctx, cluster.Alice, "save", t.Name+"/web", "-m", "Apply", "--allow-empty", "--apply").code).To(BeZero())
 		Expect(liveField(ctx, t.Name, "deployment/web", `{.spec.replicas} {.metadata.labels.helm\.sh/chart}`)).To(Equal("3 shop-1.1.0"))
 		Expect(hook()).NotTo(Equal(first))
+		Expect(liveField(ctx, t.Name, "secret/login", "{.data.word}")).To(Equal(word))
 	})
 
 	It("goes to the file of $values, beside a source with manifests, also while a push waits", releaseBound, func(ctx SpecContext) {
