@@ -20,8 +20,6 @@ var ownVersions = map[string][]string{
 	// Flux runs with the libraries of its release, because they decide how it applies. The last three come with helm-controller.
 	"test/cluster/flux":    {"github.com/fluxcd/", "helm.sh/", "github.com/opencontainers/go-digest", "github.com/wI2L/jsondiff", "github.com/mattn/go-runewidth"},
 	"test/cluster/fluxcli": {"github.com/fluxcd/", "helm.sh/"},
-	// The newest Helm needs a newer kyaml than the one with which Holdfast and Flux build folders. Holdfast has Flux's Helm.
-	"test/chart": {"sigs.k8s.io/kustomize/kyaml", "helm.sh/"},
 }
 
 func TestAllModulesRequireTheSameVersions(t *testing.T) {
