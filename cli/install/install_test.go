@@ -62,6 +62,9 @@ func TestOneCommandGrantsEachScopeAndNoOther(t *testing.T) {
 		}
 		for _, subject := range item.Subjects {
 			got = append(got, subject.Name)
+			if item.RoleRef.APIGroup != rbacv1.GroupName {
+				t.Errorf("kubectl rejects %+v on Kubernetes 1.34", item.RoleRef)
+			}
 		}
 	}
 	const want = "ClusterRole nodes.x.io, o'brien, Role as.x.io in blog, o'brien, Role as.x.io in shop, Role bs.y.io in shop, o'brien"

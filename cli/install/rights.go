@@ -79,8 +79,10 @@ func readingGrant(user, namespace string, scopes []Scope) []string {
 		kind, metadata = "ClusterRole", fmt.Sprintf(`{"name":%q}`, name)
 	}
 	const head = `{"apiVersion":"rbac.authorization.k8s.io/v1","kind":%q,"metadata":%s,`
+	// kubectl validates a List itself, before the server's defaults. Older versions of Kubernetes require the apiGroup of a roleRef.
+	roleRef := fmt.Sprintf(`{"apiGroup":"rbac.authorization.k8s.io","kind":%q,"name":%q}`, kind, name)
 	return []string{
 		fmt.Sprintf(head+`"rules":[%s]}`, kind, metadata, strings.Join(rules, ",")),
-		fmt.Sprintf(head+`"roleRef":{"kind":%q,"name":%q},"subjects":[{"kind":"User","name":%q}]}`, kind+"Binding", metadata, kind, name, user),
+		fmt.Sprintf(head+`"roleRef":%s,"subjects":[{"kind":"User","name":%q}]}`, kind+"Binding", metadata, roleRef, user),
 	}
 }
