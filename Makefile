@@ -258,7 +258,8 @@ verify-source:
 	  diff internal/argocd/$(notdir $(deepcopy)) "$$new/argocd/$(notdir $(deepcopy))" && diff -r $(rbac) "$$new/rbac" || \
 	  { echo 'verify: generated files differ from the Go types and markers; run make generate' >&2; exit 1; }
 	@echo '== docs/reference is up to date'
-	@new=$$(mktemp -d) && trap 'rm -rf "$$new"' EXIT && $(call reference,"$$new") && diff -r docs/reference "$$new" || \
+	@new=$$(mktemp -d) && trap 'rm -rf "$$new"' EXIT && $(call reference,"$$new") && \
+	  grep -L '^<!-- Written by make generate' docs/reference/* | sed 's|.*/||' | diff -r -X - docs/reference "$$new" || \
 	  { echo 'verify: docs/reference differs from the kinds, commands and flags; run make generate' >&2; exit 1; }
 	@echo '== the README of the chart is up to date'
 	@$(helm-docs) --dry-run | diff charts/holdfast/README.md - || \

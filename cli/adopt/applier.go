@@ -68,7 +68,7 @@ func reference(kind, namespace, name string) v1alpha1.ApplierReference {
 }
 
 func otherCluster() *install.Problem {
-	return install.Problemf("it applies to another cluster").Mend("create a KubeProvider for that cluster, and hold it as https://github.com/holdfast-gitops/holdfast/blob/main/docs/clusters.md explains")
+	return install.Problemf("it applies to another cluster").Mend("create a KubeProvider for that cluster, and hold it as https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md explains")
 }
 
 func notAppliedYet() *install.Problem {

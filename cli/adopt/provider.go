@@ -65,7 +65,7 @@ func (p *planner) chooseProvider(a *Adoption) *install.Problem {
 	switch c := p.Credential; {
 	case a.applier.SignedOnly && found.Spec.Commit.SigningKey == nil:
 		return install.Problemf("its GitRepository takes only signed commits").
-			Mend("create a GitProvider with spec.commit.signingKey in " + a.Namespace + " (https://github.com/holdfast-gitops/holdfast/blob/main/docs/git.md), and run this again")
+			Mend("create a GitProvider with spec.commit.signingKey in " + a.Namespace + " (https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md), and run this again")
 	case p.Export && a.Branch == binding.Head:
 		return install.Problemf("it follows HEAD, and no GitProvider tells which branch that is").Mend("name the branch with --branch")
 	case found.exists && (len(c.Data) > 0 || c.Copy || c.Secret != "" && c.Secret != cmp.Or(found.Spec.SecretRef, &v1alpha1.LocalReference{}).Name):

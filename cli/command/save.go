@@ -133,7 +133,7 @@ func submitRequest(ctx context.Context, c client.Client, r *v1alpha1.CommitReque
 	}
 	hasFrom := r.Namespace != ""
 	if err := createRequest(ctx, c, r); meta.IsNoMatchError(err) {
-		return errors.New("the cluster does not have the kind CommitRequest; see https://github.com/holdfast-gitops/holdfast/blob/main/docs/clusters.md if another one mirrors it")
+		return errors.New("the cluster does not have the kind CommitRequest; see https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md if another one mirrors it")
 	} else if apierrors.IsForbidden(err) && !hasFrom {
 		return fmt.Errorf("you may not create commitrequests.holdfast.dev in namespace %s; name your own namespace with --from, or, %s: %w",
 			r.Namespace, adoptAgain, err)
@@ -199,7 +199,7 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		select {
 		case <-ctx.Done():
 			if ready == nil {
-				return fmt.Errorf("%w: gitmirror has not taken request %s. If the GitTarget mirrors another cluster, see https://github.com/holdfast-gitops/holdfast/blob/main/docs/clusters.md", context.Cause(ctx), r.Name)
+				return fmt.Errorf("%w: gitmirror has not taken request %s. If the GitTarget mirrors another cluster, see https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md", context.Cause(ctx), r.Name)
 			}
 			return fmt.Errorf("%w; the save goes on, and kubectl -n %s get commitrequest %s shows its end", context.Cause(ctx), r.Namespace, r.Name)
 		case <-time.After(pollEvery):

@@ -36,7 +36,7 @@ func (f Facts) clusters() (c Check) {
 	for _, p := range f.KubeProviders {
 		names = append(names, p.Name)
 		if why := unready(p.Status.Conditions); why != "" {
-			c.add(install.Problemf("KubeProvider %s is not ready: %s", p.Name, why).Mend("correct that; https://github.com/holdfast-gitops/holdfast/blob/main/docs/clusters.md says what another cluster needs"))
+			c.add(install.Problemf("KubeProvider %s is not ready: %s", p.Name, why).Mend("correct that; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md says what another cluster needs"))
 		}
 	}
 	c.Summary = "ready: " + strings.Join(names, ", ")
@@ -60,7 +60,7 @@ func unready(conditions []metav1.Condition) string {
 
 // withoutAudit gives a problem of audit events its remedy.
 func (f Facts) withoutAudit(p *install.Problem) *install.Problem {
-	return p.Mend("set up audit events as https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md explains, or let the admission webhook name the authors", f.release().Upgrade("gitmirror.authors=admission"))
+	return p.Mend("set up audit events as https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/audit.md explains, or let the admission webhook name the authors", f.release().Upgrade("gitmirror.authors=admission"))
 }
 
 func (f Facts) authors() (c Check) {
@@ -110,11 +110,11 @@ var gitRemedies = map[v1alpha1.Reason]string{
 	v1alpha1.ReasonHostNotAllowed:       "if you trust that host, add it to gitmirror.allowedHosts of the chart; else correct or delete the GitProvider",
 	v1alpha1.ReasonAmbiguousURL:         "put the plain URL of the repository into spec.url",
 	v1alpha1.ReasonRepositoryNotFound:   "correct spec.url, or give the credential access to the repository",
-	v1alpha1.ReasonUnreachable:          "let gitmirror's pod reach the Git host; https://github.com/holdfast-gitops/holdfast/blob/main/docs/git.md explains proxies and certificates",
-	v1alpha1.ReasonPushFailed:           "let the credential push to the branch directly, or set spec.pullRequest of the GitTarget; https://github.com/holdfast-gitops/holdfast/blob/main/docs/git.md explains protected branches" + afterOutage,
+	v1alpha1.ReasonUnreachable:          "let gitmirror's pod reach the Git host; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains proxies and certificates",
+	v1alpha1.ReasonPushFailed:           "let the credential push to the branch directly, or set spec.pullRequest of the GitTarget; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains protected branches" + afterOutage,
 	v1alpha1.ReasonFetchFailed:          "create the branch, or let the credential read it" + afterOutage,
-	v1alpha1.ReasonSignatureNotAccepted: "let the applier trust the signing key of the GitProvider; https://github.com/holdfast-gitops/holdfast/blob/main/docs/git.md explains how",
-	v1alpha1.ReasonSigningKeyMissing:    "give the GitProvider a key to sign with; https://github.com/holdfast-gitops/holdfast/blob/main/docs/git.md explains how",
+	v1alpha1.ReasonSignatureNotAccepted: "let the applier trust the signing key of the GitProvider; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains how",
+	v1alpha1.ReasonSigningKeyMissing:    "give the GitProvider a key to sign with; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains how",
 }
 
 // credentialReasons are the reasons whose remedy stores a credential, or gives it more rights.

@@ -42,7 +42,7 @@ func (f Facts) teams() Check {
 		c.Summary = "statuses are protected, and gitmirror contacts only listed hosts"
 	case len(grants) > 0:
 		c.warn(install.Problemf("teams may create GitProviders (%s), and gitmirror would send their Secrets to any host", firstAndCount(grants)).
-			Mend("set HOSTS to your Git hosts, with commas between, and list them; https://github.com/holdfast-gitops/holdfast/blob/main/docs/git.md explains the entries",
+			Mend("set HOSTS to your Git hosts, with commas between, and list them; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains the entries",
 				f.release().Upgrade(`"gitmirror.allowedHosts={$HOSTS}"`)))
 	}
 	f.warnOfCrossNamespace(&c)

@@ -12,7 +12,7 @@ import (
 )
 
 // TokenRemedy says what to do if gitmirror cannot use the API of a host.
-const TokenRemedy = "https://github.com/holdfast-gitops/holdfast/blob/main/docs/pull-requests.md names the token that each host needs. " +
+const TokenRemedy = "https://github.com/holdfast-gitops/holdfast/blob/main/docs/guides/pull-requests.md names the token that each host needs. " +
 	"If people are to open the requests, set spec.api.kind of the GitProvider to Other"
 
 // BranchAnswer is what a Git host says about the branch of a GitTarget.

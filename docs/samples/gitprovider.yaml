@@ -8,13 +8,13 @@ spec:
   url: https://git.example.org/team-a/fleet.git
   # A Secret in this namespace with the keys username and password, or bearerToken:
   #   kubectl -n team-a create secret generic fleet-git --from-literal=username=… --from-literal=password=…
-  # Over SSH, it has the keys identity and known_hosts (docs/git.md).
+  # Over SSH, it has the keys identity and known_hosts (docs/operate/git.md).
   secretRef:
     name: fleet-git
-  # To take the host's push webhooks, name a Secret with their secret in token (docs/git.md).
+  # To take the host's push webhooks, name a Secret with their secret in token (docs/operate/git.md).
   #noticeSecretRef:
   #  name: fleet-webhook
-  # The API for pull requests: GitHub, GitLab, Gitea or Other. Default: gitmirror asks the host (docs/pull-requests.md).
+  # The API for pull requests: GitHub, GitLab, Gitea or Other. Default: gitmirror asks the host (docs/guides/pull-requests.md).
   #api:
   #  kind: Gitea
   #  url: https://git.example.org/api/v1

@@ -32,7 +32,7 @@ spec:
     # For private charts of an Application. The Secret has the keys url, username and password. Default: anonymous pulls.
     #pull:
     #  repositories: [{url: "oci://ghcr.io/acme", secretRef: {name: acme-charts}}]
-  # For a protected branch: propose edits in a pull request, instead of pushing them. {} is enough (docs/pull-requests.md).
+  # For a protected branch: propose edits in a pull request, instead of pushing them. {} is enough (docs/guides/pull-requests.md).
   #pullRequest:
   #  labels: [live-edit]
   #  reviewers: [bob]

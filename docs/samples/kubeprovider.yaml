@@ -5,7 +5,7 @@ metadata:
   name: default
 spec:
   inCluster: true
-  # Instead of inCluster: another cluster, by a kubeconfig in a Secret of Holdfast's namespace. See docs/clusters.md.
+  # Instead of inCluster: another cluster, by a kubeconfig in a Secret of Holdfast's namespace. See docs/operate/clusters.md.
   #kubeConfig:
   #  secretRef: {name: spoke, key: value}
   # Only with kubeConfig: Ignore (default), Reconcile or ReconcileAndDeleteFinished.

@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// journalVersion is the version of the format that this file defines; see docs/formats.md. The keys below are stored
+// journalVersion is the version of the format that this file defines; see docs/reference/formats.md. The keys below are stored
 // on users' disks, so they never change. A new key needs no new version if an older reader may ignore it.
 const journalVersion = 1
 

@@ -309,7 +309,7 @@ func triggerFault(s TargetSeen) Fault {
 		f := Fault{Reason: v1alpha1.ReasonNotReferenced, Passing: true, Unknown: true,
 			Message: fmt.Sprintf("%s %q has not noticed this GitTarget yet; for that, a holder must run beside its controller", ref.Kind, ref.Name)}
 		if s.ApplierIn.Remote() {
-			f.Message = fmt.Sprintf("%s %q has not noticed this GitTarget yet; for that, a holder must run for KubeProvider %s (clusters.holders of the chart), with the rights that https://github.com/holdfast-gitops/holdfast/blob/main/docs/clusters.md names. Its log says if one is missing", ref.Kind, ref.Name, s.ApplierIn.Name)
+			f.Message = fmt.Sprintf("%s %q has not noticed this GitTarget yet; for that, a holder must run for KubeProvider %s (clusters.holders of the chart), with the rights that https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md names. Its log says if one is missing", ref.Kind, ref.Name, s.ApplierIn.Name)
 		}
 		if missing != nil {
 			f.Message += ": " + missing.Message

@@ -35,7 +35,7 @@ type Rules struct {
 	BadNames []string
 }
 
-// Holdfast are the rules of this module; docs/architecture.md explains them to a person.
+// Holdfast are the rules of this module; docs/develop/architecture.md explains them to a person.
 var Holdfast = Rules{
 	Module: "github.com/holdfast-gitops/holdfast",
 	Cores: []string{

@@ -211,7 +211,7 @@ func TestTheDocumentationListsExactlyTheReasonsOfEvents(t *testing.T) {
 			said[m[1]] = true
 		}
 	}
-	page, err := os.ReadFile("../../docs/events.md")
+	page, err := os.ReadFile("../../docs/reference/events.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -221,6 +221,6 @@ func TestTheDocumentationListsExactlyTheReasonsOfEvents(t *testing.T) {
 		listed[m[1]] = true
 	}
 	if diff := cmp.Diff(listed, said); diff != "" {
-		t.Errorf("docs/events.md (-listed +told):\n%s", diff)
+		t.Errorf("docs/reference/events.md (-listed +told):\n%s", diff)
 	}
 }

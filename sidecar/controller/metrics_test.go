@@ -255,13 +255,13 @@ func described(m meter) []string {
 }
 
 func TestTheDocumentationListsExactlyTheMetricsOfTheHolder(t *testing.T) {
-	text, err := os.ReadFile("../../docs/metrics.md")
+	text, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, section, ok := strings.Cut(string(text), "\n## The holder\n")
 	if !ok {
-		t.Fatal("docs/metrics.md has no section The holder")
+		t.Fatal("docs/reference/metrics.md has no section The holder")
 	}
 	section, _, _ = strings.Cut(section, "\n## ")
 	var listed []string
@@ -270,7 +270,7 @@ func TestTheDocumentationListsExactlyTheMetricsOfTheHolder(t *testing.T) {
 	}
 	slices.Sort(listed)
 	if diff := cmp.Diff(listed, described(newMeter(t, newStage(t)))); diff != "" {
-		t.Errorf("docs/metrics.md (-listed +registered):\n%s", diff)
+		t.Errorf("docs/reference/metrics.md (-listed +registered):\n%s", diff)
 	}
 	values := []string{}
 	for _, o := range answers {
@@ -278,7 +278,7 @@ func TestTheDocumentationListsExactlyTheMetricsOfTheHolder(t *testing.T) {
 	}
 	for _, v := range append(values, "Manual", "External", "Deletion", "Requested", "Running", "Settling", "Unresolved") {
 		if !strings.Contains(section, "`"+v+"`") {
-			t.Errorf("docs/metrics.md does not say what %s means", v)
+			t.Errorf("docs/reference/metrics.md does not say what %s means", v)
 		}
 	}
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-var update = flag.Bool("update", false, "write the example in docs/status.md again")
+var update = flag.Bool("update", false, "write the example in docs/reference/status.md again")
 
-const page = "../../docs/status.md"
+const page = "../../docs/reference/status.md"
 
 // example are the triggers of the documentation: one with an operation under way, and one that no GitTarget names.
 func example() []v1alpha1.FluxTrigger {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestTheCommandsForAnInstallWithoutTheChartMakeTheExample(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(world.Checkout(), "docs", "without-chart.md"))
+	text, err := os.ReadFile(filepath.Join(world.Checkout(), "docs", "operate/without-chart.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

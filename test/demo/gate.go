@@ -21,7 +21,7 @@ func (s *story) gate() error {
 			s.team.Gate(s.ctx, "safety: {allow: [Create, Update, Delete], prune: true, protectedResources: [PersistentVolumeClaim/*]}")); err != nil {
 			return err
 		}
-		say("The administrator has added the GitOpsSource web, which protects claims from now on (docs/gate.md).")
+		say("The administrator has added the GitOpsSource web, which protects claims from now on (docs/guides/gate.md).")
 		bad, err := push("Tidy up", "")
 		if err != nil {
 			return err

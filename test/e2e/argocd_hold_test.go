@@ -257,7 +257,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		files := map[string]string{folder + "/settings.yaml": scene.Settings("argo-guide", "info")}
 		t := team(ctx, scene.Options{Name: "argo-guide", ArgoCD: true, NoHold: true, Path: folder, Files: files})
 		forget(cluster.ArgoCDNamespace, t.Name)
-		run := blocks("argocd.md")
+		run := blocks("start/argocd.md")
 		Expect(run).To(HaveLen(5))
 		before := head(ctx, t)
 		for _, script := range run {

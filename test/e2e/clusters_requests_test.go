@@ -20,7 +20,7 @@ func (s hubAndSpoke) servesByOwner(ctx context.Context) {
 	const ns, lent = "owners", `allowedGitTargets: [{namespace: owners, sourceNamespaces: [owners]}]`
 	t := mirrored(ctx, scene.Options{Name: ns})
 	Expect(s.spoke.CreateNamespace(ctx, ns)).To(Succeed())
-	s.page(ctx, cluster.Admin, strings.SplitN(blocks("clusters.md")[3], "\n", 2)[0])
+	s.page(ctx, cluster.Admin, strings.SplitN(blocks("operate/clusters.md")[3], "\n", 2)[0])
 	s.change(ctx, "spoke", "commitRequests: ReconcileAndDeleteFinished, "+lent)
 	s.provide(ctx, "ignoring", "spoke", "commitRequests: Ignore")
 	s.provide(ctx, "keeping", "spoke", "commitRequests: Reconcile, "+lent)

@@ -42,8 +42,8 @@ func startHubAndSpoke(ctx context.Context) (s hubAndSpoke) {
 	Expect(world.Apply(ctx, scene.HolderAsController)).To(Succeed())
 	Expect(world.StartHolder(ctx)).To(Succeed())
 	s.there(ctx, cluster.Admin, "delete", "crd", "commitrequests.holdfast.dev")
-	Expect(blocks("clusters.md")).To(HaveLen(4))
-	s.page(ctx, cluster.Admin, blocks("clusters.md")[0])
+	Expect(blocks("operate/clusters.md")).To(HaveLen(4))
+	s.page(ctx, cluster.Admin, blocks("operate/clusters.md")[0])
 	s.change(ctx, "spoke", "accessFrom: {namespaceSelectors: [{}]}")
 	return s
 }

@@ -36,14 +36,14 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("cl
 		for _, obj := range objs[1:3] {
 			Expect(admin().Create(ctx, obj)).To(Succeed())
 		}
-		s.page(ctx, cluster.Admin, blocks("clusters.md")[1])
+		s.page(ctx, cluster.Admin, blocks("operate/clusters.md")[1])
 		Expect(t.AwaitAdmission(ctx)).To(Succeed())
 		s.goesRound(ctx, t)
 
 		By("a save waits for its CRD, and has its author")
 		s.change(ctx, "spoke", "commitRequests: Reconcile, allowedGitTargets: [{namespace: team-a, sourceNamespaces: [team-a]}]")
 		s.says(ctx, "spoke", v1alpha1.ConditionCommitRequestsServed, v1alpha1.ReasonResourceNotFound)
-		install, save, _ := strings.Cut(blocks("clusters.md")[3], "\n")
+		install, save, _ := strings.Cut(blocks("operate/clusters.md")[3], "\n")
 		s.page(ctx, cluster.Admin, install)
 		Expect(s.page(ctx, cluster.Alice, save)).To(HaveSuffix(head(ctx, t) + "\n"))
 		Expect(messaged(ctx, t, "More replicas for the sale\n")).To(ConsistOf(HaveField("AuthorEmail", cluster.Alice)))
@@ -120,7 +120,7 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("cl
 	})
 
 	It("Flux in the spoke is held from the hub, and handed back without its KubeProvider", storyBound, func(ctx SpecContext) {
-		s.page(ctx, cluster.Admin, blocks("clusters.md")[2])
+		s.page(ctx, cluster.Admin, blocks("operate/clusters.md")[2])
 		s.provide(ctx, "edge", "spoke", "allowCrossNamespace: {appliers: true}")
 		Expect(s.says(ctx, "edge", v1alpha1.ConditionReady, v1alpha1.ReasonSucceeded)).To(ContainSubstring("that of KubeProvider spoke"))
 		s.startHolder(ctx, "edge", "flux", "--enable-leader-election=false")
@@ -183,14 +183,14 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("cl
 
 	It("so it is if its controller elects a leader", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(s.spoke.ElectFlux(ctx)).To(Succeed())
-		s.page(ctx, cluster.Admin, blocks("clusters.md")[2])
+		s.page(ctx, cluster.Admin, blocks("operate/clusters.md")[2])
 		s.startHolder(ctx, "spoke", "flux")
 		s.goesRound(ctx, s.team(ctx, scene.Options{Name: "edge-elected"}, scene.Spoke{Provider: "spoke", HasApplier: true}))
 	})
 
 	It("Argo CD in the spoke is held from the hub", Label("soak"), SpecTimeout(30*time.Minute), func(ctx SpecContext) {
 		Expect(s.spoke.StartArgoCD(context.WithoutCancel(ctx))).To(Succeed())
-		s.page(ctx, cluster.Admin, blocks("clusters.md")[2])
+		s.page(ctx, cluster.Admin, blocks("operate/clusters.md")[2])
 		s.startHolder(ctx, "spoke", "argocd")
 		t := s.team(ctx, scene.Options{Name: "edge-argo", ArgoCD: true}, scene.Spoke{Provider: "spoke", HasApplier: true})
 		s.goesRound(ctx, t)

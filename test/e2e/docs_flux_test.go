@@ -62,7 +62,7 @@ var _ = Describe("The guide for Flux", Label("flux"), func() {
 		forget(cluster.FluxNamespace, t.Name)
 		before := head(ctx, t)
 
-		run := blocks("flux.md")
+		run := blocks("start/flux.md")
 		Expect(run).To(HaveLen(7))
 		for _, script := range run {
 			out := shell(ctx, script)

@@ -29,8 +29,8 @@ import (
 // The commands of status.md want a kubelet, and are run on a real node.
 var _ = Describe("The page about", Label("docs"), func() {
 	It("audit makes certificates that gitmirror and the API server believe each other by", storyBound, func(ctx SpecContext) {
-		prerequisite.Command(GinkgoT(), "the commands of docs/audit.md", "openssl")
-		run := blocks("audit.md")
+		prerequisite.Command(GinkgoT(), "the commands of docs/operate/audit.md", "openssl")
+		run := blocks("operate/audit.md")
 		Expect(run).To(HaveLen(2))
 		team(ctx, scene.Options{Name: "docs-audit"}) // and with it a KubeProvider
 		Expect(shell(ctx, run[0])).To(MatchRegexp(`(?m)^NAME +READY +AUDIT `))
@@ -68,7 +68,7 @@ var _ = Describe("The page about", Label("docs"), func() {
 	It("Git makes a key with which gitmirror writes over SSH", storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "docs-git"})
 		before := head(ctx, t)
-		run := blocks("git.md")
+		run := blocks("operate/git.md")
 		Expect(run).To(HaveLen(1))
 		dir := GinkgoT().TempDir()
 		address := sshd(ctx, filepath.Join(dir, "identity.pub"))
@@ -94,7 +94,7 @@ var _ = Describe("The page about", Label("docs"), func() {
 
 	It("saves makes one commit of several edits", storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "docs-save", Idle: 5 * time.Second})
-		run := blocks("save.md")
+		run := blocks("guides/save.md")
 		Expect(run).To(HaveLen(2))
 		there := strings.NewReplacer("team-a/fleet", t.Name+"/web", "name: fleet", "name: web", "team-a", t.Name)
 		Expect(shell(ctx, there.Replace(run[0]))).To(HaveSuffix(head(ctx, t) + "\n"))
@@ -107,7 +107,7 @@ var _ = Describe("The page about", Label("docs"), func() {
 	})
 
 	It("events lists what a holder and an injector told", Label("alone"), storyBound, func(ctx SpecContext) {
-		run := blocks("events.md")
+		run := blocks("reference/events.md")
 		Expect(run).To(HaveLen(2))
 
 		t := team(ctx, scene.Options{Name: "team-shop"})

@@ -110,7 +110,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/"+t.Name, "{.spec.helm.writeValues}")).To(Equal("true"))
 		files, before := filesAtTip(ctx, t), head(ctx, t)
 
-		run := blocks("helm.md")
+		run := blocks("guides/helm-flux.md")
 		Expect(run).To(HaveLen(4))
 		there := strings.NewReplacer("team-a", t.Name)
 		shell(ctx, there.Replace(run[0]))

@@ -35,10 +35,10 @@ var _ = Describe("The chart", Label("install"), Ordered, func() {
 		GinkgoWriter.Println(out)
 		return out
 	}
-	// printed runs a block of docs/upgrade.md as it stands, in the checkout.
+	// printed runs a block of docs/operate/upgrade.md as it stands, in the checkout.
 	printed := func(ctx context.Context, block int) {
 		GinkgoHelper()
-		run := blocks("upgrade.md")
+		run := blocks("operate/upgrade.md")
 		Expect(run).To(HaveLen(7), "the first three are run on a real node, the last two by stories about what they list")
 		cmd := exec.CommandContext(ctx, "sh", "-eu", "-c", run[block])
 		cmd.Dir = empty.Checkout()

@@ -1,4 +1,4 @@
-# What a commit may do to the cluster. Only applyTriggerRef is required. See docs/gate.md and kubectl explain gitopssource.spec.
+# What a commit may do to the cluster. Only applyTriggerRef is required. See docs/guides/gate.md and kubectl explain gitopssource.spec.
 apiVersion: holdfast.dev/v1alpha1
 kind: GitOpsSource
 metadata:
@@ -15,7 +15,7 @@ spec:
     knownHostsRef: {name: git-hosts}
     signedCommitsRequired: true
     trustedKeysRef: {name: signers}
-  # Only without applyTriggerRef, for holdfast gitops. See docs/gitops.md.
+  # Only without applyTriggerRef, for holdfast gitops. See docs/guides/gitops.md.
   #sync:
   #  automated: true
   #  selfHeal: true

@@ -37,7 +37,7 @@ func installForFlux() string {
 // installForArgoCD returns steps 1 and 2 of the guide for Argo CD. Earlier stories have left the namespace.
 func installForArgoCD() string {
 	GinkgoHelper()
-	steps := strings.Join(blocks("install-argocd.md")[1:3], "")
+	steps := strings.Join(blocks("start/install-argocd.md")[1:3], "")
 	return strings.Replace(steps, "kubectl create namespace holdfast-system\n", "", 1)
 }
 
@@ -66,7 +66,7 @@ var adoptedTeam *scene.Team
 func adoptedWithFlux(ctx context.Context) *scene.Team {
 	GinkgoHelper()
 	if adoptedTeam == nil {
-		adoptedTeam = quickStart(ctx, installForFlux(), "flux.md", scene.Options{Name: "adopt-flux"})
+		adoptedTeam = quickStart(ctx, installForFlux(), "start/flux.md", scene.Options{Name: "adopt-flux"})
 	}
 	return adoptedTeam
 }
@@ -80,7 +80,7 @@ func adoptStories() {
 
 	It("goes from a running Argo CD to a commit under the user's name by the quick start", Label("argocd"), SpecTimeout(30*time.Minute), func(ctx SpecContext) {
 		withArgoCD(ctx) // a cold build is most of the time
-		a, err := quickStart(ctx, installForArgoCD(), "argocd.md", scene.Options{Name: "adopt-argocd", ArgoCD: true}).Application(ctx)
+		a, err := quickStart(ctx, installForArgoCD(), "start/argocd.md", scene.Options{Name: "adopt-argocd", ArgoCD: true}).Application(ctx)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(a.Automates()).To(BeFalse())
 		healthy(ctx)

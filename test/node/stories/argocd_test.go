@@ -36,7 +36,7 @@ func argoCDStories() {
 		t, err := scene.New(ctx, world, scene.Options{Name: "node-argocd", Path: folder, ArgoCD: true, NoHold: true,
 			Files: map[string]string{folder + "/settings.yaml": scene.Settings("node-argocd", "info")}})
 		Expect(err).NotTo(HaveOccurred())
-		run := blocks("install-argocd.md")
+		run := blocks("start/install-argocd.md")
 		uninstall := slices.IndexFunc(run, func(script string) bool { return strings.Contains(script, "helm uninstall") })
 		Expect(uninstall).To(BeNumerically(">", 5))
 		for _, script := range run[:uninstall] {

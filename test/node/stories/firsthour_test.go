@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 
-// followQuickStart runs the commands of README's quick start, and returns what the last one printed. As docs/publish.md says,
+// followQuickStart runs the commands of README's quick start, and returns what the last one printed. As docs/develop/publish.md says,
 // the published chart takes the place of the checkout's, and needs no values for the image.
 func (f *fleet) followQuickStart(ctx context.Context, registry string) (out string) {
 	GinkgoHelper()

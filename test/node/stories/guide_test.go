@@ -83,7 +83,7 @@ func withoutAudit() []string { return guideBlocks(false) }
 
 func guideBlocks(audit bool) []string {
 	GinkgoHelper()
-	all := blocks("install-flux.md")
+	all := blocks("start/install-flux.md")
 	without := func(script string) bool { return strings.Contains(script, "  authors: admission\n") }
 	with := func(script string) bool { return strings.Contains(script, "helm install") && !without(script) }
 	for _, way := range []func(string) bool{with, without} {

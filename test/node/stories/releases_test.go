@@ -88,7 +88,7 @@ func editDuring(ctx context.Context, t *scene.Team, mark, script string) {
 	Expect(t.AwaitHeld(ctx)).To(Succeed())
 }
 
-// upgradeFrom upgrades a release by the commands of docs/upgrade.md. chart takes the place of the chart's folder.
+// upgradeFrom upgrades a release by the commands of docs/operate/upgrade.md. chart takes the place of the chart's folder.
 func upgradeFrom(ctx context.Context, commit, chart string) *scene.Team {
 	GinkgoHelper()
 	t, err := scene.New(ctx, world, scene.Options{Name: "from-" + commit, Quiet: 3 * time.Second,
@@ -99,7 +99,7 @@ func upgradeFrom(ctx context.Context, commit, chart string) *scene.Team {
 	before, err := t.Trigger(ctx)
 	Expect(err).NotTo(HaveOccurred())
 
-	run := blocks("upgrade.md")
+	run := blocks("operate/upgrade.md")
 	editDuring(ctx, t, "chart", strings.Replace(run[0], "charts/holdfast", chart, 1))
 	editDuring(ctx, t, "holder", run[1])
 	Expect(holderOf(controllerPod(ctx)).Image).To(Equal(chartImage()))

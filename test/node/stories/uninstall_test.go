@@ -91,7 +91,7 @@ func podless(ctx context.Context) {
 	Eventually(func() int { return len(controllerPods(ctx)) }).WithContext(ctx).WithTimeout(podBound).WithPolling(lookEvery).Should(BeZero())
 }
 
-// fromTerminal says that a block of docs/uninstall.md is for where no pod can run.
+// fromTerminal says that a block of docs/operate/uninstall.md is for where no pod can run.
 func fromTerminal(script string) bool { return strings.Contains(script, "--no-hooks") }
 
 func uninstallStories() {
@@ -124,7 +124,7 @@ func uninstallStories() {
 		podless(ctx)
 		DeferCleanup(func(ctx SpecContext) { kubectl(ctx, "uncordon", node.Name) }, NodeTimeout(30*time.Second))
 		kubectl(ctx, "cordon", node.Name)
-		run := slices.DeleteFunc(blocks("uninstall.md"), func(script string) bool { return !fromTerminal(script) })
+		run := slices.DeleteFunc(blocks("operate/uninstall.md"), func(script string) bool { return !fromTerminal(script) })
 		Expect(run).To(HaveLen(1))
 		shell(ctx, strings.Replace(run[0], "holdfast release", "bin/holdfast release", 1))
 		free(ctx, guideTeam, "team-a")
@@ -148,7 +148,7 @@ func uninstallStories() {
 			return k.Status.LastAppliedRevision == "main@sha1:"+c.Hash && k.Spec.Suspend, k.Status.LastAppliedRevision, err
 		})).To(Succeed())
 
-		run := slices.DeleteFunc(blocks("uninstall.md"), fromTerminal) // a pod can run here
+		run := slices.DeleteFunc(blocks("operate/uninstall.md"), fromTerminal) // a pod can run here
 		Expect(run).NotTo(BeEmpty())
 		for _, script := range run {
 			if strings.Contains(script, "customresourcedefinitions") {

@@ -9,7 +9,7 @@ func upgradeStories() {
 	BeforeAll(func(ctx SpecContext) { installed(ctx) })
 
 	It("leaves what is held as it is, with its commands as they are printed", storyBound, func(ctx SpecContext) {
-		run := blocks("upgrade.md")
+		run := blocks("operate/upgrade.md")
 		Expect(run).To(HaveLen(7), "the last four, which need no pods, are run by test/e2e")
 		before := kustomization(ctx, guideTeam)
 		Expect(before.Spec.Suspend).To(BeTrue())

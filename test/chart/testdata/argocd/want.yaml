@@ -8,7 +8,7 @@ What to do next:
 2. Create the Secret holdfast-system/holdfast-gitmirror-audit, without which gitmirror does not start. It has
    the keys tls.crt, tls.key and ca.crt, for holdfast-gitmirror.holdfast-system.svc or for the address that the API server
    uses. Then let the API server send its audit events to gitmirror.
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/audit.md
    If you cannot change the API server, set gitmirror.authors to admission.
 
 3. Add a holder to Argo CD's application-controller, which restarts it:
@@ -18,13 +18,13 @@ What to do next:
      kubectl -n openshift-gitops rollout status statefulset,deployment -l app.kubernetes.io/component=application-controller
 
 4. Check the install with holdfast doctor, and hold an Application with holdfast adopt:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/argocd.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/start/argocd.md
 
 The API fence is on (Warn), and refuses nothing: a user who resumes what is held is warned, unless it is the holder
 (openshift-gitops/openshift-gitops-argocd-application-controller), and the audit log records it.
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
-https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/uninstall.md
 # ==== fence/binding-applications.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

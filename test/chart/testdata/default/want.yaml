@@ -8,7 +8,7 @@ What to do next:
 2. Create the Secret holdfast-system/holdfast-gitmirror-audit, without which gitmirror does not start. It has
    the keys tls.crt, tls.key and ca.crt, for holdfast-gitmirror.holdfast-system.svc or for the address that the API server
    uses. Then let the API server send its audit events to gitmirror.
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/audit.md
    If you cannot change the API server, set gitmirror.authors to admission.
 
 3. Add a holder to kustomize-controller, which restarts it:
@@ -19,10 +19,10 @@ What to do next:
    label there too, with a patch of the Namespace in flux-system/kustomization.yaml.
 
 4. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/start/flux.md
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
-https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/uninstall.md
 # ==== gate/binding.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

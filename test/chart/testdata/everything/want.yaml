@@ -6,7 +6,7 @@ What to do next:
 1. Create the Secret holdfast-system/audit, without which gitmirror does not start. It has
    the keys tls.crt, tls.key and ca.crt, for holdfast-gitmirror.holdfast-system.svc or for the address that the API server
    uses. Then let the API server send its audit events to gitmirror.
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/audit.md
    If you cannot change the API server, set gitmirror.authors to admission.
 
 2. Add a holder to kustomize-controller, which restarts it:
@@ -15,7 +15,7 @@ What to do next:
      kubectl -n flux-system rollout status deployment/kustomize-controller
 
 3. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/start/flux.md
 
 4. Add a holder to Argo CD's application-controller, which restarts it:
 
@@ -24,7 +24,7 @@ What to do next:
      kubectl -n argocd rollout status statefulset,deployment -l app.kubernetes.io/component=application-controller
 
 5. Check the install with holdfast doctor, and hold an Application with holdfast adopt:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/argocd.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/start/argocd.md
 
 The API fence is on (Deny): only the holder
 (argocd/argocd-argocd-application-controller, flux-system/kustomize-controller) may resume what is held, and the users in
@@ -32,7 +32,7 @@ fence.users and fence.groups with holdfast release. In an emergency, a user can 
 holdfast.dev/break-glass on the held object to a reason.
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
-https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/uninstall.md
 # ==== authors/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -8,7 +8,7 @@ What to do next:
 2. Create the Secret holdfast-system/holdfast-gitmirror-audit, without which gitmirror does not start. It has
    the keys tls.crt, tls.key and ca.crt, for holdfast-gitmirror.holdfast-system.svc or for the address that the API server
    uses. Then let the API server send its audit events to gitmirror.
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/audit.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/audit.md
    If you cannot change the API server, set gitmirror.authors to admission.
 
 3. Add a holder to kustomize-controller, which restarts it:
@@ -19,7 +19,7 @@ What to do next:
    label there too, with a patch of the Namespace in flux-system/kustomization.yaml.
 
 4. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/start/flux.md
 
 The API fence is on (Deny): only the holder
 (flux-system/kustomize-controller) may resume what is held, and the users in
@@ -27,7 +27,7 @@ fence.users and fence.groups with holdfast release. In an emergency, a user can 
 holdfast.dev/break-glass on the held object to a reason.
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
-https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/uninstall.md
 # ==== fence/binding-kustomizations.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

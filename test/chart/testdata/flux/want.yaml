@@ -10,10 +10,10 @@ What to do next:
      kubectl -n gitops rollout status deployment/kustomize-controller
 
 2. Check the install with holdfast doctor, and hold a Kustomization with holdfast adopt:
-   https://github.com/holdfast-gitops/holdfast/blob/main/docs/flux.md
+   https://github.com/holdfast-gitops/holdfast/blob/main/docs/start/flux.md
 
 To remove Holdfast, run helm uninstall holdfast -n holdfast-system. It first hands back everything that is held, and keeps the kinds.
-https://github.com/holdfast-gitops/holdfast/blob/main/docs/uninstall.md
+https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/uninstall.md
 # ==== gate/binding.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
