@@ -68,7 +68,7 @@ func broken(t *testing.T, tree fs.FS) []string {
 			return err
 		case entry.IsDir() && slices.Contains([]string{".git", ".cache", "bin", "dist", "testdata"}, entry.Name()):
 			return fs.SkipDir
-		case strings.HasSuffix(file, "_test.go"), !slices.Contains([]string{".md", ".go", ".yaml", ".txt", ".html"}, path.Ext(file)):
+		case strings.HasSuffix(file, "_test.go"), !slices.Contains([]string{".md", ".go", ".yaml", ".txt", ".html", ".json", ".tpl"}, path.Ext(file)):
 			return nil
 		}
 		text, err := fs.ReadFile(tree, file)

@@ -1,0 +1,51 @@
+package links
+
+import (
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// moved maps each address that a released program or chart prints to the place that has its subject now.
+var moved = map[string]string{
+	"docs/adopt.md":               "docs/guides/adopt.md",
+	"docs/argocd.md":              "docs/start/argocd.md",
+	"docs/audit.md":               "docs/operate/audit.md",
+	"docs/clusters.md":            "docs/operate/clusters.md",
+	"docs/flux.md":                "docs/start/flux.md",
+	"docs/git.md":                 "docs/operate/git.md",
+	"docs/pull-requests.md":       "docs/guides/pull-requests.md",
+	"docs/uninstall.md":           "docs/operate/uninstall.md",
+	"docs/upgrade.md#the-holders": "docs/operate/upgrade.md#the-holders",
+
+	"docs/install-flux.md#3-say-what-is-mirrored": "docs/start/install-flux.md#3-say-what-is-mirrored",
+}
+
+func TestAnAddressThatAReleasePrintsLeadsToItsSubject(t *testing.T) {
+	tree := os.DirFS("../..")
+	for address, subject := range moved {
+		if !resolves(tree, address) {
+			t.Errorf("%s does not exist", address)
+			continue
+		}
+		file, _, _ := strings.Cut(address, "#")
+		text, err := fs.ReadFile(tree, file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.Contains(targets(file, string(text)), subject) {
+			t.Errorf("%s has no link to %s", address, subject)
+		}
+	}
+}
+
+func TestTheRunbookOfAReleasedAlertKeepsItsAddress(t *testing.T) {
+	for _, alert := range []string{"gitmirroraway", "holderaway", "editswaiting", "behind", "blocked", "waitingforreview"} {
+		address := "docs/alerts.md#holdfast" + alert
+		if !resolves(os.DirFS("../.."), address) {
+			t.Errorf("%s does not exist", address)
+		}
+	}
+}
