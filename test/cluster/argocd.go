@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -31,8 +32,8 @@ const argoCDModule = "github.com/argoproj/argo-cd/v3"
 var argoCDYAML string
 
 // argoCD is both programs of Argo CD.
-func argoCD(root string) buildcache.Program {
-	return buildcache.Program{Name: "argocd", Dir: filepath.Join(root, "test", "cluster", "argocd"), Package: ".", LDFlags: "-s -w"}
+func argoCD(root string, v versions) buildcache.Program {
+	return buildcache.Program{Name: "argocd", Dir: pins(root, v.argoCD), Package: ".", LDFlags: "-s -w"}
 }
 
 // ArgoCDServers are the addresses of the servers that an application-controller uses, as host:port.
@@ -65,7 +66,7 @@ func (w *World) StartArgoCDServers(ctx context.Context) (ArgoCDServers, error) {
 	if err != nil {
 		return ArgoCDServers{}, err
 	}
-	built, err := cache.Get(ctx, argoCD(w.root))
+	built, err := cache.Get(ctx, argoCD(w.root, w.versions))
 	if err != nil {
 		return ArgoCDServers{}, err
 	}
@@ -74,7 +75,7 @@ func (w *World) StartArgoCDServers(ctx context.Context) (ArgoCDServers, error) {
 	if err := programs.linkInto(w.path("bin")); err != nil {
 		return ArgoCDServers{}, err
 	}
-	if _, err := w.HelmPath(ctx); err != nil { // the repo-server finds it beside kustomize
+	if err := w.linkRepoServerHelm(ctx, cache); err != nil {
 		return ArgoCDServers{}, err
 	}
 	module, err := w.ArgoCDModule(ctx)
@@ -96,9 +97,26 @@ func (w *World) StartArgoCDServers(ctx context.Context) (ArgoCDServers, error) {
 	return ArgoCDServers{Redis: loopback(ports[0]), Repo: loopback(ports[1])}, nil
 }
 
+// repoServerBin is the folder of the repo-server's helm, which may be older than that of the world's users.
+const repoServerBin = "bin/repo-server"
+
+// linkRepoServerHelm gives the repo-server the helm that its version of Argo CD comes with.
+func (w *World) linkRepoServerHelm(ctx context.Context, cache buildcache.Cache) error {
+	version := w.versions.condaHelm
+	if version == "" {
+		_, err := w.HelmPath(ctx)
+		return err
+	}
+	bin, err := fromCondaForge(ctx, cache, "helm-"+version, "kubernetes-helm="+version)
+	if err != nil {
+		return fmt.Errorf("get helm %s from conda-forge: %w", version, err)
+	}
+	return os.Symlink(bin, w.path(repoServerBin))
+}
+
 // ArgoCDModule is where the sources of Argo CD are, with the manifests they ship.
 func (w *World) ArgoCDModule(ctx context.Context) (string, error) {
-	dirs, err := moduleDirs(ctx, argoCD(w.root).Dir, argoCDModule)
+	dirs, err := moduleDirs(ctx, argoCD(w.root, w.versions).Dir, argoCDModule)
 	if err != nil {
 		return "", err
 	}
@@ -168,7 +186,7 @@ func (w *World) argoCDEnv() []string {
 	return []string{
 		"KUBECONFIG=" + w.Kubeconfig(applicationControllerUser), "ARGOCD_FAKE_IN_CLUSTER=true", "ARGOCD_GPG_ENABLED=false",
 		"ARGOCD_TLS_DATA_PATH=" + w.path("tmp"), "ARGOCD_SSH_DATA_PATH=" + w.path("tmp"), "ARGOCD_ASK_PASS_SOCK=" + w.path("tmp/askpass.sock"),
-		"PATH=" + w.path("bin") + string(filepath.ListSeparator) + os.Getenv("PATH"),
+		"PATH=" + strings.Join([]string{w.path(repoServerBin), w.path("bin"), os.Getenv("PATH")}, string(filepath.ListSeparator)),
 	}
 }
 
@@ -178,10 +196,10 @@ func (w *World) argoCDServers(redis, repo, repoMetrics int) []component {
 		{name: Redis, grace: time.Second, ready: dials(redis), args: []string{
 			"--bind", "127.0.0.1", "--port", fmt.Sprint(redis), "--save", "", "--appendonly", "no", "--dir", w.path("tmp"),
 		}},
-		{name: RepoServer, grace: 2 * time.Second, env: w.argoCDEnv(), ready: w.answers("http://" + loopback(repoMetrics) + "/healthz"), args: []string{
-			"--disable-tls", "--client-ca-path=", "--address=127.0.0.1", fmt.Sprintf("--port=%d", repo),
+		{name: RepoServer, grace: 2 * time.Second, env: w.argoCDEnv(), ready: w.answers("http://" + loopback(repoMetrics) + "/healthz"), args: append([]string{
+			"--disable-tls", "--address=127.0.0.1", fmt.Sprintf("--port=%d", repo),
 			"--metrics-address=127.0.0.1", fmt.Sprintf("--metrics-port=%d", repoMetrics), "--redis=" + loopback(redis), "--logformat=json",
-		}},
+		}, w.versions.repoServerFlags...)},
 	}
 }
 

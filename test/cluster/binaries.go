@@ -16,13 +16,12 @@ import (
 type binaries map[string]string
 
 // fluxControllers lists the controllers of Flux.
-func fluxControllers(root string) []buildcache.Program {
+func fluxControllers(root string, v versions) []buildcache.Program {
 	const strip = "-s -w"
 	const withoutXDS = "disable_grpc_modules" // of Google's client for buckets, which no world uses
-	flux := filepath.Join(root, "test", "cluster", "flux")
 	return []buildcache.Program{
-		{Name: SourceController, Dir: flux, Package: "github.com/fluxcd/source-controller", LDFlags: strip, Tags: withoutXDS},
-		{Name: KustomizeController, Dir: flux, Package: "github.com/fluxcd/kustomize-controller", LDFlags: strip},
+		{Name: SourceController, Dir: pins(root, v.source), Package: "github.com/fluxcd/source-controller", LDFlags: strip, Tags: withoutXDS},
+		{Name: KustomizeController, Dir: pins(root, v.appliers), Package: "github.com/fluxcd/kustomize-controller", LDFlags: strip},
 	}
 }
 
@@ -33,14 +32,18 @@ func Build(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	if _, err := buildUpstream(ctx, root, o); err != nil || o.WithoutControllerManager {
+	v, err := chosenVersions()
+	if err != nil {
 		return err
 	}
-	return buildOnDemand(ctx, root, o.Out)
+	if _, err := buildUpstream(ctx, root, v, o); err != nil || o.WithoutControllerManager {
+		return err
+	}
+	return buildOnDemand(ctx, root, v, o.Out)
 }
 
 // buildUpstream builds the programs one after the other, because linking one needs gigabytes of memory.
-func buildUpstream(ctx context.Context, root string, o Options) (binaries, error) {
+func buildUpstream(ctx context.Context, root string, v versions, o Options) (binaries, error) {
 	if err := checkTools(); err != nil {
 		return nil, err
 	}
@@ -48,11 +51,11 @@ func buildUpstream(ctx context.Context, root string, o Options) (binaries, error
 	if err != nil {
 		return nil, err
 	}
-	built, err := kubernetes(ctx, cache, root, o)
+	built, err := kubernetes(ctx, cache, root, v, o)
 	if err != nil || o.WithoutFlux {
 		return built, err
 	}
-	for _, p := range fluxControllers(root) {
+	for _, p := range fluxControllers(root, v) {
 		if built[p.Name], err = cache.Get(ctx, p); err != nil {
 			return nil, err
 		}

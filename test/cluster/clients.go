@@ -38,12 +38,12 @@ func clients(root string) map[string]buildcache.Program {
 }
 
 // buildOnDemand puts the command lines, Argo CD and helm-controller into the cache.
-func buildOnDemand(ctx context.Context, root string, out io.Writer) error {
+func buildOnDemand(ctx context.Context, root string, v versions, out io.Writer) error {
 	cache, err := openCache(out)
 	if err != nil {
 		return err
 	}
-	for _, p := range append(slices.Collect(maps.Values(clients(root))), argoCD(root), helmController(root)) {
+	for _, p := range append(slices.Collect(maps.Values(clients(root))), argoCD(root, v), helmController(root, v)) {
 		if _, err := cache.Get(ctx, p); err != nil {
 			return err
 		}

@@ -103,21 +103,17 @@ func (w *World) sourceController() component {
 		"--storage-path="+w.path("artifacts"), "--storage-addr="+storage, "--storage-adv-addr="+storage)
 }
 
-// sourceGate makes kustomize-controller read its sources from the API server, as the injector does. The holders know of it.
-const sourceGate = "DirectSourceFetch=true"
-
 func (w *World) kustomizeController() component {
 	return w.flux(KustomizeController, kustomizeControllerUser, w.ports.kustomizeMetrics, w.ports.kustomizeHealth,
-		"--no-remote-bases=true", "--feature-gates="+sourceGate)
+		append([]string{"--no-remote-bases=true"}, w.versions.sourceFlags...)...)
 }
 
 func (w *World) holder(name string, status int, extra []string) component {
 	return component{name: name, grace: 10 * time.Second, ready: w.answers("http://" + loopback(status) + "/readyz"),
-		env: []string{v1alpha1.DefaultAccountVariable + "="}, args: append([]string{
+		env: []string{v1alpha1.DefaultAccountVariable + "="}, args: slices.Concat([]string{
 			"--kubeconfig=" + w.Kubeconfig(HolderUser),
 			"--metrics-bind-address=" + loopback(status),
-			"--feature-gates=" + sourceGate,
-		}, extra...)}
+		}, w.versions.sourceFlags, extra)}
 }
 
 func (w *World) gitmirror(extra []string) component {

@@ -11,62 +11,60 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster/buildcache"
 )
 
-// condaVersion is the Kubernetes that is taken from conda-forge, which lags behind kubeVersion.
-const condaVersion = "1.34"
-
-// pinnedVariable, set to 1, makes the demo's world compile the pinned versions although micromamba is there.
-const pinnedVariable = "PINNED"
-
-// ForDemo returns the options for a world on the demo's programs, which are the quickest to get.
-func (o Options) ForDemo() Options {
-	o.WithoutControllerManager = true
-	o.condaForge = os.Getenv(pinnedVariable) != "1"
-	return o
-}
-
-// fromCondaForge returns the named programs from conda-forge, and installs them into the cache first. It returns nil if
-// micromamba is missing or fails, because Go can still build them.
-func fromCondaForge(ctx context.Context, cache buildcache.Cache, names []string) binaries {
+// fromCondaForge installs packages into the cache under a name, unless they are there, and returns the folder of their
+// programs. Without micromamba, the error is exec.ErrNotFound.
+func fromCondaForge(ctx context.Context, cache buildcache.Cache, name string, packages ...string) (string, error) {
 	micromamba, err := exec.LookPath("micromamba")
 	if err != nil {
-		return nil
+		return "", err
 	}
-	prefix := filepath.Join(cache.Dir, "conda", "kubernetes-"+condaVersion)
-	if err := installKubernetes(ctx, cache, micromamba, prefix); err != nil {
-		_, _ = fmt.Fprintf(cache.Out, "conda-forge is not used, so etcd and Kubernetes are compiled: %v\n", err)
-		return nil
-	}
-	_, _ = fmt.Fprintf(cache.Out, "etcd and Kubernetes %s: from conda-forge, in %s (%s=1 compiles %s instead)\n",
-		condaVersion, prefix, pinnedVariable, kubeVersion)
-	found := binaries{}
-	for _, name := range names {
-		found[name] = filepath.Join(prefix, "bin", name)
-	}
-	return found
-}
-
-// installKubernetes installs etcd and Kubernetes into prefix, unless an earlier install has finished there.
-func installKubernetes(ctx context.Context, cache buildcache.Cache, micromamba, prefix string) error {
+	prefix := filepath.Join(cache.Dir, "conda", name)
 	lock, err := buildcache.TakeLock(ctx, prefix+".lock", func() {
-		_, _ = fmt.Fprintln(cache.Out, "etcd and Kubernetes: another process is installing them, waiting")
+		_, _ = fmt.Fprintf(cache.Out, "%s: another process is installing it, waiting\n", name)
 	})
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer lock.Release()
-	finished := filepath.Join(prefix, "finished")
+	bin, finished := filepath.Join(prefix, "bin"), filepath.Join(prefix, "finished")
 	if _, err := os.Stat(finished); !errors.Is(err, os.ErrNotExist) {
-		return err
+		return bin, err
 	}
 	if err := os.RemoveAll(prefix); err != nil {
-		return err
+		return "", err
 	}
-	_, _ = fmt.Fprintln(cache.Out, "etcd and Kubernetes: micromamba is on PATH, so they are downloaded from conda-forge")
-	cmd := exec.CommandContext(ctx, micromamba, "create", "--quiet", "--yes", "--override-channels", "--channel=conda-forge",
-		"--root-prefix="+filepath.Join(cache.Dir, "conda", "root"), "--prefix="+prefix,
-		"kubernetes-server="+condaVersion, "kubernetes-client="+condaVersion, "etcd")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("micromamba create: %w\n%s", err, out)
+	_, _ = fmt.Fprintf(cache.Out, "%s: micromamba is on PATH, so it is downloaded from conda-forge\n", name)
+	args := []string{
+		"create", "--quiet", "--yes", "--override-channels", "--channel=conda-forge",
+		"--root-prefix=" + filepath.Join(cache.Dir, "conda", "root"), "--prefix=" + prefix,
 	}
-	return os.WriteFile(finished, nil, 0o600)
+	if out, err := exec.CommandContext(ctx, micromamba, append(args, packages...)...).CombinedOutput(); err != nil {
+		return "", fmt.Errorf("micromamba create: %w\n%s", err, out)
+	}
+	return bin, os.WriteFile(finished, nil, 0o600)
+}
+
+// condaKubernetes returns the named programs of etcd and Kubernetes from conda-forge. It returns nil if Go is to build them.
+func condaKubernetes(ctx context.Context, cache buildcache.Cache, v versions, names []string) (binaries, error) {
+	version := v.condaKubernetes
+	if version == "" {
+		return nil, nil
+	}
+	bin, err := fromCondaForge(ctx, cache, "kubernetes-"+version, "kubernetes-server="+version, "kubernetes-client="+version, "etcd")
+	switch {
+	case err == nil:
+	case v.condaRequired:
+		return nil, fmt.Errorf("get Kubernetes %s from conda-forge: %w", version, err)
+	case errors.Is(err, exec.ErrNotFound):
+		return nil, nil
+	default:
+		_, _ = fmt.Fprintf(cache.Out, "conda-forge is not used, so etcd and Kubernetes are compiled: %v\n", err)
+		return nil, nil
+	}
+	_, _ = fmt.Fprintf(cache.Out, "etcd and Kubernetes %s: from conda-forge, in %s\n", version, bin)
+	found := binaries{}
+	for _, name := range names {
+		found[name] = filepath.Join(bin, name)
+	}
+	return found, nil
 }

@@ -25,9 +25,13 @@ func TestWithoutCondaForgeTheProgramsAreLeftToGo(t *testing.T) {
 			var out strings.Builder
 			cache := buildcache.Cache{Dir: t.TempDir(), Out: &out}
 			for range 2 { // a failed install does not count as finished
-				if found := fromCondaForge(t.Context(), cache, []string{Etcd}); found != nil {
-					t.Errorf("found %v", found)
+				found, err := condaKubernetes(t.Context(), cache, versions{condaKubernetes: "1.34"}, []string{Etcd})
+				if found != nil || err != nil {
+					t.Errorf("found %v, with the error %v", found, err)
 				}
+			}
+			if _, err := condaKubernetes(t.Context(), cache, versions{condaKubernetes: "1.30", condaRequired: true}, []string{Etcd}); err == nil {
+				t.Error("another Kubernetes stands in for a required one")
 			}
 			if !strings.Contains(out.String(), row.message) {
 				t.Errorf("printed %q, want %q", out.String(), row.message)
@@ -36,11 +40,23 @@ func TestWithoutCondaForgeTheProgramsAreLeftToGo(t *testing.T) {
 	}
 }
 
-func TestPinnedKeepsTheDemoFromCondaForge(t *testing.T) {
-	for value, want := range map[string]bool{"": true, "1": false} {
-		t.Setenv(pinnedVariable, value)
-		if got := (Options{}).ForDemo().condaForge; got != want {
-			t.Errorf("with PINNED=%s, condaForge is %t", value, got)
+func TestTheEnvironmentChoosesKubernetes(t *testing.T) {
+	for _, row := range []struct {
+		pinned, versions, conda string
+		refused                 bool
+	}{
+		{conda: "1.34"},
+		{pinned: "1"},
+		{versions: "newest"},
+		{versions: "oldest", conda: "1.30"},
+		{versions: "oldest", pinned: "1", conda: "1.30"},
+		{versions: "old", refused: true},
+	} {
+		t.Setenv(pinnedVariable, row.pinned)
+		t.Setenv(versionsVariable, row.versions)
+		v, err := chosenVersions()
+		if v.condaKubernetes != row.conda || (err != nil) != row.refused {
+			t.Errorf("%+v: conda-forge gives %q, and the error is %v", row, v.condaKubernetes, err)
 		}
 	}
 }

@@ -2,7 +2,8 @@
 // kube-controller-manager, Flux's source- and kustomize-controller, and a Git server. They run on loopback, with
 // certificates, RBAC and the audit webhook. They are built from the Go modules in kube/ and flux/, and kept in a cache
 // (package buildcache). If the folder in KUBEBUILDER_ASSETS has all programs of etcd and Kubernetes that a world runs,
-// the world takes those. A world with Options.ForDemo takes them from conda-forge, if micromamba is on PATH.
+// the world takes those. Otherwise it takes them from conda-forge, if micromamba is on PATH and PINNED=1 is not set.
+// VERSIONS=oldest and VERSIONS=newest choose other versions of all programs; see versions.go.
 //
 // A suite starts one world. Each story has its own namespace and repository:
 //

@@ -17,8 +17,8 @@ const (
 	helmControllerUser   = "system:serviceaccount:flux-system:helm-controller"
 )
 
-func helmController(root string) buildcache.Program {
-	return buildcache.Program{Name: HelmController, Dir: filepath.Join(root, "test", "cluster", "flux"), Package: helmControllerModule, LDFlags: "-s -w"}
+func helmController(root string, v versions) buildcache.Program {
+	return buildcache.Program{Name: HelmController, Dir: pins(root, v.appliers), Package: helmControllerModule, LDFlags: "-s -w"}
 }
 
 // StartHelmController installs the kind HelmRelease and starts helm-controller, unless that runs already. It builds the program if
@@ -31,7 +31,7 @@ func (w *World) StartHelmController(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	built, err := cache.Get(ctx, helmController(w.root))
+	built, err := cache.Get(ctx, helmController(w.root, w.versions))
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ rules:
 
 // installHelmController installs the kind and the access of helm-controller.
 func (w *World) installHelmController(ctx context.Context) error {
-	dirs, err := moduleDirs(ctx, helmController(w.root).Dir, helmControllerModule)
+	dirs, err := moduleDirs(ctx, helmController(w.root, w.versions).Dir, helmControllerModule)
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func kubeProgram(root, name string) buildcache.Program {
 	}
 	const version = " -X k8s.io/component-base/version."
 	flags := "-s -w" + version + "gitVersion=" + kubeVersion + version + "gitMajor=" + kubeMajor + version + "gitMinor=" + kubeMinor
-	return buildcache.Program{Name: name, Dir: filepath.Join(root, "test", "cluster", "kube"), Package: pkg, LDFlags: flags}
+	return buildcache.Program{Name: name, Dir: pins(root, "kube"), Package: pkg, LDFlags: flags}
 }
 
 // kubeNames returns the programs of etcd and Kubernetes that such a world runs.
@@ -49,14 +49,17 @@ func (o Options) kubeNames() []string {
 
 // kubernetes returns the programs of etcd and Kubernetes for a world, from the cheapest source that has them all: the
 // assets, conda-forge, or their main packages.
-func kubernetes(ctx context.Context, cache buildcache.Cache, root string, o Options) (binaries, error) {
+func kubernetes(ctx context.Context, cache buildcache.Cache, root string, v versions, o Options) (binaries, error) {
 	names := o.kubeNames()
-	found := findAssets(root, os.Getenv(assetsVariable), names, o.Out)
-	if found == nil && o.condaForge {
-		found = fromCondaForge(ctx, cache, names)
+	if os.Getenv(versionsVariable) == "" {
+		assets := findAssets(root, os.Getenv(assetsVariable), names, o.Out)
+		if assets != nil {
+			return assets, nil
+		}
 	}
-	if found != nil {
-		return found, nil
+	fetched, err := condaKubernetes(ctx, cache, v, names)
+	if err != nil || fetched != nil {
+		return fetched, err
 	}
 	built := binaries{}
 	for _, name := range names {

@@ -142,8 +142,15 @@ func (w *World) Checkout() string { return w.root }
 
 // FluxModules are where the sources of source-controller and kustomize-controller are, with the manifests they ship.
 func (w *World) FluxModules(ctx context.Context) ([]string, error) {
-	return moduleDirs(ctx, filepath.Join(w.root, "test", "cluster", "flux"),
-		"github.com/fluxcd/source-controller", "github.com/fluxcd/kustomize-controller")
+	var all []string
+	for _, controller := range fluxControllers(w.root, w.versions) {
+		dirs, err := moduleDirs(ctx, controller.Dir, controller.Package)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, dirs...)
+	}
+	return all, nil
 }
 
 // AuditFiles are what gitmirror needs to take the API server's audit events, by the names the chart's Secret gives them. The

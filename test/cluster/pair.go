@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 )
 
@@ -60,9 +61,9 @@ func (w *World) StartPair(ctx context.Context, p Pair) error {
 
 // electing is a kustomize-controller in a pod, with leader election.
 func (w *World) electing(name, pod string, metrics, health int, args []string) component {
-	c := w.flux(name, kustomizeControllerUser, metrics, health, append([]string{"--no-remote-bases=true", "--feature-gates=" + sourceGate,
+	c := w.flux(name, kustomizeControllerUser, metrics, health, slices.Concat([]string{"--no-remote-bases=true",
 		"--enable-leader-election=true", "--leader-election-lease-duration=" + PairLease.String(),
-		"--leader-election-renew-deadline=" + pairRenew.String(), "--leader-election-retry-period=" + pairRetry.String()}, args...)...)
+		"--leader-election-renew-deadline=" + pairRenew.String(), "--leader-election-retry-period=" + pairRetry.String()}, w.versions.sourceFlags, args)...)
 	c.program, c.pod = KustomizeController, pod
 	c.mayEnd = true // it ends when it loses its Lease
 	return c

@@ -41,9 +41,13 @@ func Join(text []byte, out io.Writer) (*World, error) {
 	if err := json.Unmarshal(text, &in); err != nil {
 		return nil, fmt.Errorf("join the world: %w", err)
 	}
+	v, err := chosenVersions()
+	if err != nil {
+		return nil, err
+	}
 	silenceClients()
 	w := &World{
-		Dir: in.Dir, root: in.Root, joined: true, options: Options{Out: out},
+		Dir: in.Dir, root: in.Root, versions: v, joined: true, options: Options{Out: out},
 		ports: &ports{holderStatus: in.HolderStatus, argoCDHolder: in.ArgoCDHolder, gitmirrorMetrics: in.GitmirrorMetrics},
 	}
 	w.Git = gitserver.Join(w.path("git"), in.GitAddress, in.GitPasswords)

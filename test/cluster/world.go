@@ -59,8 +59,12 @@ type Options struct {
 
 	// BuildFlags are further flags of go build for the programs of the checkout. They win over GOFLAGS.
 	BuildFlags []string
+}
 
-	condaForge bool // take etcd and Kubernetes from conda-forge, if micromamba is on PATH; see ForDemo
+// ForDemo returns the options for a world on the demo's programs, which are the quickest to get.
+func (o Options) ForDemo() Options {
+	o.WithoutControllerManager = true
+	return o
 }
 
 // Phase is one step of a start and how long it took.
@@ -75,16 +79,17 @@ type World struct {
 	Dir string            // everything the world has written: logs, repositories, kubeconfigs
 	Git *gitserver.Server // with the users GitHoldfast, GitBob and GitFlux
 
-	options Options
-	root    string // the checkout
-	bins    binaries
-	ports   *ports
-	pki     *pki
-	http    *http.Client
-	client  client.Client
-	kinds   meta.RESTMapper // also knows short names
-	joined  bool            // another World has started the programs
-	phases  []Phase
+	options  Options
+	versions versions
+	root     string // the checkout
+	bins     binaries
+	ports    *ports
+	pki      *pki
+	http     *http.Client
+	client   client.Client
+	kinds    meta.RESTMapper // also knows short names
+	joined   bool            // another World has started the programs
+	phases   []Phase
 
 	injector *injector // nil until StartInjector
 
@@ -111,14 +116,18 @@ func Start(ctx context.Context, o Options) (*World, error) {
 	if err != nil {
 		return nil, err
 	}
+	v, err := chosenVersions()
+	if err != nil {
+		return nil, err
+	}
 	begin := time.Now()
-	bins, err := buildUpstream(ctx, root, o)
+	bins, err := buildUpstream(ctx, root, v, o)
 	if err != nil {
 		return nil, err
 	}
 	built := Phase{"programs", time.Since(begin)}
 	for try := 1; ; try++ {
-		w, err := startOn(ctx, root, bins, o)
+		w, err := startOn(ctx, root, v, bins, o)
 		if err == nil {
 			w.phases = slices.Insert(w.phases, 0, built)
 			return w, nil
@@ -134,12 +143,12 @@ func Start(ctx context.Context, o Options) (*World, error) {
 func silenceClients() { ctrllog.SetLogger(ctrllog.Log.WithSink(ctrllog.NullLogSink{})) }
 
 // startOn is one try of Start, on ports of its own.
-func startOn(ctx context.Context, root string, bins binaries, o Options) (*World, error) {
+func startOn(ctx context.Context, root string, v versions, bins binaries, o Options) (*World, error) {
 	dir, err := os.MkdirTemp(o.Temp, "holdfast-world-")
 	if err != nil {
 		return nil, err
 	}
-	w := &World{Dir: dir, options: o, root: root, bins: bins}
+	w := &World{Dir: dir, options: o, versions: v, root: root, bins: bins}
 	if err := w.start(ctx); err != nil {
 		return nil, errors.Join(err, w.Stop())
 	}
