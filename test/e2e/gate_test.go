@@ -146,7 +146,9 @@ var _ = Describe("The gate", Label("gate"), func() {
 	It("works as its guide says, with default flags", Label("first"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-guide", false, map[string]string{"apps/data.yaml": scene.Claim})
 		runDefaultGitmirror(ctx)
-		guide := func(i int) string { return shell(ctx, strings.ReplaceAll(blocks("guides/gate.md")[i], "team-a", t.Name)) }
+		guide := func(i int) string {
+			return shell(ctx, strings.ReplaceAll(blocks("guides/gate.md")[i], "team-a", t.Name))
+		}
 		Expect(blocks("guides/gate.md")).To(HaveLen(3))
 		guide(0)
 		plan := t.blocks(ctx, "protectedResources", map[string]string{"apps/data.yaml": ""})
