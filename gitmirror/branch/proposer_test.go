@@ -153,6 +153,15 @@ func TestAReviewersCommitStaysWhenTheRequestNeedsAPush(t *testing.T) {
 	}
 }
 
+func TestARequestConflictsIfAReviewerAndAPushAddOneKey(t *testing.T) {
+	w := propose(t, twoFiles())
+	w.server.Push(reviewBranch, "dave", "review", map[string]string{"apps/db.yaml": manifestOf("db", "1") + "  mode: fast\n"})
+	s := w.push(map[string]string{"apps/db.yaml": manifestOf("db", "1") + "  mode: safe\n"})
+	if s.Proposal.Conflict == nil || s.Proposal.Head != w.server.Tip(reviewBranch) {
+		t.Errorf("the next edit would push a merge: %+v", s.Proposal)
+	}
+}
+
 func TestAnUndoTakesAllEditsOfAnObjectOutOfTheRequest(t *testing.T) {
 	w := propose(t, twoFiles())
 	w.edit("apps", "alice", "db", "2")

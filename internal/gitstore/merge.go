@@ -5,8 +5,6 @@ import (
 	"path"
 
 	"github.com/go-git/go-git/v5/plumbing"
-
-	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // ErrConflict means that two histories change the same lines, or that a Change cannot express their merge.
@@ -108,11 +106,11 @@ func (m *merger) file(at string, s sides) error {
 		m.Files[at] = head
 		return nil
 	}
-	text, clean := object.Merge(object.Change{Old: string(base), Value: string(head)}, string(onto))
+	text, clean := mergeLines(string(base), string(head), string(onto))
 	if !clean || base == nil || head == nil || onto == nil {
 		return ErrConflict
 	}
-	m.Files[at], m.Overlap = []byte(text.(string)), true
+	m.Files[at], m.Overlap = []byte(text), true
 	return nil
 }
 
