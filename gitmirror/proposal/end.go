@@ -106,7 +106,8 @@ func (l *look) finalHead() (string, error) {
 	return l.git.Fetch(ref, "")
 }
 
-// countDecided returns how many commits of the branch the merge or the close was about. The others were pushed later.
+// countDecided returns how many commits of the branch the merge or the close was about, including those of reviewers. The others
+// were pushed later.
 func (l *look) countDecided(verdict v1alpha1.ReviewState, final string) (int, error) {
 	r := l.open
 	commits := r.seen.commits
@@ -124,8 +125,11 @@ func (l *look) countDecided(verdict v1alpha1.ReviewState, final string) (int, er
 	}
 	writes, rewritten := writesOf(decided), !onBranch && personal(decided)
 	for ; count > 0; count-- {
-		write := commits[count-1].Write
-		if write != "" && (writes[write] || rewritten && r.call.offered[write]) {
+		last := commits[count-1]
+		isDecided := slices.ContainsFunc(decided, func(c Commit) bool { return c.Hash == last.Hash })
+		wasRewritten := rewritten && r.call.offered[last.Write]
+		hasCopy := last.Write != "" && (writes[last.Write] || wasRewritten)
+		if isDecided || hasCopy {
 			break
 		}
 	}

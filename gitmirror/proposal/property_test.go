@@ -42,6 +42,9 @@ func (h *history) review() {
 		h.deleteBranch(r.Branch)
 	case 5:
 		f, value := fields[h.random.IntN(len(fields))], h.newValue()
+		if h.random.IntN(2) == 0 {
+			value = h.at(h.heads["main"]).tree[f] // a revert
+		}
 		h.note("a reviewer pushes", f, value)
 		h.push(r.Branch, f, value)
 	default:

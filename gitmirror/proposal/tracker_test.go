@@ -42,6 +42,12 @@ func deletes(w *world)  { w.deleteBranch(first) }
 func fails(w *world)    { w.apiErr = errDown }
 func restarts(w *world) { w.restart() }
 
+// secondReverted adds an edit to the request, and has a reviewer revert it.
+func secondReverted(w *world) {
+	w.edit(dbSize, "2")
+	w.push(first, dbSize, "1")
+}
+
 // rewrites squashes the review branch into one commit of a person.
 func rewrites(w *world) {
 	w.heads[first] = w.heads["main"]
@@ -81,6 +87,13 @@ func TestWhatBecomesOfAnEditInReview(t *testing.T) {
 		{"a rebase too", false, []act{merges(rebase), deletes}, "Merged"},
 		{"not before the branch has the merge", false, []act{mergesLate}, "Open " + size},
 		{"the reviewer's version counts", false, []act{corrects(webSize, "5"), merges(squash)}, "Merged " + size},
+		{"so does a reviewer's revert of the last edit", false, []act{secondReverted, merges(squash)}, "Merged db[data.size]"},
+		{"also in a rebase", false, []act{secondReverted, merges(rebase)}, "Merged db[data.size]"},
+		{"also in a merge commit", false, []act{secondReverted, merges(mergeCommit)}, "Merged db[data.size]"},
+		{"also if the branch goes before the next look", false, []act{secondReverted, merges(squash), deletes}, "Merged db[data.size]"},
+		{"also if it goes before a start", false, []act{secondReverted, (*world).look, merges(squash), deletes, restarts}, "Merged db[data.size]"},
+		{"also if an edit misses that merge", false, []act{secondReverted, races("4", merges(squash))}, "Merged db[data.size] Open " + size},
+		{"a revert of the first edit counts too", false, []act{edits(dbSize, "2"), corrects(webSize, "1"), merges(squash)}, "Merged " + size},
 		{"a reviewer's other objects are not in review", false, []act{corrects(dbSize, "5")}, "Open " + size},
 		{"it stays in review if a person rewrites the branch", false, []act{rewrites, restarts}, "Open " + size},
 		{"and is not proposed again after that merge", false, []act{rewrites, merges(squash), deletes}, "Merged " + size},
