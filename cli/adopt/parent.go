@@ -44,7 +44,7 @@ func parentProblem(a Applier, children string) *install.Problem {
 	case ApplicationSet:
 		return install.Problemf("%s turns its automated sync on", a.Parent).Mend(
 			"turn it off in the template, also in Git if the ApplicationSet is there. None of its Applications then syncs until it is adopted",
-			fmt.Sprintf(`kubectl -n %s patch applicationset %s --type=merge -p '{"spec":{"template":{%s}}}'`, a.Parent.Namespace, status.ShellWord(a.Parent.Name), syncOff))
+			fmt.Sprintf(`kubectl -n %s patch applicationset.argoproj.io %s --type=merge -p '{"spec":{"template":{%s}}}'`, a.Parent.Namespace, status.ShellWord(a.Parent.Name), syncOff))
 	case Application:
 		return install.Problemf("%s applies it with automated sync on", a.Parent).Mend(
 			"add this to kustomization.yaml in the folder of "+a.Parent.String()+"; kustomize create --autodetect --recursive makes that file. "+

@@ -151,7 +151,7 @@ func (o editedObject) awaitOld(ctx context.Context, c client.Client) error {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("the edit is not in Git any more, but the apply has not changed %s; check it with kubectl, and see holdfast why %s -n %s",
-				left, status.ShellWord(strings.ToLower(o.Object.Kind)+"/"+o.Object.Name), cmp.Or(o.Object.Namespace, "default"))
+				left, status.ShellWord(status.KindArgument(o.Object)+"/"+o.Object.Name), cmp.Or(o.Object.Namespace, "default"))
 		case <-time.After(pollEvery):
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
 
@@ -86,11 +85,7 @@ func (q Question) undoCommand(t *v1alpha1.GitTarget, f Finding) string {
 	if authors, _ := q.inReview(t, f.Edits); len(authors) > 1 {
 		return ""
 	}
-	kind := strings.ToLower(o.Kind)
-	if strings.Contains(o.Group, ".") { // another group may have a kind of that name
-		kind += "." + o.Group
-	}
-	command := "holdfast undo " + status.ShellWord(kind+"/"+o.Name)
+	command := "holdfast undo " + status.ShellWord(status.KindArgument(o)+"/"+o.Name)
 	if o.Namespace != "" {
 		command += " -n " + status.ShellWord(o.Namespace)
 	}

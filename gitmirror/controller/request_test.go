@@ -421,8 +421,8 @@ func TestAnEditThatAnApplyHasUndoneIsAppliedAtOnce(t *testing.T) {
 
 func TestTheCommandThatDeletesAnObjectNamesANamespaceOnlyIfItHasOne(t *testing.T) {
 	for want, id := range map[string]object.Identity{
-		"kubectl delete configmap web -n shop": {Kind: "ConfigMap", Namespace: "shop", Name: "web"},
-		"kubectl delete clusterrole web":       {Group: "rbac.authorization.k8s.io", Kind: "ClusterRole", Name: "web"},
+		"kubectl delete configmap web -n shop":                     {Kind: "ConfigMap", Namespace: "shop", Name: "web"},
+		"kubectl delete clusterrole.rbac.authorization.k8s.io web": {Group: "rbac.authorization.k8s.io", Kind: "ClusterRole", Name: "web"},
 	} {
 		a := ask(t)
 		a.mirror.undone = []capture.Undone{{Object: id, Field: capture.Deleted, Fate: capture.Overridden, New: true}}

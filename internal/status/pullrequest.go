@@ -24,9 +24,19 @@ func PullRequestFailed(r v1alpha1.PullRequest, cause string) string {
 	return fmt.Sprintf("%s; the edits of %s stay live, and gitmirror tries again", cause, r)
 }
 
+// KindArgument returns the kind of an object for a command of kubectl or holdfast, such as service.serving.knative.dev. It leaves
+// out a group without a dot, such as apps: that is built in, and both commands prefer it.
+func KindArgument(o v1alpha1.ObjectReference) string {
+	kind := strings.ToLower(o.Kind)
+	if strings.Contains(o.Group, ".") {
+		return kind + "." + o.Group
+	}
+	return kind
+}
+
 // DeleteCommand returns the command that deletes a live object.
 func DeleteCommand(o v1alpha1.ObjectReference) string {
-	command := fmt.Sprintf("kubectl delete %s %s", ShellWord(strings.ToLower(o.Kind)), ShellWord(o.Name))
+	command := fmt.Sprintf("kubectl delete %s %s", ShellWord(KindArgument(o)), ShellWord(o.Name))
 	if o.Namespace != "" {
 		command += " -n " + ShellWord(o.Namespace)
 	}

@@ -1,0 +1,19 @@
+package status
+
+import (
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+func TestACommandDeletesNoObjectOfAnotherGroup(t *testing.T) {
+	for want, o := range map[string]v1alpha1.ObjectReference{
+		"kubectl delete service web -n shop":                     {Kind: "Service", Namespace: "shop", Name: "web"},
+		"kubectl delete service.serving.knative.dev web -n shop": {Group: "serving.knative.dev", Kind: "Service", Namespace: "shop", Name: "web"},
+		"kubectl delete node.longhorn.io web":                    {Group: "longhorn.io", Kind: "Node", Name: "web"},
+	} {
+		if got := DeleteCommand(o); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
