@@ -65,7 +65,7 @@ live edits of 2 of 3 objects can be written
 }
 
 func TestTheExampleInTheDocumentationIsTrue(t *testing.T) {
-	page, err := os.ReadFile("../../docs/reference/folders.md")
+	page, err := os.ReadFile("../../docs/guides/check.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 )
 
-// operator is a well-known program that writes into users' objects. docs/guides/editors.md lists them.
+// operator is a well-known program that writes into users' objects. docs/reference/attribution.md lists them.
 type operator struct {
 	account string // a pattern, as in GitTarget.spec.editors
 	manager string

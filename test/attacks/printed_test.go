@@ -25,7 +25,7 @@ func TestTheGuideForAnInstallSaysWithWhichVersionsTheTestsRun(t *testing.T) {
 		pinned(t, "test/cluster/flux", "github.com/fluxcd/kustomize-controller"),
 		pinned(t, "test/cluster/flux", "github.com/fluxcd/source-controller"),
 		strings.Join(release[:2], "."), pinned(t, "test/chart", "helm.sh/helm/v4"))
-	if page := strings.Join(strings.Fields(read(t, "docs/start/install-flux.md")), " "); !strings.Contains(page, want) {
-		t.Errorf("docs/start/install-flux.md does not say %q", want)
+	if page := strings.Join(strings.Fields(read(t, "docs/reference/versions.md")), " "); !strings.Contains(page, want) {
+		t.Errorf("docs/reference/versions.md does not say %q", want)
 	}
 }

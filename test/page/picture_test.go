@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-var update = flag.Bool("update", false, "take the picture in docs/reference/status.md again")
+var update = flag.Bool("update", false, "take the picture in docs/operate/monitoring.md again")
 
 const picture = "../../docs/status-page.png"
 

@@ -20,7 +20,7 @@ import (
 // forward runs the command that the page about the status prints until the story ends, and returns the URL of its near end.
 func forward(ctx context.Context) string {
 	GinkgoHelper()
-	run := blocks("reference/status.md")
+	run := blocks("operate/monitoring.md")
 	Expect(run).To(HaveLen(1))
 	cmd := exec.CommandContext(ctx, "sh", "-eu", "-c", "exec "+run[0]) // so that what is killed is kubectl
 	cmd.Env = environment()
