@@ -73,7 +73,7 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"))
 	})
 
-	It("keeps the edits that Argo CD had left alone before the hold", storyBound, func(ctx SpecContext) {
+	It("keeps the edits that Argo CD had left alone before the hold", Label("soak"), storyBound, func(ctx SpecContext) {
 		t, a := team(ctx, scene.Options{Name: "argo-drift", ArgoCD: true, NoHold: true}), application{"argo-drift"}
 		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"selfHeal":false}}}}`) // the default of Argo CD
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=5")
@@ -87,7 +87,7 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("5"))
 	})
 
-	It("keeps an edit of the only key of a ConfigMap that is made while gitmirror is down", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("keeps an edit of the only key of a ConfigMap that is made while gitmirror is down", Label("soak"), storyBound, func(ctx SpecContext) {
 		t, a := heldApplication(ctx, scene.Options{Name: "argo-down"})
 		Eventually(fieldOf, time.Minute).WithArguments(ctx, t.Name, "argocdtrigger/web", "{.status.lastHandledRequest.outcome}").Should(Equal("Current"))
 		Expect(world.StopGitmirror(false)).To(Succeed())
@@ -100,7 +100,7 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 		Expect(a.level(ctx)).To(Equal("trace"))
 	})
 
-	It("is not synced again for a commit that does not change its folder, because each sync runs its hooks", storyBound, func(ctx SpecContext) {
+	It("is not synced again for a commit that does not change its folder, because each sync runs its hooks", Label("soak"), storyBound, func(ctx SpecContext) {
 		t, a := heldApplication(ctx, scene.Options{Name: "argo-shared"})
 		scaled(ctx, t, "3")
 		synced := a.field(ctx, "{.status.history[*].id}")
@@ -117,7 +117,7 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 		scaled(ctx, t, "4")
 	})
 
-	It("with automated sync is refused by default, and the message has the command that turns it off", storyBound, func(ctx SpecContext) {
+	It("with automated sync is refused by default, and the message has the command that turns it off", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "argo-refuse", ArgoCD: true, NoHold: true})
 		Expect(world.Apply(ctx, `
 apiVersion: holdfast.dev/v1alpha1
@@ -158,7 +158,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		Expect(world.Git.ReadFile(ctx, t.Name, head(ctx, t), "apps/settings.yaml")).To(ContainSubstring("level: trace"))
 	})
 
-	It("is synced when a sync window allows it again", storyBound, func(ctx SpecContext) {
+	It("is synced when a sync window allows it again", Label("soak"), storyBound, func(ctx SpecContext) {
 		windows := func(ctx context.Context, list string) {
 			kubectl(ctx, cluster.Admin, "-n", cluster.ArgoCDNamespace, "patch", "appproject", "default", "--type=merge", "-p", `{"spec":{"syncWindows":`+list+`}}`)
 		}
@@ -178,7 +178,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		Expect(err).NotTo(HaveOccurred())
 	})
 
-	DescribeTable("is synced after its application-controller was killed", Label("alone"), func(ctx SpecContext, prune bool, waitsIn v1alpha1.OperationPhase) {
+	DescribeTable("is synced after its application-controller was killed", Label("soak"), func(ctx SpecContext, prune bool, waitsIn v1alpha1.OperationPhase) {
 		t, a := heldApplication(ctx, scene.Options{Name: fmt.Sprint("argo-kill-", prune)})
 		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"prune":%t}}}}`, prune)
 		var commit string
@@ -210,7 +210,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		Entry("before the comparison", storyBound, true, v1alpha1.OperationRequested),
 	)
 
-	It("that was deleted and created again gets its objects back", storyBound, func(ctx SpecContext) {
+	It("that was deleted and created again gets its objects back", Label("soak"), storyBound, func(ctx SpecContext) {
 		t, a := heldApplication(ctx, scene.Options{Name: "argo-again"})
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "gittarget", "web", "--type=merge", "-p", `{"spec":{"deletions":"Keep"}}`)
 		scaled(ctx, t, "3")
@@ -223,7 +223,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		Expect(t.AwaitHeld(ctx)).To(Succeed())
 	})
 
-	It("of a folder with a kustomization.yaml is edited where the value comes out", Label("folders"), storyBound, func(ctx SpecContext) {
+	It("of a folder with a kustomization.yaml is edited where the value comes out", Label("folders", "soak"), storyBound, func(ctx SpecContext) {
 		t, a := heldApplication(ctx, scene.Options{Name: "argo-built", Files: built("argo-built", "resources: [web.yaml, settings.yaml]\ncommonAnnotations: {team: shop}\n")})
 		a.patch(ctx, `{"spec":{"source":{"kustomize":{"images":["registry.example/web:1.1"]}}}}`)
 		scaled(ctx, t, "3")
@@ -240,7 +240,7 @@ spec: {applicationRef: {namespace: argocd, name: argo-refuse}}
 		Expect(world.Git.ReadFile(ctx, t.Name, head(ctx, t), "apps/web.yaml")).NotTo(ContainSubstring("mine"))
 	})
 
-	It("is held beside a Kustomization of Flux, and each applies its own repository", storyBound, func(ctx SpecContext) {
+	It("is held beside a Kustomization of Flux, and each applies its own repository", Label("soak"), storyBound, func(ctx SpecContext) {
 		flux := settledTeam(ctx, scene.Options{Name: "flux-beside"})
 		argo, _ := heldApplication(ctx, scene.Options{Name: "argo-beside"})
 		scaled(ctx, argo, "3")

@@ -68,7 +68,7 @@ func (a application) sync(ctx context.Context, user, commit string) {
 var _ = Describe("It is a fact about Argo CD that", Label("argocd"), func() {
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("an operation applies its own commit, also if the branch has a newer one", storyBound, func(ctx SpecContext) {
+	It("an operation applies its own commit, also if the branch has a newer one", Label("soak"), storyBound, func(ctx SpecContext) {
 		a := newApplication(ctx, "argo-pin")
 		first, err := world.Git.Head(ctx, a.name, "main")
 		Expect(err).NotTo(HaveOccurred())
@@ -83,7 +83,7 @@ var _ = Describe("It is a fact about Argo CD that", Label("argocd"), func() {
 		Expect(a.field(ctx, "{.status.operationState.syncResult.revision} {.status.history[-1].revision}")).To(Equal(first + " " + first))
 	})
 
-	It("an Application without automated sync keeps live edits until the next operation", storyBound, func(ctx SpecContext) {
+	It("an Application without automated sync keeps live edits until the next operation", Label("soak"), storyBound, func(ctx SpecContext) {
 		a := newApplication(ctx, "argo-edit")
 		commit, err := world.Git.Head(ctx, a.name, "main")
 		Expect(err).NotTo(HaveOccurred())

@@ -88,7 +88,7 @@ func live(ctx context.Context, t *scene.Team, name string) corev1.ConfigMap {
 }
 
 var _ = Describe("Edits", Label("mirror"), func() {
-	It("two hundred by five users at once: each lands once, by its author and in its order", storyBound, func(ctx SpecContext) {
+	It("two hundred by five users at once: each lands once, by its author and in its order", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-crowd"})
 		const each = 40
 		users := map[string]string{cluster.Alice: cluster.Alice, cluster.Bob: cluster.Bob, cluster.Deployer: deployer,
@@ -177,7 +177,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		}
 	})
 
-	It("by impersonation have the impersonated user as author, and the real user in a trailer", storyBound, func(ctx SpecContext) {
+	It("by impersonation have the impersonated user as author, and the real user in a trailer", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-as"})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "--as", cluster.Bob, "scale", "deployment/web", "--replicas=3")

@@ -76,7 +76,7 @@ var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, L
 		Expect(world.LogTail(cluster.Gitmirror)).NotTo(ContainSubstring(path[strings.LastIndex(path, "/"):]))
 	})
 
-	It("names the authors of 1,000 edits by 20 users, and none wrongly", storyBound, func(ctx SpecContext) {
+	It("names the authors of 1,000 edits by 20 users, and none wrongly", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := admittedTeam(ctx, scene.Options{Name: "authors-many", Files: scene.ConfigMaps("authors-many", 10, "0")})
 		var users errgroup.Group
 		users.SetLimit(4) // more would make a call on two busy cores miss its second
@@ -95,7 +95,7 @@ var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, L
 		}
 	})
 
-	It("removes no document for a forced replace, also by an account that Flux impersonates and editors lists", storyBound, func(ctx SpecContext) {
+	It("removes no document for a forced replace, also by an account that Flux impersonates and editors lists", Label("soak"), storyBound, func(ctx SpecContext) {
 		frozen := func(value string) map[string]string {
 			return map[string]string{"apps/frozen.yaml": coreObject("ConfigMap", "frozen, namespace: authors-flux", "immutable: true, data: {v: "+value+"}")}
 		}

@@ -71,9 +71,9 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("cl
 		Expect(t.AwaitReason(ctx, target, v1alpha1.ConditionApplyTriggerReady, v1alpha1.ReasonSourceMismatch)).To(ContainSubstring(s.spoke.RESTConfig(cluster.Admin).Host))
 	})
 
-	It("each request is served by the path that owns it, and by no other", storyBound, func(ctx SpecContext) { s.servesByOwner(ctx) })
+	It("each request is served by the path that owns it, and by no other", Label("soak"), storyBound, func(ctx SpecContext) { s.servesByOwner(ctx) })
 
-	It("a rotation and an outage under edits lose nothing, and delay no other cluster", storyBound, func(ctx SpecContext) {
+	It("a rotation and an outage under edits lose nothing, and delay no other cluster", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := s.team(ctx, scene.Options{Name: "spoke-rough", Files: roughFiles()}, spoke)
 		here := settledTeam(ctx, scene.Options{Name: "hub-calm"})
 		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())

@@ -130,7 +130,7 @@ var _ = Describe("A Kustomization that is deleted while it is held", Label("flux
 		Expect(deletions(ctx, t, 1)).To(ConsistOf(And(ContainSubstring("2 objects"), ContainSubstring("left in place"))))
 	})
 
-	It("because a commit moves it to another namespace leaves what the new one applies", storyBound, func(ctx SpecContext) {
+	It("because a commit moves it to another namespace leaves what the new one applies", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "delete-moved")
 		before := child(t, "")
 		pushFiles(ctx, t, "Manage it", map[string]string{"parent/child.yaml": before})

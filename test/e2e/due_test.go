@@ -55,7 +55,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		lives(ctx, t, "configmap/settings", "{.data.level}", "debug")
 	})
 
-	It("of another team that is collected still", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("of another team that is collected still", Label("soak"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		bank := team(ctx, scene.Options{Name: "due-bank", NoHold: true, NoApply: true, Idle: 20 * time.Second})
 		files := scene.Web("due-shop")

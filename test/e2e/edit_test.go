@@ -50,7 +50,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 			To(And(HavePrefix("yes "), ContainSubstring("kustomize.toolkit.fluxcd.io/name")))
 	})
 
-	It("waits while its GitTarget is suspended, and no apply undoes it", storyBound, func(ctx SpecContext) {
+	It("waits while its GitTarget is suspended, and no apply undoes it", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-pause"})
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "gittarget", "web", "--type=merge", "-p", `{"spec":{"suspend":true}}`)
 		says := func(text string) {
@@ -77,7 +77,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"))
 	})
 
-	It("leaves what was pushed and not applied yet as it was pushed", storyBound, func(ctx SpecContext) {
+	It("leaves what was pushed and not applied yet as it was pushed", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-unapplied", Quiet: time.Hour})
 
 		By("a push that nothing applies for an hour")
@@ -95,7 +95,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(content).To(And(ContainSubstring("replicas: 4 # enough"), ContainSubstring("web:2.0"), ContainSubstring(`"pushed"`)))
 	})
 
-	It("that waited for its push undoes nothing that was pushed later", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("that waited for its push undoes nothing that was pushed later", Label("soak"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		files := scene.Web("team-later")
 		files["apps/web.yaml"] += "          args: [--level=info, --port=80]\n"
@@ -165,7 +165,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(content).To(ContainSubstring("replicas: 4 # enough"))
 	})
 
-	It("is applied as it was typed where Flux replaces variables, and puts no variable's value into Git", storyBound, func(ctx SpecContext) {
+	It("is applied as it was typed where Flux replaces variables, and puts no variable's value into Git", Label("soak"), storyBound, func(ctx SpecContext) {
 		files := scene.Web("team-variables")
 		files["apps/login.yaml"] = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: login, namespace: team-variables}\ndata:\n  env: |\n    level=info\n    password=${DB_PASSWORD}\n"
 		t := settledTeam(ctx, scene.Options{Name: "team-variables", Files: files})
@@ -238,7 +238,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(fieldOf(ctx, t.Name, "configmap/settings", "{.metadata.name}")).To(BeEmpty())
 	})
 
-	It("that deletes an object and makes it again changes its document", storyBound, func(ctx SpecContext) {
+	It("that deletes an object and makes it again changes its document", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-replace", Idle: 5 * time.Second})
 		before := head(ctx, t)
 		file, err := world.Git.ReadFile(ctx, t.Name, before, "apps/web.yaml")

@@ -178,7 +178,7 @@ var _ = Describe("A trigger says what keeps it from holding, and goes on by itse
 })
 
 var _ = Describe("A trigger that no GitTarget names", Label("flux"), func() {
-	It("is Ready and touches nothing, so that a Kustomization that brings it and waits for it ends", storyBound, func(ctx SpecContext) {
+	It("is Ready and touches nothing, so that a Kustomization that brings it and waits for it ends", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "unnamed", NoHold: true, Quiet: time.Hour, Files: map[string]string{"apps/settings.yaml": scene.Settings("unnamed", "info")}})
 		by(ctx, t, "kustomization", `{"spec":{"wait":true,"timeout":"1m"}}`)
 		commit, err := world.Git.Commit(ctx, t.Name, "main", bob, "Hold it", map[string]string{"apps/trigger.yaml": fmt.Sprintf(`

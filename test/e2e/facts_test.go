@@ -26,13 +26,9 @@ import (
 // slowObjects is how many objects a slow commit brings: about a second's work.
 const slowObjects = 150
 
-var _ = Describe("It is a fact that", Label("flux"), func() {
+var _ = Describe("It is a fact that", Label("flux", "soak"), func() {
 	for i, f := range facts.All() {
-		var labels Labels
-		if f.Kills() {
-			labels = Label("alone")
-		}
-		It(f.Name, labels, SpecTimeout(2*time.Minute), func(ctx SpecContext) {
+		It(f.Name, SpecTimeout(2*time.Minute), func(ctx SpecContext) {
 			r, err := furnish(ctx, fmt.Sprintf("fact-%02d", i+1))
 			Expect(err).NotTo(HaveOccurred())
 			Expect(f.Check(ctx, facts.Look{World: r})).To(Succeed())

@@ -51,7 +51,7 @@ var _ = Describe("A folder with a kustomization.yaml", Label("folders"), func() 
 		Expect(err).NotTo(HaveOccurred())
 	})
 
-	It("is guarded in all namespaces that it applies", storyBound, func(ctx SpecContext) {
+	It("is guarded in all namespaces that it applies", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(world.CreateNamespace(ctx, "folder-other")).To(Succeed())
 		t := team(ctx, scene.Options{Name: "folder-many", Files: built("folder-many", "resources: [web.yaml, settings.yaml]\n"), NoHold: true})
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=merge", "-p", `{"spec":{"targetNamespace":null}}`)
@@ -81,7 +81,7 @@ var _ = Describe("A folder with a kustomization.yaml", Label("folders"), func() 
 		Expect(c.Files).To(Equal([]string{"apps/namespace.yaml"}))
 	})
 
-	It("counts also if it is above the folder of the GitTarget", storyBound, func(ctx SpecContext) {
+	It("counts also if it is above the folder of the GitTarget", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "folder-part", NoHold: true, Files: map[string]string{
 			"apps/kustomization.yaml":     "resources: [web]\nimages: [{name: registry.example/web, newTag: '1.1'}]\n",
 			"apps/web/kustomization.yaml": "resources: [web.yaml]\n", "apps/web/web.yaml": scene.Web("folder-part")["apps/web.yaml"],

@@ -83,7 +83,7 @@ var _ = Describe("Where kustomize-controller gives up a health check as soon as 
 		Expect(world.StartHolder(ctx)).To(Succeed())
 	})
 
-	It("a slow check runs to its end, a push waits, and the source is let go afterwards", storyBound, func(ctx SpecContext) {
+	It("a slow check runs to its end, a push waits, and the source is let go afterwards", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := slowTeam(ctx, "freeze-slow")
 		commit := checking(ctx, t, "debug")
 		other := pushLevel(ctx, t, "trace")

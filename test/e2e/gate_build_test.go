@@ -13,7 +13,7 @@ import (
 )
 
 var _ = Describe("The gate", Label("gate"), func() {
-	It("plans what Flux builds, substitutes, ignores and decrypts", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("plans what Flux builds, substitutes, ignores and decrypts", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-build", false, nil)
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "create", "secret", "generic", "gate-build-sops", "--from-file="+filepath.Join("testdata", "sops", "test.agekey"))
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=merge", "-p",

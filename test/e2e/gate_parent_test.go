@@ -103,7 +103,7 @@ var _ = Describe("A commit that switches its own gate off", Label("gate", "alone
 		t.keepsClaim(ctx)
 	})
 
-	It("loses no claim by a parent that removes the Kustomization with its gate", storyBound, func(ctx SpecContext) {
+	It("loses no claim by a parent that removes the Kustomization with its gate", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := gatedChild(ctx, "gate-removed")
 		awaitField(ctx, t.Name, "gitopssource/web", "{..message}", "unless the chart has gate.fence")
 		t.pushFetched(ctx, map[string]string{"parent/child.yaml": "", "parent/hold.yaml": "", "parent/source.yaml": ""})
@@ -112,7 +112,7 @@ var _ = Describe("A commit that switches its own gate off", Label("gate", "alone
 		t.keepsClaim(ctx)
 	})
 
-	It("needs an approval, and a user can still release", storyBound, func(ctx SpecContext) {
+	It("needs an approval, and a user can still release", Label("soak"), storyBound, func(ctx SpecContext) {
 		fenceGated(ctx)
 		t := gatedTeam(ctx, "gate-own", false, nil)
 		Expect(t.AwaitApplied(ctx, push(ctx, t.Team, "Add the gate", map[string]string{"apps/source.yaml": t.sourceWith(protectsClaims)}))).NotTo(BeNil())
@@ -124,7 +124,7 @@ var _ = Describe("A commit that switches its own gate off", Label("gate", "alone
 
 	Describe("under Argo CD", Label("argocd"), func() {
 		BeforeEach(runArgoCD, NodeTimeout(30*time.Minute))
-		It("cannot delete an Application with its objects until a user releases it", storyBound, func(ctx SpecContext) {
+		It("cannot delete an Application with its objects until a user releases it", Label("soak"), storyBound, func(ctx SpecContext) {
 			fenceGated(ctx)
 			t := gatedTeam(ctx, "gate-cascade", true, map[string]string{"apps/data.yaml": scene.Claim})
 			application{t.Name}.patch(ctx, `{"metadata":{"finalizers":["resources-finalizer.argocd.argoproj.io"]}}`)

@@ -231,7 +231,7 @@ var _ = Describe("The gate, beside a twin without one,", Label("gate", "property
 	bound := SpecTimeout(time.Duration(storyBound) + time.Duration(commits)*10*time.Second)
 
 	// Its lanes keep both cores busy, and would starve the stories beside it.
-	It("blocks each random commit that loses a protected object, and allows each harmless one", Label("alone"), Serial, bound, func(ctx SpecContext) {
+	It("blocks each random commit that loses a protected object, and allows each harmless one", Label("soak"), Serial, bound, func(ctx SpecContext) {
 		Expect(errors.Join(errCommits, errSeed)).To(Succeed(), "GATE_COMMITS and GATE_SEED are numbers")
 		run := fmt.Sprintf("GATE_SEED=%d GATE_COMMITS=%d", seed, commits)
 		By(run)

@@ -168,7 +168,7 @@ var _ = Describe("The gate", Label("gate"), func() {
 		Expect(op.Plan).To(And(HaveField("Approver", cluster.Admin), HaveField("Tree", strings.TrimSpace(tree))))
 	})
 
-	It("blocks what it cannot plan, and shows no secret", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("blocks what it cannot plan, and shows no secret", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-bad", false, nil)
 		Expect(t.Gate(ctx, "safety: {protectedResources: [Deployment/*, PVC/*]}")).To(Succeed())
 		Eventually(fieldOf, 30*time.Second, 200*time.Millisecond).WithArguments(ctx, t.Name, "gitopssource/web", "{..message}").Should(HavePrefix("PVC/* in safety.protectedResources protects nothing"))
@@ -185,7 +185,7 @@ var _ = Describe("The gate", Label("gate"), func() {
 		t.blocks(ctx, "system:serviceaccount:flux-system:tenant", map[string]string{"apps/id": ""})
 	})
 
-	It("counts what goes with a Namespace, a CRD and a Kustomization", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("counts what goes with a Namespace, a CRD and a Kustomization", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-along", false, nil)
 		Expect(t.Gate(ctx, "safety: {prune: true, allow: [Create, Update, Delete], maximumDeletes: 2, protectedResources: [Secret/*]}")).To(Succeed())
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=merge", "-p", "spec: {targetNamespace: null}")

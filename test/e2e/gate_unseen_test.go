@@ -35,7 +35,7 @@ func (t gated) patchKustomization(ctx context.Context, spec string) {
 var _ = Describe("The gate's plan", Label("gate"), func() {
 	const claimSpec = "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}"
 
-	It("follows owners, and takes a forced change that it cannot validate for a Replace", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("follows owners, and takes a forced change that it cannot validate for a Replace", Label("soak"), storyBound, func(ctx SpecContext) {
 		const size = "size: {type: integer}"
 		vault := func(fields string) string {
 			return "{apiVersion: owners.example/v1, kind: Vault, metadata: {name: a, annotations: {kustomize.toolkit.fluxcd.io/force: enabled}}, " + fields + "}"
@@ -88,7 +88,7 @@ kubectl create clusterrolebinding gate-owners --clusterrole=gate-owners --servic
 		Expect(plan.Digest).NotTo(BeEmpty(), "an approval opens it")
 	})
 
-	It("counts the objects of a child that is pointed at another folder", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("counts the objects of a child that is pointed at another folder", Label("soak"), storyBound, func(ctx SpecContext) {
 		child := func(path, interval string) map[string]string {
 			return map[string]string{"apps/child.yaml": `{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: child},
   spec: {interval: ` + interval + `, prune: true, path: ` + path + `, sourceRef: {kind: GitRepository, name: gate-child, namespace: flux-system}}}`}
@@ -105,7 +105,7 @@ kubectl create clusterrolebinding gate-owners --clusterrole=gate-owners --servic
 
 	Describe("of Argo CD", Label("argocd"), func() {
 		BeforeEach(runArgoCD, NodeTimeout(30*time.Minute))
-		It("sees a Force that the commit adds", Label("alone"), storyBound, func(ctx SpecContext) {
+		It("sees a Force that the commit adds", Label("soak"), storyBound, func(ctx SpecContext) {
 			t := gatedTeam(ctx, "gate-force", true, map[string]string{"apps/keys.yaml": coreObject("ConfigMap", "keys", "")})
 			Expect(t.Gate(ctx, "safety: {allow: [Create, Update, Replace], protectedResources: [ConfigMap/keys]}")).To(Succeed())
 			t.blocks(ctx, "safety.protectedResources blocks the Replace of ConfigMap gate-force/keys", map[string]string{
@@ -117,7 +117,7 @@ kubectl create clusterrolebinding gate-owners --clusterrole=gate-owners --servic
 		})
 	})
 
-	It("passes what Flux applies in stages, and an object that another Kustomization has left", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("passes what Flux applies in stages, and an object that another Kustomization has left", Label("soak"), storyBound, func(ctx SpecContext) {
 		space := func(level string) string {
 			return coreObject("Namespace", "gate-stages-inner, labels: {pod-security.kubernetes.io/enforce: "+level+"}", "")
 		}

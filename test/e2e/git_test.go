@@ -37,7 +37,7 @@ func signingKey(ctx context.Context, t *scene.Team) string {
 const withSigningKey = `{"spec":{"commit":{"signingKey":{"secretRef":{"name":"signing"}}}}}`
 
 var _ = Describe("A Git host", Label("git"), func() {
-	DescribeTable("that refuses a commit is quoted, and accepts the edit when", func(ctx SpecContext, name, check, words, kind, patch string) {
+	DescribeTable("that refuses a commit is quoted, and accepts the edit when", Label("soak"), func(ctx SpecContext, name, check, words, kind, patch string) {
 		t := mirrored(ctx, scene.Options{Name: "git-" + name})
 		allowed := filepath.Join(signingKey(ctx, t), "allowed")
 		before := head(ctx, t)

@@ -157,7 +157,7 @@ var _ = Describe("A repository on Gitea", Ordered, ContinueOnFailure, Label("git
 		Eventually(func() string { _, author := h.tip(ctx); return author }, healBound, 300*time.Millisecond).Should(Equal(cluster.Alice))
 	})
 
-	It("is written over SSH, and a GitProvider that cannot work says why", storyBound, func(ctx SpecContext) {
+	It("is written over SSH, and a GitProvider that cannot work says why", Label("soak"), storyBound, func(ctx SpecContext) {
 		h := hostedTeam(ctx, gitea, "gitea-ssh")
 		key := h.deployKey(ctx, false)
 		h.hold(ctx, gitea.SSH(h.Name), key)

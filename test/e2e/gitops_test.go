@@ -56,7 +56,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		Expect(filepath.Glob(filepath.Join(m.home, ".config/systemd/user/holdfast-*"))).To(BeEmpty())
 	})
 
-	It("adds one entry to the history for thirty runs of a commit, and heals drift only if asked", storyBound, func(ctx SpecContext) {
+	It("adds one entry to the history for thirty runs of a commit, and heals drift only if asked", Label("soak"), storyBound, func(ctx SpecContext) {
 		s := m.site(ctx, "gitops-runs", "--self-heal", nil)
 		before := s.versions(ctx)
 		s.run(ctx, 0) // its plan is the first without a change
@@ -92,7 +92,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		Expect(fieldOf(ctx, s.name, "events", `{.items[?(@.reason=="Applied")].message}`)).To(ContainSubstring("is applied: 1 Update"))
 	})
 
-	It("changes nothing for an invalid commit, names the file, and shows no secret", storyBound, func(ctx SpecContext) {
+	It("changes nothing for an invalid commit, names the file, and shows no secret", Label("soak"), storyBound, func(ctx SpecContext) {
 		service := func(port string) string { return coreObject("Service", "web", "spec: {ports: [{port: "+port+"}]}") }
 		secret := func(value string) string { return coreObject("Secret", "db", "stringData: {password: "+value+"}") }
 		s := m.site(ctx, "gitops-bad", "--allow Create,Update,Replace", map[string]string{"apps/web.yaml": service("80"), "apps/db.yaml": secret("hunter1")})
@@ -124,7 +124,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		s.run(ctx, 0)
 	})
 
-	It("applies CRDs and Namespaces first, and validates their objects before all others", storyBound, func(ctx SpecContext) {
+	It("applies CRDs and Namespaces first, and validates their objects before all others", Label("soak"), storyBound, func(ctx SpecContext) {
 		s := m.site(ctx, "gitops-kinds", "", nil)
 		files := func(size string) map[string]string {
 			return map[string]string{"apps/settings.yaml": scene.Settings(s.name, "debug"), "apps/a.yaml": `---
@@ -186,7 +186,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		Expect(s.run(ctx, 0)).To(ContainSubstring("2 Delete"))
 	})
 
-	It("blocks while a protected pattern fits no kind, and ends an approval that a revert makes needless", storyBound, func(ctx SpecContext) {
+	It("blocks while a protected pattern fits no kind, and ends an approval that a revert makes needless", Label("soak"), storyBound, func(ctx SpecContext) {
 		s := m.site(ctx, "gitops-guards", "", map[string]string{"apps/data.yaml": scene.Claim})
 		removal := map[string]string{"apps/data.yaml": ""}
 		s.patch(ctx, "safety: {prune: true, allow: [Create, Update, Delete], protectedResources: [PVC/*]}")
@@ -200,7 +200,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		s.blocks(ctx, "safety.protectedResources blocks the Delete", removal)
 	})
 
-	It("fails closed while the remote is down or shows another key, and the timer backs off", storyBound, func(ctx SpecContext) {
+	It("fails closed while the remote is down or shows another key, and the timer backs off", Label("soak"), storyBound, func(ctx SpecContext) {
 		s := m.site(ctx, "gitops-down", "--interval 1h", nil)
 		before := s.versions(ctx)
 		s.patch(ctx, fmt.Sprintf("source: {url: %q}", strings.Replace(s.url(s.name), s.address, "127.0.0.1:1", 1)))
@@ -217,7 +217,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		Expect(s.source(ctx).Status).To(And(HaveField("Failures", BeZero()), HaveField("History", HaveLen(1))))
 	})
 
-	It("applies only what a trusted key has signed", storyBound, func(ctx SpecContext) {
+	It("applies only what a trusted key has signed", Label("soak"), storyBound, func(ctx SpecContext) {
 		s := m.site(ctx, "gitops-signed", "", nil)
 		git := "export GIT_DIR=" + filepath.Join(world.Git.Dir(), s.name+".git") + "; "
 		sign := git + "git update-ref refs/heads/main $(git -c gpg.format=ssh -c user.signingkey=identity -c user.name=Bob -c user.email=bob@example.org commit-tree -S -m Reviewed -p main 'main^{tree}')"
@@ -235,7 +235,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		Expect(s.run(ctx, 1)).To(ContainSubstring("the keys of the source become"))
 	})
 
-	It("lets one run work at a time, stops it by a suspend, and loses no object when it is killed", storyBound, func(ctx SpecContext) {
+	It("lets one run work at a time, stops it by a suspend, and loses no object when it is killed", Label("soak"), storyBound, func(ctx SpecContext) {
 		s := m.site(ctx, "gitops-lock", "--wait --prune", map[string]string{"apps/old.yaml": coreObject("ConfigMap", "old", "")})
 		Eventually(fieldOf, 30*time.Second).WithArguments(ctx, s.name, "serviceaccount/default", "{.metadata.name}").ShouldNot(BeEmpty()) // a Pod needs it
 		s.push(ctx, map[string]string{"apps/old.yaml": "", "apps/slow.yaml": neverHealthy})
@@ -267,7 +267,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 			HaveField("Outcome", v1alpha1.ReasonUnhealthy), HaveField("Outcome", v1alpha1.ReasonSucceeded)))
 	})
 
-	It("judges a source in its own repository by the policy before the commit, and never prunes what it needs", storyBound, func(ctx SpecContext) {
+	It("judges a source in its own repository by the policy before the commit, and never prunes what it needs", Label("soak"), storyBound, func(ctx SpecContext) {
 		s := site{m, "gitops-self"}
 		const careful = "safety: {prune: true, allow: [Create, Update, Delete, Adopt], protectedResources: [PersistentVolumeClaim/*]}"
 		m.site(ctx, s.name, "", map[string]string{"apps/self.yaml": s.declared("site", "interval: 5m", careful), "apps/data.yaml": scene.Claim})
@@ -291,7 +291,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"),
 		Expect(s.level(ctx)).To(Equal("later"))
 	})
 
-	It("installs units whose command runs as the account after a reboot, and follows the interval", storyBound, func(ctx SpecContext) {
+	It("installs units whose command runs as the account after a reboot, and follows the interval", Label("soak"), storyBound, func(ctx SpecContext) {
 		prerequisite.Command(GinkgoT(), "the timers of holdfast gitops", "systemd-analyze")
 		s := m.site(ctx, "gitops-units", "--timer systemd-user --service-account gitops --cluster-role edit --metrics-file units.prom", nil)
 		units := filepath.Join(s.home, ".config/systemd/user")

@@ -114,7 +114,7 @@ var _ = Describe("Trouble with Git", Label("gittrouble"), func() {
 		Expect(liveField(ctx, t.Name, "deployment/web", marks)).To(BeEmpty())
 	})
 
-	It("stops no push while gitmirror's token has expired", Label("flux"), storyBound, func(ctx SpecContext) {
+	It("stops no push while gitmirror's token has expired", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "trouble-token"})
 		expiredToken(ctx, t, func(commit string) { fetched(ctx, t, commit) })
 	})

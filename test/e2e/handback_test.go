@@ -82,7 +82,7 @@ func releasing(ctx context.Context, t *scene.Team) {
 }
 
 var _ = Describe("A held Kustomization is handed back", Label("flux"), func() {
-	It("when the last GitTarget does not name its trigger any more, and is held again when one does", storyBound, func(ctx SpecContext) {
+	It("when the last GitTarget does not name its trigger any more, and is held again when one does", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "back-name")
 		patched(ctx, t.Name, "gittarget", "web", unname)
 		handedBack(ctx, t)

@@ -20,7 +20,7 @@ var _ = Describe("holdfast adopt, with a chart in Git,", Label("helm", "argocd",
 		DeferCleanup(func(ctx SpecContext) { restartGitmirrorWith(ctx, quick) }, NodeTimeout(time.Minute))
 	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("holds two Applications of one folder and namespace, and each edit goes to its own file", releaseBound, func(ctx SpecContext) {
+	It("holds two Applications of one folder and namespace, and each edit goes to its own file", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := scene.Chart("shop/")
 		files["shop/values-web.yaml"], files["shop/values-canary.yaml"] = nightValues, nightValues
 		t := team(ctx, scene.Options{Name: "chart-adopt", ArgoCD: true, NoHold: true, Files: files,

@@ -94,7 +94,7 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		Expect(refused.Reason).To(ContainSubstring("change it in argocd/shop.yaml"))
 	})
 
-	It("is synced with the random password whose checksum it has", releaseBound, func(ctx SpecContext) {
+	It("is synced with the random password whose checksum it has", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := chartInGit()
 		const deployment = "charts/shop/templates/deployment.yaml"
 		files[deployment] = `{{ $word := randAlphaNum 9 | b64enc }}
@@ -111,7 +111,7 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		Expect(liveField(ctx, t.Name, "deployment/web", "{..checksum/login}")).To(Equal(hex.EncodeToString(sum[:])))
 	})
 
-	It("goes below the key of an umbrella chart's dependency, and waits while its repository is down", releaseBound, func(ctx SpecContext) {
+	It("goes below the key of an umbrella chart's dependency, and waits while its repository is down", Label("soak"), releaseBound, func(ctx SpecContext) {
 		var down atomic.Bool
 		charts := servedChart(scene.Chart(""))
 		repository := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -152,7 +152,7 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		Eventually(ctx, func() string { return filesAtTip(ctx, t)[ownValues] }).Should(ContainSubstring("replicaCount: 5 #"))
 	})
 
-	It("gets a full sync if the range of a dependency has moved since its render", releaseBound, func(ctx SpecContext) {
+	It("gets a full sync if the range of a dependency has moved since its render", Label("soak"), releaseBound, func(ctx SpecContext) {
 		shop := scene.Chart("")
 		shop["templates/login.yaml"] = "{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {word: {{ randAlpha 9 | b64enc | quote }} }}\n"
 		charts := servedChart(shop)
@@ -177,7 +177,7 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		Expect(liveField(ctx, t.Name, "secret/login", "{.data.word}")).To(Equal(word))
 	})
 
-	It("goes to the file of $values, beside a source with manifests, also while a push waits", releaseBound, func(ctx SpecContext) {
+	It("goes to the file of $values, beside a source with manifests, also while a push waits", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := map[string]string{"common.yaml": "replicaCount: 2\n", ownValues: "# Only for this cluster.\n", "apps/more/settings.yaml": scene.Settings("chart-values", "info")}
 		t, a := chartedTeam(ctx, scene.Options{Name: "chart-values", Files: maps.Clone(files), Sources: fmt.Sprintf(`sources:
   - {repoURL: %q, chart: shop, targetRevision: 1.x, helm: {releaseName: web, valueFiles: [$values/common.yaml, $values/apps/values.yaml]}}

@@ -175,7 +175,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(messaged(ctx, t, "update ")).To(And(HaveLen(9), HaveEach(HaveField("AuthorEmail", cluster.Alice))))
 	})
 
-	It("goes to the overlay of a base, sees earlier edits that are not deployed, and is undone by a user without rights to the HelmRelease", releaseBound, func(ctx SpecContext) {
+	It("goes to the overlay of a base, sees earlier edits that are not deployed, and is undone by a user without rights to the HelmRelease", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := map[string]string{
 			"base/release.yaml": scene.Release("  chartRef: {kind: OCIRepository, name: shop}\n" + scene.Values),
 			"base/chart.yaml": fmt.Sprintf(`{apiVersion: source.toolkit.fluxcd.io/v1, kind: OCIRepository, metadata: {name: shop},
@@ -201,7 +201,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(liveField(ctx, t.Name, "deployment/web", firstContainer+".resources}")).To(MatchJSON(`{"limits":{"memory":"256Mi"}}`))
 	})
 
-	It("goes to the file of a generator, behind post-renderers, and is refused with what to change", releaseBound, func(ctx SpecContext) {
+	It("goes to the file of a generator, behind post-renderers, and is refused with what to change", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := releaseOfRepository(`  valuesFrom:
     - {kind: Secret, name: values, optional: true}
     - {kind: ConfigMap, name: values}
@@ -243,7 +243,7 @@ configMapGenerator:
 		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "gittargets,events", "-o", "yaml")).NotTo(ContainSubstring("from-the-secret"))
 	})
 
-	It("of a port is taken back by undo, and by git revert with the hand-over; a refused one has a remedy", releaseBound, func(ctx SpecContext) {
+	It("of a port is taken back by undo, and by git revert with the hand-over; a refused one has a remedy", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := releaseOfRepository(scene.Values)
 		t := releasedTeam(ctx, scene.Options{Name: "helm-port", Files: files})
 		const (
@@ -277,7 +277,7 @@ configMapGenerator:
 		awaitExactly(ctx, t, "service/web", "{.spec.ports[*].port}", "80")
 	})
 
-	It("comes back at once if drift detection undoes it, and outlives a kill of gitmirror", releaseBound, func(ctx SpecContext) {
+	It("comes back at once if drift detection undoes it, and outlives a kill of gitmirror", Label("soak"), releaseBound, func(ctx SpecContext) {
 		t := releasedTeam(ctx, scene.Options{Name: "helm-drift", Idle: time.Hour, Quiet: 10 * time.Minute,
 			Files: releaseOfRepository("  driftDetection: {mode: enabled}\n" + scene.Values)})
 		before := head(ctx, t)
@@ -305,7 +305,7 @@ configMapGenerator:
 		Expect(liveField(ctx, t.Name, "deployment/web", replicasImageAndVariables)).To(Equal("3 registry.example/web:2.0 SCHEMA_VERSION LATE"))
 	})
 
-	It("is not applied if its upgrade is rolled back, until holdfast undo takes it out of the values", releaseBound, func(ctx SpecContext) {
+	It("is not applied if its upgrade is rolled back, until holdfast undo takes it out of the values", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := releaseOfRepository("  rollback: {disableWait: true}\n" + scene.Values)
 		files[releaseFile] = strings.Replace(files[releaseFile], "upgrade: {disableWait: true}", "upgrade: {timeout: 1s, remediation: {remediateLastFailure: true}}", 1)
 		t := releasedTeam(ctx, scene.Options{Name: "helm-failed", Files: files})

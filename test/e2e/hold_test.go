@@ -32,7 +32,7 @@ func level(ctx context.Context, t *scene.Team) string {
 }
 
 var _ = Describe("A held Kustomization", Label("flux"), func() {
-	It("catches up once when it is taken, and stays suspended", storyBound, func(ctx SpecContext) {
+	It("catches up once when it is taken, and stays suspended", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "team-adopt"})
 		op, err := t.AwaitApplied(ctx, head(ctx, t))
 		Expect(err).NotTo(HaveOccurred())
@@ -53,7 +53,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
-	It("applies nothing while its trigger or its source is suspended, and the tip after that", storyBound, func(ctx SpecContext) {
+	It("applies nothing while its trigger or its source is suspended, and the tip after that", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-paused"})
 		for _, paused := range []struct {
 			kind, namespace, name string
@@ -136,7 +136,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		Expect(level(ctx, t)).To(Equal("warn"))
 	})
 
-	It("that is deleted and created again is applied again", storyBound, func(ctx SpecContext) {
+	It("that is deleted and created again is applied again", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "hold-anew"})
 		old := kustomization(ctx, t)
 		kubectl(ctx, cluster.Bob, "-n", old.Namespace, "delete", "kustomization", old.Name, "--timeout=60s")

@@ -40,7 +40,7 @@ spec:
 `
 
 var _ = Describe("A hot-fix does no harm:", Label("hotfix", "lifecycle"), func() {
-	It("a user's Job gets no file, and Git loses an annotation that an operator removes", storyBound, func(ctx SpecContext) {
+	It("a user's Job gets no file, and Git loses an annotation that an operator removes", Label("soak"), storyBound, func(ctx SpecContext) {
 		job := func(image string) string {
 			return "apiVersion: batch/v1\nkind: Job\nmetadata: {name: migrate}\nspec:\n  template:\n    spec:\n      restartPolicy: Never\n" +
 				"      containers:\n      - name: migrate\n        image: registry.example/" + image + "\n"
@@ -63,7 +63,7 @@ var _ = Describe("A hot-fix does no harm:", Label("hotfix", "lifecycle"), func()
 		Eventually(world.Git.ReadFile, "1m", "200ms").WithArguments(ctx, t.Name, "main", "apps/settings.yaml").Should(Equal(files["apps/settings.yaml"]))
 	})
 
-	It("a replace and a new creation are edits in place, and a rollback of a generated ConfigMap names its commit", storyBound, func(ctx SpecContext) {
+	It("a replace and a new creation are edits in place, and a rollback of a generated ConfigMap names its commit", Label("soak"), storyBound, func(ctx SpecContext) {
 		const name = "hotfix-replaced"
 		release := func(tag, level string) map[string]string {
 			files := built(name, "namespace: "+name+"\nresources:\n- settings.yaml\n- web.yaml\nlabels: [{pairs: {team: shop}}]\n"+
@@ -97,7 +97,7 @@ var _ = Describe("A hot-fix does no harm:", Label("hotfix", "lifecycle"), func()
 		Expect(head(ctx, t)).To(Equal(created))
 	})
 
-	It("a new element of a custom resource is written without the defaults of its schema", storyBound, func(ctx SpecContext) {
+	It("a new element of a custom resource is written without the defaults of its schema", Label("soak"), storyBound, func(ctx SpecContext) {
 		const route = "apiVersion: lifecycle.example/v1\nkind: Route\nmetadata: {name: web}\nbackends:\n- name: web\n"
 		Expect(world.Apply(ctx, routeDefinition)).To(Succeed())
 		Eventually(world.Kubectl, "1m", "200ms").WithArguments(ctx, cluster.Admin, "get", "--raw", "/openapi/v3/apis/lifecycle.example/v1").

@@ -8,7 +8,7 @@ import (
 )
 
 var _ = Describe("A folder that another cluster applies too", Label("hotfix", "shared-folder"), func() {
-	It("is named by holdfast adopt, which asks first", storyBound, func(ctx SpecContext) {
+	It("is named by holdfast adopt, which asks first", Label("soak"), storyBound, func(ctx SpecContext) {
 		const name = "two-clusters"
 		declaration := "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: " + name +
 			", namespace: flux-system}, spec: {path: ./apps, sourceRef: {kind: GitRepository, name: flux-system}}}\n"

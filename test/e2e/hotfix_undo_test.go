@@ -98,7 +98,7 @@ var _ = Describe("holdfast undo", Label("hotfix", "undo"), func() {
 		Expect(filesAtTip(ctx, t)).To(Equal(files))
 	})
 
-	It("withdraws an edit whose push is rejected", storyBound, func(ctx SpecContext) {
+	It("withdraws an edit whose push is rejected", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "undo-rejected"})
 		before := head(ctx, t)
 		Expect(world.Git.SetHook(t.Name, gitserver.RefusePushes("main is protected"))).To(Succeed())
@@ -110,7 +110,7 @@ var _ = Describe("holdfast undo", Label("hotfix", "undo"), func() {
 		Expect(head(ctx, t)).To(Equal(before))
 	})
 
-	It("refuses a user who may not make the change by hand, until a group of that user may", storyBound, func(ctx SpecContext) {
+	It("refuses a user who may not make the change by hand, until a group of that user may", Label("soak"), storyBound, func(ctx SpecContext) {
 		const oncall = cluster.Guest
 		t := settledTeam(ctx, scene.Options{Name: "undo-rights"})
 		grant := func(name, rules string) {

@@ -65,7 +65,7 @@ var _ = Describe("With the admission webhook, kubectl", Ordered, Label("hotfix",
 		Expect(t.AwaitCommit(ctx, tip, cluster.Alice)).NotTo(BeZero())
 	})
 
-	It("warns of an object from Git whose kind is not mirrored", storyBound, func(ctx SpecContext) {
+	It("warns of an object from Git whose kind is not mirrored", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(t.AwaitWarning(ctx, "label", "service/web", "a=b")).To(Succeed())
 		Expect(warningsOf(ctx, t, cluster.Alice, "delete service/web")).To(ConsistOf(
 			warning + "this object comes from Git, but no WatchRule mirrors services; Git does not get your deletion"))
@@ -73,7 +73,7 @@ var _ = Describe("With the admission webhook, kubectl", Ordered, Label("hotfix",
 		Expect(warningsOf(ctx, t, cluster.Alice, "label secret/git a=b")).To(BeEmpty())
 	})
 
-	It("warns while pushes are rejected, and while the GitTarget is suspended", storyBound, func(ctx SpecContext) {
+	It("warns while pushes are rejected, and while the GitTarget is suspended", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(world.Git.SetHook(t.Name, "#!/bin/sh\necho 'not today' >&2\nexit 1\n")).To(Succeed())
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "label", "configmap/settings", "first=yes")
 		Expect(t.AwaitTargetPushFailed(ctx)).To(ContainSubstring("not today"))
@@ -85,7 +85,7 @@ var _ = Describe("With the admission webhook, kubectl", Ordered, Label("hotfix",
 			Should(ConsistOf(warning + "the GitTarget is suspended; your edit waits and is not in Git yet"))
 	})
 
-	It("commits the deletion of a cluster-scoped object, and no annotation from a write of a status", storyBound, func(ctx SpecContext) {
+	It("commits the deletion of a cluster-scoped object, and no annotation from a write of a status", Label("soak"), storyBound, func(ctx SpecContext) {
 		files := scene.Web("wide")
 		files["apps/urgent.yaml"] = "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: urgent}, value: 10}\n"
 		t := admittedTeam(ctx, scene.Options{Name: "wide", Files: files})

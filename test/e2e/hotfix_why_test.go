@@ -16,7 +16,7 @@ import (
 )
 
 var _ = Describe("The history of a hot-fix", Label("hotfix", "hotfix-why"), func() {
-	It("names who changed each field, and the edit that a force push drops", storyBound, func(ctx SpecContext) {
+	It("names who changed each field, and the edit that a force push drops", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "why-history"})
 		pushed := push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
 		_, err := t.AwaitApplied(ctx, pushed)
@@ -41,7 +41,7 @@ var _ = Describe("The history of a hot-fix", Label("hotfix", "hotfix-why"), func
 			cluster.Alice+" in commit "+edit.Hash[:10]+` \(data.level\).* dropped from the branch`)
 	})
 
-	It("tells the present state when a branch is not protected any more", storyBound, func(ctx SpecContext) {
+	It("tells the present state when a branch is not protected any more", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "why-protected"})
 		first := head(ctx, t)
 		Expect(world.Git.SetHook(t.Name, gitserver.RefusePushes("protected branch"))).To(Succeed())

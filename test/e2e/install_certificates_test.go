@@ -18,7 +18,7 @@ import (
 )
 
 var _ = Describe("The caBundle of the webhook", Label("install", "alone"), func() {
-	It("comes back after it was removed", storyBound, func(ctx SpecContext) {
+	It("comes back after it was removed", Label("soak"), storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		kubectl(ctx, cluster.Admin, "patch", "mutatingwebhookconfiguration", "holdfast-injector", "--type=json", "-p",
 			`[{"op":"remove","path":"/webhooks/0/clientConfig/caBundle"}]`)
@@ -27,7 +27,7 @@ var _ = Describe("The caBundle of the webhook", Label("install", "alone"), func(
 })
 
 var _ = Describe("The certificate of the webhook", Label("install", "alone"), func() {
-	It("is renewed before its end, under the same authority", storyBound, func(ctx SpecContext) {
+	It("is renewed before its end, under the same authority", Label("soak"), storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		Expect(world.StopInjector(true)).To(Succeed())
 		var secret corev1.Secret

@@ -200,7 +200,7 @@ webhooks: [{name: inject.holdfast.dev, clientConfig: {caBundle: `+caBundle+`}}]
 		helm(ctx, "uninstall", "--no-hooks")
 	})
 
-	It("is installed from a registry, with the image that was published with it", storyBound, func(ctx SpecContext) {
+	It("is installed from a registry, with the image that was published with it", Label("soak"), storyBound, func(ctx SpecContext) {
 		installsFromARegistry(ctx, empty)
 	})
 

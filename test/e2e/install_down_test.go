@@ -25,7 +25,7 @@ import (
 )
 
 var _ = Describe("While no injector runs", Label("install", "alone"), func() {
-	It("every pod of the cluster can be made, and only those of controllers were ever asked about", storyBound, func(ctx SpecContext) {
+	It("every pod of the cluster can be made, and only those of controllers were ever asked about", Label("soak"), storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		Expect(world.StopInjector(false)).To(Succeed())
 		flux := namespace(ctx, "install-down", nil)
@@ -56,7 +56,7 @@ var _ = Describe("While no injector runs", Label("install", "alone"), func() {
 		Expect(asked()).To(HaveLen(1), "it does ask about a controller's pod")
 	})
 
-	It("a controller that starts without its holder applies nothing, and an Event about its pod says so", SpecTimeout(healBound*3), func(ctx SpecContext) {
+	It("a controller that starts without its holder applies nothing, and an Event about its pod says so", Label("soak"), SpecTimeout(healBound*3), func(ctx SpecContext) {
 		injecting(ctx)
 		flux := namespace(ctx, "install-restart", nil)
 		t := settledTeam(ctx, scene.Options{Name: "install-held"})

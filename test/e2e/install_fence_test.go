@@ -124,7 +124,7 @@ var _ = Describe("The API fence", Label("install", "alone"), Ordered, func() {
 		Expect(err).NotTo(HaveOccurred())
 	})
 
-	It("lets the holder apply, and hand back", storyBound, func(ctx SpecContext) {
+	It("lets the holder apply, and hand back", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "fence-holder")
 		fence(ctx, "Deny")
 		fenced(ctx, t)

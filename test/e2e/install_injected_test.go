@@ -42,7 +42,7 @@ var _ = Describe("A pod of a controller", Label("install", "alone"), func() {
 		}
 	})
 
-	It("of Argo CD gets no holder by default in any flavour, as all other controllers", storyBound, func(ctx SpecContext) {
+	It("of Argo CD gets no holder by default in any flavour, as all other controllers", Label("soak"), storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		here := namespace(ctx, "install-argo", nil)
 		for _, folder := range append(append([]string{}, argoFlavours...), otherControllers...) {
@@ -52,7 +52,7 @@ var _ = Describe("A pod of a controller", Label("install", "alone"), func() {
 		Expect(webhookCalls(ctx)).To(BeNumerically("==", len(argoFlavours)), "the API server asks about pods of appliers alone")
 	})
 
-	It("may opt out", storyBound, func(ctx SpecContext) {
+	It("may opt out", Label("soak"), storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		pod := golden(ctx, "flux-install", namespace(ctx, "install-optout", nil))
 		pod.Annotations[v1alpha1.InjectLabel] = v1alpha1.InjectDisabled
@@ -60,7 +60,7 @@ var _ = Describe("A pod of a controller", Label("install", "alone"), func() {
 		Expect(holder(got)).To(BeNil())
 	})
 
-	It("is admitted with its holder under Pod Security restricted and under a quota", storyBound, func(ctx SpecContext) {
+	It("is admitted with its holder under Pod Security restricted and under a quota", Label("soak"), storyBound, func(ctx SpecContext) {
 		injecting(ctx)
 		By("every container is held to restricted")
 		restricted := namespace(ctx, "install-restricted", map[string]string{

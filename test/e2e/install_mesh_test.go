@@ -18,7 +18,7 @@ import (
 
 // API servers call webhooks in the order of their configurations' names, ours as holdfast-injector.
 var _ = Describe("Beside the injector of a service mesh", Label("install", "alone"), func() {
-	DescribeTable("a pod gets one holder, after the mesh's proxy, and keeps what the mesh gave it", func(ctx SpecContext, name string) {
+	DescribeTable("a pod gets one holder, after the mesh's proxy, and keeps what the mesh gave it", Label("soak"), func(ctx SpecContext, name string) {
 		injecting(ctx)
 		mesh(ctx, name)
 		here := namespace(ctx, "install-"+name, nil)

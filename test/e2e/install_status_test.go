@@ -79,7 +79,7 @@ var _ = Describe("The chart's policy for statuses", Label("install"), Ordered, C
 		}
 	})
 
-	It("refuses accounts that are only named like a holder's, or only have its rights", storyBound, func(ctx SpecContext) {
+	It("refuses accounts that are only named like a holder's, or only have its rights", Label("soak"), storyBound, func(ctx SpecContext) {
 		for _, name := range []string{"team-a:kustomize-controller", "team-a:argo", "team-a:holdfast-gitmirror", "team-a:holdfast-remote-holder", "second:other"} {
 			Expect(write(ctx, "fluxtrigger/web", account(name))).To(MatchError(ContainSubstring(statusRefused)), name)
 		}
@@ -94,13 +94,13 @@ var _ = Describe("The chart's policy for statuses", Label("install"), Ordered, C
 		Expect(write(ctx, "fluxtrigger/web", "--as=carol", "--as-group=restorers")).To(Succeed())
 	})
 
-	It("admits the holders of a second Flux or Argo CD, and a hub that serves CommitRequests", storyBound, func(ctx SpecContext) {
+	It("admits the holders of a second Flux or Argo CD, and a hub that serves CommitRequests", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(write(ctx, "fluxtrigger/web", account("second:kustomize-controller"))).To(Succeed())
 		Expect(write(ctx, "argocdtrigger/web", account("second:argo"))).To(Succeed())
 		Expect(write(ctx, "commitrequest/web", account("second:other"))).To(Succeed())
 	})
 
-	It("leaves a GitOpsSource without a trigger to any account, and that source cannot gain a trigger", storyBound, func(ctx SpecContext) {
+	It("leaves a GitOpsSource without a trigger to any account, and that source cannot gain a trigger", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(write(ctx, "gitopssource/alone", "--as=tenant")).To(Succeed())
 		_, err := bare.Kubectl(ctx, cluster.Admin, "-n", "team-a", "patch", "gitopssource/alone", "--type=merge",
 			"-p", `{"spec":{"applyTriggerRef":{"kind":"FluxTrigger","name":"web"}}}`)

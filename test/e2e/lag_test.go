@@ -15,7 +15,7 @@ import (
 // After a pause, kustomize-controller gets the resume and the new artifact at the same time, in any order. Without the
 // feature gate DirectSourceFetch, more than half of such runs apply the previous commit.
 var _ = Describe("A kustomize-controller that was paused during the resume", Label("flux", "alone"), func() {
-	It("applies the commit of a live edit and never undoes the edit", storyBound, func(ctx SpecContext) {
+	It("applies the commit of a live edit and never undoes the edit", Label("soak"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := settledTeam(ctx, scene.Options{Name: "lag"})
 		generation := func() string {

@@ -41,7 +41,7 @@ func heldBy(ctx context.Context, t *scene.Team, f *v1alpha1.FluxTrigger) {
 }
 
 var _ = Describe("Of two triggers for one Kustomization", Label("flux"), func() {
-	It("the older one holds, the other says who is before it and waits, also while the first applies", storyBound, func(ctx SpecContext) {
+	It("the older one holds, the other says who is before it and waits, also while the first applies", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "line-two")
 		first := trigger(ctx, t)
 		late := rival(ctx, t, "late")

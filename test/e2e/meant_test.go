@@ -51,7 +51,7 @@ func followAdvice(ctx context.Context, message string) {
 var _ = Describe("Git gets what a user meant:", Label("meant"), func() {
 	const pinned = `{"spec":{"images":[{"name":"registry.example/web","newTag":"1.0"}]}}`
 
-	It("a request is refused whole, fails a save, and stays refused over a restart until an apply", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("a request is refused whole, fails a save, and stays refused over a restart until an apply", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := teamWithSpec(ctx, scene.Options{Name: "meant-whole"}, pinned)
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "deployment/web", "-p",
@@ -93,7 +93,7 @@ var _ = Describe("Git gets what a user meant:", Label("meant"), func() {
 		targetHas(ctx, t, v1alpha1.ConditionReady, v1alpha1.ReasonSucceeded)
 	})
 
-	It("a restart takes back no push that Flux leaves unapplied", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("a restart takes back no push that Flux leaves unapplied", Label("soak"), storyBound, func(ctx SpecContext) {
 		files := scene.Web("meant-left")
 		files["apps/settings.yaml"] = strings.Replace(files["apps/settings.yaml"], "metadata:\n",
 			"metadata:\n  annotations: {kustomize.toolkit.fluxcd.io/ssa: IfNotPresent}\n", 1)
@@ -112,7 +112,7 @@ var _ = Describe("Git gets what a user meant:", Label("meant"), func() {
 		Expect(head(ctx, t)).To(Equal(tip))
 	})
 
-	It("a field that a push removes in vain is named, with a command that removes only that field", storyBound, func(ctx SpecContext) {
+	It("a field that a push removes in vain is named, with a command that removes only that field", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "meant-leftover"})
 		labels := live(ctx, t, "settings").Labels
 		commit := committedBy(ctx, t, cluster.Alice, "label", "configmap/settings", "example.org/sale=big", "--field-manager=console")

@@ -36,7 +36,7 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		Expect(warnings(ctx, f.Name)).To(BeEmpty())
 	})
 
-	It("waits for the quiet period only after an edit, and takes back an edit that it reverts or drops", storyBound, func(ctx SpecContext) {
+	It("waits for the quiet period only after an edit, and takes back an edit that it reverts or drops", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "prompt", Prompt: true})
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`)
 		applied := pushLevel(ctx, t, "debug")
@@ -60,7 +60,7 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		Expect(head(ctx, t)).To(Equal(revert))
 	})
 
-	It("is fetched by Flux as soon as the host announces it", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("is fetched by Flux as soon as the host announces it", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(world.StopGitmirror(true)).To(Succeed())
 		DeferCleanup(func(ctx SpecContext) {
 			Expect(world.StopGitmirror(true)).To(Succeed())

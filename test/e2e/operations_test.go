@@ -107,7 +107,7 @@ func runs(t *scene.Team) int {
 }
 
 var _ = Describe("A request that needs no operation", Label("flux"), func() {
-	It("is answered: Current, Stale or Rejected, and nothing of the Kustomization is written", storyBound, func(ctx SpecContext) {
+	It("is answered: Current, Stale or Rejected, and nothing of the Kustomization is written", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "ops-answers")
 		applied := head(ctx, t)
 		operation := trigger(ctx, t).Status.Operation.Token
@@ -226,7 +226,7 @@ var _ = Describe("A person's annotation on the trigger", Label("flux"), func() {
 		return op
 	}
 
-	It("applies the tip of the branch once a value, which may be any text", storyBound, func(ctx SpecContext) {
+	It("applies the tip of the branch once a value, which may be any text", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "ops-manual")
 		last := ""
 		for i, value := range []string{
@@ -262,7 +262,7 @@ var _ = Describe("A person's annotation on the trigger", Label("flux"), func() {
 })
 
 var _ = Describe("A spec that is changed while it is held", Label("flux"), func() {
-	It("is said not to be applied, whatever Flux says, and is never Current; the next operation applies it", storyBound, func(ctx SpecContext) {
+	It("is said not to be applied, whatever Flux says, and is never Current; the next operation applies it", Label("soak"), storyBound, func(ctx SpecContext) {
 		files := scene.Web("ops-spec")
 		files["other/settings.yaml"] = scene.Settings("ops-spec", "other")
 		t := settledTeam(ctx, scene.Options{Name: "ops-spec", Quiet: time.Hour, Files: files})
@@ -292,7 +292,7 @@ var _ = Describe("A spec that is changed while it is held", Label("flux"), func(
 })
 
 var _ = Describe("A resume by another client", Label("flux"), func() {
-	It("is an operation of theirs, with who, what and how it ended; then the trigger is Ready again", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("is an operation of theirs, with who, what and how it ended; then the trigger is Ready again", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "ops-external")
 		commit := pushed(ctx, t, "debug")
 		thaw := freeze(cluster.Holder)

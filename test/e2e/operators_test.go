@@ -42,7 +42,7 @@ func runOperator(ctx context.Context, t *scene.Team) {
 }
 
 var _ = Describe("Operators are not users:", Label("editors"), func() {
-	It("the autoscaler and a busy operator make no commit, and a user's edit makes one of one line", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("the autoscaler and a busy operator make no commit, and a user's edit makes one of one line", Label("soak"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		files := scene.Web("operated")
 		files["apps/web.yaml"] = strings.Replace(files["apps/web.yaml"], "  replicas: 1 # enough for the night\n", "", 1)

@@ -186,6 +186,6 @@ spec:
 			write(ctx, t, writings[:4])
 		})
 
-		It("is rendered as Argo CD applies it", storyBound, rendersAsArgoCD)
+		It("is rendered as Argo CD applies it", Label("soak"), storyBound, rendersAsArgoCD)
 	})
 })

@@ -193,7 +193,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		pushFiles(ctx, t, "Its own document", map[string]string{"apps/self.yaml": strings.Replace(child(t, line), "targetNamespace: "+t.Name, "", 1)})
 	}
 
-	It("whose own folder says suspend: false is taken back once, then left to Flux until the field is out of Git", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("whose own folder says suspend: false is taken back once, then left to Flux until the field is out of Git", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "own-document")
 		says(ctx, t, "suspend: false")
 		writes := suspensions(ctx, t)
@@ -231,7 +231,7 @@ var _ = Describe("A held Kustomization", Label("flux"), func() {
 		waits(ctx, t, "Ready")
 	})
 
-	It("that a parent resumes every few seconds is taken back once, then left to the parent until that lets go, and goes with it when pruned",
+	It("that a parent resumes every few seconds is taken back once, then left to the parent until that lets go, and goes with it when pruned", Label("soak"),
 		storyBound, func(ctx SpecContext) {
 			t := stillTeam(ctx, "own-parent")
 			writes := suspensions(ctx, t)

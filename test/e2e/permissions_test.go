@@ -79,7 +79,7 @@ func written(managed []metav1.ManagedFieldsEntry) []string {
 }
 
 var _ = Describe("What a holder may patch as a whole", Label("flux"), func() {
-	It("it writes a few fields of, and no others", storyBound, func(ctx SpecContext) {
+	It("it writes a few fields of, and no others", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "few-fields")
 		ask(ctx, t, "r1", pushed(ctx, t, "debug"))
 		ends(ctx, t, "r1", v1alpha1.OperationSucceeded)
@@ -107,7 +107,7 @@ var _ = Describe("A holder whose role lacks a rule", Label("flux"), func() {
 		waits(ctx, t, "Configured")
 	}
 
-	It("says Forbidden with the rule, while it cannot hold, and holds once it may", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("says Forbidden with the rule, while it cannot hold, and holds once it may", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "role-hold")
 		restore := without(ctx, t, "kustomize.toolkit.fluxcd.io", "kustomizations", "patch")
 		by(ctx, t, "kustomization", `{"metadata":{"annotations":{"holdfast.dev/held-by":null}}}`)

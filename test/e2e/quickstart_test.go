@@ -138,7 +138,7 @@ var _ = Describe("The quick start", Label("quickstart"), func() {
 		Expect(labelCheck(ctx).Verdict).To(Equal(doctor.OK))
 	})
 
-	It("takes a token for a source that is read over SSH, by the flags that holdfast adopt names", storyBound, func(ctx SpecContext) {
+	It("takes a token for a source that is read over SSH, by the flags that holdfast adopt names", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "quick-ssh", NoHold: true})
 		forget(cluster.FluxNamespace, t.Name)
 		dir, path := GinkgoT().TempDir(), filepath.Join(world.Git.Dir(), t.Name+".git")
@@ -166,7 +166,7 @@ var _ = Describe("The quick start", Label("quickstart"), func() {
 		Expect(t.AwaitCommit(ctx, before, cluster.Alice)).Error().NotTo(HaveOccurred())
 	})
 
-	It("mirrors the everyday kinds, and holdfast status names the edits of others", storyBound, func(ctx SpecContext) {
+	It("mirrors the everyday kinds, and holdfast status names the edits of others", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "quick-kinds", NoHold: true})
 		forget(cluster.FluxNamespace, t.Name)
 		target := cluster.FluxNamespace + "/" + t.Name

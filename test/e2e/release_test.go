@@ -80,7 +80,7 @@ var _ = Describe("A user who wants a Kustomization back while no program of Hold
 		Expect(said.code).To(Equal(1))
 	})
 
-	It("gets everything with --all, also what a trigger left behind, and can see it before", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("gets everything with --all, also what a trigger left behind, and can see it before", Label("soak"), storyBound, func(ctx SpecContext) {
 		t, left := stillTeam(ctx, "release-all"), stillTeam(ctx, "release-left")
 		crashHolder()
 		kubectl(ctx, cluster.Admin, "-n", left.Name, "patch", "fluxtrigger", "web", "--type=merge", "-p", `{"metadata":{"finalizers":null}}`)
@@ -230,7 +230,7 @@ subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: %q}]
 })
 
 var _ = Describe("A user who wants a Kustomization back while a holder runs", Label("flux"), func() {
-	It("gets it from the holder", storyBound, func(ctx SpecContext) {
+	It("gets it from the holder", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "release-holder")
 		said := holdfast(ctx, cluster.Admin, "release", "release-holder/web")
 		Expect(said.out).To(HaveSuffix("is handed back and applies on its own, by the holder that runs\n"), said.errs)

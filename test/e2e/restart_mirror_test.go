@@ -61,7 +61,7 @@ func gitmirrorMetric(ctx context.Context, series string) (float64, error) {
 }
 
 var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
-	It("pushes what it collects before it ends, each edit by its author", storyBound, func(ctx SpecContext) {
+	It("pushes what it collects before it ends, each edit by its author", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := mirrored(ctx, scene.Options{Name: "team-sigterm", Idle: 30 * time.Second})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Bob, "-n", t.Name, "set", "env", "deployment/web", "GREETING=first")
@@ -118,7 +118,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 		Expect(world.Git.ReadFile(ctx, t.Name, head(ctx, t), "apps/web.yaml")).To(And(ContainSubstring("image: registry.example/web:2.0"), ContainSubstring("name: ADDED"), ContainSubstring("# enough for the night")))
 	})
 
-	It("finds who deleted an object meanwhile, and removes its document", storyBound, func(ctx SpecContext) {
+	It("finds who deleted an object meanwhile, and removes its document", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-gone-meanwhile"})
 		before := head(ctx, t)
 		stopGitmirror(true)
@@ -132,7 +132,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 		Expect(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "configmap", "settings", "--ignore-not-found")).To(BeEmpty())
 	})
 
-	It("takes back an apply that no holder has begun, so that it undoes no later edit", storyBound, func(ctx SpecContext) {
+	It("takes back an apply that no holder has begun, so that it undoes no later edit", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "team-taken-back"})
 		crashHolder()
 		pushed := push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
@@ -153,7 +153,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("4"))
 	})
 
-	DescribeTable("or killed at any moment loses no edit, doubles none, and names no wrong author", Label("lossless"), func(ctx SpecContext, seed int64) {
+	DescribeTable("or killed at any moment loses no edit, doubles none, and names no wrong author", Label("lossless", "soak"), func(ctx SpecContext, seed int64) {
 		t := settledTeam(ctx, scene.Options{Name: fmt.Sprint("team-lossless-", seed), Idle: time.Second})
 		stopGitmirror(true)
 		random, typed, others := rand.New(rand.NewSource(seed)), map[string]string{}, map[string]string{}

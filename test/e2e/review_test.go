@@ -114,7 +114,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 		Expect(eventLines(ctx, t.Team)).NotTo(MatchRegexp("EditDropped|EditOvertaken|EditsNotPushed"))
 	})
 
-	It("lets pushes to other objects go on, and holds back a push to its own", reviewBound, func(ctx SpecContext) {
+	It("lets pushes to other objects go on, and holds back a push to its own", Label("soak"), reviewBound, func(ctx SpecContext) {
 		files := scene.Web("review-push")
 		files["later/later.yaml"] = coreObject("ConfigMap", "later", "data: {level: info}")
 		t := host.team(ctx, scene.Options{Name: "review-push", Files: files})
@@ -152,7 +152,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 		replicasWere("1", "5")
 	})
 
-	It("is planned anew after a conflict, but not over a person's commit, and ends with its branch", reviewBound, func(ctx SpecContext) {
+	It("is planned anew after a conflict, but not over a person's commit, and ends with its branch", Label("soak"), reviewBound, func(ctx SpecContext) {
 		t := host.team(ctx, scene.Options{Name: "review-conflict"})
 		t.hold(ctx)
 		replicasWere := t.watchReplicas(ctx)
@@ -181,7 +181,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonPullRequestClosed, "web")).To(ContainSubstring("Deployment review-conflict/web"))
 	})
 
-	It("is no drift, ends when its edits are taken back, and makes a hand-back ask", reviewBound, func(ctx SpecContext) {
+	It("is no drift, ends when its edits are taken back, and makes a hand-back ask", Label("soak"), reviewBound, func(ctx SpecContext) {
 		t := host.team(ctx, scene.Options{Name: "review-undo"})
 		by(ctx, t.Team, "kustomization", `{"spec":{"interval":"3s"}}`)
 		t.hold(ctx)
@@ -257,7 +257,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 	var host reviewHost
 	BeforeAll(host.start, NodeTimeout(3*time.Minute))
 
-	It("outlives a failing API, and only a clear close takes it back", reviewBound, func(ctx SpecContext) {
+	It("outlives a failing API, and only a clear close takes it back", Label("soak"), reviewBound, func(ctx SpecContext) {
 		stopGitmirror(true)
 		notices, err := world.StartGitmirrorWithNotices(ctx, quick...)
 		Expect(err).NotTo(HaveOccurred())
@@ -301,7 +301,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 		Expect(t.requests(ctx, "all")).To(HaveLen(1))
 	})
 
-	It("outlives a kill of gitmirror and its disk, and a close meanwhile counts", reviewBound, func(ctx SpecContext) {
+	It("outlives a kill of gitmirror and its disk, and a close meanwhile counts", Label("soak"), reviewBound, func(ctx SpecContext) {
 		t := host.team(ctx, scene.Options{Name: "review-crash"})
 		t.hold(ctx)
 		replicasWere := t.watchReplicas(ctx)
@@ -331,7 +331,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 	})
 
 	// A cold build of helm-controller is most of the time limit.
-	It("of a Helm release is undone by an upgrade, and comes back with the merge", Label("helm"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
+	It("of a Helm release is undone by an upgrade, and comes back with the merge", Label("helm", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
 		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
 		t := host.team(ctx, scene.Options{Name: "review-helm", Helm: true, Files: releaseOfRepository(scene.Values)})
 		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())

@@ -14,7 +14,7 @@ import (
 var _ = Describe("A rollback of a held Application", Label("argocd", "rollback"), func() {
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute))
 
-	It("is no drift, and stays until the next commit", storyBound, func(ctx SpecContext) {
+	It("is no drift, and stays until the next commit", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "argo-rollback", ArgoCD: true, Drift: v1alpha1.DriftCorrectionEnabled})
 		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "warn"))).NotTo(BeNil())
 		a, old := application{t.Name}, head(ctx, t)

@@ -67,7 +67,7 @@ func stalledRound(ctx context.Context, name string) *scene.Fleet {
 
 var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), func() {
 	// Serial: under steady pushes, the chain must fit into one round. Other worlds on the same cores can prevent that.
-	It("get every push and keep every edit, in the shape of flux bootstrap", Label("alone"), Serial, SpecTimeout(10*time.Minute), func(ctx SpecContext) {
+	It("get every push and keep every edit, in the shape of flux bootstrap", Label("soak"), Serial, SpecTimeout(10*time.Minute), func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		f := newFleet(ctx, "bootstrap", 24, 4)
 		by(ctx, f.Team, "gitrepository", `{"spec":{"interval":"1m","ref":{"branch":null,"name":"refs/heads/main"}}}`)
@@ -127,7 +127,7 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		Expect(warnings(ctx, f.Name)).To(BeEmpty())
 	})
 
-	It("wait for a slow one only up to the bound, also after a crash", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("wait for a slow one only up to the bound, also after a crash", Label("soak"), storyBound, func(ctx SpecContext) {
 		f := stalledRound(ctx, "stalled")
 		crashHolder()
 		Expect(world.StartHolder(ctx)).To(Succeed())
@@ -140,7 +140,7 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		Expect(warnings(ctx, f.Name)).To(BeEmpty())
 	})
 
-	It("get their source back from holdfast release", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("get their source back from holdfast release", Label("soak"), storyBound, func(ctx SpecContext) {
 		f := stalledRound(ctx, "thawed")
 		crashHolder()
 		healthy(ctx, f.Team)
@@ -148,7 +148,7 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		Expect(letGo(ctx, f.Team)).To(BeFalse())
 	})
 
-	It("wait for a readyExpr without a failure", storyBound, func(ctx SpecContext) {
+	It("wait for a readyExpr without a failure", Label("soak"), storyBound, func(ctx SpecContext) {
 		t, base := settledTeam(ctx, scene.Options{Name: "expr"}), team(ctx, scene.Options{Name: "expr-base", NoHold: true})
 		by(ctx, t, "kustomization", `{"spec":{"dependsOn":[{"name":"expr-base","readyExpr":"has(dep.metadata.labels)"}]}}`)
 		commit := pushLevel(ctx, t, "debug")
@@ -159,7 +159,7 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		Expect(warnings(ctx, t.Name)).To(BeEmpty())
 	})
 
-	It("have a push fetched during the quiet period, if all are held", storyBound, func(ctx SpecContext) {
+	It("have a push fetched during the quiet period, if all are held", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "prefetch", Quiet: 10 * time.Minute})
 		commit := pushLevel(ctx, t, "debug")
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "wait", "gitrepository/"+t.Name, "--for=jsonpath={.status.artifact.revision}=main@sha1:"+commit)

@@ -248,7 +248,7 @@ func (r *roundTrip) run(ctx context.Context, namespace string, edits int) {
 }
 
 var _ = Describe("An object comes back from Git as the API server had it, or its edit is refused,", Label("roundtrip"), func() {
-	It("for a random edit", func(ctx SpecContext) {
+	It("for a random edit", Label("soak"), func(ctx SpecContext) {
 		r := roundTrip{edit: randomEdit}
 		r.run(ctx, "roundtrip", *roundTrips)
 		Expect(len(r.refused)).To(BeNumerically("<", r.edits/50))

@@ -72,7 +72,7 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		})).To(Succeed())
 	})
 
-	It("without an edit gets no commit, and another namespace may not save", storyBound, func(ctx SpecContext) {
+	It("without an edit gets no commit, and another namespace may not save", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-nothing"})
 		before := head(ctx, t)
 		asked(ctx, t, cluster.Alice, "nothing", "window: {attachTimeout: 0s}")
@@ -83,7 +83,7 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		result(ctx, t, "refused", v1alpha1.ReasonNotAllowed)
 	})
 
-	It("during an apply gets the commit, and keeps the edit", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("during an apply gets the commit, and keeps the edit", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-apply", Idle: time.Minute})
 		thaw := freeze(cluster.KustomizeController)
 		pushed := push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
@@ -101,7 +101,7 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		Expect(liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"))
 	})
 
-	It("while Git is down gets the commit when it is back", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("while Git is down gets the commit when it is back", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-outage", Idle: time.Minute})
 		Expect(world.Git.Down()).To(Succeed())
 		DeferCleanup(world.Git.Up)
@@ -118,7 +118,7 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		Expect(messaged(ctx, t, "Later")).To(HaveLen(1))
 	})
 
-	It("gets one commit also if gitmirror is killed when it has pushed", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("gets one commit also if gitmirror is killed when it has pushed", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "save-killed", Idle: time.Minute})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")

@@ -163,7 +163,7 @@ func shown(ctx context.Context, t *scene.Team) (statuspage.Status, statuspage.Ap
 }
 
 var _ = Describe("What the holder does is seen", Label("flux"), func() {
-	It("in Events and at the events address: a user's resume, a series of failures once, the hand-back", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("in Events and at the events address: a user's resume, a series of failures once, the hand-back", Label("soak"), storyBound, func(ctx SpecContext) {
 		e := listenToHolder(ctx)
 		t := stillTeam(ctx, "team-told")
 		first := head(ctx, t)
@@ -212,7 +212,7 @@ var _ = Describe("What the holder does is seen", Label("flux"), func() {
 		}
 	})
 
-	It("at /status, which says what the API says, to the loopback interface alone", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("at /status, which says what the API says, to the loopback interface alone", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "team-shown")
 		commit := pushed(ctx, t, "debug")
 		thaw := freeze(cluster.SourceController)
@@ -262,7 +262,7 @@ var _ = Describe("What the holder does is seen", Label("flux"), func() {
 		}
 	})
 
-	It("by kubectl get, in columns", storyBound, func(ctx SpecContext) {
+	It("by kubectl get, in columns", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "team-columns")
 		applied := head(ctx, t)
 		lines := strings.Split(strings.TrimSpace(kubectl(ctx, cluster.Admin, "-n", t.Name, "get", "fluxtriggers")), "\n")

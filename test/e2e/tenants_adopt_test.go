@@ -77,7 +77,7 @@ func adoptSteps() {
 		Expect(adoptedIn(ctx, cluster.FluxNamespace)).NotTo(ContainSubstring("Secret "))
 	})
 
-	It("adopt copies the platform's credential into no team's namespace unasked", storyBound, func(ctx SpecContext) {
+	It("adopt copies the platform's credential into no team's namespace unasked", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := red.applied(ctx, scene.Options{Name: "red-copy"})
 		forget(t.Name, t.Name)
 		Expect(world.Apply(ctx, fmt.Sprintf(`---

@@ -27,7 +27,7 @@ func editSteps() {
 		expectRefusal(ctx, t, c.Hash, `data.level would get the value of \$\{PASSWORD\}`)
 	})
 
-	It("nor by a variable as a key", storyBound, func(ctx SpecContext) {
+	It("nor by a variable as a key", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := withSecretVariable(ctx, scene.Options{Name: "red-keys"})
 		before := head(ctx, t)
 		editAsRed(ctx, t, "deployment/web",
@@ -35,7 +35,7 @@ func editSteps() {
 		expectRefusal(ctx, t, before, `volumeAttributes would get the value of \$\{PASSWORD\}`)
 	})
 
-	It("nor under a GitTarget without a trigger", storyBound, func(ctx SpecContext) {
+	It("nor under a GitTarget without a trigger", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := withSecretVariable(ctx, scene.Options{Name: "red-unheld", NoApply: true})
 		before := head(ctx, t)
 		editAsRed(ctx, t, "configmap/settings", `{"data":{"level":"${PASSWORD}"}}`)
@@ -46,7 +46,7 @@ func editSteps() {
 		expectRefusal(ctx, t, before, `data.copy would get the value of \$\{PASSWORD\}`)
 	})
 
-	It("an editor gets no other object applied by items", storyBound, func(ctx SpecContext) {
+	It("an editor gets no other object applied by items", Label("soak"), storyBound, func(ctx SpecContext) {
 		const name, group = "red-items", "tenants.example.org"
 		addThings(ctx, group)
 		files := scene.Web(name)
@@ -73,7 +73,7 @@ func editSteps() {
 		expectRefusal(ctx, t, before, "items makes the applier apply its elements")
 	})
 
-	It("the gate plans the items of a pushed document", storyBound, func(ctx SpecContext) {
+	It("the gate plans the items of a pushed document", Label("soak"), storyBound, func(ctx SpecContext) {
 		const name = "red-gate"
 		frozen := func(value string) string {
 			return fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, immutable: true, data: {v: %s},

@@ -16,7 +16,7 @@ import (
 
 // holderSteps show what the holder does not do with the rights of Flux and Argo CD.
 func holderSteps() {
-	It("a Kustomization gets nothing from a GitRepository that Flux denies it", storyBound, func(ctx SpecContext) {
+	It("a Kustomization gets nothing from a GitRepository that Flux denies it", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := red.applied(ctx, scene.Options{Name: "holder-lockdown"})
 		Expect(world.Apply(ctx, fmt.Sprintf(`---
 {apiVersion: source.toolkit.fluxcd.io/v1, kind: GitRepository, metadata: {name: platform, namespace: flux-system},
@@ -30,13 +30,13 @@ func holderSteps() {
 		untouched(ctx, t)
 	})
 
-	It("a team's Deployment holdfast-docs is held as any other", storyBound, func(ctx SpecContext) {
+	It("a team's Deployment holdfast-docs is held as any other", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := red.applied(ctx, scene.Options{Name: "holder-docs", Files: map[string]string{"apps/docs.yaml": idleDeployment("holdfast-docs")}})
 		Expect(t.Furnish(ctx)).To(Succeed())
 		Expect(t.AwaitHeld(ctx)).To(Succeed())
 	})
 
-	It("a Kustomization with the HelmRelease of Holdfast is not held", storyBound, func(ctx SpecContext) {
+	It("a Kustomization with the HelmRelease of Holdfast is not held", Label("soak"), storyBound, func(ctx SpecContext) {
 		Expect(world.Apply(ctx, `---
 {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: helmreleases.helm.toolkit.fluxcd.io},
   spec: {group: helm.toolkit.fluxcd.io, scope: Namespaced, names: {kind: HelmRelease, plural: helmreleases},
@@ -60,7 +60,7 @@ func holderSteps() {
 }
 
 func applicationBranchSteps() {
-	It("is synced only to commits of its branch, whatever its trigger's status asks for", storyBound, func(ctx SpecContext) {
+	It("is synced only to commits of its branch, whatever its trigger's status asks for", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := blue.held(ctx, scene.Options{Name: "holder-unmerged", ArgoCD: true})
 		a := application{t.Name}
 		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"prune":false}}}}`)
@@ -116,7 +116,7 @@ func applicationBranchSteps() {
 }
 
 func applicationRefusalSteps() {
-	It("with argocd-repo-server and holdfast-gitmirror is not held, unless its trigger allows that", storyBound, func(ctx SpecContext) {
+	It("with argocd-repo-server and holdfast-gitmirror is not held, unless its trigger allows that", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := blue.applied(ctx, scene.Options{Name: "holder-system", ArgoCD: true, Files: map[string]string{
 			"apps/argocd.yaml":   idleDeployment("argocd-repo-server"),
 			"apps/holdfast.yaml": idleDeployment("holdfast-gitmirror"),

@@ -75,7 +75,7 @@ func providerSteps() {
 		Expect([]error{asAdmin, likeFlux}).To(HaveEach(MatchError(ContainSubstring(statusRefused))))
 	})
 
-	It("a URL that leads to the team's own repository gives no hold on another", storyBound, func(ctx SpecContext) {
+	It("a URL that leads to the team's own repository gives no hold on another", Label("soak"), storyBound, func(ctx SpecContext) {
 		const own = "url-red"
 		other := blue.applied(ctx, scene.Options{Name: "url-blue"})
 		red.addNamespace(ctx, own)
@@ -88,7 +88,7 @@ func providerSteps() {
 		Expect(err).To(MatchError(ContainSubstring("the path of url must not have")))
 	})
 
-	It("a GitProvider shows no page of another service, and gitmirror contacts only listed hosts", storyBound, func(ctx SpecContext) {
+	It("a GitProvider shows no page of another service, and gitmirror contacts only listed hosts", Label("soak"), storyBound, func(ctx SpecContext) {
 		const own, page = "hosts-red", "for staff only"
 		var requests atomic.Int64
 		service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -67,7 +67,7 @@ func secretSteps() {
 		Expect(history(ctx, folder, "main") + eventLines(ctx, folder)).NotTo(ContainSubstring(token))
 	})
 
-	It("a copy of an encrypted ConfigMap is withheld", storyBound, func(ctx SpecContext) {
+	It("a copy of an encrypted ConfigMap is withheld", Label("soak"), storyBound, func(ctx SpecContext) {
 		folder := encryptedFolder(ctx, "red-decrypted")
 		before := head(ctx, folder)
 		kubectl(ctx, red.Editor, "-n", folder.Name, "create", "configmap", "copy", "--from-literal=password="+databasePassword)
@@ -76,7 +76,7 @@ func secretSteps() {
 		Expect(events).To(ContainSubstring("a value that SOPS has encrypted (see apps/db.yaml)"))
 	})
 
-	It("the status tells nothing about the value of a refused edit", storyBound, func(ctx SpecContext) {
+	It("the status tells nothing about the value of a refused edit", Label("soak"), storyBound, func(ctx SpecContext) {
 		folder := encryptedFolder(ctx, "red-checksum")
 		checksum := func() string { return fieldOf(ctx, folder.Name, "gittarget/web", "{.status.refused[*].checksum}") }
 		set := func(pin string) string {
@@ -90,7 +90,7 @@ func secretSteps() {
 		Expect(set("1234")).NotTo(Equal(first), "the same value gives the same checksum, so a reader can try values")
 	})
 
-	It("a hook of a chart that a user installs by hand gets no file", storyBound, func(ctx SpecContext) {
+	It("a hook of a chart that a user installs by hand gets no file", Label("soak"), storyBound, func(ctx SpecContext) {
 		folder := red.held(ctx, scene.Options{Name: "red-helm"})
 		chart := GinkgoT().TempDir()
 		Expect(os.Mkdir(filepath.Join(chart, "templates"), 0o700)).To(Succeed())

@@ -45,7 +45,7 @@ func awaitStamp(ctx context.Context, t *scene.Team, stamp string) {
 var _ = Describe("An Application with several sources", Label("argocd", "helm"), func() {
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("takes values and chart versions like its twin", Label("twin"), storyBound, func(ctx SpecContext) {
+	It("takes values and chart versions like its twin", Label("twin", "soak"), storyBound, func(ctx SpecContext) {
 		charts := servedChart(stampedChart("1.0.0", ""))
 		twin := func(name string) *scene.Team {
 			files := map[string]string{"apps/settings.yaml": scene.Settings(name, "info"), "values/shop.yaml": "color: red\n"}
@@ -97,7 +97,7 @@ var _ = Describe("An Application with several sources", Label("argocd", "helm"),
 		both("it moves after the hand-back", "1.4.0-blue", func(a application) { a.refresh(ctx) })
 	})
 
-	It("gets a chart's version only with a plan and an approval for it", Label("gate", "alone"), storyBound, func(ctx SpecContext) {
+	It("gets a chart's version only with a plan and an approval for it", Label("gate", "soak"), storyBound, func(ctx SpecContext) {
 		charts := servedChart(stampedChart("1.0.0", coreObject("ServiceAccount", "old", "")))
 		t := gatedTeam(ctx, "gate-sources", true, map[string]string{"values/shop.yaml": "color: red\n"})
 		Expect(t.Gate(ctx, "")).To(Succeed())

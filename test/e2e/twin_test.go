@@ -123,7 +123,7 @@ var _ = Describe("A held Kustomization, like its twin,", Label("twin"), func() {
 var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), func() {
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("prunes some objects, and all only with allowEmpty", storyBound, func(ctx SpecContext) {
+	It("prunes some objects, and all only with allowEmpty", Label("soak"), storyBound, func(ctx SpecContext) {
 		w := newTwins(ctx, scene.Options{Name: "twin-empty", ArgoCD: true}, `{"spec":{"source":{"targetRevision":null}}}`)
 		commit := w.push(ctx, func(string) map[string]string { return map[string]string{"apps/web.yaml": ""} })
 		Expect(w.applied(ctx, commit)).NotTo(ContainSubstring("Deployment"))
@@ -145,7 +145,7 @@ var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), 
 		Expect(w.applied(ctx, commit)).NotTo(ContainSubstring("ConfigMap"))
 	})
 
-	It("waits for the end of a freeze, unless a user asks", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("waits for the end of a freeze, unless a user asks", Label("soak"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		setWindows(ctx, "frozen", denyAutomated)
 		w := newTwins(ctx, scene.Options{Name: "twin-freeze", ArgoCD: true}, `{"spec":{"project":"frozen"}}`)
@@ -166,7 +166,7 @@ var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), 
 		Expect(w.agree(ctx)).To(ContainSubstring("trace"))
 	})
 
-	It("keeps the freeze of a global project, which only Argo CD reads", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("keeps the freeze of a global project, which only Argo CD reads", Label("soak"), storyBound, func(ctx SpecContext) {
 		patched(ctx, cluster.ArgoCDNamespace, "configmap", "argocd-cm",
 			`{"data":{"globalProjects":"[{projectName: global, labelSelector: {matchLabels: {project: member}}}]"}}`)
 		setWindows(ctx, "global", denyAutomated)
@@ -183,7 +183,7 @@ var _ = Describe("A held Application, like its twin,", Label("twin", "argocd"), 
 		Expect(w.agree(ctx)).To(ContainSubstring("debug"))
 	})
 
-	It("follows HEAD, while that is the branch of its GitTarget", storyBound, func(ctx SpecContext) {
+	It("follows HEAD, while that is the branch of its GitTarget", Label("soak"), storyBound, func(ctx SpecContext) {
 		w := newTwins(ctx, scene.Options{Name: "twin-head", ArgoCD: true}, `{"spec":{"source":{"targetRevision":"HEAD"}}}`)
 		Expect(w.applied(ctx, w.push(ctx, withLevel("debug")))).To(ContainSubstring("debug"))
 		t := w.held

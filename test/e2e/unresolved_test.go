@@ -79,7 +79,7 @@ var _ = Describe("A token that is handled though nothing was applied", Label("fl
 })
 
 var _ = Describe("An operation that does not end", Label("flux", "alone"), func() {
-	It("is Unresolved at the deadline and followed by every holder, and keeps no other Kustomization from its source", storyBound, func(ctx SpecContext) {
+	It("is Unresolved at the deadline and followed by every holder, and keeps no other Kustomization from its source", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := slowTeam(ctx, "ops-health")
 		other := stillTeam(ctx, "ops-sharing")
 		By("a second Kustomization comes to use the source of the first")

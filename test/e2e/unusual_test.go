@@ -20,7 +20,7 @@ import (
 
 var _ = Describe("Unusual requests:", Label("meant"), func() {
 	// The audit event comes when the whole request ends. Beside other worlds, that can be later than gitmirror waits for it.
-	It("a deleted collection has its author, and beyond ten documents it needs a confirmation that counts once", Label("alone"), Serial, storyBound, func(ctx SpecContext) {
+	It("a deleted collection has its author, and beyond ten documents it needs a confirmation that counts once", Label("soak"), Serial, storyBound, func(ctx SpecContext) {
 		files := scene.ConfigMaps("unusual-many", 26, "1")
 		files["README.md"] = "Many.\n"
 		t := mirrored(ctx, scene.Options{Name: "unusual-many", Files: files})
@@ -41,7 +41,7 @@ var _ = Describe("Unusual requests:", Label("meant"), func() {
 		Expect(world.Git.Files(ctx, t.Name, "main")).To(ConsistOf("README.md", "apps/cm-000.yaml"))
 	})
 
-	DescribeTable("no name of an object breaks a folder", func(ctx SpecContext, name, kustomization string) {
+	DescribeTable("no name of an object breaks a folder", Label("soak"), func(ctx SpecContext, name, kustomization string) {
 		files := scene.Web(name)
 		if kustomization != "" {
 			files["apps/kustomization.yaml"] = kustomization

@@ -89,7 +89,7 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 		awaitEventLine(ctx, t, `data.p has the value of`)
 	})
 
-	It("if its object is deleted and created again, which no apply then prunes", storyBound, func(ctx SpecContext) {
+	It("if its object is deleted and created again, which no apply then prunes", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := teamWithPassword(ctx, scene.Options{Name: "password-remade"})
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`) // no apply comes between the two edits
 		saved := kubectl(ctx, cluster.Alice, "-n", t.Name, "get", "deployment/web", "-o", "yaml")
@@ -108,7 +108,7 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 			To(Equal(uid + " registry.example/web:2.0 " + databasePassword))
 	})
 
-	It("if its entry is renamed while gitmirror does not run", storyBound, func(ctx SpecContext) {
+	It("if its entry is renamed while gitmirror does not run", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := teamWithPassword(ctx, scene.Options{Name: "password-unseen"})
 		stopGitmirror(true)
 		renameGreeting(ctx, t)
@@ -116,7 +116,7 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 		awaitEventLine(ctx, t, `env\[GREETING\] has a variable whose value is not known`)
 	})
 
-	It("if it is removed and added again, also without a trigger", storyBound, func(ctx SpecContext) {
+	It("if it is removed and added again, also without a trigger", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := teamWithPassword(ctx, scene.Options{Name: "password-unheld", NoApply: true})
 		before := head(ctx, t)
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "env", "deployment/web", "GREETING-")

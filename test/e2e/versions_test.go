@@ -45,7 +45,7 @@ spec:
 }
 
 var _ = Describe("An edit is written in the API version of its document", Label("meant"), func() {
-	It("although the API server prefers another", storyBound, func(ctx SpecContext) {
+	It("although the API server prefers another", Label("soak"), storyBound, func(ctx SpecContext) {
 		const scaler = `apiVersion: autoscaling/v1
 kind: HorizontalPodAutoscaler
 metadata: {name: web}

@@ -31,7 +31,7 @@ func editWitnessed(ctx context.Context, t *scene.Team) (neverUndone func()) {
 }
 
 var _ = Describe("An edit that is not in Git yet", Label("flux", "rounds"), func() {
-	It("takes back a request that waits for kustomize-controller", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("takes back a request that waits for kustomize-controller", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "wait-line"})
 		begin := withoutKustomizeController()
 		pushLevel(ctx, t, "info # the same")
@@ -43,7 +43,7 @@ var _ = Describe("An edit that is not in Git yet", Label("flux", "rounds"), func
 		Expect(warnings(ctx, t.Name)).To(BeEmpty())
 	})
 
-	It("keeps a request by annotation waiting while its GitTarget is suspended", storyBound, func(ctx SpecContext) {
+	It("keeps a request by annotation waiting while its GitTarget is suspended", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "wait-manual")
 		patched(ctx, t.Name, "gittarget", "web", `{"spec":{"suspend":true}}`)
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "wait", "gittarget/web", "--for=jsonpath={.status.observedGeneration}=2")
@@ -55,7 +55,7 @@ var _ = Describe("An edit that is not in Git yet", Label("flux", "rounds"), func
 		neverUndone()
 	})
 
-	DescribeTable("is pushed and fetched before a hand-back", func(ctx SpecContext, kind string) {
+	DescribeTable("is pushed and fetched before a hand-back", Label("soak"), func(ctx SpecContext, kind string) {
 		t := settledTeam(ctx, scene.Options{Name: "wait-" + kind, Idle: time.Minute})
 		neverUndone := editWitnessed(ctx, t)
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", kind, "web")

@@ -67,9 +67,6 @@ type Fact struct {
 	Check func(ctx context.Context, l Look) error // nil: it is so
 }
 
-// Kills reports whether the check kills kustomize-controller.
-func (f Fact) Kills() bool { return f.Name == cutOffRun }
-
 // All are the facts, of the API server first.
 func All() []Fact { return slices.Concat(ofTheServer, ofRuns, ofDeletion) }
 
