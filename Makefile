@@ -26,7 +26,8 @@ MUTATE   ?= sidecar/flux sidecar/hold internal/binding internal/gate
 cheap-flags   := -trimpath -vet=off '-gcflags=all=-l -dwarf=false' -gcflags=std=-dwarf=false
 users-flags   := $(shell $(GO) env GOFLAGS)
 cheap-targets := demo cluster lint generate chart verify verify-source soak soak-rest soak-sim \
-  test test-all test-rest test-unit test-race test-image test-page test-world test-first test-others test-e2e test-node
+  test test-all test-rest test-unit test-race test-image test-page test-world test-first test-others test-e2e test-node \
+  test-versions test-oldest test-newest
 $(cheap-targets): export GOFLAGS := $(strip $(subst $(cheap-flags),,$(users-flags)) $(cheap-flags))
 $(cheap-targets): export GOGC ?= 400
 
@@ -41,7 +42,8 @@ golangci-lint  := $(GO) tool -modfile=$(CURDIR)/hack/lint/go.mod golangci-lint
 # Modules whose go.mod and go.sum must say exactly what their packages import. Those of test/cluster/kube and
 # test/cluster/flux and fluxcli are not among them: they pin upstream mains, whose tests nobody here needs.
 tidy-modules := . test test/chart test/page hack/tools hack/lint hack/mutate hack/chart hack/image
-all-modules  := $(tidy-modules) test/cluster/kube test/cluster/flux test/cluster/fluxcli test/cluster/argocd
+all-modules  := $(tidy-modules) test/cluster/kube test/cluster/flux test/cluster/fluxcli test/cluster/argocd \
+  test/cluster/oldest/flux test/cluster/oldest/source test/cluster/oldest/argocd
 
 # The test module's packages that need no running world. They look at the whole checkout, and the go command remembers a
 # result only by what is in their own module; so nothing is remembered.
@@ -52,18 +54,20 @@ help: ## Print this help
 	@echo 'Holdfast: edits made in a cluster reach Git under their author, and Flux applies one known commit at a time.'
 	@echo
 	@sed -n 's/^\([a-z][a-z0-9-]*\):.*## \(.*\)$$/\1\t\2/p' $(firstword $(MAKEFILE_LIST)) | \
-	  while IFS="$$(printf '\t')" read -r name text; do printf '  make %-12s %s\n' "$$name" "$$text"; done
+	  while IFS="$$(printf '\t')" read -r name text; do printf '  make %-14s %s\n' "$$name" "$$text"; done
 	@echo
 	@echo 'Settings, given as make NAME=value or in the environment:'
 	@echo '  ONCE=1             demo: end after the story, with exit 0 only if every step held'
 	@echo '  APPLIER=argocd     demo: with Argo CD in the place of Flux; needs redis-server'
 	@echo '  APPLIER=helm       demo: edits of a Helm release, with the helm-controller of Flux'
 	@echo '  APPLIER=none       demo: holdfast gitops in an empty cluster, without Flux or Argo CD'
-	@echo '  PINNED=1           demo, test: compile the pinned etcd and Kubernetes, although micromamba could fetch them'
+	@echo '  AUTHORS=audit      demo: learn the authors from audit events, as the chart does by default, and not from admission'
+	@echo '  PINNED=1           compile the pinned etcd and Kubernetes, although micromamba could fetch them; soak always does'
+	@echo '  VERSIONS=oldest    demo, test-e2e: with the oldest Kubernetes, Flux and Argo CD of test-versions; or newest'
 	@echo '  INSTALL=1          test, test-all: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
 	@echo '  VERBOSE=1          test-e2e, test-node: print the name and the time of each story, as soak does'
-	@echo '  OWN_WORLDS=2       test, test-all, test-e2e, soak: how many stories that need a world of their own run at a time'
+	@echo '  OWN_WORLDS=2       test-all, test-e2e, soak: how many stories that need a world to themselves run at a time (default: 1)'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'
 	@echo '  HOLDFAST_CACHE=dir where the real Kubernetes and Flux are built and kept (default: holdfast in your cache folder)'
 	@echo '  KUBEBUILDER_ASSETS=dir take etcd and Kubernetes from there, if it has all that is needed: for demo and test etcd,'
@@ -86,20 +90,20 @@ cluster: ## Start the real control plane and Flux alone, print KUBECONFIG and th
 	@$(GO) -C test run ./cluster/cmd/cluster
 
 first-tier  := test-unit test-first
-second-tier := test-workflows test-race test-image test-page test-world test-others
+second-tier := test-workflows test-race test-page test-world test-others
 
 .PHONY: test
 test: ## The unit tests, the simulator, and one story for each capability, on the programs of the demo
 	@hack/test.sh $(first-tier)
 
 .PHONY: test-all
-test-all: ## Also the other stories, Argo CD, a real node, the image, a browser and the race detector; it names what this machine cannot run
+test-all: ## Also the other stories, Argo CD, a real node, a browser and the race detector; it names what this machine cannot run
 	@hack/test.sh $(first-tier) $(second-tier)
 
-# What test-all adds to test. CI runs the two one after the other.
+# What CI runs after test: the checks of the source, and what test-all adds.
 .PHONY: test-rest
 test-rest:
-	@hack/test.sh $(second-tier)
+	@hack/test.sh verify-source lint $(second-tier)
 
 .PHONY: test-first
 test-first:
@@ -107,12 +111,28 @@ test-first:
 
 .PHONY: test-others
 test-others:
-	@hack/stories.sh '!first && !soak' $(MAKE) --no-print-directory test-node
+	@hack/stories.sh '!first && !soak' test-node
+
+.PHONY: test-versions
+test-versions: ## The stories of make test, of Helm and of Argo CD on the oldest versions, and the first two on the newest; needs micromamba
+	@hack/test.sh test-oldest test-newest
+
+.PHONY: test-oldest
+test-oldest:
+	@VERSIONS=oldest hack/stories.sh 'first || helm || (argocd && !soak)'
+
+# The newest Argo CD is the usual one.
+.PHONY: test-newest
+test-newest:
+	@VERSIONS=newest hack/stories.sh 'first || (helm && !argocd)'
+
+# The packages of gitmirror and the holder that start goroutines.
+concurrent-packages = $$(grep -rlE --include='*.go' '^[[:space:]]+go [a-z]|\.Go\(|AfterFunc\(' ./gitmirror ./sidecar | xargs dirname | sort -u)
 
 .PHONY: test-race
-test-race: ## The unit tests of gitmirror and the holder with the race detector; needs a C compiler
+test-race: ## The unit tests of the packages that start goroutines, with the race detector; needs a C compiler
 	@echo '== gitmirror and the holder, with the race detector'
-	@CGO_ENABLED=1 $(GO) test -race ./gitmirror/... ./sidecar/...
+	@CGO_ENABLED=1 $(GO) test -race $(concurrent-packages)
 
 .PHONY: test-unit
 test-unit: ## Tests that need no running world, the layer rule among them
@@ -125,7 +145,7 @@ test-unit: ## Tests that need no running world, the layer rule among them
 	@echo '== the chart, with helm'"'"'s own library'
 	@$(GO) -C test/chart test -count=1 ./...
 	@echo '== the simulator: every effect and crash point, and seeded runs'
-	@$(GO) -C test test $(race) -count=1 -timeout 15m -v ./sim
+	@$(GO) -C test test $(race) -count=1 -timeout 15m ./sim
 
 # The image has no cheap flags, so this compiles the programs again.
 .PHONY: test-image
@@ -166,9 +186,9 @@ test-node: ## Stories with real pods on a real node; without root and containerd
 
 .PHONY: soak
 soak: ## What takes long and guards rare cases, for a night or before a release: the stories labelled soak, the world itself, the simulator for 10 minutes
-	@VERBOSE=1 hack/stories.sh soak $(MAKE) --no-print-directory soak-rest
+	@PINNED=1 VERBOSE=1 hack/stories.sh soak soak-rest
 
-# No story of test/e2e with the label soak needs the shared world, so this runs in its place.
+# What soak runs beside the stories of test/e2e.
 .PHONY: soak-rest
 soak-rest:
 	@$(MAKE) --no-print-directory -j2 test-node soak-sim LABEL=node VERBOSE=1

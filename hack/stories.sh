@@ -1,49 +1,51 @@
 #!/bin/sh
 # Runs the stories of test/e2e whose labels fit a filter. test/e2e/suite_test.go explains the labels.
 #
-#   hack/stories.sh FILTER [COMMAND...]
+#   hack/stories.sh FILTER [TARGET]
 #
-# There are three worlds at a time, because more starve each other on two cores. One is shared, and two are for the stories
-# that need a world of their own. COMMAND runs when the shared world has ended, in its place. DEMO=1 takes the demo's programs.
-# On a busy machine, OWN_WORLDS=1 leaves out one of the two.
+# The stories run in groups, by the world that they need. Two groups run at a time, because more API servers starve each
+# other on two cores. A TARGET of make counts as one more group. DEMO=1 takes the demo's programs.
 set -eu
 
-filter=$1
-shift
-[ $# -gt 0 ] || set -- true
+# run WORLD PROCESSES LABELS
+run() {
+  verbosity=--succinct
+  [ -z "${VERBOSE:-}" ] || verbosity=-v
+  exec bin/ginkgo run --procs="$2" --label-filter="($STORIES) && $3" --timeout=3h --silence-skips --no-color $verbosity \
+    test/e2e/e2e.test -- -stories.world="$1" ${DEMO:+-stories.demo}
+}
 
+if [ "$1" = --group ]; then
+  alone='!Serial && !ownworld && (alone || soak)'
+  together='!Serial && !ownworld && !alone && !soak'
+  case $2 in
+    alone)    run own "${OWN_WORLDS:-1}" "$alone && !helm && !argocd" ;;
+    appliers) run own 1 "$alone && (helm || argocd)" ;;
+    ownworld) run own 1 '!Serial && ownworld' ;;
+    defaults) run defaults 6 "$together && first" ;;
+    usual)    run shared 5 "$together && !first && !gate" ;;
+    gate)     run shared 3 "$together && !first && gate" ;;
+    serial)   run own 1 'Serial && !ownworld' ;;
+    clusters) run own 1 'Serial && ownworld' ;;
+    *)        exec make --no-print-directory "$2" ;;
+  esac
+fi
+
+export STORIES="$1"
+shift
 echo '== real Kubernetes and Flux, unless they are cached'
 go -C test run ./cluster/cmd/cluster -build ${DEMO:+-demo}
 if [ -z "${DEMO:-}" ]; then
   gitea=$(hack/gitea.sh)
   PATH="$PATH${gitea:+:$gitea}"
 fi
+echo '== compiling the stories'
 go -C test test ${RACE:+-race} -c -o e2e/e2e.test ./e2e
+go -C test build -o ../bin/ginkgo github.com/onsi/ginkgo/v2/ginkgo
 
-# run WORLD PROCESSES LABELS
-run() {
-  verbosity=--succinct
-  [ -z "${VERBOSE:-}" ] || verbosity=-v
-  go -C test tool ginkgo run --procs="$2" --label-filter="($filter) && $3" --timeout=75m --silence-skips --no-color $verbosity \
-    e2e/e2e.test -- -stories.world="$1" ${DEMO:+-stories.demo}
-}
-
-echo "== stories: $filter"
-alone='(alone || soak)'
-(
-  code=0
-  run defaults 6 "!Serial && !$alone && first" || code=$?
-  run shared 4 "!Serial && !$alone && !first" || code=$?
-  "$@" || code=$?
-  exit "$code"
-) &
-shared=$!
-run own "${OWN_WORLDS:-2}" "!Serial && $alone" &
-own=$!
-# Ctrl-C reaches ginkgo, which stops its worlds. A shell in the background ignores it, and would start the next group.
-trap 'kill "$shared" "$own" 2>/dev/null; exit 130' INT TERM
+echo "== stories: $STORIES"
 code=0
-wait "$own" || code=$?
-wait "$shared" || code=$?
-run own 1 Serial || code=$?
+# The longest groups come first, so that both cores are busy until the end.
+echo alone usual defaults "$@" ownworld appliers gate | xargs -n 1 -P 2 "$0" --group || code=1
+echo serial clusters | xargs -n 1 "$0" --group || code=1
 exit "$code"

@@ -1,11 +1,14 @@
 #!/bin/sh
 # Runs targets of make, and names the tests that they have skipped. With INSTALL=1, a skipped test is a failure.
+# The output of each target goes to a temporary folder, which stays after a failure. The folder HOLDFAST_LOGS always stays.
 set -eu
 
 [ "${INSTALL:-}" != 1 ] || hack/packages.sh
 HOLDFAST_SKIPPED=$(mktemp)
 export HOLDFAST_SKIPPED
 trap 'rm -f "$HOLDFAST_SKIPPED"' EXIT
+logs=${HOLDFAST_LOGS:-$(mktemp -d -t holdfast-logs-XXXXXX)}
+go build -o bin/stage ./hack/stage
 
 # skip says why a test cannot run on this machine.
 skip() { echo "$1" >>"$HOLDFAST_SKIPPED"; }
@@ -18,11 +21,10 @@ for target; do
   elif [ "$target" = test-race ] && ! echo '#include <stdlib.h>' | gcc -E - >/dev/null 2>&1; then
     skip 'the race detector: there is no gcc with a C library'
   else
-    begin=$(date +%s)
-    make --no-print-directory "$target"
-    echo "== $target took $(($(date +%s) - begin)) s"
+    bin/stage "$logs" "$target"
   fi
 done
+[ -n "${HOLDFAST_LOGS:-}" ] || rm -r "$logs"
 
 if [ ! -s "$HOLDFAST_SKIPPED" ]; then
   echo '== passed, and nothing was skipped'

@@ -45,6 +45,7 @@ func startProcess(name, path string, args, env []string, logPath string, attr *s
 	}
 	go func() {
 		p.err = p.cmd.Wait()
+		p.recordCPU()
 		close(p.done)
 	}()
 	return p, nil
