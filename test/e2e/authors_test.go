@@ -40,7 +40,7 @@ func editAs(ctx context.Context, t *scene.Team, user string, edits int) error {
 	return err
 }
 
-var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, Label("admission", "alone"), func() {
+var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, Label("admission", "ownworld"), func() {
 	BeforeAll(func(ctx SpecContext) {
 		ownWorld(ctx, cluster.Options{WithoutAudit: true})
 		Expect(world.StartGitmirrorWithAdmission(ctx, "--push-interval=0")).To(Succeed())

@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Label("clusters", "alone"), func() {
+var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Serial, Label("clusters", "ownworld"), func() {
 	var s hubAndSpoke
 	spoke := scene.Spoke{Provider: "spoke"}
 	BeforeAll(func(ctx SpecContext) { s = startHubAndSpoke(ctx) }, NodeTimeout(5*time.Minute))

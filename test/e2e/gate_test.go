@@ -18,14 +18,22 @@ import (
 // gated is a team with a gate.
 type gated struct{ *scene.Team }
 
+// installGate installs the policy for approvals, and gives the holder the rights that it has in the controller's pod.
+func installGate(ctx context.Context) {
+	GinkgoHelper()
+	Expect(errors.Join(world.Apply(ctx, scene.HolderAsController), world.InstallApprovals(ctx))).To(Succeed())
+}
+
 // gatedTeam returns a held team whose folder has these files, and a ConfigMap. It has no GitOpsSource yet.
 func gatedTeam(ctx context.Context, name string, argo bool, more map[string]string) gated {
 	GinkgoHelper()
-	Expect(errors.Join(world.Apply(ctx, scene.HolderAsController), world.InstallApprovals(ctx))).To(Succeed())
-	DeferCleanup(func(ctx SpecContext) {
-		kubectl(ctx, cluster.Admin, "-n", name, "delete", "--ignore-not-found", "gitopssource/web", "clusterrolebinding/holder-as-controller", "clusterrole/holdfast-approve",
+	removed := []string{"-n", name, "delete", "--ignore-not-found", "gitopssource/web"}
+	if sharing == unshared { // a shared world has had it from its start
+		installGate(ctx)
+		removed = append(removed, "clusterrolebinding/holder-as-controller", "clusterrole/holdfast-approve",
 			"validatingadmissionpolicy/holdfast-approvals", "validatingadmissionpolicybinding/holdfast-approvals")
-	})
+	}
+	DeferCleanup(func(ctx SpecContext) { kubectl(ctx, cluster.Admin, removed...) })
 	o := scene.Options{Name: name, Files: map[string]string{"apps/settings.yaml": scene.Settings(name, "info")}}
 	if maps.Copy(o.Files, more); argo {
 		t, _ := heldApplication(ctx, o)
@@ -136,11 +144,11 @@ func blocksEachAction(ctx context.Context, name string, argo bool) {
 }
 
 var _ = Describe("The gate", Label("gate"), func() {
-	It("of Flux lets live edits pass, and blocks each other action", Label("alone"), storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-flux", false) })
+	It("of Flux lets live edits pass, and blocks each other action", storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-flux", false) })
 
 	Describe("of Argo CD", Label("argocd"), func() {
 		BeforeEach(runArgoCD, NodeTimeout(30*time.Minute))
-		It("lets live edits pass, and blocks each other action", Label("alone"), storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-argo", true) })
+		It("lets live edits pass, and blocks each other action", storyBound, func(ctx SpecContext) { blocksEachAction(ctx, "gate-argo", true) })
 	})
 
 	It("works as its guide says, with default flags", Label("first"), storyBound, func(ctx SpecContext) {
@@ -217,7 +225,7 @@ var _ = Describe("The gate", Label("gate"), func() {
 		Expect(t.versions(ctx)).To(Equal(before))
 	})
 
-	It("lets no live edit vouch for an unsigned push", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("lets no live edit vouch for an unsigned push", storyBound, func(ctx SpecContext) {
 		t := gatedTeam(ctx, "gate-signed", false, nil)
 		dir := signingKey(ctx, t.Team)
 		shellIn(ctx, dir, "kubectl -n gate-signed create secret generic signers --from-file=identity.pub")

@@ -34,7 +34,7 @@ func (s site) waiting(ctx context.Context) (*exec.Cmd, *gbytes.Buffer) {
 	return cmd, out
 }
 
-var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops"), func() {
+var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops", "ownworld"), func() {
 	var m machine
 	BeforeAll(func(ctx SpecContext) { m = emptyWorld(ctx) }, NodeTimeout(3*time.Minute))
 

@@ -39,7 +39,7 @@ func warnedTeam(ctx context.Context, name string) *scene.Team {
 	return t
 }
 
-var _ = Describe("With the admission webhook, kubectl", Ordered, Label("hotfix", "warnings", "alone"), func() {
+var _ = Describe("With the admission webhook, kubectl", Ordered, Label("hotfix", "warnings", "ownworld"), func() {
 	const warning = "Warning: holdfast: "
 	var t *scene.Team
 

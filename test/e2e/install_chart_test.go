@@ -19,7 +19,7 @@ import (
 
 // Nothing runs here that a node would run: what is proven is what the API server and helm make of the chart. Pods, and the
 // uninstall's own Job, are proven on a real node.
-var _ = Describe("The chart", Label("install"), Ordered, func() {
+var _ = Describe("The chart", Label("install", "ownworld"), Ordered, func() {
 	var empty *cluster.World // without anything of Holdfast, and without Flux's controllers
 
 	run := func(ctx context.Context, args ...string) string {
@@ -51,10 +51,8 @@ var _ = Describe("The chart", Label("install"), Ordered, func() {
 	everything := []string{"-f", filepath.Join("..", "chart", "testdata", "everything", "values.yaml"), "--set", "monitoring.podMonitor.enabled=false", "--set", "gitmirror.audit.service.clusterIP="} // a Service keeps its address
 
 	BeforeAll(func(ctx SpecContext) {
-		var err error
-		empty, err = startWorld(ctx, cluster.Options{WithoutFlux: true})
-		Expect(err).NotTo(HaveOccurred())
-		DeferCleanup(func() { Expect(empty.Stop()).To(Succeed()) })
+		ownWorld(ctx, cluster.Options{WithoutFlux: true})
+		empty = world
 		Expect(empty.PrepareClients(ctx)).To(Succeed())
 		// What a world has of the chart from its files.
 		kinds := strings.Fields(run(ctx, "get", "crd", "-o", "name"))

@@ -47,7 +47,7 @@ const statusWriters = `---
   spec: {source: {url: "https://git.invalid/a"}}}
 `
 
-var _ = Describe("The chart's policy for statuses", Label("install"), Ordered, ContinueOnFailure, func() {
+var _ = Describe("The chart's policy for statuses", Label("install", "ownworld"), Ordered, ContinueOnFailure, func() {
 	var bare *cluster.World // no program of Holdfast runs there
 	account := func(name string) string { return "--as=system:serviceaccount:" + name }
 	write := func(ctx context.Context, object string, as ...string) error {
@@ -57,10 +57,8 @@ var _ = Describe("The chart's policy for statuses", Label("install"), Ordered, C
 	}
 
 	BeforeAll(func(ctx SpecContext) {
-		var err error
-		bare, err = startWorld(ctx, cluster.Options{WithoutFlux: true})
-		Expect(err).NotTo(HaveOccurred())
-		DeferCleanup(func() { Expect(bare.Stop()).To(Succeed()) })
+		ownWorld(ctx, cluster.Options{WithoutFlux: true})
+		bare = world
 		policy, err := bare.Helm(ctx, cluster.Admin, "template", "holdfast", chart, "--namespace", cluster.HoldfastNamespace,
 			"--show-only", "templates/status/policy.yaml", "--show-only", "templates/status/binding.yaml", "--set", strings.Join([]string{
 				"argocd.enabled=true", "argocd.namespace=cd", "argocd.serviceAccount=argo",

@@ -211,7 +211,7 @@ var _ = Describe("The quick start", Label("quickstart"), func() {
 		Expect(said.errs).To(ContainSubstring("the commit is in Git, and is not applied: trigger " + target + ": it is suspended"))
 	})
 
-	It("is widened by the remedies of holdfast adopt, which stops early if no holder runs", Label("alone"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
+	It("is widened by the remedies of holdfast adopt, which stops early if no holder runs", Label("ownworld"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
 		ownWorld(ctx, cluster.Options{WithoutAudit: true})
 		helm, err := world.HelmPath(ctx) // a cold build is most of the time
 		Expect(err).NotTo(HaveOccurred())

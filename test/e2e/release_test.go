@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -19,8 +18,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-// command builds the command line, once.
-var command = sync.OnceValues(func() (string, error) { return world.BuildCommand(context.Background()) })
+// command builds the command line, once for each world.
+func command() (string, error) { return world.BuildCommand(context.Background()) }
 
 // spoken is the output of the command, and its exit code.
 type spoken struct {

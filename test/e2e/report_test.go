@@ -1,24 +1,39 @@
 package e2e
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
-	"strings"
+	"os"
+	"path/filepath"
 
 	. "github.com/onsi/ginkgo/v2"
-	"github.com/onsi/ginkgo/v2/types"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/summary"
 )
 
-// slowestShown is how many stories the suite names at its end. If the suite grows too long, the rare cases among them get the label soak.
-const slowestShown = 30
+var _ = ReportAfterSuite("summary", summary.Print)
 
-var _ = ReportAfterSuite("times", func(report Report) {
-	stories := report.SpecReports.WithLeafNodeType(types.NodeTypeIt).WithState(types.SpecStatePassed)
-	slices.SortFunc(stories, func(a, b SpecReport) int { return cmp.Compare(b.RunTime, a.RunTime) })
-	var lines strings.Builder
-	for _, s := range stories[:min(len(stories), slowestShown)] {
-		fmt.Fprintf(&lines, "%4.0f s  %s\n", s.RunTime.Seconds(), s.FullText())
+// A failed story reports the logs before its cleanup, which may stop the world.
+var _ = JustAfterEach(func() {
+	story := CurrentSpecReport()
+	if !story.Failed() || world == nil {
+		return
 	}
-	AddReportEntry("the slowest stories", lines.String())
+	if err := world.Ended(); err != nil {
+		AddReportEntry("programs that have ended", err.Error())
+	}
+	for _, program := range []string{cluster.Holder, cluster.Gitmirror, cluster.KustomizeController} {
+		AddReportEntry(program, world.LogTail(program))
+	}
+	AddReportEntry("gitmirror's counts", gitmirrorCounts())
+
+	name := fmt.Sprintf("%s-%d-", filepath.Base(story.FileName()), story.LineNumber())
+	kept, err := os.MkdirTemp(os.Getenv(cluster.LogsVariable), name)
+	if err == nil {
+		err = os.CopyFS(kept, os.DirFS(world.LogDir()))
+	}
+	if err != nil {
+		kept = err.Error()
+	}
+	AddReportEntry(summary.Logs, kept)
 })

@@ -3,18 +3,23 @@
 //
 // hack/stories.sh runs the stories side by side in one world, except for those with these labels:
 //
-//	alone  it starts, stops or pauses a program, or changes what all teams share; its process has a world of its own
-//	soak   it takes long and guards a rare case; it runs like those above, but only when it is asked for
+//	alone     it starts, stops or pauses a program, or changes what all teams share; no other story runs in its world meanwhile
+//	ownworld  it starts a world with other options, so its process starts no usual one
+//	gate      it needs the gate's policies, and a holder with the controller's rights; such stories share a world of their own
+//	soak      it guards a rarer case; it runs as if it were alone, and only when it is asked for
 //
 // The label first marks one story for each capability. `make test` runs those, on the demo's programs.
 package e2e
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	. "github.com/onsi/ginkgo/v2"
 	"github.com/onsi/ginkgo/v2/types"
 	. "github.com/onsi/gomega"
@@ -22,6 +27,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -38,27 +44,16 @@ func TestStories(t *testing.T) {
 	SetDefaultEventuallyPollingInterval(scene.LookEvery)
 	SetDefaultConsistentlyPollingInterval(scene.LookEvery)
 	chosen = PreviewSpecs(name).SpecReports.WithState(types.SpecStatePassed)
-	ReportAfterEach(reportLogs) // after PreviewSpecs, which drops such a node if it is outside a container
 	RunSpecs(t, name)
-}
-
-// reportLogs adds the end of each program's log to the report of a failed story.
-func reportLogs(report SpecReport) {
-	if report.Failed() && world != nil {
-		if err := world.Ended(); err != nil {
-			AddReportEntry("programs that have ended", err.Error())
-		}
-		AddReportEntry("holder", world.LogTail(cluster.Holder))
-		AddReportEntry("gitmirror", world.LogTail(cluster.Gitmirror))
-		AddReportEntry("kustomize-controller", world.LogTail(cluster.KustomizeController))
-		AddReportEntry("gitmirror's counts", gitmirrorCounts())
-	}
 }
 
 // quick lets stories that are not about the pace of polls and pushes see both soon.
 var quick = []string{"--poll-interval=1s", "--push-interval=0"}
 
-// runGitmirror starts gitmirror as most stories want it.
+// patient is quick with a long wait for authors, because a busy machine delays audit events.
+var patient = slices.Concat(quick, []string{"--author-wait=20s"})
+
+// runGitmirror starts gitmirror after a story has stopped it. Audit events may have been lost, so it waits no longer than by default.
 func runGitmirror(ctx context.Context) {
 	GinkgoHelper()
 	Expect(world.StartGitmirror(ctx, quick...)).To(Succeed())
@@ -76,7 +71,7 @@ func runDefaultGitmirror(ctx context.Context) {
 		Expect(world.StartGitmirror(ctx, args...)).To(Succeed())
 	}
 	restart(ctx)
-	DeferCleanup(func(ctx SpecContext) { restart(ctx, quick...) }, NodeTimeout(time.Minute))
+	DeferCleanup(func(ctx SpecContext) { restart(ctx, patient...) }, NodeTimeout(time.Minute))
 }
 
 // team creates a team, with short timers unless o sets others. At the end of the story, its branch is not watched any
@@ -92,8 +87,27 @@ func team(ctx context.Context, o scene.Options) *scene.Team {
 		web := metav1.ObjectMeta{Namespace: t.Name, Name: "web"}
 		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, &v1alpha1.WatchRule{ObjectMeta: web}))).To(Succeed())
 		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, &v1alpha1.GitTarget{ObjectMeta: web}))).To(Succeed())
+		if sharing != unshared {
+			deleteApplier(ctx, t)
+		}
 	}, NodeTimeout(30*time.Second))
 	return t
+}
+
+// deleteApplier deletes a team's Kustomization or Application, and leaves its objects, which other teams may share.
+func deleteApplier(ctx context.Context, t *scene.Team) {
+	GinkgoHelper()
+	var applier client.Object = &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: t.FluxName().Namespace, Name: t.Name}}
+	orphan := `{"spec":{"deletionPolicy":"Orphan"}}`
+	if t.ArgoCD {
+		applier = &argocd.Application{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.ArgoCDNamespace, Name: t.Name}}
+		orphan = `{"metadata":{"finalizers":null}}`
+	}
+	Expect(client.IgnoreNotFound(t.Client.Patch(ctx, applier, client.RawPatch(client.Merge.Type(), []byte(orphan))))).To(Succeed())
+	for password := range passwords() { // the search at the end of the suite will not find the applier
+		Expect(json.Marshal(applier)).NotTo(ContainSubstring(password))
+	}
+	Expect(client.IgnoreNotFound(t.Client.Delete(ctx, applier))).To(Succeed())
 }
 
 // settledTeam creates a team, and waits until its newest commit is applied and its Kustomization is held. A long quiet

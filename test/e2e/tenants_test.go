@@ -22,7 +22,7 @@ import (
 var fluxLockdown = []string{"--no-cross-namespace-refs=true", "--no-remote-bases=true", "--default-service-account=default"}
 
 // Each step has namespaces and repositories of its own, so that no step depends on another.
-var _ = Describe("Between two tenants under Flux's lockdown,", Label("tenants", "alone"), Ordered, ContinueOnFailure, func() {
+var _ = Describe("Between two tenants under Flux's lockdown,", Label("tenants", "ownworld"), Ordered, ContinueOnFailure, func() {
 	BeforeAll(func(ctx SpecContext) {
 		ownWorld(ctx, cluster.Options{WithoutAudit: true, Args: map[string][]string{cluster.KustomizeController: fluxLockdown}})
 		Expect(world.PrepareClients(ctx)).To(Succeed())

@@ -63,12 +63,21 @@ var _ = SynchronizedBeforeSuite(func(ctx SpecContext) []byte {
 	if _, err := exec.LookPath(cluster.Redis); err == nil && slices.ContainsFunc(chosen, needsArgoCD) {
 		startArgoCD(ctx, started)
 	}
+	needsGate := func(story SpecReport) bool { return slices.Contains(story.Labels(), "gate") }
+	if slices.ContainsFunc(chosen, needsGate) {
+		installGate(ctx)
+	}
 	invitation, err := started.Invitation()
 	Expect(err).NotTo(HaveOccurred())
 	return invitation
 }, func(ctx SpecContext, invitation []byte) {
 	if sharing == unshared {
-		startHoldfast(ctx, cluster.Options{})
+		needsUsualWorld := func(story SpecReport) bool {
+			return story.LeafNodeType == types.NodeTypeIt && !slices.Contains(story.Labels(), "ownworld")
+		}
+		if slices.ContainsFunc(chosen, needsUsualWorld) {
+			startHoldfast(ctx, cluster.Options{})
+		}
 		return
 	}
 	var err error
@@ -106,7 +115,7 @@ func startHoldfast(ctx context.Context, o cluster.Options) {
 	if sharing == sharedDefaults {
 		Expect(world.StartGitmirror(ctx)).To(Succeed())
 	} else {
-		runGitmirror(ctx)
+		Expect(world.StartGitmirror(ctx, patient...)).To(Succeed())
 	}
 	Expect(world.StartHolder(ctx)).To(Succeed())
 }
@@ -128,7 +137,8 @@ func startArgoCD(ctx context.Context, w *cluster.World) {
 	}
 }
 
-// ownWorld puts another world in the place of the usual one, until the end of an ordered container.
+// ownWorld puts another world in the place of the usual one, until the end of an ordered container. Its stories need
+// the label ownworld.
 func ownWorld(ctx context.Context, o cluster.Options) {
 	GinkgoHelper()
 	own, err := startWorld(ctx, o)
@@ -139,4 +149,5 @@ func ownWorld(ctx context.Context, o cluster.Options) {
 		world = usual
 		return own.Stop()
 	})
+	Expect(command()).Error().NotTo(HaveOccurred())
 }

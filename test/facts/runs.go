@@ -258,7 +258,7 @@ var ofRuns = []Fact{
 			return g.Status.LastHandledReconcileAt == "F" && g.Status.Artifact.Revision == before, g.Status.LastHandledReconcileAt, nil
 		})
 	}},
-	{cutOffRun, func(ctx context.Context, l Look) error {
+	{"a run that was cut off leaves Ready Unknown, and no suspended return heals that", func(ctx context.Context, l Look) error {
 		if _, _, err := l.atRestWith(ctx, Slow); err != nil {
 			return err
 		}
@@ -289,6 +289,3 @@ func historyOf(k *kustomizev1.Kustomization) string {
 	}
 	return fmt.Sprint(k.Status.History[0].Digest, k.Status.History[0].LastReconciledStatus, k.Status.History[0].TotalReconciliations)
 }
-
-// cutOffRun is the name of the fact that kills kustomize-controller.
-const cutOffRun = "a run that was cut off leaves Ready Unknown, and no suspended return heals that"
