@@ -82,6 +82,21 @@ func (d documents) merged(ctx context.Context) (map[string]any, error) {
 	return object.MapOf(object.Copy(map[string]any(values))), nil
 }
 
+// valuesIn returns the values that one of the documents alone would give, if it had this content.
+func (d documents) valuesIn(ctx context.Context, id object.Identity, content map[string]any) map[string]any {
+	if id.Kind != "ConfigMap" {
+		return documents{release: content}.ownValues()
+	}
+	alone := documents{configMaps: map[string]map[string]any{id.Name: content}}
+	for _, ref := range d.refs {
+		if ref.Name == id.Name {
+			alone.refs = append(alone.refs, ref)
+		}
+	}
+	values, _ := alone.merged(ctx) // an encrypted text gives none
+	return values
+}
+
 // knownConfigMaps is a client that can only get these ConfigMaps.
 type knownConfigMaps struct {
 	client.Client

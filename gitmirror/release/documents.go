@@ -34,6 +34,10 @@ func (d documents) ownValues() map[string]any {
 	return object.MapOf(values)
 }
 
+func (d documents) all() []map[string]any {
+	return append(slices.Collect(maps.Values(d.configMaps)), d.release)
+}
+
 // with returns d with a new state of one document.
 func (d documents) with(document map[string]any) documents {
 	id := object.IdentityOf(document)
@@ -49,7 +53,7 @@ func (d documents) with(document map[string]any) documents {
 // withEarlier returns d with the values of earlier edits, which the cluster may not have yet.
 func (d documents) withEarlier(earlier []*writeback.Values) documents {
 	for _, v := range earlier {
-		for _, document := range append(slices.Collect(maps.Values(d.configMaps)), d.release) {
+		for _, document := range d.all() {
 			if !render.SameObject(object.IdentityOf(document).Reference(), v.Document.Reference()) {
 				continue
 			}

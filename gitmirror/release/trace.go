@@ -55,7 +55,8 @@ func (r Releases) inFolder(id object.Identity) *render.Object {
 // opened is a release whose chart runs.
 type opened struct {
 	*helmRelease
-	documents documents
+	live      documents
+	documents documents // with the values of earlier edits
 	search    helmvalues.Release
 	close     func()
 }
@@ -74,7 +75,7 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, e
 	case h.Spec.KubeConfig != nil, len(h.Status.History) == 0:
 		return nil, render.Chart.In("", "it has the labels of a HelmRelease that has installed nothing in this cluster")
 	}
-	o := &opened{helmRelease: h, documents: d.withEarlier(earlier)}
+	o := &opened{helmRelease: h, live: d, documents: d.withEarlier(earlier)}
 	values, err := o.documents.merged(ctx)
 	if err != nil {
 		return nil, err
@@ -174,6 +175,9 @@ func (r Releases) trace(ctx context.Context, o *opened, q target.Trace, values *
 	if err != nil {
 		return err
 	}
+	if err := r.checkCopies(ctx, o, edit, answer.Writes, p); err != nil {
+		return err
+	}
 	values.Document, values.Changes, values.Whole = object.IdentityOf(p.after), object.Diff(p.before, p.after), p.after
 	for _, w := range answer.Writes {
 		values.Names = append(values.Names, w.Path.String())
@@ -203,6 +207,31 @@ func (r Releases) choose(ctx context.Context, o *opened, edit helmvalues.Edit, w
 		}
 	}
 	return place{}, writeback.Overridden.In("", "a ConfigMap of spec.valuesFrom sets values.%s, and Holdfast may not write it; change the value there", writes[0].Path)
+}
+
+// checkCopies returns a refusal if the writes to a place would bring live values into Git that the folder lacks in the clear.
+func (r Releases) checkCopies(ctx context.Context, o *opened, edit helmvalues.Edit, writes []helmvalues.Write, p place) error {
+	git := helmvalues.InGit{
+		Clear:       []map[string]any{o.search.Outline.Defaults},
+		Destination: o.live.valuesIn(ctx, object.IdentityOf(p.before), p.before),
+	}
+	for _, document := range o.live.all() {
+		id := object.IdentityOf(document)
+		inGit := r.inFolder(id)
+		if inGit == nil {
+			continue
+		}
+		content, err := r.Folder.Content(inGit)
+		if err != nil && !isFinal(err) {
+			return err
+		}
+		git.Clear = append(git.Clear, o.live.valuesIn(ctx, id, content))
+	}
+	values, err := o.live.merged(ctx)
+	if err != nil {
+		return err
+	}
+	return git.CheckCopies(values, edit, writes)
 }
 
 func differs(err error) bool {
@@ -248,6 +277,8 @@ func problemOf(refusal *helmvalues.Refusal, o *opened) *render.Problem {
 		code, remedy = writeback.SideEffect, "change the value in Git, or set spec.helm.allowSideEffects of the GitTarget"
 	case helmvalues.AddsTemplate:
 		code = writeback.Steering
+	case helmvalues.Copies:
+		remedy = "make the change where that value is set, such as in a ConfigMap of spec.valuesFrom"
 	case helmvalues.Differs:
 		if o != nil && o.failed() {
 			remedy = cmp.Or(o.remedy(), "the last upgrade has failed, so correct the values in Git, or take their last edit back with holdfast undo")

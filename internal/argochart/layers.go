@@ -48,6 +48,16 @@ func (all layers) split() (ofChart, ofUser layers) {
 	return all[:n], all[n:]
 }
 
+// inFiles returns the values of the layers that Git or the chart has. The Application's own may exist only in the cluster.
+func (all layers) inFiles() (values []map[string]any) {
+	for _, l := range all {
+		if l.origin != inline && l.origin != parameters {
+			values = append(values, l.values)
+		}
+	}
+	return values
+}
+
 // with returns the layers with other values for one document. valueFiles may name the chart's values.yaml, which then is there twice.
 func (all layers) with(document object.Identity, values map[string]any) layers {
 	all = slices.Clone(all)

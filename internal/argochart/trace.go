@@ -67,7 +67,11 @@ func (t tracer) trace() (*writeback.Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := t.search()
+	release, err := t.asOneFile()
+	if err != nil {
+		return nil, err
+	}
+	answer, err := helmvalues.Find(release, t.edit)
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +86,10 @@ func (t tracer) trace() (*writeback.Values, error) {
 	chosen, blocked := t.all.choose(paths)
 	if blocked != nil {
 		return nil, t.inTheWay(chosen, blocked)
+	}
+	git := helmvalues.InGit{Clear: append(t.all.inFiles(), release.Outline.Defaults), Destination: chosen.values}
+	if err := git.CheckCopies(release.Values, t.edit, answer.Writes); err != nil {
+		return nil, err
 	}
 	written, after, err := t.prove(chosen, answer.Writes)
 	if err != nil {
@@ -99,8 +107,8 @@ func (t tracer) trace() (*writeback.Values, error) {
 	return values, nil
 }
 
-// search finds the writes as if all layers were one file. So it also finds a value that a parameter decides.
-func (t tracer) search() (helmvalues.Answer, error) {
+// asOneFile returns the release as if all layers were one file. So a search also finds a value that a parameter decides.
+func (t tracer) asOneFile() (helmvalues.Release, error) {
 	release := helmvalues.Release{AllowSideEffects: t.AllowSideEffects}
 	ofChart, ofUser := t.all.split()
 	renderValues := t.chart.Render
@@ -113,7 +121,7 @@ func (t tracer) search() (helmvalues.Answer, error) {
 			return t.chart.Render(nil)
 		}
 		if err := t.chart.ReplaceDefaults(map[string]any{}); err != nil {
-			return helmvalues.Answer{}, err
+			return release, err
 		}
 	}
 	release.Render = func(values map[string]any) ([]map[string]any, error) { return t.tracked(renderValues(values)) }
@@ -122,10 +130,7 @@ func (t tracer) search() (helmvalues.Answer, error) {
 	if err == nil {
 		release.Outline, err = t.chart.Outline(release.Values)
 	}
-	if err != nil {
-		return helmvalues.Answer{}, err
-	}
-	return helmvalues.Find(release, t.edit)
+	return release, err
 }
 
 // prove returns the first way to write to a layer that gives the edit, and its render.

@@ -308,3 +308,24 @@ func TestWhichApplicationsShareAFile(t *testing.T) {
 		}
 	}
 }
+
+func TestAValueOfTheApplicationIsNotCopiedToAFile(t *testing.T) {
+	own := files{
+		"a.yaml": "password: hunter2\n",
+		"web/templates/all.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\n" +
+			"data:\n  url: {{ .Values.url | default (print .Values.password `@a`) }}\n",
+	}
+	for helm, refused := range map[string]bool{
+		"parameters: [{name: password, value: hunter2}]": true,
+		"valuesObject: {password: hunter2}":              true,
+		"valueFiles: [/a.yaml]":                          false,
+	} {
+		o, err := site{spec: inGit(helm), files: own}.open(t)
+		if err == nil {
+			_, err = o.trace(object.Change{Path: object.Path{{Key: "data"}, {Key: "url"}}, Value: "hunter2@b"})
+		}
+		if (err != nil) != refused || strings.Contains(fmt.Sprint(err), "would copy") != refused {
+			t.Errorf("%s: %v", helm, err)
+		}
+	}
+}

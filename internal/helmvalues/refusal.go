@@ -25,6 +25,9 @@ const (
 	// AddsTemplate means that the edit adds or changes a {{ action }}. The chart could run it with the applier's rights.
 	AddsTemplate Code = "AddsTemplate"
 
+	// Copies means that Values would bring a text into Git that may be a secret.
+	Copies Code = "Copies"
+
 	// Rejected means that the chart or its schema fails for the values. Detail says where.
 	Rejected Code = "Rejected"
 
@@ -83,6 +86,8 @@ func (r *Refusal) Error() string {
 			return fmt.Sprintf("the edit adds or changes {{ in %s, which the chart could run as a template", r.Field)
 		}
 		return fmt.Sprintf("the edit adds or changes {{ in %s, which the chart could run as a template", r.valueNames())
+	case Copies:
+		return fmt.Sprintf("a change of %s would copy a value that is encrypted, comes from a variable, or is not in the folder", r.valueNames())
 	case Rejected:
 		if len(r.Values) > 0 {
 			return fmt.Sprintf("the chart rejects the change of %s: %s", r.valueNames(), r.Detail)

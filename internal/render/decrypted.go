@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -101,7 +102,7 @@ func (part sealedPart) isOf(live object.Identity) bool {
 }
 
 // Substitutes returns the texts that a live object has in the place of encrypted values, if they are long enough to be
-// secrets. Each line counts by itself, because users copy a configuration file and change a part of it.
+// secrets.
 func (cs Ciphertexts) Substitutes(live map[string]any) (all []postbuild.Substitute) {
 	id := object.IdentityOf(live)
 	for _, part := range cs {
@@ -112,14 +113,30 @@ func (cs Ciphertexts) Substitutes(live map[string]any) (all []postbuild.Substitu
 			if !slices.ContainsFunc(part.values, func(value object.Leaf) bool { return decryptsTo(value, l) }) {
 				continue
 			}
-			for line := range strings.Lines(l.Text) {
-				if secret, long := postbuild.Decrypted(part.file, line); long {
+			for _, text := range secretTexts(l.Text) {
+				if secret, long := postbuild.Decrypted(part.file, text); long {
 					all = append(all, secret)
 				}
 			}
 		}
 	}
 	return all
+}
+
+// credential finds the value in a line that sets a password or a variable. Other settings, such as "pullPolicy: IfNotPresent",
+// have values that many objects share.
+var credential = regexp.MustCompile(`(?i)(?:password|passwd|token|(?:api|access|secret)_?key|\bvalue)"?\s*[:=]\s*["']?([^\s"',}]+)`)
+
+// secretTexts returns the parts of a decrypted text that may show up elsewhere. Users copy lines of a configuration file, and a
+// chart puts the values of such a file into its objects.
+func secretTexts(decrypted string) (texts []string) {
+	for line := range strings.Lines(decrypted) {
+		texts = append(texts, line)
+		for _, match := range credential.FindAllStringSubmatch(line, -1) {
+			texts = append(texts, match[1])
+		}
+	}
+	return texts
 }
 
 // decryptsTo reports whether a live leaf stands in the place of an encrypted one. If names on the way are encrypted, only

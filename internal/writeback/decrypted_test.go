@@ -59,6 +59,8 @@ func TestAValueThatTheApplierHasDecryptedReachesNoFile(t *testing.T) {
 		{"a value of a document", document("ConfigMap", "db", password), liveDB, password, true},
 		{"within a longer text", document("ConfigMap", "db", password), liveDB, "https://app:" + password + "@db", true},
 		{"one line of a longer value", document("ConfigMap", "db", settings), configMap("ConfigMap", "db", settings), "password: " + password, true},
+		{"the password in such a line", document("ConfigMap", "db", settings), configMap("ConfigMap", "db", settings), password, true},
+		{"not the value of each line", document("ConfigMap", "db", settings), configMap("ConfigMap", "db", settings), "administrator", false},
 		{"of a document whose kind and name are encrypted", document(encrypted("ConfigMap"), encrypted("db"), password), liveDB, password, true},
 		{"a value of a patch", patch(plain), liveWeb, password, true},
 		{"of a patch whose names are encrypted", patch(encrypted), liveWeb, password, true},
