@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -73,9 +72,8 @@ func (c *Charts) open(ctx context.Context, in *cluster.Cluster, team string, h *
 	newest := h.Status.History[0]
 	release := chart.Release{
 		Name: newest.Name, Namespace: newest.Namespace, Revision: newest.Version, IsUpgrade: newest.Version > 1,
-		Tests: h.Spec.Test.Enable, SkipSchema: h.Spec.Upgrade.DisableSchemaValidation,
+		Version: newest.ChartVersion, Tests: h.Spec.Test.Enable, SkipSchema: h.Spec.Upgrade.DisableSchemaValidation,
 	}
-	_, release.BuildMetadata, _ = strings.Cut(newest.ChartVersion, "+")
 	release.KubeVersion, release.APIVersions, err = Capabilities(in.Served)
 	if err != nil {
 		return nil, fmt.Errorf("read the version and the APIs of the cluster: %w", err)

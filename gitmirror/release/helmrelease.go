@@ -80,6 +80,9 @@ func (h *helmRelease) chartSource() chartReference {
 	if ref := h.Spec.ChartRef; ref != nil {
 		return chartReference{Kind: ref.Kind, Namespace: cmp.Or(ref.Namespace, h.Namespace), Name: ref.Name}
 	}
+	if parts := strings.Split(h.Status.HelmChart, "/"); len(parts) == 3 { // Flux 2.10 names any other kind than HelmChart
+		return chartReference{Kind: parts[0], Namespace: parts[1], Name: parts[2]}
+	}
 	namespace, name, _ := strings.Cut(h.Status.HelmChart, "/")
 	return chartReference{Kind: "HelmChart", Namespace: namespace, Name: name}
 }

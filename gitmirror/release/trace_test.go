@@ -177,3 +177,22 @@ func TestAnEditCommitsNoValueThatGitLacksInTheClear(t *testing.T) {
 		}
 	}
 }
+
+func TestTheChartIsRenderedAsHelmControllerHasDoneIt(t *testing.T) {
+	const versioned, nulls = "a: {{ .Chart.Version }}", "a: {{ toJson .Values.m | squote }}"
+	for _, row := range []struct {
+		rule string
+		site site
+		live string
+	}{
+		{"a source with its kind", site{template: versioned, source: "OCIRepository/shop/image"}, "a: v1.0.0"},
+		{"a version that has lost its v", site{template: versioned, version: "1.0.0+0123456789ab"}, "a: 1.0.0+0123456789ab"},
+		{"Helm 4 drops a default that is null", site{template: nulls, defaults: "m: {k: null}"}, "a: '{}'"},
+	} {
+		row.site.template += ", size: {{ .Values.size }}"
+		row.site.own = "size: 1"
+		if got := row.site.commit(t, row.live+", size: 1", row.live+", size: 2"); !strings.Contains(got, "size: 2") {
+			t.Errorf("%s: %s", row.rule, got)
+		}
+	}
+}

@@ -58,8 +58,9 @@ type Release struct {
 	// Parameters are what WithParameters sets, in their order.
 	Parameters []Parameter
 
-	// BuildMetadata replaces what follows the + in the chart's version. Empty: the version stays.
-	BuildMetadata string
+	// Version is the chart's version as the applier spells it. Flux adds a digest, and then drops a leading v. It is ignored
+	// if the archive has another version.
+	Version string
 
 	// Tests keeps the hooks that only a test of the release runs.
 	Tests bool

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
-	"strings"
 	"text/template"
 
+	"github.com/Masterminds/semver/v3"
 	"helm.sh/helm/v4/pkg/chart/common"
 	valuesutil "helm.sh/helm/v4/pkg/chart/common/util"
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
@@ -37,9 +37,8 @@ func load(archive []byte, release Release) (*loaded, *helmvalues.Refusal) {
 	if err != nil {
 		return nil, unusable("Helm cannot load its archive: %.200s", err) // no value is known yet
 	}
-	if release.BuildMetadata != "" {
-		version, _, _ := strings.Cut(chart.Metadata.Version, "+")
-		chart.Metadata.Version = version + "+" + release.BuildMetadata
+	if isSameVersion(chart.Metadata.Version, release.Version) {
+		chart.Metadata.Version = release.Version
 	}
 	watchTpl(chart)
 	capabilities := common.DefaultCapabilities.Copy()
@@ -59,6 +58,13 @@ func load(archive []byte, release Release) (*loaded, *helmvalues.Refusal) {
 	set, refusal := l.withParameters(nil)
 	l.set = set
 	return l, refusal
+}
+
+// isSameVersion reports whether two versions differ only in their spelling, or after the +.
+func isSameVersion(a, b string) bool {
+	first, errFirst := semver.NewVersion(a)
+	second, errSecond := semver.NewVersion(b)
+	return errFirst == nil && errSecond == nil && first.Equal(second)
 }
 
 // withSubcharts returns a copy of the chart that has the subcharts which the values enable, under their aliases.
