@@ -277,6 +277,8 @@ func problemOf(refusal *helmvalues.Refusal, o *opened) *render.Problem {
 		code, remedy = writeback.SideEffect, "change the value in Git, or set spec.helm.allowSideEffects of the GitTarget"
 	case helmvalues.AddsTemplate:
 		code = writeback.Steering
+	case helmvalues.Derived:
+		remedy = helmvalues.RollbackRemedy
 	case helmvalues.Copies:
 		remedy = "make the change where that value is set, such as in a ConfigMap of spec.valuesFrom"
 	case helmvalues.Differs:

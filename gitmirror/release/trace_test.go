@@ -196,3 +196,10 @@ func TestTheChartIsRenderedAsHelmControllerHasDoneIt(t *testing.T) {
 		}
 	}
 }
+
+func TestNoValueIsWrittenThatRendersAKeyTwice(t *testing.T) {
+	s := site{template: "labels: {tier: web{{ range $k, $v := .Values.labels }}, {{ $k }}: {{ $v }}{{ end }} }", defaults: "labels: {}"}
+	if got := s.commit(t, "labels: {tier: web}", "labels: {tier: db}"); !strings.HasPrefix(got, "refused") {
+		t.Error(got)
+	}
+}

@@ -37,6 +37,8 @@ func (r *Release) explain(err error) error {
 		problem = render.Chart.In(file, "%v. Its values are in %s", refusal, place)
 	case refusal.Code == helmvalues.NoValue:
 		problem = render.Chart.In(file, "%v; change the chart, or %s if you know such a value", refusal, place)
+	case refusal.Code == helmvalues.Derived:
+		problem = render.Chart.In(file, "%v; %s", refusal, helmvalues.RollbackRemedy)
 	case refusal.Code == helmvalues.Wider:
 		problem = writeback.SideEffect.In(file, "%v; to keep this edit, set the value in %s. "+
 			"spec.helm.allowSideEffects of the GitTarget allows only later edits", refusal, place)

@@ -67,6 +67,9 @@ type Release struct {
 
 	// SkipSchema renders values that the chart's schemas forbid.
 	SkipSchema bool
+
+	// UniqueKeys rejects values that make a template render a key twice. Helm takes the last one, but Flux's post-renderers fail.
+	UniqueKeys bool
 }
 
 // Renderer starts the processes of charts. It runs one for each team at a time, so that a team cannot take them all.

@@ -19,6 +19,7 @@ import (
 type manifests struct {
 	objects       []json.RawMessage
 	bytes, fields int
+	repeatsKey    bool
 }
 
 func (m *manifests) add(more manifests) {
@@ -32,6 +33,7 @@ func (l *loaded) objectsIn(files map[string]string) ([]json.RawMessage, *helmval
 	tooLarge := unusable("it renders more than %d MiB, %d fields or %d levels", maxManifests>>20, maxFields, maxDepth)
 	var all manifests
 	parsed := map[string]manifests{}
+	repeating := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		text := files[name]
 		if strings.HasSuffix(name, "NOTES.txt") {
@@ -47,6 +49,10 @@ func (l *loaded) objectsIn(files map[string]string) ([]json.RawMessage, *helmval
 				return nil, rejected("%s does not render YAML objects", name)
 			}
 		}
+		repeating[name] = own.repeatsKey && l.release.UniqueKeys
+		if repeating[name] && l.repeating != nil && !l.repeating[name] {
+			return nil, rejected("%s would have a key twice", name)
+		}
 		parsed[text] = own
 		all.add(own)
 		if all.bytes > maxManifests || all.fields > maxFields {
@@ -54,6 +60,9 @@ func (l *loaded) objectsIn(files map[string]string) ([]json.RawMessage, *helmval
 		}
 	}
 	l.parsed = parsed
+	if l.repeating == nil {
+		l.repeating = repeating
+	}
 	return all.objects, nil
 }
 
@@ -65,7 +74,13 @@ func (l *loaded) parse(text string) (manifests, error) {
 	var all manifests
 	for _, name := range names {
 		var document map[string]any
-		if err := yaml.Unmarshal([]byte(documents[name]+"\n"), &document); err != nil { // as Helm joins them
+		joined := []byte(documents[name] + "\n") // as Helm joins them
+		err := yaml.UnmarshalStrict(joined, &document)
+		if err != nil {
+			all.repeatsKey = true
+			err = yaml.Unmarshal(joined, &document)
+		}
+		if err != nil {
 			return all, err
 		}
 		items := []map[string]any{document}

@@ -24,9 +24,10 @@ type loaded struct {
 	release      Release
 	capabilities *common.Capabilities
 	schemas      schemas
-	set          map[string]any // by the parameters
-	modeIsKnown  bool           // a render has worked, so release.IsUpgrade stays
-	firstActions actions        // of the first render that has worked
+	set          map[string]any  // by the parameters
+	modeIsKnown  bool            // a render has worked, so release.IsUpgrade stays
+	firstActions actions         // of the first render that has worked
+	repeating    map[string]bool // the templates that have a key twice in the first render, which the applier has accepted
 
 	// parsed has the templates of the last render by their text. Most are the same in the next one.
 	parsed map[string]manifests

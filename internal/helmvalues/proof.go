@@ -155,7 +155,7 @@ func (g *goal) significant(changes []object.Change) []object.Path {
 }
 
 func (g *goal) followsImage(c object.Change) bool {
-	if !inMetadata(c.Path, "labels") || lastKey(c.Path) != "app.kubernetes.io/version" || c.Remove {
+	if !inMetadata(c.Path, "labels") || lastKey(c.Path) != versionLabel || c.Remove {
 		return false
 	}
 	version, isText := c.Value.(string)

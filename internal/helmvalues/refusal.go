@@ -15,6 +15,9 @@ const (
 	// NoValue means that no value was found that decides Field. Detail is set if the edit is too large to search.
 	NoValue Code = "NoValue"
 
+	// Derived means that the chart computes Field, as it does a checksum or the label with its version.
+	Derived Code = "Derived"
+
 	// Wider means that Values give the edit, but have SideEffects.
 	Wider Code = "Wider"
 
@@ -34,6 +37,9 @@ const (
 	// Unusable means that the chart cannot be loaded, exceeds a limit, or refers to an address. Detail says which.
 	Unusable Code = "Unusable"
 )
+
+// RollbackRemedy says what to do after a refusal with the code Derived.
+const RollbackRemedy = "to keep a rollback, revert the commit that has changed the chart's version or those values"
 
 // Refusal is a final answer: the same chart, values and edit are refused again.
 type Refusal struct {
@@ -71,6 +77,8 @@ func (r *Refusal) Error() string {
 			return r.Detail
 		}
 		return fmt.Sprintf("no value of the chart was found that decides %s", r.Field)
+	case Derived:
+		return fmt.Sprintf("the edit changes %s, which the chart derives from its version or from other values", r.Field)
 	case Wider:
 		return fmt.Sprintf("a change of %s also changes %s", r.valueNames(), enumerate(r.SideEffects))
 	case Differs:

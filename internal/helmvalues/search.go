@@ -56,12 +56,15 @@ type attempt struct {
 func (g *goal) solve(from attempt, i int) (attempt, error) {
 	step := g.steps[i]
 	refusal := &Refusal{Code: NoValue, Field: step.field()}
+	if step.isDerived() {
+		refusal.Code = Derived
+	}
 	inherited := len(g.sideEffects(from.rendered, i-1))
 	var best *attempt
 	var fewest int
 	for n, c := range candidates(g.release.Outline, from.values, step) {
 		values := Apply(from.values, c.writes)
-		if g.refuseTemplates(values) != nil {
+		if g.refuseTemplates(values) != nil || step.pins(from.values, c.writes) {
 			continue
 		}
 		rendered, err := render(g.release, values)

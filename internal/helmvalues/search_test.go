@@ -312,3 +312,25 @@ func TestTheFirstRenderMustBeTheLiveObject(t *testing.T) {
 		})
 	}
 }
+
+func TestARollbackPinsNothingThatTheChartDerives(t *testing.T) {
+	pods := func(field, pairs, tag string) string {
+		return "spec: {template: {metadata: {" + field + ": {" + pairs + "}}, spec: {containers: [{name: web, image: 'web:" + tag + "'}]}}}"
+	}
+	const (
+		defaults    = "podLabels: {}, podAnnotations: {}, image: {repository: web, tag: ''}"
+		tag         = "<or .image.tag `v2`>"
+		labels      = "<range $k, $v := .podLabels>, <$k>: <$v><end>"
+		annotations = "<range $k, $v := .podAnnotations>, <$k>: <$v><end>"
+		version     = "app.kubernetes.io/version: "
+	)
+	oldVersion := pods("labels", version+"v1", "v1")
+	run(t, []example{
+		{"the chart's version", pods("labels", "helm.sh/chart: web-2"+labels, tag), defaults, "", pods("labels", "helm.sh/chart: web-1", "v1"), "Derived…"},
+		{"its appVersion", pods("labels", version+"v2"+labels, tag), defaults, "", oldVersion, "Derived…"},
+		{"a checksum", pods("annotations", "sum: '<hash 2>'"+annotations, tag), defaults, "", pods("annotations", "sum: "+strings.Repeat("a", 64), "v2"), "Derived…"},
+		{"a version that follows the image", pods("labels", version+tag+labels, tag), defaults, "", oldVersion, "image.tag='v1'"},
+		{"a version that the user has set", pods("labels", "a: b"+labels, "v1"), defaults, "podLabels: {" + version + "v2}",
+			pods("labels", "a: b, "+version+"v1", "v1"), `podLabels["app.kubernetes.io/version"]='v1'`},
+	})
+}
