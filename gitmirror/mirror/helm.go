@@ -82,12 +82,12 @@ func (r *running) rendered(t *setup, live *unstructured.Unstructured) (map[strin
 	defer cancel()
 	all, err := r.releases(ctx, t)
 	if err == nil && t.spec().MayBeOfChart(live) {
-		return r.application(t, all).Rendered(ctx, capture.IdentityOf(live))
+		return r.application(t, all).Rendered(ctx, live)
 	}
 	if err != nil || !all.InFolder(capture.ReleaseOf(live)) {
 		return nil, err
 	}
-	return all.Rendered(ctx, capture.ReleaseOf(live), capture.IdentityOf(live))
+	return all.Rendered(ctx, live)
 }
 
 // followReleases starts the Traces that are due again, and reads the releases that have the values of edits.

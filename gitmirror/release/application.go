@@ -94,7 +94,7 @@ var errNotRendered = errors.Join(render.Chart.In("", "no chart of the Applicatio
 
 // open starts the chart that gives an object, and returns the object too. As in Argo CD, the last source wins. A chart that
 // cannot be pulled does not delay the edits of another one.
-func (s *synced) open(ctx context.Context, at state, id object.Identity, earlier []*writeback.Values) (*argochart.Release, map[string]any, error) {
+func (s *synced) open(ctx context.Context, at state, live *unstructured.Unstructured, earlier []*writeback.Values) (*argochart.Release, map[string]any, error) {
 	var failure error
 	for _, source := range slices.Backward(at.folder.Releases) {
 		revision := ""
@@ -105,7 +105,10 @@ func (s *synced) open(ctx context.Context, at state, id object.Identity, earlier
 		if err == nil {
 			r.Add(earlier)
 			var rendered map[string]any
-			rendered, err = r.Find(id)
+			err = r.MatchHelm(live.Object)
+			if err == nil {
+				rendered, err = r.Find(capture.IdentityOf(live))
+			}
 			if rendered != nil {
 				return r, rendered, nil
 			}
@@ -121,15 +124,15 @@ func (s *synced) open(ctx context.Context, at state, id object.Identity, earlier
 func isFinal(err error) bool { return errors.As(err, new(*render.Problem)) }
 
 // Rendered returns what the last apply has made of an object, or nil if no chart gives it.
-func (a Application) Rendered(ctx context.Context, id object.Identity) (map[string]any, error) {
-	if !a.isOfChart(id) {
+func (a Application) Rendered(ctx context.Context, live *unstructured.Unstructured) (map[string]any, error) {
+	if !a.isOfChart(capture.IdentityOf(live)) {
 		return nil, nil
 	}
 	s, err := a.read(ctx)
 	if err != nil || len(s.past) == 0 {
 		return nil, err
 	}
-	r, rendered, err := s.open(ctx, s.past[0], id, nil)
+	r, rendered, err := s.open(ctx, s.past[0], live, nil)
 	if err == nil {
 		r.Close()
 	}
@@ -182,7 +185,7 @@ func (a Application) traceOfChart(ctx context.Context, q target.Trace) (*writeba
 // that a push to them wins.
 func (s *synced) trace(ctx context.Context, q target.Trace, rules argochart.Rules) (*writeback.Values, error) {
 	traceAt := func(at state, before *unstructured.Unstructured) (*writeback.Values, error) {
-		r, rendered, err := s.open(ctx, at, q.Intent.Object, q.Earlier)
+		r, rendered, err := s.open(ctx, at, q.Before, q.Earlier)
 		if err != nil {
 			return nil, err
 		}

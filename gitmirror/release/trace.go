@@ -61,8 +61,8 @@ type opened struct {
 	close     func()
 }
 
-// open starts the chart of a release, with the values of earlier edits. It returns a *render.Problem if it never could.
-func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, earlier []*writeback.Values) (*opened, error) {
+// open starts the chart of a live object, with the values of earlier edits. It returns a *render.Problem if it never could.
+func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, live *unstructured.Unstructured, earlier []*writeback.Values) (*opened, error) {
 	if r.Cluster.Remote() {
 		return nil, render.Chart.In("", "Helm makes it, and gitmirror cannot get the charts of another cluster; change the values in Git")
 	}
@@ -92,7 +92,10 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, e
 		}
 		return h.postRender(r.Charts.build, objects)
 	}}
-	o.search.Outline, err = loaded.Outline(values)
+	err = loaded.MatchHelm(values, live.Object)
+	if err == nil {
+		o.search.Outline, err = loaded.Outline(values)
+	}
 	if err != nil {
 		loaded.Close()
 		return nil, err
@@ -101,8 +104,9 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, e
 }
 
 // Rendered returns what the chart gives for an object, or nil if it gives no such object.
-func (r Releases) Rendered(ctx context.Context, name v1alpha1.NamespacedReference, id object.Identity) (map[string]any, error) {
-	o, err := r.open(ctx, name, nil)
+func (r Releases) Rendered(ctx context.Context, live *unstructured.Unstructured) (map[string]any, error) {
+	id := capture.IdentityOf(live)
+	o, err := r.open(ctx, capture.ReleaseOf(live), live, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +140,7 @@ func (r Releases) Trace(ctx context.Context, q target.Trace) (*writeback.Values,
 
 // traceWith is trace on a release with the values of earlier edits. It returns that release, closed, or nil.
 func (r Releases) traceWith(ctx context.Context, q target.Trace, earlier []*writeback.Values, values *writeback.Values) (*opened, error) {
-	o, err := r.open(ctx, q.Release, earlier)
+	o, err := r.open(ctx, q.Release, q.Before, earlier)
 	if err != nil {
 		return nil, err
 	}

@@ -188,6 +188,7 @@ func TestTheChartIsRenderedAsHelmControllerHasDoneIt(t *testing.T) {
 		{"a source with its kind", site{template: versioned, source: "OCIRepository/shop/image"}, "a: v1.0.0"},
 		{"a version that has lost its v", site{template: versioned, version: "1.0.0+0123456789ab"}, "a: 1.0.0+0123456789ab"},
 		{"Helm 4 drops a default that is null", site{template: nulls, defaults: "m: {k: null}"}, "a: '{}'"},
+		{"Helm 3 keeps it", site{template: nulls, defaults: "m: {k: null}"}, `a: '{"k":null}'`},
 	} {
 		row.site.template += ", size: {{ .Values.size }}"
 		row.site.own = "size: 1"

@@ -197,6 +197,15 @@ func (r *Release) Objects() ([]map[string]any, error) {
 	return slices.DeleteFunc(slices.Concat(crds, objects), isHook), r.explain(err)
 }
 
+// MatchHelm makes the release treat nulls as the Helm that has made a live object. Call it before the first render.
+func (r *Release) MatchHelm(live map[string]any) error {
+	values, err := r.load(r.layers)
+	if err == nil {
+		err = r.chart.MatchHelm(values, live)
+	}
+	return r.explain(err)
+}
+
 // Find returns what the templates give for a live object, or nil.
 func (r *Release) Find(id object.Identity) (map[string]any, error) {
 	objects, err := r.render(r.layers)

@@ -77,6 +77,7 @@ type site struct {
 	spec, other string // of the Application, and of another one
 	folder      string // of the GitTarget; "": the root
 	files       files
+	live        map[string]any // nil: what Helm 4 renders
 }
 
 func inGit(helm string) string { return "source: {GIT, path: web, helm: {" + helm + "}}" }
@@ -133,6 +134,10 @@ func (s site) open(t *testing.T) (o opened, err error) {
 		return o, err
 	}
 	t.Cleanup(o.Close)
+	if s.live != nil {
+		o.live = s.live
+		return o, o.MatchHelm(s.live)
+	}
 	o.live, err = o.Find(web)
 	return o, err
 }
@@ -327,5 +332,22 @@ func TestAValueOfTheApplicationIsNotCopiedToAFile(t *testing.T) {
 		if (err != nil) != refused || strings.Contains(fmt.Sprint(err), "would copy") != refused {
 			t.Errorf("%s: %v", helm, err)
 		}
+	}
+}
+
+func TestAnUmbrellaWhoseNullHelm3HasObeyedGetsAnEdit(t *testing.T) {
+	s := umbrella("version: 1.0.0, repository: 'file://../web'", files{
+		"web/values.yaml": "level: info\nextra: {color: red}\n",
+		"top/values.yaml": "shop: {extra: {color: null}}\n",
+	})
+	if err := yaml.Unmarshal([]byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {version: 1.0.0, level: info}}"), &s.live); err != nil {
+		t.Fatal(err)
+	}
+	o, err := s.open(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if values, err := o.trace(debug); err != nil || !slices.Equal(values.Names, []string{"shop.level"}) {
+		t.Errorf("got %+v: %v", values, err)
 	}
 }

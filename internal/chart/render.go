@@ -25,6 +25,7 @@ type loaded struct {
 	capabilities *common.Capabilities
 	schemas      schemas
 	set          map[string]any  // by the parameters
+	asHelm3      bool            // see MatchHelm
 	modeIsKnown  bool            // a render has worked, so release.IsUpgrade stays
 	firstActions actions         // of the first render that has worked
 	repeating    map[string]bool // the templates that have a key twice in the first render, which the applier has accepted
@@ -116,6 +117,9 @@ func (l *loaded) execute(values map[string]any, draw template.FuncMap, isUpgrade
 		IsUpgrade: isUpgrade, IsInstall: !isUpgrade}
 	const skipValidation = true // Helm's validation follows $ref to files and addresses
 	top, err := valuesutil.ToRenderValuesWithSchemaValidation(chart, values, options, l.capabilities, skipValidation)
+	if err == nil && l.asHelm3 {
+		top["Values"], err = coalesceAsHelm3(chart, values)
+	}
 	if err != nil {
 		return nil, rejected("the values of a subchart are not a map")
 	}

@@ -24,6 +24,7 @@ type verb string
 
 const (
 	verbLoad     verb = "load"
+	verbMatch    verb = "match"
 	verbOutline  verb = "outline"
 	verbRender   verb = "render"
 	verbRedraw   verb = "redraw"
@@ -40,6 +41,7 @@ type request struct {
 	Archive []byte
 	Release Release
 	Values  map[string]any
+	Live    map[string]any
 	Path    string
 	Text    []byte
 }
@@ -104,6 +106,8 @@ func (l *loaded) answer(r request) (result answer) {
 	restoreIntegers(r.Values, l.set)
 	switch r.Verb {
 	case verbLoad: // serve does that
+	case verbMatch:
+		l.asHelm3 = l.fitsHelm3(r.Values, r.Live)
 	case verbOutline:
 		result.Outline, result.Refusal = l.outline(r.Values)
 	case verbRender:

@@ -50,6 +50,11 @@ func dropEmpty(value any) {
 // canonical returns a copy of an object that is the same for a live and a rendered one.
 func canonical(obj map[string]any) map[string]any { return object.WithoutDefaults(tidy(obj)) }
 
+// Differences returns the changes from a rendered object to a live one, without the API server's defaults.
+func Differences(rendered, live map[string]any) []object.Change {
+	return differences(nil, canonical(rendered), canonical(live))
+}
+
 // differences returns the smallest changes between two values at p, by meaning. Unlike object.Diff, it goes into maps
 // that only one side has, and into lists of the same length.
 func differences(p object.Path, old, new any) []object.Change {
