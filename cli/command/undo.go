@@ -111,7 +111,7 @@ func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err e
 	if err != nil {
 		return err
 	}
-	if err := live.checkPorts(); err != nil {
+	if err := live.checkPorts(u.deployedObjects(ctx, plan.Commit)); err != nil {
 		return err
 	}
 	printUndo(u.out, plan, live)

@@ -59,9 +59,32 @@ func removeSharedOwners(ctx context.Context, c client.Client, ref v1alpha1.Objec
 	return c.Patch(ctx, handed, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1alpha1.UndoFieldManager))
 }
 
+// deployedObjects is deployedBy for the GitTarget of the undo. It returns nil if the user may not read that.
+func (u *undoing) deployedObjects(ctx context.Context, commit string) []v1alpha1.ObjectReference {
+	ctx, cancel := u.bounded(ctx)
+	defer cancel()
+	var target v1alpha1.GitTarget
+	if err := u.client.Get(ctx, u.gitTarget, &target); err != nil {
+		return nil
+	}
+	return deployedBy(target.Status, commit)
+}
+
+// deployedBy returns the objects whose edits in a commit are deployed, and that have no refused edit.
+func deployedBy(status v1alpha1.GitTargetStatus, commit string) (objects []v1alpha1.ObjectReference) {
+	for _, edit := range status.Committed {
+		name := object.Referred(edit.Object).String()
+		isRefused := slices.ContainsFunc(status.Refused, func(refused v1alpha1.RefusedEdit) bool { return refused.Object == name })
+		if edit.Commit == commit && edit.AppliedWith != "" && !isRefused {
+			objects = append(objects, edit.Object)
+		}
+	}
+	return objects
+}
+
 // checkPorts returns an error if the undo would need an upgrade or a sync that fails. That is so if it would add a Service's old
-// port beside the edited one.
-func (all editedObjects) checkPorts() error {
+// port beside the edited one. A client-side upgrade replaces the ports that it has deployed, also if kubectl owns them.
+func (all editedObjects) checkPorts(deployed []v1alpha1.ObjectReference) error {
 	for _, o := range all {
 		if o.before == nil || o.Object.Group != "" || o.Object.Kind != "Service" {
 			continue
@@ -70,6 +93,7 @@ func (all editedObjects) checkPorts() error {
 			cause := ""
 			switch {
 			case field.Path[len(field.Path)-1].Key != "port":
+			case capture.PatchedByHelm(o.before) && slices.Contains(deployed, o.Object):
 			case o.HelmRelease != nil && !o.deployed(o.before, field):
 				cause = "Helm cannot replace a port that it has not deployed"
 			case capture.OutlastsSync(o.before, object.PathIn(o.before.Object, field)):

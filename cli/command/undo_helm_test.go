@@ -27,19 +27,34 @@ func TestAFieldThatARollbackHasRestoredNeedsNoUpgrade(t *testing.T) {
 }
 
 func TestOnlyAPortThatHelmHasDeployedCanBeUndone(t *testing.T) {
-	for manager, possible := range map[string]bool{"helm-controller": true, "kubectl": false} {
+	const clientSide = "helm-controller, operation: Update}, {manager: kubectl"
+	service := v1alpha1.ObjectReference{Kind: "Service", Namespace: "shop", Name: "web"}
+	for _, row := range []struct {
+		manager, appliedWith, refused string
+		possible                      bool
+	}{
+		{"helm-controller", "", "", true},
+		{"kubectl", "", "", false},
+		{"kubectl", "abc", "", false},
+		{clientSide, "abc", "", true},
+		{clientSide, "", "", false},
+		{clientSide, "abc", "Service shop/web", false},
+	} {
 		live := &unstructured.Unstructured{}
-		text := `{spec: {ports: [{name: http, port: 81, protocol: TCP}]}, metadata: {managedFields: [{manager: ` + manager +
+		text := `{spec: {ports: [{name: http, port: 81, protocol: TCP}]}, metadata: {managedFields: [{manager: ` + row.manager +
 			`, fieldsV1: {"f:spec": {"f:ports": {'k:{"port":81,"protocol":"TCP"}': {"f:port": {}}}}}}]}}`
 		if err := yaml.Unmarshal([]byte(text), &live.Object); err != nil {
 			t.Fatal(err)
 		}
 		all := editedObjects{{before: live, UndoneObject: v1alpha1.UndoneObject{
-			Object: v1alpha1.ObjectReference{Kind: "Service"}, HelmRelease: &v1alpha1.NamespacedReference{Name: "web"},
+			Object: service, HelmRelease: &v1alpha1.NamespacedReference{Name: "web"},
 			Fields: []v1alpha1.UndoneField{{Path: []v1alpha1.FieldStep{{Key: "spec"}, {Key: "ports"}, {Name: "http"}, {Key: "port"}}}},
 		}}}
-		if err := all.checkPorts(); (err == nil) != possible {
-			t.Errorf("a port of %s: %v", manager, err)
+		var status v1alpha1.GitTargetStatus
+		status.Committed = []v1alpha1.CommittedEdit{{Object: service, Commit: "abc", AppliedWith: row.appliedWith}}
+		status.Refused = []v1alpha1.RefusedEdit{{Object: row.refused}}
+		if err := all.checkPorts(deployedBy(status, "abc")); (err == nil) != row.possible {
+			t.Errorf("%+v: %v", row, err)
 		}
 	}
 }

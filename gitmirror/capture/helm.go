@@ -129,7 +129,24 @@ func deployedSince(refused writeback.Intent, live *unstructured.Unstructured) bo
 	})
 }
 
-// SetByHelm reports whether a field of a live object has the value that helm-controller has applied last.
+// MayEndUnseen reports whether a refusal stands, and an upgrade could agree with its edit and leave no trace in the live object.
+// live may be nil.
+func MayEndUnseen(refused writeback.Intent, live *unstructured.Unstructured) bool {
+	return live != nil && refused.Values.OfHelmRelease() && PatchedByHelm(live) && Stands(refused, live)
+}
+
+// PatchedByHelm reports whether helm-controller applies an object client-side, as it does for each release from before Flux 2.8.
+// It then takes over no field that has its value already.
+func PatchedByHelm(live *unstructured.Unstructured) bool {
+	for key := range entries(live) {
+		if key.manager == HelmManager && key.operation == "Update" {
+			return true
+		}
+	}
+	return false
+}
+
+// SetByHelm reports whether the field managers show that a field has the value that helm-controller has applied last.
 func SetByHelm(live *unstructured.Unstructured, field object.Path) bool {
 	return setBy(HelmManager, live, field)
 }

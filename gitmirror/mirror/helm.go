@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/release"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // releases returns the releases of the target's cluster, as the folder has them at the tip.
@@ -92,6 +93,7 @@ func (r *running) rendered(t *setup, live *unstructured.Unstructured) (map[strin
 
 // followReleases starts the Traces that are due again, and reads the releases that have the values of edits.
 func (r *running) followReleases(ctx context.Context) {
+	r.checkRefusals()
 	var edits []v1alpha1.CommittedEdit
 	r.own(func() {
 		r.step(target.Ticked{})
@@ -114,6 +116,35 @@ func (r *running) followReleases(ctx context.Context) {
 				r.notify(ctx, target.UpgradeNotices(edit))
 			}
 		}
+	}()
+}
+
+// checkRefusalsEvery is the pause between two reads of the releases that have refused edits.
+const checkRefusalsEvery = 10 * time.Second
+
+// checkRefusals ends the refusals that a client-side upgrade agrees with. It does not wait for that.
+func (r *running) checkRefusals() {
+	refused := r.branchState().Targets[r.name].Refused
+	ofRelease := func(edit target.Refused) bool { return edit.Values.OfHelmRelease() }
+	if r.cluster.Remote() || !slices.ContainsFunc(refused, ofRelease) || !r.checking.CompareAndSwap(false, true) {
+		return
+	}
+	go func() {
+		ctx, cancel := context.WithTimeout(r.ctx, release.Within)
+		defer cancel()
+		all := release.Releases{Charts: r.mirror.opts.Charts, Cluster: r.cluster, Team: r.name.Namespace}
+		live := map[object.Identity]*unstructured.Unstructured{}
+		for _, obj := range r.target.Load().live {
+			live[capture.IdentityOf(obj)] = obj
+		}
+		ended, err := r.refusals.Check(ctx, all, refused, live)
+		if err != nil && r.ctx.Err() == nil {
+			r.mirror.opts.Log.Error(err, "cannot find out whether a release has a refused edit", "target", r.name)
+		}
+		if ended {
+			r.mirror.news.Add(news{target: r.name})
+		}
+		time.AfterFunc(checkRefusalsEvery, func() { r.checking.Store(false) })
 	}()
 }
 

@@ -36,6 +36,8 @@ type running struct {
 
 	following atomic.Bool // followReleases is reading
 	fields    release.Fields
+	refusals  release.Refusals
+	checking  atomic.Bool // checkRefusals is reading, or pauses
 
 	ctx      context.Context
 	cancel   context.CancelFunc

@@ -68,6 +68,7 @@ func (t *setup) live(yield func(Resource, *unstructured.Unstructured) bool) {
 // branchOf returns the target's part of a snapshot.
 func (r *running) branchOf(snap branch.Snapshot) target.Branch {
 	b := snap.Of(r.name)
+	b.Refused = r.refusals.WithoutDeployed(b.Refused)
 	if err := r.branch.journalErr.Load(); err != nil {
 		b.JournalErr = *err
 	}

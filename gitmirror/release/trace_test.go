@@ -40,6 +40,7 @@ type site struct {
 	configMap          string           // the values in the live ConfigMap of valuesFrom
 	files              rendertest.Files // further ones in Git
 	source, version    string           // status.helmChart, and the chart's version in status.history
+	newest             string           // further fields of that entry
 }
 
 var web = v1alpha1.NamespacedReference{Namespace: "shop", Name: "web"}
@@ -90,11 +91,11 @@ func (s site) releases(t *testing.T) Releases {
 	charts.archives.Add(sum, archive)
 	const (
 		source = "{apiVersion: source.toolkit.fluxcd.io/v1, kind: %s, metadata: {name: %s, namespace: shop}, status: {artifact: {digest: %q}}}"
-		status = "status: {helmChart: %s, conditions: [{type: Ready, status: 'True'}], history: [{name: web, version: 1, chartVersion: %s}]}"
+		status = "status: {helmChart: %s, conditions: [{type: Ready, status: 'True'}], history: [{name: web, version: 1, chartVersion: %s, %s}]}"
 	)
 	var objects []runtime.Object
 	for _, text := range []string{
-		releaseWith(s.own) + fmt.Sprintf(status, cmp.Or(s.source, "shop/chart"), cmp.Or(s.version, "v1.0.0")),
+		releaseWith(s.own) + fmt.Sprintf(status, cmp.Or(s.source, "shop/chart"), cmp.Or(s.version, "v1.0.0"), s.newest),
 		configMapWith(s.configMap),
 		fmt.Sprintf(source, "HelmChart", "chart", sum),
 		fmt.Sprintf(source, "OCIRepository", "image", sum),

@@ -55,6 +55,12 @@ func Differences(rendered, live map[string]any) []object.Change {
 	return differences(nil, canonical(rendered), canonical(live))
 }
 
+// Agree reports whether a rendered and a live object are the same in the fields of some changes.
+func Agree(rendered, live map[string]any, changes []object.Change) bool {
+	rendered, live = canonical(rendered), canonical(live)
+	return !slices.ContainsFunc(changes, func(c object.Change) bool { return !object.Same(rendered, live, c.Path) })
+}
+
 // differences returns the smallest changes between two values at p, by meaning. Unlike object.Diff, it goes into maps
 // that only one side has, and into lists of the same length.
 func differences(p object.Path, old, new any) []object.Change {

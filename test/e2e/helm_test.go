@@ -161,7 +161,9 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(liveField(ctx, t.Name, "deployment/web", "{.metadata.generation}")).To(Equal("7"), "the install, and one for each edit")
 
 		By("git revert of the variable")
-		awaitExactly(ctx, t, "deployment/web", `{.metadata.managedFields[?(@.manager=="kubectl-set")].manager}`, "")
+		if helmAppliesServerSide(ctx) { // a client-side upgrade needs no hand-over
+			awaitExactly(ctx, t, "deployment/web", `{.metadata.managedFields[?(@.manager=="kubectl-set")].manager}`, "")
+		}
 		_, err := world.Git.Commit(ctx, t.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, "Revert", files)
 		Expect(err).NotTo(HaveOccurred())
 		awaitExactly(ctx, t, "deployment/web", firstContainer+".env[*].name}", "SCHEMA_VERSION")
@@ -263,7 +265,9 @@ configMapGenerator:
 		Expect(t.AwaitDeployed(ctx, commit)).To(Succeed())
 
 		By("holdfast undo, while gitmirror may not hand fields over")
-		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonFieldLeft, "web")).To(ContainSubstring("helm.handOverIn.helm-port=true"))
+		if helmAppliesServerSide(ctx) {
+			Expect(t.AwaitEvent(ctx, v1alpha1.ReasonFieldLeft, "web")).To(ContainSubstring("helm.handOverIn.helm-port=true"))
+		}
 		patched(ctx, t.Name, "gittarget", "web", `{"spec":{"helm":{"allowSideEffects":true}}}`)
 		awaitExactly(ctx, t, "gittarget/web", "{.status.observedGeneration}", "2")
 		deployedEdit(ctx, t, fmt.Sprintf(port, 82))
