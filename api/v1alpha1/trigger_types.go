@@ -603,8 +603,8 @@ type TriggerStatus struct {
 	// +optional
 	ApplierCluster string `json:"applierCluster,omitempty"`
 
-	// History is the last 20 operations that changed something or failed, newest first. All but the newest lack before,
-	// generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
+	// History is the last 20 operations that changed something or failed, newest first. If the spec has pushDelay or onPush,
+	// all but the newest lack before, generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	// +optional

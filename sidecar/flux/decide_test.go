@@ -286,7 +286,7 @@ func TestHistoryIsBoundedAndNewestFirst(t *testing.T) {
 	}
 }
 
-func TestOnlyTheNewestEntryOfTheHistoryIsWhole(t *testing.T) {
+func TestOlderEntriesOfTheHistoryAreThinOnlyWithASettingForPushes(t *testing.T) {
 	s := seen(suspended(t2), operation("Settling"), handled(t2), ran)
 	thin := v1alpha1.Operation{
 		RequestID: "r0", Origin: v1alpha1.OriginRequest, By: "flux", Phase: v1alpha1.OperationFailed, Reason: v1alpha1.ApplyPublish,
@@ -297,9 +297,20 @@ func TestOnlyTheNewestEntryOfTheHistoryIsWhole(t *testing.T) {
 	whole.Before, whole.Generation, whole.Controller = BaselineOf(s.Kustomization), 5, "here"
 	whole.SpecDigest, whole.InputsDigest, whole.SourceRef, whole.FreezeToken = "spec", "inputs", "team/repo", "f0"
 	s.Trigger.Status.History = []v1alpha1.Operation{whole}
-	got := Decide(s).Status
-	if diff := cmp.Diff([]v1alpha1.Operation{*got.Operation, thin}, got.History); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
+	for _, row := range []struct {
+		delay  *metav1.Duration
+		onPush v1alpha1.OnPush
+		want   v1alpha1.Operation
+	}{
+		{nil, "", whole},
+		{&metav1.Duration{}, "", thin},
+		{nil, v1alpha1.OnPushRun, thin},
+	} {
+		s.Trigger.Spec.PushDelay, s.Trigger.Spec.OnPush = row.delay, row.onPush
+		got := Decide(s).Status
+		if diff := cmp.Diff([]v1alpha1.Operation{*got.Operation, row.want}, got.History); diff != "" {
+			t.Errorf("pushDelay %v, onPush %q (-want +got):\n%s", row.delay, row.onPush, diff)
+		}
 	}
 }
 

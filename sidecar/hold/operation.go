@@ -90,7 +90,7 @@ func (s State) RecordVerdict(op v1alpha1.Operation, v Verdict) Action {
 	r := s.ReportOn(&op)
 	act := Action{Reason: v.Reason, Report: r}
 	if !changesNothing(op, r.History) {
-		r.History = withNewest(op, r.History)
+		r.History = s.Trigger.withNewest(op, r.History)
 	}
 	if !repeat {
 		r.answer(op)
@@ -99,14 +99,16 @@ func (s State) RecordVerdict(op v1alpha1.Operation, v Verdict) Action {
 	return act
 }
 
-// withNewest returns the history with op in front. Each write of the status costs by its size, so the older entries lose the
-// fields that only serve to follow an operation, or to decide about the next one.
-func withNewest(op v1alpha1.Operation, history []v1alpha1.Operation) []v1alpha1.Operation {
+// withNewest returns the history with op in front. Each write of the status costs by its size, so with ThinsHistory the older
+// entries lose the fields that only serve to follow an operation, or to decide about the next one.
+func (t Trigger) withNewest(op v1alpha1.Operation, history []v1alpha1.Operation) []v1alpha1.Operation {
 	all := []v1alpha1.Operation{op}
 	for _, old := range history[:min(len(history), MaxHistory-1)] {
-		old.Before, old.Generation, old.Controller = v1alpha1.Baseline{}, 0, ""
-		old.SpecDigest, old.InputsDigest = "", ""
-		old.SourceRef, old.FreezeToken = "", ""
+		if t.ThinsHistory {
+			old.Before, old.Generation, old.Controller = v1alpha1.Baseline{}, 0, ""
+			old.SpecDigest, old.InputsDigest = "", ""
+			old.SourceRef, old.FreezeToken = "", ""
+		}
 		all = append(all, old)
 	}
 	return all

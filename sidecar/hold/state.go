@@ -44,14 +44,18 @@ type Trigger struct {
 
 	CorrectsDrift bool          // spec.driftCorrection
 	Patience      time.Duration // how long a commit may wait for gitmirror's request; 0: unknown
+	ThinsHistory  bool          // it has spec.pushDelay or spec.onPush
 }
 
 // TriggerOf returns what the rules need of a trigger.
 func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
 	spec := t.Common()
+	flux, ofFlux := t.(*v1alpha1.FluxTrigger)
+	hasOnPush := ofFlux && flux.Spec.OnPush != ""
 	return Trigger{
 		ObjectMeta: meta, Kind: v1alpha1.KindOf(t), Status: *t.Reported(),
 		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection == v1alpha1.DriftCorrectionEnabled, Patience: patienceOf(spec),
+		ThinsHistory: spec.PushDelay != nil || hasOnPush,
 	}
 }
 

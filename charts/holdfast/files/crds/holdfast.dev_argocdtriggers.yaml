@@ -566,8 +566,8 @@ spec:
                 type: object
               history:
                 description: |-
-                  History is the last 20 operations that changed something or failed, newest first. All but the newest lack before,
-                  generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
+                  History is the last 20 operations that changed something or failed, newest first. If the spec has pushDelay or onPush,
+                  all but the newest lack before, generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
                 items:
                   description: Operation is one apply. The holder records it before
                     it resumes the Kustomization.
