@@ -44,6 +44,7 @@ type Joiner[P any] struct {
 	grace    time.Duration
 	in       chan observed[P]
 	out      chan Attributed[P]
+	hurried  chan struct{}
 	finished chan struct{}
 }
 
@@ -56,7 +57,8 @@ type observed[P any] struct {
 // NewJoiner returns a Joiner that uses the facts of one cluster. It accepts changes while Start runs.
 func NewJoiner[P any](facts Facts, grace time.Duration) *Joiner[P] {
 	return &Joiner[P]{
-		facts: facts, grace: grace, in: make(chan observed[P]), out: make(chan Attributed[P]), finished: make(chan struct{}),
+		facts: facts, grace: grace, in: make(chan observed[P]), out: make(chan Attributed[P]),
+		hurried: make(chan struct{}), finished: make(chan struct{}),
 	}
 }
 
@@ -85,8 +87,10 @@ func (j *Joiner[P]) take(ctx context.Context, o observed[P]) error {
 // closed.
 func (j *Joiner[P]) Out() <-chan Attributed[P] { return j.out }
 
-// Finish says that no more changes will come. Start then returns after all waiting changes have gone on, which takes at
-// most the grace if Out is read. Call it once.
+// Hurry ends all waits within Grace from now, also those of later changes, and even if a batch is being read. Call it once.
+func (j *Joiner[P]) Hurry() { close(j.hurried) }
+
+// Finish says that no more changes will come. Start then returns after all waiting changes have gone on. Call it once.
 func (j *Joiner[P]) Finish() { close(j.finished) }
 
 // Start runs until ctx is done, or until all changes have gone on after Finish. It returns nil in both cases. Changes
@@ -99,7 +103,7 @@ func (j *Joiner[P]) Start(ctx context.Context) error {
 
 	var line waitingLine[P]
 	var ready []Attributed[P] // have their result, and are not read yet
-	finished, ending := j.finished, false
+	hurried, finished, ending := j.hurried, j.finished, false
 	readUntil := j.facts.ReadUntil
 	for !ending || line.count > 0 || len(ready) > 0 {
 		in, out, next := j.in, j.out, Attributed[P]{}
@@ -121,6 +125,9 @@ func (j *Joiner[P]) Start(ctx context.Context) error {
 			return nil
 		case <-finished:
 			finished, ending = nil, true
+		case <-hurried:
+			hurried = nil
+			line.endAt(time.Now().UTC().Add(Grace))
 			readUntil = func(t time.Time) time.Time { return t } // a stop waits for no batch
 		case out <- next:
 			ready[0] = Attributed[P]{}

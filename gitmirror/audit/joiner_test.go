@@ -147,6 +147,8 @@ func TestJoinerLetsWhatNeedsNoNamePassInItsObjectsOrder(t *testing.T) {
 		expect(t, j, "a@1", "", began, 0)
 		observe(t, j, "a", 2)
 		pass("a", 3)
+		pass("b", 1)
+		expect(t, j, "b@1", "", began, 0)
 		expect(t, j, "a@2", "", began, Grace)
 		expect(t, j, "a@3", "", began, Grace)
 	})
@@ -203,5 +205,24 @@ func TestJoinerThatIsFinishedLetsWhatItHasGoOnAndEnds(t *testing.T) {
 		if err := <-ended; err != nil || time.Since(began) != Grace {
 			t.Errorf("it ended with %v after %v", err, time.Since(began))
 		}
+	})
+}
+
+func TestAStopEndsALongWaitAlsoIfTheJoinerIsFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBook()
+		b.hear(version("other", 1), "bob")
+		j := NewJoiner[string](b, time.Hour)
+		go func() { _ = j.Start(t.Context()) }()
+		began := time.Now()
+		for n := range maxWaiting {
+			observe(t, j, "a", n)
+		}
+		j.Hurry()
+		for n := range maxWaiting {
+			expect(t, j, fmt.Sprintf("a@%d", n), "", began, Grace)
+		}
+		observe(t, j, "b", 1)
+		expect(t, j, "b@1", "", began, Grace)
 	})
 }

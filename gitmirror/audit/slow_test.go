@@ -61,7 +61,7 @@ func TestAStopWaitsForNoBatch(t *testing.T) {
 		began := time.Now()
 		b.slowly(time.Second, 20*time.Second, "alice")
 		observe(t, j, "a", 1)
-		time.AfterFunc(5*time.Second, j.Finish)
+		time.AfterFunc(5*time.Second, j.Hurry)
 		expect(t, j, "a@1", "", began, 5*time.Second)
 	})
 }

@@ -22,6 +22,8 @@ type waitingLine[P any] struct {
 	objects map[types.UID][]*waiting[P]
 
 	count int // number of changes that have not gone on
+
+	end time.Time // no deadline is later; zero: there is no such limit
 }
 
 // waiting is a change in the line.
@@ -30,7 +32,13 @@ type waiting[P any] struct {
 	payload  P
 	fact     *fact.Fact
 	deadline time.Time
+	nameless bool // it waits only for the earlier changes of its object
 	gone     bool
+}
+
+// ready reports whether the change waits for no fact any more.
+func (w *waiting[P]) ready(now time.Time) bool {
+	return w.fact != nil || w.nameless || !w.deadline.After(now)
 }
 
 // Attributed is a change that goes on. Fact is nil if no audit event proves its author.
@@ -61,7 +69,7 @@ func (s *waitingLine[P]) nextAt() (time.Time, bool) {
 // observe adds a change that was observed now, and returns the changes that go on because of it. known is its fact, or
 // nil if that has not arrived. The change waits for its fact for grace at most.
 func (s *waitingLine[P]) observe(now time.Time, key fact.Key, payload P, known *fact.Fact, grace time.Duration) []Attributed[P] {
-	w := &waiting[P]{key: key, payload: payload, fact: known, deadline: now.Add(grace)}
+	w := &waiting[P]{key: key, payload: payload, fact: known, deadline: s.limited(now.Add(grace)), nameless: grace == 0}
 	if n := len(s.line); n > 0 && s.line[n-1].deadline.After(w.deadline) {
 		w.deadline = s.line[n-1].deadline
 	}
@@ -75,6 +83,21 @@ func (s *waitingLine[P]) observe(now time.Time, key fact.Key, payload P, known *
 		return nil // only a fact or a tick ends the wait of an earlier change
 	}
 	return s.release(key.UID, now)
+}
+
+// endAt lets no change wait beyond end.
+func (s *waitingLine[P]) endAt(end time.Time) {
+	s.end = end
+	for _, w := range s.line {
+		w.deadline = s.limited(w.deadline)
+	}
+}
+
+func (s *waitingLine[P]) limited(deadline time.Time) time.Time {
+	if !s.end.IsZero() && deadline.After(s.end) {
+		return s.end
+	}
+	return deadline
 }
 
 // prove adds a fact that arrived after its change, and returns the changes that go on because of it.
@@ -100,7 +123,7 @@ func (s *waitingLine[P]) tick(now time.Time) []Attributed[P] {
 func (s *waitingLine[P]) release(uid types.UID, now time.Time) []Attributed[P] {
 	var out []Attributed[P]
 	queue := s.objects[uid]
-	for len(queue) > 0 && (queue[0].fact != nil || !queue[0].deadline.After(now)) {
+	for len(queue) > 0 && queue[0].ready(now) {
 		out = append(out, Attributed[P]{Payload: queue[0].payload, Fact: queue[0].fact})
 		*queue[0] = waiting[P]{key: queue[0].key, deadline: queue[0].deadline, gone: true}
 		queue[0] = nil

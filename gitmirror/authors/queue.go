@@ -33,6 +33,9 @@ func (q *Queue[P]) AddUnnamed(ctx context.Context, key fact.Key, payload P) erro
 	return q.joiner.Pass(ctx, key, queued[P]{payload: payload})
 }
 
+// Hurry ends all waits within audit.Grace, however long Source.Wait is. Call it once.
+func (q *Queue[P]) Hurry() { q.joiner.Hurry() }
+
 // Finish says that no more changes will come. Call it once.
 func (q *Queue[P]) Finish() { q.joiner.Finish() }
 

@@ -105,8 +105,45 @@ func (t *Target) branchEdit(e target.Edit) branch.Edit {
 	return branch.Edit{Target: t.Name, Author: by, Impersonator: e.Impersonator, Evidence: e.Evidence, Intent: e.Intent, At: e.Made, Seen: e.Seen, Initial: e.Initial}
 }
 
-// finish waits for the end of the streams, and lets the last changes go on to the branch worker.
+// finish waits for the end of the streams, and lets the last changes go on to the branch worker. It returns when that has
+// them all, or when the target has ended.
 func (r *running) finish() {
-	r.sources.Wait()
-	r.queue.Finish()
+	r.finished.Do(func() {
+		r.endWaits()
+		r.queue.Hurry() // first, because a full queue blocks the streams
+		r.sources.Wait()
+		r.queue.Finish()
+		r.carriers.Wait()
+	})
+}
+
+// drain closes the streams of a target that is being removed, and waits for finish, for handOver at most.
+func (r *running) drain() {
+	r.send(target.Stopping{})
+	for _, sub := range r.target.Load().subs {
+		sub.Close()
+	}
+	awaitHandOver(r.finish)
+}
+
+// carry starts a goroutine that may have edits for the branch worker.
+func (r *running) carry(work func()) {
+	r.carriers.Add(1)
+	r.mirror.lines.Go(func() {
+		defer r.carriers.Done()
+		work()
+	})
+}
+
+// awaitHandOver returns when wait has returned, or after handOver.
+func awaitHandOver(wait func()) {
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		wait()
+	}()
+	select {
+	case <-ended:
+	case <-time.After(handOver):
+	}
 }

@@ -25,9 +25,9 @@ import (
 const (
 	// indexedFiles limits how many files of all repositories have their documents in memory.
 	indexedFiles = 50_000
-	// handOver limits how long a stop waits until the last changes have their authors and have reached their branch
-	// workers.
-	handOver = audit.Grace + time.Second
+	// handOver limits how long a stop or a removal waits until the last changes have reached their branch workers.
+	// They wait for their authors for audit.Grace at most.
+	handOver = audit.Grace + 2*time.Second
 )
 
 // Options configure a Mirror. All fields are required.
@@ -122,21 +122,12 @@ func (m *Mirror) Start(ctx context.Context) error {
 
 func (m *Mirror) stop() {
 	for _, r := range m.all() {
-		r.endWaits()
 		m.lines.Go(r.finish)
 	}
 	m.opts.EndWatches()
-	ended := make(chan struct{})
-	go func() {
-		m.lines.Wait()
-		close(ended)
-	}()
-	select {
-	case <-ended:
-	case <-time.After(handOver):
-	}
+	awaitHandOver(m.lines.Wait)
 	m.cancel()
-	<-ended
+	m.lines.Wait()
 	m.workers.Wait()
 }
 
@@ -189,8 +180,12 @@ func (m *Mirror) Pause(name types.NamespacedName) {
 	}
 }
 
-// Remove stops mirroring a target. Edits that were captured before are still pushed.
+// Remove stops mirroring a target. Edits that were captured before are still pushed. It blocks while they wait for their
+// authors, so do not call Set for the same target meanwhile.
 func (m *Mirror) Remove(name types.NamespacedName) {
+	if r := m.running(name); r != nil {
+		r.drain()
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if r := m.targets[name]; r != nil {

@@ -31,6 +31,7 @@ func TestAChangeBecomesACommitByWhoeverMadeIt(t *testing.T) {
 }
 
 func TestANewObjectGetsOneDocumentAlthoughTwoTargetsMirrorIt(t *testing.T) {
+	t.Parallel()
 	for _, applier := range []string{"db", "web"} { // another one, and the same
 		t.Run(applier, func(t *testing.T) { oneDocument(t, applier) })
 	}
@@ -59,6 +60,7 @@ func oneDocument(t *testing.T, applier string) {
 
 func TestWhatWaitsForItsAuthorIsInHand(t *testing.T) {
 	s := begin(t)
+	s.waitLong()
 	s.put("web", "1", "1")
 	s.set(s.target())
 	s.watched()
@@ -77,6 +79,7 @@ func TestWhatWaitsForItsAuthorIsInHand(t *testing.T) {
 
 func TestAStopLetsWhatTheStreamsBroughtGetItsNameAndReachGit(t *testing.T) {
 	s := begin(t)
+	s.waitLong()
 	s.put("web", "1", "1")
 	s.set(s.target())
 	s.watched()
@@ -89,6 +92,30 @@ func TestAStopLetsWhatTheStreamsBroughtGetItsNameAndReachGit(t *testing.T) {
 	s.ends()
 	if s.authors() != "bob alice" {
 		t.Errorf("by %s", s.authors())
+	}
+}
+
+func TestAChangeThatWaitsLongForItsAuthorReachesGit(t *testing.T) {
+	t.Parallel()
+	for when, end := range map[string]func(*stage){
+		"at a stop":                (*stage).ends,
+		"if its target is removed": func(s *stage) { s.mirror.Remove(apps) },
+	} {
+		t.Run(when, func(t *testing.T) {
+			s := begin(t)
+			s.waitLong()
+			s.put("web", "1", "1")
+			s.set(s.target())
+			s.watched()
+			s.facts.say("other", "1", "bob")
+			s.put("web", "2", "2")
+			s.until("the change to be seen", func(st State) bool { return st.Busy })
+			end(s)
+			s.ends()
+			if got := s.server.Git("show", "main:apps/web.yaml"); !strings.Contains(got, `value: "2"`) {
+				t.Errorf("the branch has\n%s", got)
+			}
+		})
 	}
 }
 
@@ -389,6 +416,7 @@ func TestABranchWithoutATargetIsGivenUpInTheEnd(t *testing.T) {
 // Bob pushes while alice's edit waits for its author, so his change is the later one.
 func TestAPushWinsOverAnEditThatWaitsForItsAuthor(t *testing.T) {
 	s := begin(t)
+	s.waitLong()
 	s.put("web", "1", "1")
 	s.set(s.target())
 	s.watched()
@@ -407,6 +435,7 @@ func TestAPushWinsOverAnEditThatWaitsForItsAuthor(t *testing.T) {
 }
 
 func TestEditsFromBeforeTheStartAreCommittedBeforeAnyApply(t *testing.T) {
+	t.Parallel()
 	for _, row := range []struct{ says, patch, author, applied string }{
 		{"by the user whose patch the API server reports late", `{"data":{"value":"2"}}`, "alice", "main"},
 		{"by an unknown user if no patch set the value", `{"data":{"value":"1"}}`, "unknown", "main"},
@@ -414,6 +443,10 @@ func TestEditsFromBeforeTheStartAreCommittedBeforeAnyApply(t *testing.T) {
 	} {
 		t.Run(row.says, func(t *testing.T) {
 			s := begin(t)
+			if row.author != "unknown" {
+				s.waitLong()
+				s.facts.say("web", fact.CreationOf("web").ResourceVersion, "bob")
+			}
 			s.facts.say("another", "1", "bob") // so facts are expected
 			applied := s.server.Git("rev-parse", row.applied)
 			made := time.Now().Add(-23 * time.Second) // the event comes again 25s after the edit, and the time has whole seconds
@@ -457,6 +490,7 @@ func TestAnObjectFromBeforeTheStartIsCommittedByItsUser(t *testing.T) {
 }
 
 func TestADeletionFromBeforeTheStartIsCommittedIfItsUserIsKnown(t *testing.T) {
+	t.Parallel()
 	for _, row := range []struct {
 		says    string
 		applied func(*stage) string

@@ -34,6 +34,9 @@ type running struct {
 	memory  *memory
 	listed  listing // only listFiles uses it
 
+	carriers sync.WaitGroup // the goroutines of carry
+	finished sync.Once      // a removal and a stop may both call finish
+
 	following atomic.Bool // followReleases is reading
 	fields    release.Fields
 	refusals  release.Refusals
@@ -83,7 +86,7 @@ func (m *Mirror) newRunning(t Target, b *owned) *running {
 			f()
 		}
 	}()
-	m.lines.Go(func() { r.queue.Run(r.ctx, r.attributed) })
+	r.carry(func() { r.queue.Run(r.ctx, r.attributed) })
 	return r
 }
 
@@ -121,13 +124,13 @@ func (r *running) step(e target.Event) target.Effects {
 	r.snapshot.Store(new(r.state.Snapshot()))
 	t := r.target.Load()
 	if out.Search != nil {
-		r.mirror.lines.Go(func() { r.compare(t, *out.Search) })
+		r.carry(func() { r.compare(t, *out.Search) })
 	}
 	if out.Check != nil {
 		r.mirror.lines.Go(func() { r.checkApply(t, *out.Check) })
 	}
 	if out.Trace != nil {
-		r.mirror.lines.Go(func() { r.trace(t, *out.Trace) })
+		r.carry(func() { r.trace(t, *out.Trace) })
 	}
 	if out.News {
 		r.mirror.news.Add(news{target: r.name})

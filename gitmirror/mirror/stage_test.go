@@ -21,7 +21,6 @@ import (
 	"k8s.io/client-go/dynamic/fake"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
@@ -34,6 +33,9 @@ import (
 
 // bound is how long anything here may take.
 const bound = 30 * time.Second
+
+// shortWait is how long a change waits for its fact, unless the test calls waitLong.
+const shortWait = 50 * time.Millisecond
 
 var (
 	configMaps = Resource{GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: "configmaps"}, Kind: "ConfigMap", Namespace: "shop"}
@@ -120,9 +122,10 @@ type stage struct {
 	told []string // messages of refusals
 }
 
-// begin runs a mirror on a repository with one ConfigMap, with the options as change leaves them.
+// begin runs a mirror on a repository with one ConfigMap, with the options as change leaves them. The test runs in parallel.
 func begin(t *testing.T, change ...func(*Options)) *stage {
 	t.Helper()
+	t.Parallel()
 	s := &stage{
 		T: t, server: gitstoretest.New(t), change: make(chan struct{}, 1), ended: make(chan error, 1),
 		client: fake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{configMaps.GroupVersionResource: "ConfigMapList"}),
@@ -131,7 +134,7 @@ func begin(t *testing.T, change ...func(*Options)) *stage {
 	s.server.Push("main", "bob", "start", map[string]string{"apps/web.yaml": manifestOf("web", "1")})
 	watching, endWatches := context.WithCancel(context.Background())
 	s.cluster = &cluster.Cluster{
-		Objects: s.client, Authors: &authors.Source{Audit: s.facts, Wait: audit.Grace},
+		Objects: s.client, Authors: &authors.Source{Audit: s.facts, Wait: shortWait},
 		Streams: watch.NewStreams(watching, s.client, func(scope watch.Scope) { s.mirror.WatchTurned(scope) }),
 	}
 	opts := Options{
@@ -169,6 +172,9 @@ func begin(t *testing.T, change ...func(*Options)) *stage {
 	})
 	return s
 }
+
+// waitLong lets changes wait for their facts for longer than a test takes. Call it before set.
+func (s *stage) waitLong() { s.cluster.Authors.Wait = time.Hour }
 
 // ends stops the mirror and waits for its end.
 func (s *stage) ends() {

@@ -25,6 +25,7 @@ func TestAFetchThatKeepsFailingIsReportedWithoutAnEdit(t *testing.T) {
 }
 
 func TestARefusalFromBeforeTheStartStandsUntil(t *testing.T) {
+	t.Parallel()
 	for says, end := range map[string]func(*stage, Target){
 		"its object changes": func(s *stage, _ Target) { s.put("web", "1", "1") },
 		"an apply succeeds":  func(s *stage, t Target) { t.AppliedAt = time.Now(); s.set(t) },
