@@ -64,7 +64,7 @@ const (
 
 // Sparing is the record of the objects that one run of Flux skips, because their edits are not in Git.
 type Sparing struct {
-	// Objects that get a mark. They are in the Kustomization's inventory.
+	// Objects that get a mark. They were in the Kustomization's inventory.
 	// +kubebuilder:validation:MaxItems=200
 	// +listType=atomic
 	// +optional

@@ -165,6 +165,9 @@ func TestTheHistoryOmitsRepeatedOperations(t *testing.T) {
 		{"another spec", all(again, op(func(o *v1alpha1.Operation) { o.SpecDigest = "x" })), 2},
 		{"a failure", all(again, ready("False", "BuildFailed")), 2},
 		{"a user's request", all(again, op(func(o *v1alpha1.Operation) { o.Origin = v1alpha1.OriginManual })), 2},
+		{"one more spared object", all(again, op(func(o *v1alpha1.Operation) {
+			o.Sparing = &v1alpha1.Sparing{Objects: []v1alpha1.InventoryObject{{ObjectReference: limits}}, Marks: v1alpha1.MarksRemoved}
+		})), 2},
 		{"another Kustomization", all(again, func(s *Seen) { s.Trigger.Status.History[0].ApplierUID = "k-uid-0" }), 2},
 	} {
 		if got := kept(tt.seen); got != tt.want {

@@ -16,11 +16,20 @@ import (
 // removes the marks before the verdict. gitmirror has judged only one commit, so the source stays still, as for a gated run.
 // docs/adr/0016-sparing.md has the reasons.
 
-// sparing returns the record for the edited objects. Flux neither applies nor prunes those that its inventory lacks.
+// sparing returns the record for the edited objects. Flux neither applies nor prunes those that it has never applied.
 func (s State) sparing(edited []v1alpha1.ObjectReference) *v1alpha1.Sparing {
-	objects := slices.DeleteFunc(ownership.Inventory(s.Seen.Kustomization), func(o v1alpha1.InventoryObject) bool {
-		return !slices.Contains(edited, o.ObjectReference)
-	})
+	applied := ownership.Inventory(s.Seen.Kustomization)
+	for _, op := range s.Trigger.Status.History { // kustomize-controller 1.7 drops a skipped object from its inventory
+		applied = append(applied, hold.SparedBy(op)...)
+	}
+	var objects []v1alpha1.InventoryObject
+	recorded := map[v1alpha1.ObjectReference]bool{}
+	for _, o := range applied {
+		if slices.Contains(edited, o.ObjectReference) && !recorded[o.ObjectReference] {
+			objects = append(objects, o)
+			recorded[o.ObjectReference] = true
+		}
+	}
 	return &v1alpha1.Sparing{Objects: objects, Marks: v1alpha1.MarksPending}
 }
 

@@ -1,6 +1,7 @@
 package flux
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +40,17 @@ func TestOnlyObjectsOfTheInventoryAreRecorded(t *testing.T) {
 	op := Decide(sparingAsked()).Status.Operation
 	if op == nil || len(op.Sparing.Objects) != 1 || op.Sparing.Objects[0].ObjectReference != limits || op.Sparing.Marks != v1alpha1.MarksPending {
 		t.Errorf("recorded %+v", op)
+	}
+}
+
+func TestASparedObjectIsSparedAgainAlsoIfFluxHasDroppedItFromTheInventory(t *testing.T) {
+	want := []v1alpha1.InventoryObject{{ObjectReference: limits, Version: "v1"}}
+	for _, id := range []string{"shop_limits__ConfigMap", "shop_other__ConfigMap"} {
+		s := sparingAsked(inventory(id))
+		s.Trigger.Status.History = []v1alpha1.Operation{{RequestID: "r0", Sparing: &v1alpha1.Sparing{Objects: want}}}
+		if op := Decide(s).Status.Operation; op == nil || !slices.Equal(op.Sparing.Objects, want) {
+			t.Errorf("with %s, recorded %+v", id, op)
+		}
 	}
 }
 

@@ -147,7 +147,21 @@ func changesNothing(op v1alpha1.Operation, history []v1alpha1.Operation) bool {
 	return op.Phase == v1alpha1.OperationSucceeded && last.Phase == v1alpha1.OperationSucceeded &&
 		op.Origin == last.Origin && op.Origin == v1alpha1.OriginRequest && !op.Reason.ChangesLive() &&
 		(op.Plan == nil || op.Plan.Verdict == v1alpha1.PlanAllowed) && len(op.Objects) == 0 && op.InputsDigest == last.InputsDigest &&
-		op.ApplierUID == last.ApplierUID && op.SpecDigest == last.SpecDigest && op.AppliedRevision == last.AppliedRevision && slices.Equal(op.Charts, last.Charts)
+		op.ApplierUID == last.ApplierUID && op.SpecDigest == last.SpecDigest && op.AppliedRevision == last.AppliedRevision && slices.Equal(op.Charts, last.Charts) &&
+		sparesNoMore(op, last)
+}
+
+// sparesNoMore reports whether last has spared each object that op has. Later operations look for these objects in the history.
+func sparesNoMore(op, last v1alpha1.Operation) bool {
+	return !slices.ContainsFunc(SparedBy(op), func(o v1alpha1.InventoryObject) bool { return !slices.Contains(SparedBy(last), o) })
+}
+
+// SparedBy returns the objects that op spares.
+func SparedBy(op v1alpha1.Operation) []v1alpha1.InventoryObject {
+	if op.Sparing == nil {
+		return nil
+	}
+	return op.Sparing.Objects
 }
 
 // Withdraw removes the record of an operation that never ran. The operation before it becomes the newest one again.

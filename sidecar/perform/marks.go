@@ -19,6 +19,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
@@ -33,18 +34,33 @@ type marker struct {
 	trigger types.UID // whose marks it sets and removes; empty: it removes those of any trigger
 }
 
-// mark marks the objects of the operation in flight. It checks the inventory again, because a tenant may have written the record.
+// mark marks the objects of the operation in flight. It checks again that the Kustomization applies them, because a tenant may
+// have written the record.
 func mark(ctx context.Context, c client.Client, s flux.Seen) error {
 	m, inventory := marker{c, s.Trigger.UID}, ownership.Inventory(s.Kustomization)
 	for _, o := range s.Trigger.Status.Operation.Sparing.Objects {
-		if !slices.Contains(inventory, o) {
-			return fmt.Errorf("mark %s: the Kustomization does not apply it", gate.Name(o.ObjectReference))
+		applied := slices.Contains(inventory, o)
+		err := m.change(ctx, o, func(ctx context.Context, live *metav1.PartialObjectMetadata) error {
+			applied = applied || hasLabelsOf(s.Kustomization, live)
+			if !applied {
+				return nil
+			}
+			return m.add(ctx, live)
+		})
+		if err == nil && !applied {
+			err = errors.New("the Kustomization does not apply it")
 		}
-		if err := m.change(ctx, o, m.add); err != nil {
+		if err != nil {
 			return fmt.Errorf("mark %s: %w", gate.Name(o.ObjectReference), err)
 		}
 	}
 	return nil
+}
+
+// hasLabelsOf reports whether k has applied an object last. With kustomize-controller 1.7, nothing else says so once a run has
+// skipped the object. k may be nil.
+func hasLabelsOf(k *kustomizev1.Kustomization, live *metav1.PartialObjectMetadata) bool {
+	return k != nil && live.Labels[marks.KustomizationName] == k.Name && live.Labels[marks.KustomizationNamespace] == k.Namespace
 }
 
 // unmark removes the marks of the operation in flight. It goes on after an error, so that few marks stay.
@@ -58,7 +74,8 @@ func unmark(ctx context.Context, c client.Client, s flux.Seen) error {
 	for _, o := range sparing.Objects {
 		marked := !pending
 		err := m.change(ctx, o, func(ctx context.Context, live *metav1.PartialObjectMetadata) error {
-			if pending && slices.Contains(inventory, o) {
+			applied := slices.Contains(inventory, o) || hasLabelsOf(s.Kustomization, live)
+			if pending && applied {
 				if err := m.add(ctx, live); err != nil {
 					return err
 				}

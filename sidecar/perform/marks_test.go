@@ -29,6 +29,7 @@ func sparing(state v1alpha1.MarkState, id string) flux.Seen {
 	s := flux.Seen{Trigger: &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{UID: "ours"}}, Kustomization: &kustomizev1.Kustomization{}}
 	s.Trigger.Status.Operation = &v1alpha1.Operation{Sparing: &v1alpha1.Sparing{Objects: []v1alpha1.InventoryObject{limits}, Marks: state}}
 	s.Kustomization.Status.Inventory = &kustomizev1.ResourceInventory{Entries: []kustomizev1.ResourceRef{{ID: id, Version: "v1"}}}
+	s.Kustomization.Namespace, s.Kustomization.Name = "flux-system", "shop"
 	return s
 }
 
@@ -37,6 +38,12 @@ func TestMarks(t *testing.T) {
 	pending, set := sparing(v1alpha1.MarksPending, id), sparing(v1alpha1.MarksSet, id)
 	ours, others := labels{reconcile: "disabled", v1alpha1.SparedLabel: "ours"}, labels{reconcile: "disabled", v1alpha1.SparedLabel: "others"}
 	disabled, enabled := labels{reconcile: "disabled"}, labels{reconcile: "enabled"}
+	dropped := sparing(v1alpha1.MarksPending, "shop_other__ConfigMap")
+	appliedIn := func(namespace string, more labels) labels {
+		all := labels{"kustomize.toolkit.fluxcd.io/name": "shop", "kustomize.toolkit.fluxcd.io/namespace": namespace}
+		maps.Copy(all, more)
+		return all
+	}
 	for _, row := range []struct {
 		rule          string
 		verb          hold.Verb
@@ -46,7 +53,9 @@ func TestMarks(t *testing.T) {
 		fails         bool
 	}{
 		{"marks an object", hold.Mark, pending, nil, ours, false, false},
-		{"none outside the inventory", hold.Mark, sparing(v1alpha1.MarksPending, "shop_other__ConfigMap"), nil, nil, false, true},
+		{"none outside the inventory", hold.Mark, dropped, nil, nil, false, true},
+		{"unless it has the Kustomization's labels", hold.Mark, dropped, appliedIn("flux-system", nil), appliedIn("flux-system", ours), false, false},
+		{"and not those of another one", hold.Mark, dropped, appliedIn("bank", nil), appliedIn("bank", nil), false, true},
 		{"leaves a user's mark", hold.Mark, pending, disabled, disabled, false, false},
 		{"replaces no label of a user", hold.Mark, pending, enabled, enabled, false, true},
 		{"takes over a mark that was left", hold.Mark, pending, others, ours, false, false},

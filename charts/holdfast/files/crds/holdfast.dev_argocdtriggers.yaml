@@ -821,7 +821,7 @@ spec:
                           - Removed
                           type: string
                         objects:
-                          description: Objects that get a mark. They are in the Kustomization's
+                          description: Objects that get a mark. They were in the Kustomization's
                             inventory.
                           items:
                             description: InventoryObject is an entry of a Kustomization's
@@ -1236,7 +1236,7 @@ spec:
                         - Removed
                         type: string
                       objects:
-                        description: Objects that get a mark. They are in the Kustomization's
+                        description: Objects that get a mark. They were in the Kustomization's
                           inventory.
                         items:
                           description: InventoryObject is an entry of a Kustomization's
