@@ -210,7 +210,7 @@ func (c cluster) contents(ctx context.Context, o *unstructured.Unstructured) ([]
 
 // prunable returns the objects that a Kustomization deletes if they leave Git.
 func (c cluster) prunable(ctx context.Context, k *kustomizev1.Kustomization) ([]gate.Dependent, error) {
-	return c.deleted(ctx, ownership.Applied(k), k.Spec.KubeConfig == nil, func(live *unstructured.Unstructured) bool { return mayPrune(nameOf(k), live) })
+	return c.deleted(ctx, ownership.Applied(k), k.Spec.KubeConfig == nil, func(live *unstructured.Unstructured) bool { return c.fluxMayPrune(ctx, k, live) })
 }
 
 // leftBehind returns the objects that a child Kustomization may prune, because an update gives it other files or other names.

@@ -67,9 +67,13 @@ func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifa
 		kept[o.Object] = true
 	}
 	stale := slices.DeleteFunc(ownership.Applied(k), func(ref v1alpha1.ObjectReference) bool { return kept[ref] || !prunes })
+	home, err := connect(f.Config, "")
+	if err != nil {
+		return nil, err
+	}
 	pruned, err := each(stale, func(ref v1alpha1.ObjectReference) (*gate.Observed, error) {
 		live, err := c.live(ctx, ref)
-		if live == nil || !mayPrune(nameOf(k), live) {
+		if live == nil || !home.fluxMayPrune(ctx, k, live) {
 			return nil, err
 		}
 		return c.observed(ctx, gate.Observed{Object: ref, Effect: gate.Prunes}, live, nameOf(k), false)
@@ -120,7 +124,20 @@ func leftAlone(objects ...*unstructured.Unstructured) bool {
 
 // mayPrune reports whether an applier deletes a live object that has left Git.
 func mayPrune(applier string, live *unstructured.Unstructured) bool {
-	return slices.Contains(appliersOf(live), applier) && !leftAlone(live) && !marked("prune", kustomizev1.DisabledValue, live) && live.GetDeletionTimestamp() == nil
+	return prunedUnlessIgnored(applier, live) && !marked("ssa", kustomizev1.IgnoreValue, live)
+}
+
+// fluxMayPrune is mayPrune for the Flux of this cluster. Flux 2.7 also prunes an object with `ssa: Ignore`, and 2.9 does not.
+func (c cluster) fluxMayPrune(ctx context.Context, k *kustomizev1.Kustomization, live *unstructured.Unstructured) bool {
+	if mayPrune(nameOf(k), live) {
+		return true
+	}
+	return prunedUnlessIgnored(nameOf(k), live) && !c.hasFlux29(ctx)
+}
+
+func prunedUnlessIgnored(applier string, live *unstructured.Unstructured) bool {
+	disabled := marked("reconcile", kustomizev1.DisabledValue, live) || marked("prune", kustomizev1.DisabledValue, live)
+	return slices.Contains(appliersOf(live), applier) && !disabled && live.GetDeletionTimestamp() == nil
 }
 
 func (f *Flux) archive(ctx context.Context, artifact *meta.Artifact) (_ *archive, err error) {

@@ -57,12 +57,17 @@ func newPostBuild(variables map[string]string, strict func() bool) (*postBuild, 
 	return &postBuild{kustomization: unstructured.Unstructured{Object: content}, strict: strict}, err
 }
 
-// isStrict reports whether the controller fails on a variable without a value. That is the default since Flux 2.9, which
-// also added the field substituteStrategy. In doubt it is not strict: then Flux refuses the commit, and changes nothing.
+// isStrict reports whether the controller fails on a variable without a value. That is the default since Flux 2.9.
+// In doubt it is not strict: then Flux refuses the commit, and changes nothing.
 func (f *Flux) isStrict(ctx context.Context, c cluster) bool {
 	if f.StrictVariables != nil {
 		return *f.StrictVariables
 	}
+	return c.hasFlux29(ctx)
+}
+
+// hasFlux29 reports whether the cluster is known to have Flux 2.9 or later, which added the field substituteStrategy.
+func (c cluster) hasFlux29(ctx context.Context) bool {
 	schema, err := c.discovery.RESTClient().Get().AbsPath("/openapi/v3/apis", kustomizev1.GroupVersion.String()).DoRaw(ctx)
 	return err == nil && bytes.Contains(schema, []byte(`"substituteStrategy"`))
 }
