@@ -7,6 +7,7 @@ package turn
 
 import (
 	"iter"
+	"runtime"
 	"time"
 )
 
@@ -35,23 +36,13 @@ type pause struct {
 	when When
 }
 
-// killed is what a pause panics with when the work is not to go on.
-type killed struct{}
-
 // Begin returns work that has not run yet.
 func Begin(what string, work func(Pause)) *Task {
 	t := &Task{paused: pause{what: what}}
 	t.next, t.stop = iter.Pull(func(yield func(pause) bool) {
-		defer func() {
-			if r := recover(); r != nil {
-				if _, ok := r.(killed); !ok {
-					panic(r)
-				}
-			}
-		}()
 		work(func(what string, when When) {
 			if !yield(pause{what, when}) {
-				panic(killed{})
+				runtime.Goexit() // client-go would log a panic, and other code could recover from it
 			}
 		})
 	})
@@ -66,7 +57,12 @@ func (t *Task) Go() {
 
 // Kill ends the work where it is paused. What it has done stays done.
 func (t *Task) Kill() {
-	t.stop()
+	stopped := make(chan struct{})
+	go func() { // the Goexit of the work also ends the goroutine that calls stop
+		defer close(stopped)
+		t.stop()
+	}()
+	<-stopped
 	t.ended = true
 }
 

@@ -34,6 +34,11 @@ func TestWorkGivesWayBetweenItsEffects(t *testing.T) {
 func TestKilledWorkDoesNothingMore(t *testing.T) {
 	effects := 0
 	task := Begin("x", func(pause Pause) {
+		defer func() {
+			if r := recover(); r != nil {
+				t.Errorf("the work sees a panic: %v", r)
+			}
+		}()
 		effects++
 		pause("second", When{})
 		effects++
@@ -43,6 +48,15 @@ func TestKilledWorkDoesNothingMore(t *testing.T) {
 	if effects != 1 || !task.Ended() {
 		t.Errorf("%d effects, ended %v", effects, task.Ended())
 	}
+}
+
+func TestAPanicOfTheWorkReachesTheScheduler(t *testing.T) {
+	defer func() {
+		if r := recover(); r != "a bug" {
+			t.Errorf("the scheduler sees %v", r)
+		}
+	}()
+	Begin("x", func(Pause) { panic("a bug") }).Go()
 }
 
 func TestWorkThatWaits(t *testing.T) {
