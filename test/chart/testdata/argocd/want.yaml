@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.3.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -36,8 +36,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-applications
   validationActions: [Warn, Audit]
@@ -52,8 +52,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -115,8 +115,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -132,8 +132,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -156,8 +156,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -201,8 +201,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -337,8 +337,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -358,8 +358,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -380,8 +380,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -407,7 +407,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -471,8 +471,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -493,8 +493,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -515,8 +515,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -530,8 +530,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   type: ClusterIP
   selector:
@@ -553,8 +553,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -567,8 +567,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -685,8 +685,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -708,8 +708,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -736,8 +736,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -757,8 +757,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -800,8 +800,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -822,11 +822,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -857,8 +857,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   replicas: 2
   selector:
@@ -872,7 +872,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 6671f92d241223ba3a3807fbbd0a3a241e2bea4d4ecdea5399c9c2f175c266a8
+        checksum/policy: 0b1f9abd0f5aa47ec1f3a62721a2fdf93ef2e203b5c04f6117ccf963601ae2f1
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -889,7 +889,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -943,8 +943,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -993,8 +993,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1015,8 +1015,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -1041,8 +1041,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1063,8 +1063,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1077,8 +1077,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1099,8 +1099,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1112,8 +1112,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1130,8 +1130,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1147,8 +1147,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1193,8 +1193,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1228,8 +1228,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1254,8 +1254,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1281,7 +1281,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1308,8 +1308,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.3.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -34,8 +34,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -51,8 +51,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -75,8 +75,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -120,8 +120,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -256,8 +256,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -277,8 +277,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -299,8 +299,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -328,7 +328,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -392,8 +392,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -414,8 +414,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -436,8 +436,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -451,8 +451,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   type: ClusterIP
   selector:
@@ -474,8 +474,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -488,8 +488,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -606,8 +606,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -629,8 +629,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -657,8 +657,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -678,8 +678,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -721,8 +721,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -743,11 +743,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -778,8 +778,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   replicas: 2
   selector:
@@ -793,7 +793,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 18a25f44e8d440ce41052fbfb16e9ae19a71a483bd04944da481dd4b02333f72
+        checksum/policy: 1fd6d7168fe746f3dc9e3b1f2efbf2aaed503f0c7f04cbfab192e908cfae2fdc
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -811,7 +811,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -865,8 +865,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -915,8 +915,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -937,8 +937,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -963,8 +963,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -985,8 +985,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -999,8 +999,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1021,8 +1021,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1034,8 +1034,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1052,8 +1052,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1069,8 +1069,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1115,8 +1115,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1150,8 +1150,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1176,8 +1176,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1204,7 +1204,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1231,8 +1231,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.3.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -44,8 +44,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -65,8 +65,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -85,8 +85,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -107,8 +107,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     admissions.enforcer/disabled: "true"
@@ -124,8 +124,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -143,8 +143,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -162,8 +162,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -181,8 +181,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -248,8 +248,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -338,8 +338,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -407,8 +407,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -426,8 +426,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -449,8 +449,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -474,8 +474,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -527,8 +527,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -551,8 +551,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -571,8 +571,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -598,8 +598,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -646,8 +646,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -785,8 +785,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -810,8 +810,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -949,8 +949,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -973,8 +973,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -999,8 +999,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1024,8 +1024,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1049,8 +1049,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1074,8 +1074,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1092,8 +1092,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1116,8 +1116,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1145,8 +1145,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1163,8 +1163,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1284,8 +1284,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1313,8 +1313,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1343,8 +1343,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1374,8 +1374,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1399,8 +1399,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1423,8 +1423,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1469,8 +1469,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1494,8 +1494,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1533,8 +1533,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1645,8 +1645,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     admissions.enforcer/disabled: "true"
@@ -1697,8 +1697,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1722,8 +1722,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1751,8 +1751,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1776,8 +1776,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1793,8 +1793,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1818,8 +1818,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1835,8 +1835,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1868,8 +1868,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     release: prometheus
     team: platform
   annotations:
@@ -1895,8 +1895,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     release: prometheus
     team: platform
   annotations:
@@ -1919,8 +1919,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     release: prometheus
     team: platform
   annotations:
@@ -1943,8 +1943,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     release: prometheus
     team: platform
   annotations:
@@ -1969,8 +1969,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2000,8 +2000,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2073,8 +2073,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2102,8 +2102,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2131,8 +2131,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2177,8 +2177,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2209,8 +2209,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     team: platform
   annotations:
@@ -2230,8 +2230,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2250,8 +2250,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2299,8 +2299,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2336,8 +2336,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2364,8 +2364,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2431,8 +2431,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     team: platform
   annotations:
     contact: platform@example.org

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.2.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.3.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -39,8 +39,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-kustomizations
   validationActions: [Deny, Audit]
@@ -55,8 +55,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -121,8 +121,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -138,8 +138,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -162,8 +162,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -207,8 +207,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -343,8 +343,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -364,8 +364,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -386,8 +386,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -415,7 +415,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -479,8 +479,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -501,8 +501,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -523,8 +523,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -538,8 +538,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   type: ClusterIP
   selector:
@@ -561,8 +561,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -575,8 +575,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -693,8 +693,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -716,8 +716,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -744,8 +744,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -765,8 +765,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -808,8 +808,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -830,11 +830,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -865,8 +865,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   replicas: 2
   selector:
@@ -880,7 +880,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 18a25f44e8d440ce41052fbfb16e9ae19a71a483bd04944da481dd4b02333f72
+        checksum/policy: 1fd6d7168fe746f3dc9e3b1f2efbf2aaed503f0c7f04cbfab192e908cfae2fdc
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -898,7 +898,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -952,8 +952,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1002,8 +1002,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1024,8 +1024,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 rules:
   - apiGroups:
     - ""
@@ -1050,8 +1050,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1072,8 +1072,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1086,8 +1086,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1108,8 +1108,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1121,8 +1121,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1139,8 +1139,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1156,8 +1156,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1202,8 +1202,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1237,8 +1237,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1263,8 +1263,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1291,7 +1291,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.2.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.3.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1318,8 +1318,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.2.0
-    helm.sh/chart: holdfast-0.2.0
+    app.kubernetes.io/version: v0.3.0
+    helm.sh/chart: holdfast-0.3.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
