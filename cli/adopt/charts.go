@@ -41,7 +41,7 @@ func (p *planner) planValues(a *Adoption) {
 		}
 		a.Folder, a.WritesValues = t.Spec.Path, t.Spec.Helm.WriteValues || p.Export
 		if !a.WritesValues {
-			a.Warnings = append(a.Warnings, fmt.Sprintf(`its GitTarget writes no values; run: kubectl -n %s patch gittarget %s --type=merge -p '%s'`,
+			a.Warnings = append(a.Warnings, fmt.Sprintf(`its GitTarget writes no values; run: kubectl -n %s patch gittarget.holdfast.dev %s --type=merge -p '%s'`,
 				t.Namespace, t.Name, `{"spec":{"helm":{"writeValues":true}}}`))
 		}
 	}

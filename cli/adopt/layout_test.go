@@ -88,7 +88,7 @@ func TestASecondRunKeepsTheGitTargetOfAChart(t *testing.T) {
 			t.Errorf("%s: %s in %s, %v", a.Applier, a.Outcome, a.Folder, a.Problem)
 		}
 	}
-	if all[0].WritesValues || !strings.Contains(fmt.Sprint(all[0].Warnings), "patch gittarget web-0") {
+	if all[0].WritesValues || !strings.Contains(fmt.Sprint(all[0].Warnings), "patch gittarget.holdfast.dev web-0") {
 		t.Errorf("no warning says that it writes no values: %v", all[0].Warnings)
 	}
 }

@@ -246,7 +246,7 @@ func (p *planner) collision(a *Adoption) *install.Problem {
 		case own && writesFolder && ref != nil && *ref == a.triggerRef():
 		case own && adopted(&t):
 			return install.Problemf("its GitTarget has another repository, branch, folder or trigger").
-				Mend("delete the GitTarget, and run this again", "kubectl -n "+t.Namespace+" delete gittarget "+t.Name)
+				Mend("delete the GitTarget, and run this again", "kubectl -n "+t.Namespace+" delete gittarget.holdfast.dev "+t.Name)
 		case own:
 			return taken("another GitTarget")
 		case writesFolder && p.mirrorsAny(t, a.Mirrored) && !p.writesOtherValues(t, a):

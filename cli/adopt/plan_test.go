@@ -281,7 +281,7 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"an export needs the branch of HEAD", func(s *setting) { s.argo(); s.Export = true }, []string{"Failed", "--branch"}},
 		{"prints a missing KubeProvider", func(s *setting) { s.LacksKubeProvider = true }, []string{"Failed", "--set kubeProvider.default.enabled=true"}},
 		{"exports without it", func(s *setting) { s.LacksKubeProvider, s.Export = true, true }, []string{"Planned: the KubeProvider"}},
-		{"prints the grant for appliers", func(s *setting) { s.Into = "shop" }, []string{"Failed", `kubectl patch kubeprovider default`, `{"appliers":true}`}},
+		{"prints the grant for appliers", func(s *setting) { s.Into = "shop" }, []string{"Failed", `kubectl patch kubeprovider.holdfast.dev default`, `{"appliers":true}`}},
 		{"needs no grant for a lent namespace", func(s *setting) {
 			s.KubeProvider.Spec = v1alpha1.KubeProviderSpec{AllowedGitTargets: []v1alpha1.AllowedGitTarget{{Namespace: "flux-system", SourceNamespaces: []string{"shop"}}}}
 		}, []string{"Planned in flux-system"}},

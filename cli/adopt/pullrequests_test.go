@@ -41,7 +41,7 @@ func TestWhichGitTargetGetsPullRequests(t *testing.T) {
 		{"an export keeps them without the flag", false, func(s *setting) { fromGit(s); s.Export = true }, "Planned &{[] [bob]}"},
 		{"one from Git that has them passes", true, fromGit, "Planned"},
 		{"one from Git is not changed", true, func(s *setting) { fromGit(s); s.Targets[0].Spec.PullRequest = nil }, `-p '{"spec":{"pullRequest":{}}}'`},
-		{"nor is that of a user's trigger", true, func(s *setting) { s.teamTrigger(metav1.Condition{Type: "Held", Status: "True"}) }, "-n shop patch gittarget mine"},
+		{"nor is that of a user's trigger", true, func(s *setting) { s.teamTrigger(metav1.Condition{Type: "Held", Status: "True"}) }, "-n shop patch gittarget.holdfast.dev mine"},
 	} {
 		s := standard()
 		row.change(s)

@@ -201,7 +201,7 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 			if ready == nil {
 				return fmt.Errorf("%w: gitmirror has not taken request %s. If the GitTarget mirrors another cluster, see https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md", context.Cause(ctx), r.Name)
 			}
-			return fmt.Errorf("%w; the save goes on, and kubectl -n %s get commitrequest %s shows its end", context.Cause(ctx), r.Namespace, r.Name)
+			return fmt.Errorf("%w; the save goes on, and kubectl -n %s get commitrequest.holdfast.dev %s shows its end", context.Cause(ctx), r.Namespace, r.Name)
 		case <-time.After(pollEvery):
 		}
 	}

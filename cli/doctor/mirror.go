@@ -154,7 +154,7 @@ func (f Facts) git() (c Check) {
 		}
 		problem = withReaders(problem, reason, p.Namespace)
 		if slices.Contains(credentialReasons, reason) { // the command is not one of the lines, because users run all of these
-			problem.Remedy += fmt.Sprintf(". If they must not push to this repository, delete the GitProvider instead (kubectl -n %s delete gitprovider %s)",
+			problem.Remedy += fmt.Sprintf(". If they must not push to this repository, delete the GitProvider instead (kubectl -n %s delete gitprovider.holdfast.dev %s)",
 				p.Namespace, status.ShellWord(p.Name))
 		}
 		c.add(problem)

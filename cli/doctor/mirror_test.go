@@ -37,7 +37,7 @@ func TestARemedyAboutACredentialNamesItsReaders(t *testing.T) {
 				t.Errorf("%s: %q in %q", row.rule, want, problem.Remedy)
 			}
 		}
-		if strings.Contains(problem.Remedy, "kubectl -n red delete gitprovider fleet") != row.deletes {
+		if strings.Contains(problem.Remedy, "kubectl -n red delete gitprovider.holdfast.dev fleet") != row.deletes {
 			t.Errorf("%s: %q", row.rule, problem.Remedy)
 		}
 		if strings.Contains(fmt.Sprint(problem.Lines), "delete") {

@@ -45,7 +45,7 @@ func (a BranchAnswer) Problem() *Problem {
 func SetPullRequest(target v1alpha1.GitTarget, settings v1alpha1.GitTargetPullRequest) string {
 	value, _ := json.Marshal(settings) // it has only strings
 	patch := fmt.Sprintf(`{"spec":{"pullRequest":%s}}`, value)
-	return fmt.Sprintf("kubectl -n %s patch gittarget %s --type=merge -p %s", target.Namespace, target.Name, status.ShellWord(patch))
+	return fmt.Sprintf("kubectl -n %s patch gittarget.holdfast.dev %s --type=merge -p %s", target.Namespace, target.Name, status.ShellWord(patch))
 }
 
 // Gap words Err, which must not be nil, for a user who may not want pull requests at all.

@@ -81,7 +81,7 @@ func Lend(p *v1alpha1.KubeProvider, loans []v1alpha1.AllowedGitTarget) (string, 
 		return ReleaseOf(p).Upgrade() + " --set-json " + status.ShellWord("kubeProvider.default.allowedGitTargets="+string(list)), nil
 	}
 	patch := fmt.Sprintf(`{"spec":{"allowedGitTargets":%s}}`, list)
-	return "kubectl patch kubeprovider " + p.Name + " --type=merge -p " + status.ShellWord(patch), nil
+	return "kubectl patch kubeprovider.holdfast.dev " + p.Name + " --type=merge -p " + status.ShellWord(patch), nil
 }
 
 // CrossNamespace is a field of spec.allowCrossNamespace of a KubeProvider.
@@ -95,5 +95,5 @@ func (g CrossNamespace) Grant(p *v1alpha1.KubeProvider) string {
 	if r := ReleaseOf(p); r != (Release{}) {
 		return r.Upgrade("kubeProvider.default.allowCrossNamespace." + string(g) + "=true")
 	}
-	return fmt.Sprintf(`kubectl patch kubeprovider %s --type=merge -p '{"spec":{"allowCrossNamespace":{%q:true}}}'`, p.Name, g)
+	return fmt.Sprintf(`kubectl patch kubeprovider.holdfast.dev %s --type=merge -p '{"spec":{"allowCrossNamespace":{%q:true}}}'`, p.Name, g)
 }

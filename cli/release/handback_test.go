@@ -78,7 +78,7 @@ func TestWhenTheCommandActsAsTheHolder(t *testing.T) {
 			f.Spec.OnDelete, k.DeletionTimestamp = v1alpha1.OnDeleteOrphan, &metav1.Time{Time: noon}
 			k.Finalizers = []string{kustomizev1.KustomizationFinalizer, v1alpha1.HoldFinalizer}
 			k.Annotations["reconcile.fluxcd.io/requestedAt"] = "t1"
-		}, []time.Duration{0, holderActs, holderActs + fluxActs}, false, nil, "kubectl -n flux-system patch kustomization app"},
+		}, []time.Duration{0, holderActs, holderActs + fluxActs}, false, nil, "kubectl -n flux-system patch kustomization.kustomize.toolkit.fluxcd.io app"},
 	} {
 		t.Run(tt.says, func(t *testing.T) {
 			f, k := trigger("app", "t", "app"), kustomization("app", "here/t")

@@ -71,7 +71,7 @@ func holdDeletions(w Write, removed []object.Identity) (rest []writeback.Intent,
 	n := w.Recent.Held + len(held)
 	for i := range held {
 		held[i].Reason = fmt.Sprintf("more than %d objects were deleted within %.0f minutes, and the documents of %d stay until you confirm it. To remove them too, run: "+
-			"kubectl annotate --overwrite gittarget %s -n %s %s=%d-$(date +%%s)",
+			"kubectl annotate --overwrite gittarget.holdfast.dev %s -n %s %s=%d-$(date +%%s)",
 			maxRemoved, removalWindow.Minutes(), n, w.Target.Name, w.Target.Namespace, v1alpha1.ConfirmDeletionsAnnotation, n)
 	}
 	return rest, held, Deletions{Held: len(held)}

@@ -134,7 +134,7 @@ func (s State) saveAsked(e SaveAsked) State {
 			continue
 		}
 		if !v.Next || other.Phase == SaveWaiting {
-			v.end(SaveInProgress, "", "an earlier save of this user is not over; kubectl get commitrequests -A shows what it waits for")
+			v.end(SaveInProgress, "", "an earlier save of this user is not over; kubectl get commitrequests.holdfast.dev -A shows what it waits for")
 		}
 	}
 	s.saves[v.ID] = v

@@ -108,7 +108,7 @@ func TestManyDeletionsAtOnceWaitUntilAUserConfirmsTheirNumber(t *testing.T) {
 		return w.retried("the deletions to be settled", func(s branch.Snapshot) bool { return s.TipKnown && !s.Busy }).Targets[name("apps")].Refused
 	}
 	refused := remove(collect)
-	if len(refused) != 11 || !strings.HasSuffix(refused[0].Reason, "kubectl annotate --overwrite gittarget apps -n team-a holdfast.dev/confirm-deletions=11-$(date +%s)") {
+	if len(refused) != 11 || !strings.HasSuffix(refused[0].Reason, "kubectl annotate --overwrite gittarget.holdfast.dev apps -n team-a holdfast.dev/confirm-deletions=11-$(date +%s)") {
 		t.Errorf("refused %+v", refused)
 	}
 	for i := range gone {

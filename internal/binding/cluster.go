@@ -72,7 +72,7 @@ func judgeCluster(c Candidate, trigger v1alpha1.Trigger, destination string) (fa
 			name, mirrored, applier, trigger.Common().Cluster())
 	}
 	return mismatched, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s applies to %q; "+
-		"make a GitTarget whose kubeProviderRef names that cluster (kubectl get kubeproviders -o wide). If %[2]s is that cluster, add the name to its spec.aliases", name, mirrored, applier, destination)
+		"make a GitTarget whose kubeProviderRef names that cluster (kubectl get kubeproviders.holdfast.dev -o wide). If %[2]s is that cluster, add the name to its spec.aliases", name, mirrored, applier, destination)
 }
 
 // Lends reports whether p lends a namespace of its cluster to a GitTarget. "*" as namespace is all of them. p may be nil.

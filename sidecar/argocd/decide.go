@@ -169,7 +169,7 @@ func (s State) giveUp(why string) hold.Action {
 		Verb:   hold.RemoveFinalizer,
 		Reason: v1alpha1.ReasonReleaseFailed,
 		Event: hold.Warn(v1alpha1.ReasonReleaseFailed,
-			"%s could not be handed back in %s and is left as it is (%.400s); turn its automated sync on with: kubectl -n %s patch application %s --type=merge -p '%s'",
+			"%s could not be handed back in %s and is left as it is (%.400s); turn its automated sync on with: kubectl -n %s patch application.argoproj.io %s --type=merge -p '%s'",
 			s.Applier.Name, s.HandBackWithin, why, ref.Namespace, ref.Name, `{"spec":{"syncPolicy":{"automated":{"enabled":true}}}}`),
 	}
 }

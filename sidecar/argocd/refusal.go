@@ -95,7 +95,7 @@ func (s State) automates(a *argocd.Application) string {
 	case parent != "":
 		return fmt.Sprintf("Application %s applies it from Git. In that repository, set %s", parent, off)
 	case s.Seen.Trigger.Spec.AutomatedSync != v1alpha1.AutomatedSyncTurnOff:
-		return fmt.Sprintf("set spec.automatedSync of this trigger to TurnOff, or run: kubectl -n %s patch application %s --type=merge -p '%s'",
+		return fmt.Sprintf("set spec.automatedSync of this trigger to TurnOff, or run: kubectl -n %s patch application.argoproj.io %s --type=merge -p '%s'",
 			ref.Namespace, ref.Name, `{"spec":{"syncPolicy":{"automated":{"enabled":false}}}}`)
 	case a.Annotations[v1alpha1.ResumedByAnnotation] != "", turnedOff(a) && !s.WasHeld():
 		return fmt.Sprintf("the holder has turned it off, and it is on again. Find the client that turns it on, and set %s. Before version 3.1, Argo CD cannot turn it off", off)

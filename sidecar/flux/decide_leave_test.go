@@ -165,7 +165,7 @@ func TestDeniedEffects(t *testing.T) {
 	orphan := func(s *Seen) { s.Trigger.Spec.OnDelete = v1alpha1.OnDeleteOrphan }
 	for says, e := range map[string]edit{`"spec":{"suspend":null}`: held, `-p '{"metadata":{"finalizers":null}}'`: all(held, kDeleting(ours, fluxs), orphan)} {
 		m := denied(hold.Release, true, e, leavingFor(time.Hour)).Event.Message
-		if !strings.Contains(m, "kubectl -n team patch kustomization app") || !strings.Contains(m, says) {
+		if !strings.Contains(m, "kubectl -n team patch kustomization.kustomize.toolkit.fluxcd.io app") || !strings.Contains(m, says) {
 			t.Errorf("%q does not say what to do: %s", m, says)
 		}
 	}

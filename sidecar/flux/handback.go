@@ -44,7 +44,7 @@ func (s State) giveUp(why string) hold.Action {
 		Verb:   hold.RemoveFinalizer,
 		Reason: v1alpha1.ReasonReleaseFailed,
 		Event: hold.Warn(v1alpha1.ReasonReleaseFailed,
-			"%s could not be handed back in %s and is left as it is (%.400s); hand it back with: kubectl -n %s patch kustomization %s --type=merge -p '%s'%s",
+			"%s could not be handed back in %s and is left as it is (%.400s); hand it back with: kubectl -n %s patch kustomization.kustomize.toolkit.fluxcd.io %s --type=merge -p '%s'%s",
 			s.Applier.Name, s.HandBackWithin, why, ref.Namespace, ref.Name, patch, s.leftMarks()),
 	}
 }

@@ -110,7 +110,7 @@ func (s State) ready(r Report, configured, held claim) claim {
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, sentence(*last)}
 	case due == v1alpha1.ApplySpecChanged:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSpecNotApplied, fmt.Sprintf(
-			"the spec or an input of %s changed, and is applied at the next quiet moment. To apply it now: kubectl -n %s annotate --overwrite %s %s %s=\"$(date)\"",
+			"the spec or an input of %s changed, and is applied at the next quiet moment. To apply it now: kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s=\"$(date)\"",
 			s.Applier.Name, s.Trigger.Namespace, strings.ToLower(s.Trigger.Kind), s.Trigger.Name, v1alpha1.RequestedAtAnnotation)}
 	}
 	return claim{metav1.ConditionTrue, v1alpha1.ReasonSucceeded, s.Applier.Name + " is held"}
