@@ -64,14 +64,15 @@ func (s story) prologue() int {
 	}
 	s.deeds = s.deeds[:i]
 	w, _ := run(s.plan(nil), newVisits(), false) // the whole story has run without an error
-	return w.effects
+	return len(w.effects)
 }
 
 // point is the nth effect of a story, and what becomes of it.
 type point struct {
-	story story
-	nth   int
-	fate  fate
+	story  story
+	nth    int
+	effect string
+	fate   fate
 }
 
 func (p point) plan() plan { return p.story.plan(map[int]fate{p.nth: p.fate}) }
@@ -85,18 +86,34 @@ func points(t *testing.T) []point {
 			w, err = run(s.plan(nil), newVisits(), true)
 			t.Fatalf("%s\n%s, without any trouble: %v", strings.Join(w.told.lines, "\n"), s.name, err)
 		}
-		for n := s.prologue() + 1; n <= w.effects; n++ {
+		for n := s.prologue() + 1; n <= len(w.effects); n++ {
 			for _, f := range crashes {
-				all = append(all, point{s, n, f})
+				all = append(all, point{s, n, w.effects[n-1], f})
 			}
 		}
 	}
 	return all
 }
 
+// sampled returns the first point of each kind of effect with each crash, and an even share of the others.
+func sampled(all []point) (some []point) {
+	const stride = 37 // no multiple of len(crashes), so that they take turns
+	taken := map[string]int{}
+	for i, p := range all {
+		if taken[p.effect] < len(crashes) || i%stride == 0 {
+			taken[p.effect]++
+			some = append(some, p)
+		}
+	}
+	return some
+}
+
 func TestEveryCrashPointOfEveryEffect(t *testing.T) {
 	begin := time.Now()
 	all := points(t)
+	if !soaks() {
+		all = sampled(all)
+	}
 	var mu sync.Mutex
 	broken := map[string][]point{}
 	next := make(chan point, len(all))

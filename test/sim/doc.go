@@ -19,5 +19,7 @@
 // The simulated controller records what it really applied. The checks use this record, never a status. If a seed breaks
 // a promise, the test prints all steps; `-sim.seed=N` runs it again.
 //
+// A plain run tries a sample of the crash points and seeds. With `-sim.budget=D`, it tries all crash points, and seeds for that long.
+//
 // TestGuards shows that the simulator notices a broken promise: it takes one guard at a time out of the holder.
 package sim

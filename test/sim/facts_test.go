@@ -15,13 +15,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/sim/flux"
 )
 
-// Each fact is looked up several times, in other orders of events.
-const lookups = 10
-
 func TestFactsOfTheSimulatedControllers(t *testing.T) {
 	for _, f := range facts.All() {
 		t.Run(f.Name, func(t *testing.T) {
-			for seed := range uint64(lookups) {
+			for seed := range seedsToTry(1, 10) {
 				w, err := newSimulated(seed)
 				if err == nil {
 					err = f.Check(t.Context(), facts.Look{World: w})

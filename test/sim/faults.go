@@ -34,16 +34,16 @@ type faults struct {
 	chance  float64 // of trouble, for each effect
 	planned map[int]fate
 	named   map[string]fate // planned, for the first effect of that name
-	effects int             // so far
+	effects []string        // so far, by name
 }
 
 func (f *faults) fate(w *World, what string) fate {
-	f.effects++
+	f.effects = append(f.effects, what)
 	if p, ok := f.named[what]; ok {
 		delete(f.named, what)
 		return p
 	}
-	if p, ok := f.planned[f.effects]; ok {
+	if p, ok := f.planned[len(f.effects)]; ok {
 		return p
 	}
 	if f.chance > 0 && w.rand.Float64() < f.chance {

@@ -2,7 +2,7 @@ package sim
 
 import "testing"
 
-// TestSeeds does not reach these seeds in the time that make test gives it.
+// TestSeeds does not reach these seeds without a budget.
 func TestRareOrdersKeepThePromises(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"a second run of a dependent finds its dependency busy":        768,

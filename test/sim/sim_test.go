@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"runtime"
 	"slices"
@@ -15,8 +17,19 @@ import (
 var (
 	oneSeed = flag.Uint64("sim.seed", 0, "play this seed again, and print what happens")
 	first   = flag.Uint64("sim.first", 1, "the first seed to try")
-	budget  = flag.Duration("sim.budget", 15*time.Second, "how long to try seeds, one after the other on each core")
+	budget  = flag.Duration("sim.budget", 0, "how long to try seeds on each core; with a budget, the other tests try all their cases, and not a sample")
 )
+
+// soaks reports whether the run has a budget, as in make soak.
+func soaks() bool { return *budget > 0 }
+
+// seedsToTry returns how many of a test's seeds this run tries.
+func seedsToTry(sample, all uint64) uint64 {
+	if soaks() {
+		return all
+	}
+	return sample
+}
 
 // planOf returns what the seed is about.
 func planOf(seed uint64) plan {
@@ -76,7 +89,10 @@ func TestSeeds(t *testing.T) {
 	begin := time.Now()
 	var mu sync.Mutex
 	broken := map[string][]uint64{}
-	v := everywhere(*first, *budget, func(seed uint64, v *Visits) bool {
+	v := everywhere(*first, cmp.Or(*budget, time.Hour), func(seed uint64, v *Visits) bool {
+		if seed-*first >= seedsToTry(7, math.MaxUint64) {
+			return false
+		}
 		if _, err := run(planOf(seed), v, false); err != nil {
 			mu.Lock()
 			defer mu.Unlock()

@@ -60,8 +60,7 @@ func TestSparing(t *testing.T) {
 }
 
 func TestSparingInManyOrders(t *testing.T) {
-	const seeds = 60
-	for seed := uint64(1); seed <= seeds; seed++ {
+	for seed := uint64(1); seed <= seedsToTry(5, 60); seed++ {
 		p := planOf(seed)
 		p.chain, p.gate, p.deeds = false, seed%5 == 0, slices.Concat(hotFix(), p.deeds[1:])
 		if _, err := run(p, newVisits(), false); err != nil {

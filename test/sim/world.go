@@ -50,8 +50,8 @@ type World struct {
 	moved     bool // another Kustomization applies what the first one applied
 	unhealthy bool // what is applied does not become ready
 	faults    faults
-	effects   int // of the holders, while there was trouble
-	unmet     int // effects named in the plan that never came
+	effects   []string // of the holders, while there was trouble
+	unmet     int      // effects named in the plan that never came
 	promises  *promises
 	told      transcript
 	visits    *Visits
