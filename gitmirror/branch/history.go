@@ -90,24 +90,67 @@ func (h *History) Same(v View, a, b string) bool {
 }
 
 // Edited returns the objects that were edited between two commits. It reports whether the edits of these targets are
-// all that has changed for the applier.
+// all that has changed for the applier. An edit that a push has reverted counts too, because it is still live.
 func (h *History) Edited(v View, targets []types.NamespacedName, from, to string) (objects []object.Identity, only bool) {
 	for range maxEditedCommits {
 		if h.Same(v, from, to) {
-			return objects, true
+			reverted, known := h.reverted(v, targets, from, to)
+			return append(objects, reverted...), known
 		}
 		parent, err := v.Repository.Parent(to)
 		if err != nil || parent == "" {
 			break
 		}
-		if c, ok := h.made.Get(to); ok && !c.more && slices.Contains(targets, c.target) {
-			objects = append(objects, c.objects...)
+		if edited, ok := h.editsIn(to, targets); ok {
+			objects = append(objects, edited...)
 		} else if !h.Same(v, parent, to) {
 			break
 		}
 		to = parent
 	}
 	return nil, false
+}
+
+// editsIn returns the objects that a commit changes, and reports whether it has only known edits of these targets.
+func (h *History) editsIn(commit string, targets []types.NamespacedName) ([]object.Identity, bool) {
+	c, ok := h.made.Get(commit)
+	return c.objects, ok && !c.more && slices.Contains(targets, c.target)
+}
+
+// reverted returns the objects whose edits a push has taken back, between two commits at which the applier reads the same.
+// It reports whether it knows them all, which it does not after a restart.
+func (h *History) reverted(v View, targets []types.NamespacedName, from, to string) (objects []object.Identity, known bool) {
+	if from == to {
+		return nil, true
+	}
+	line, found, errLine := v.Repository.Line(to, from, maxEditedCommits)
+	start, errStart := v.Repository.Log(from)
+	if errLine != nil || errStart != nil {
+		return nil, false
+	}
+	var edits []string // since the last push that changed what the applier reads
+	parent := from
+	for _, c := range slices.Backward(line) {
+		before := parent
+		parent = c.Hash
+		isEdit := writeOf(c.Message) != ""
+		switch {
+		case !found && !c.At.After(start.At): // after a force push, the line goes back further than from
+		case !isEdit && len(edits) == 0, h.Same(v, before, c.Hash):
+		case isEdit:
+			edits = append(edits, c.Hash)
+		default:
+			for _, commit := range edits {
+				edited, ok := h.editsIn(commit, targets)
+				if !ok {
+					return nil, false
+				}
+				objects = append(objects, edited...)
+			}
+			edits = nil
+		}
+	}
+	return objects, true
 }
 
 // HasOpenRange reports whether Argo CD may take a new version of a dependency for a commit.

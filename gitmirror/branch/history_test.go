@@ -1,8 +1,11 @@
 package branch_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
+	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
@@ -48,5 +51,51 @@ func TestACommitConcernsAnApplierUnlessItIsProvablyUnrelated(t *testing.T) {
 			t.Errorf("%s after a push to %s: want the same: %t", row.folder, row.changed, row.same)
 		}
 		before = after
+	}
+}
+
+func TestAnEditThatAPushRevertsBeforeItsApplyCountsAsEdited(t *testing.T) {
+	for _, row := range []struct {
+		steps, want string
+		only        bool
+	}{
+		{"edit web 2, push web 1", "web", true},
+		{"edit web 2, push web 1, edit db 2", "db web", true},
+		{"edit web 2, push web 3, push web 1", "web", true},
+		{"edit db 2, edit web 2, push web 1", "", false},
+		{"edit web 2, push web 1, restart", "", false},
+		{"edit web 2, edit web 1", "", true},
+		{"push web 2, push web 1, edit db 2", "db", true},
+	} {
+		t.Run(row.steps, func(t *testing.T) {
+			history := branch.NewHistory()
+			w := start(t, map[string]string{"apps/web.yaml": manifestOf("web", "1"), "apps/db.yaml": manifestOf("db", "1")},
+				func(o *branch.Options) { o.History = history })
+			w.worker.SetTarget(name("apps"), atOnce)
+			applied := w.server.Tip("main")
+			for step := range strings.SplitSeq(row.steps, ", ") {
+				switch words := strings.Fields(step); words[0] {
+				case "edit":
+					w.edit("apps", "alice", words[1], words[2])
+					w.retried("the commit", func(s branch.Snapshot) bool { return !s.Busy })
+				case "push":
+					w.server.Push("main", "bob", "set it", map[string]string{"apps/" + words[1] + ".yaml": manifestOf(words[1], words[2])})
+				case "restart":
+					history = branch.NewHistory()
+				}
+			}
+			v := branch.View{Repository: open(t, w.server), Folder: "apps", Closed: true}
+			if _, err := v.Repository.Fetch(t.Context(), "main"); err != nil {
+				t.Fatal(err)
+			}
+			objects, only := history.Edited(v, []apitypes.NamespacedName{name("apps")}, applied, w.server.Tip("main"))
+			var names []string
+			for _, o := range objects {
+				names = append(names, o.Name)
+			}
+			if !slices.Equal(names, strings.Fields(row.want)) || only != row.only {
+				t.Errorf("edited %q, and nothing else: %t", names, only)
+			}
+		})
 	}
 }

@@ -205,6 +205,10 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 // nameObjects adds the edited objects to a request, if only live edits have changed the folder since the applied commit.
 func (r *RequestReconciler) nameObjects(ask *v1alpha1.ApplyRequest, of targets, applied string) {
 	edited, only := r.Mirror.Edited(of.own, of.names, applied, ask.Commit)
+	mayDiffer := len(edited) > 0 || !only
+	if mayDiffer && ask.Reason != v1alpha1.ApplyDrift { // if the files are the same, a push has reverted an edit that is still live
+		ask.SameAs = ""
+	}
 	if ask.Reason == v1alpha1.ApplyRefusal {
 		edited = append(edited, of.refused...)
 	}
