@@ -1,7 +1,6 @@
 package survey
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -99,8 +98,13 @@ func (r *dryRun) one(ctx context.Context, d Document) (_ *Change, err error) {
 		c.Effect = gate.Skips
 		return c, nil
 	case d.sealed:
-		if forced && (d.GetKind() != "Secret" || c.Live.Object["immutable"] == true || c.Live.Object["type"] != cmp.Or(d.Object["type"], "Opaque")) {
-			c.Effect, c.Presumed = gate.Recreates, true
+		if forced {
+			if c.Presumed, err = r.mayReplaceSealed(ctx, d, c.Live); err != nil {
+				return nil, d.Rejected(err)
+			}
+		}
+		if c.Presumed {
+			c.Effect = gate.Recreates
 		}
 		return r.owned(ctx, c, r.applier, false)
 	}
