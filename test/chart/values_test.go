@@ -152,6 +152,7 @@ func TestEveryValueIsUsed(t *testing.T) {
 		"networkPolicy": values{"enabled": true, "holder": true},
 	}
 	for _, l := range leaves(t) {
+		base["crds"] = values{"enabled": l.path[0] == "crds"} // the kinds are most of the time of a render
 		before := merged(base, alone[l.String()])
 		after := merged(before, nested(l.path, other(t, l, at(before, l.path))))
 		if first, then := whole(mustRender(t, before, install)), whole(mustRender(t, after, install)); first == then && l.String() != "crds.enabled" {
