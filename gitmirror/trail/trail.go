@@ -1,6 +1,6 @@
 // Package trail keeps the list of a GitTarget's edits in its status: which wait, which are committed, applied or dropped.
 //
-// The trail is for people, and no apply depends on it. So its costly parts are sampled: a stream of edits causes neither a status
+// People read the trail, and so do the requests for applies. Its costly parts are sampled: a stream of edits causes neither a status
 // write nor a render for each of them. The package never reads Git.
 package trail
 

@@ -1,6 +1,7 @@
 // Package kustomize runs kustomize on files in memory, in this process or within bounds in another.
 //
-// kustomize fetches URLs and runs git, whatever file system it gets. So only package render makes these files.
+// kustomize fetches URLs and runs git, whatever file system it gets. So only package render and the post-renderers of a
+// Helm release make these files.
 package kustomize
 
 import (
