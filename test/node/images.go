@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -58,7 +59,8 @@ func (n *Node) ImportHoldfast(ctx context.Context, ref string) error {
 	})
 }
 
-// HoldfastImage builds Holdfast's image for the node from the checkout. It also gets the files in more.
+// HoldfastImage builds Holdfast's image for the node from the checkout, with the GOFLAGS of the tests. It also gets
+// the files in more.
 func (n *Node) HoldfastImage(ctx context.Context, more ...scratch.File) (*scratch.Image, error) {
 	dir, err := buildcache.DefaultDir()
 	if err != nil {
@@ -76,11 +78,26 @@ func (n *Node) HoldfastImage(ctx context.Context, more ...scratch.File) (*scratc
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	files, err := product.Build{Checkout: n.World.Checkout(), Version: "test", Scratch: dir}.Files(ctx)
+	files, err := product.Build{Checkout: n.World.Checkout(), Version: "test", Scratch: dir, Flags: os.Getenv("GOFLAGS")}.Files(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return scratch.NewLoose(product.Config(runtime.GOARCH), append(files, more...))
+}
+
+// ImportFolder imports an image of Holdfast whose files are in the folder root.
+func (n *Node) ImportFolder(ctx context.Context, ref, root string) error {
+	var files []scratch.File
+	err := filepath.Walk(root, func(path string, info fs.FileInfo, err error) error {
+		if err == nil && !info.IsDir() {
+			files = append(files, scratch.File{Path: strings.TrimPrefix(path, root), Mode: info.Mode(), From: path})
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return n.put(ctx, ref, product.Config(runtime.GOARCH), files)
 }
 
 // put builds an image of the files and imports it into the node.

@@ -30,6 +30,7 @@ type Build struct {
 	Version  string // what --version says; "": unknown
 	Arch     string // as GOARCH names it; "": this machine's
 	Scratch  string // an existing folder the programs are linked in
+	Flags    string // GOFLAGS, so that a test shares its compiled libraries; "" for a release
 }
 
 // Files builds the programs and returns all files of the image. Where the checkout is, what Git says about it and what is
@@ -67,7 +68,7 @@ func (b Build) compile(ctx context.Context, pkg, out string) error {
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags", ldflags, "-o", out, pkg)
 	cmd.Dir = b.Checkout
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+b.Architecture(), "GOAMD64=v1", "GOARM64=v8.0",
-		"GOFLAGS=", "GOWORK=off", "GOEXPERIMENT=", "GOFIPS140=off")
+		"GOFLAGS="+b.Flags, "GOWORK=off", "GOEXPERIMENT=", "GOFIPS140=off")
 	said, err := cmd.CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("go build %s: %w\n%s", pkg, err, strings.TrimSpace(string(said)))

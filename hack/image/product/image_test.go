@@ -49,6 +49,9 @@ func copyCheckout(t *testing.T, to string) string {
 func build(t *testing.T, checkout string) []scratch.File {
 	t.Helper()
 	b := Build{Checkout: checkout, Version: "v1.2.3-test", Scratch: t.TempDir()}
+	if testing.Short() {
+		b.Flags = os.Getenv("GOFLAGS") // the flags of a release compile each library again
+	}
 	files, err := b.Files(context.Background())
 	if err != nil {
 		t.Fatal(err)
