@@ -17,32 +17,57 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 
-// followQuickStart runs the commands of README's quick start, and returns what the last one printed. As docs/develop/publish.md says,
-// the published chart takes the place of the checkout's, and needs no values for the image.
-func (f *fleet) followQuickStart(ctx context.Context, registry string) (out string) {
+// quickStartOf returns the two blocks of the quick start in the README of a checkout. chart takes the place of the chart's folder,
+// and needs no values for the image, as docs/develop/publish.md says of a published one.
+func quickStartOf(checkout, chart string) (install, adopt string) {
 	GinkgoHelper()
-	readme, err := os.ReadFile(filepath.Join(world.Checkout(), "README.md"))
+	readme, err := os.ReadFile(filepath.Join(checkout, "README.md"))
 	Expect(err).NotTo(HaveOccurred())
 	section := regexp.MustCompile(`(?ms)^## Quick start\n(.*?)^## `).FindString(string(readme))
 	run := regexp.MustCompile("(?ms)^```(?:sh|console)\n(.*?)^```$").FindAllStringSubmatch(section, -1)
 	Expect(run).To(HaveLen(2), "the install, and holdfast adopt")
 
-	install := strings.Replace(run[0][1], "charts/holdfast", "oci://"+registry+"/charts/holdfast --plain-http", 1)
-	shell(ctx, regexp.MustCompile(`--set image\.\S+`).ReplaceAllString(install, ""))
+	install = strings.Replace(run[0][1], "charts/holdfast", chart, 1)
+	return regexp.MustCompile(`--set image\.\S+`).ReplaceAllString(install, ""), run[1][1]
+}
 
+// withToken returns the start of a script that runs in the folder home. That folder is on PATH, and has a new token of the bot in
+// the file token.
+func (f *fleet) withToken(ctx context.Context, home string) string {
+	GinkgoHelper()
 	token, err := f.gitea.NewToken(ctx, bot)
 	Expect(err).NotTo(HaveOccurred())
-	home := GinkgoT().TempDir()
 	Expect(os.WriteFile(filepath.Join(home, "token"), []byte(token+"\n"), 0o600)).To(Succeed())
-	for line := range strings.Lines(run[1][1]) {
+	return "cd " + home + "; export PATH=" + home + ":$PATH SSL_CERT_FILE=" + f.authorityFile() + "\n"
+}
+
+// publishedChart returns the arguments of helm for the chart in a registry.
+func publishedChart(registry string) string {
+	return "oci://" + registry + "/charts/holdfast --plain-http"
+}
+
+// followQuickStart runs the commands of README's quick start, and returns what the last one printed.
+func (f *fleet) followQuickStart(ctx context.Context, registry string) (out string) {
+	GinkgoHelper()
+	install, adopt := quickStartOf(world.Checkout(), publishedChart(registry))
+	shell(ctx, install)
+	home := GinkgoT().TempDir()
+	inHome := f.withToken(ctx, home)
+	for line := range strings.Lines(adopt) {
 		command := strings.TrimPrefix(line, "$ ")
 		if strings.HasPrefix(command, "go install ") {
 			develop(ctx, home, `GOBIN="$1" `+command)
 			continue
 		}
-		out = shell(ctx, "cd "+home+"; export PATH="+home+":$PATH SSL_CERT_FILE="+f.authorityFile()+"\n"+command)
+		out = shell(ctx, inHome+command)
 	}
 	return out
+}
+
+// shortenQuietPeriod spares each apply of the team the default wait of 30 seconds.
+func shortenQuietPeriod(ctx context.Context) {
+	GinkgoHelper()
+	kubectl(ctx, "-n", cluster.FluxNamespace, "patch", "fluxtrigger/team-a", "--type=merge", "-p", `{"spec":{"quietPeriod":"2s"}}`)
 }
 
 // edit runs kubectl in the team's namespace as one of its users.
@@ -75,6 +100,7 @@ func firstHourStories() {
 		levelPath  = "{.data.level}"
 	)
 	var f *fleet
+	var registry string
 
 	BeforeAll(func(ctx SpecContext) {
 		prerequisite.Command(GinkgoT(), "the stories with a real Git host", "gitea")
@@ -86,11 +112,10 @@ func firstHourStories() {
 		Expect(world.CreateNamespace(ctx, "team-a")).To(Succeed())
 
 		By("README's commands, with the published chart")
-		registry := published(ctx, f.gitea.Authority)
+		registry = published(ctx, f.gitea.Authority)
 		Expect(f.followQuickStart(ctx, registry)).To(ContainSubstring("is held by the trigger"))
 		Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", HavePrefix(registry+"/")))
-		// With the default, each apply below would wait for 30 seconds.
-		kubectl(ctx, "-n", cluster.FluxNamespace, "patch", "fluxtrigger/team-a", "--type=merge", "-p", `{"spec":{"quietPeriod":"2s"}}`)
+		shortenQuietPeriod(ctx)
 	}, NodeTimeout(15*time.Minute))
 
 	// storyBound would also count the time of BeforeAll.
@@ -110,7 +135,7 @@ func firstHourStories() {
 		healthy(ctx)
 	})
 
-	It("a hot-fix is applied while the host rejects an edit, and the edit stays", storyBound, func(ctx SpecContext) {
+	It("a hot-fix is applied while the host rejects an edit, and the edit stays", Label("soak"), storyBound, func(ctx SpecContext) {
 		before := f.pull(ctx)
 		f.call(ctx, http.MethodPost, "/branch_protections",
 			`{"rule_name":"main","enable_push":true,"enable_push_whitelist":true,"push_whitelist_usernames":["`+cluster.GiteaUser+`"]}`)
@@ -131,7 +156,7 @@ func firstHourStories() {
 		Expect(liveField(ctx, "team-a", "deployment/web", "{.metadata.labels}")).NotTo(MatchRegexp("reconcile|spared"))
 	})
 
-	It("a push is applied while the token has expired, and an edit waits for the next token", storyBound, func(ctx SpecContext) {
+	It("a push is applied while the token has expired, and an edit waits for the next token", Label("soak"), storyBound, func(ctx SpecContext) {
 		before := f.pull(ctx)
 		Expect(f.gitea.RevokeToken(ctx, bot)).To(Succeed())
 		commit := f.pushLevel(ctx, "warn")
@@ -152,7 +177,7 @@ func firstHourStories() {
 		Expect(liveField(ctx, "team-a", "deployment/web", "{..env[0].value}")).To(Equal("hello"))
 	})
 
-	It("no edit, deletion or author is lost with gitmirror's pod while Git is down", storyBound, func(ctx SpecContext) {
+	It("no edit, deletion or author is lost with gitmirror's pod while Git is down", Label("soak"), storyBound, func(ctx SpecContext) {
 		before := f.pull(ctx)
 		Expect(f.gitea.Down()).To(Succeed())
 		edit(ctx, bob, "delete configmap/legacy")
@@ -176,4 +201,11 @@ func firstHourStories() {
 		Expect(strings.Fields(liveField(ctx, "team-a", "configmaps,services", "{.items[*].metadata.name}"))).
 			To(And(ContainElement("outage"), Not(ContainElement(BeElementOf("legacy", "front")))))
 	})
+
+	It("an uninstall hands back, and an upgrade from "+previousRelease+" keeps a waiting edit and an open pull request",
+		Label("upgrade"), releaseBound, func(ctx SpecContext) {
+			f.uninstall(ctx)
+			f.installPrevious(ctx)
+			f.upgradeDuringReview(ctx, registry)
+		})
 }

@@ -18,6 +18,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/hack/image/scratch"
 )
 
+// trustedFile is where an image has the authority of Gitea's certificate.
+const trustedFile = "/etc/ssl/certs/git.crt"
+
 // published pushes a release to a new registry on loopback, from which the node can pull. It returns the REGISTRY of
 // `make publish`. The image also trusts authority, as it trusts that of a public Git host. Only the image for the node's
 // architecture has programs, because the other would take minutes to compile.
@@ -37,7 +40,7 @@ func published(ctx context.Context, authority string) string {
 		Helm:     []string{"env", "HELM_CONFIG_HOME=" + home, filepath.Join(n.Bin(), "helm")},
 		Out:      GinkgoWriter,
 		Image: func(ctx context.Context, arch string) (*scratch.Image, error) {
-			trusted := scratch.File{Path: "/etc/ssl/certs/git.crt", Mode: 0o644, Content: []byte(authority)}
+			trusted := scratch.File{Path: trustedFile, Mode: 0o644, Content: []byte(authority)}
 			if arch != runtime.GOARCH {
 				return scratch.New(product.Config(arch), []scratch.File{trusted})
 			}

@@ -31,16 +31,29 @@ func develop(ctx context.Context, dir, script string) {
 	Expect(err).NotTo(HaveOccurred(), string(out))
 }
 
-// installRelease installs a release from its own chart and image, for the length of the story.
-func installRelease(ctx context.Context, commit, values string) {
+// importRelease gives the node the image of a release, which also trusts authority. It returns a checkout of the release, with the
+// image's files in the folder image. The build keeps the GOFLAGS of the tests, so only libraries of another version are compiled.
+func importRelease(ctx context.Context, commit, authority string) string {
 	GinkgoHelper()
 	if exec.CommandContext(ctx, "git", "-C", world.Checkout(), "cat-file", "-e", commit+"^{commit}").Run() != nil {
 		prerequisite.Skip(GinkgoT(), "the upgrade from "+commit, "this checkout lacks the commit; run git fetch --unshallow")
 	}
 	dir := GinkgoT().TempDir()
-	repository, _, _ := strings.Cut(chartImage(), ":")
-	develop(ctx, dir, `git archive `+commit+` | tar -x -C "$1"; go -C "$1/hack/image" run . -o "$1/image.tar" -ref `+repository+`:v0.1.0`)
-	Expect(n.ImportFile(ctx, filepath.Join(dir, "image.tar"))).To(Succeed())
+	develop(ctx, dir, `git archive `+commit+` | tar -x -C "$1"
+cd "$1/hack/image"
+sed -i 's/"GOFLAGS=", //' product/build.go
+go run . -root "$1/image"`)
+	root := filepath.Join(dir, "image")
+	Expect(os.WriteFile(filepath.Join(root, trustedFile), []byte(authority), 0o644)).To(Succeed())
+	Expect(chartImageOf(dir)).NotTo(Equal(chartImage()), "each release raises the chart's version")
+	Expect(n.ImportFolder(ctx, chartImageOf(dir), root)).To(Succeed())
+	return dir
+}
+
+// installRelease installs a release from its own chart and image, for the length of the story.
+func installRelease(ctx context.Context, commit, values string) {
+	GinkgoHelper()
+	dir := importRelease(ctx, commit, "")
 	Expect(world.Apply(ctx, "apiVersion: v1\nkind: Namespace\nmetadata: {name: holdfast-system}\n")).To(Succeed())
 	DeferCleanup(func(ctx SpecContext) {
 		shell(ctx, `helm uninstall holdfast --namespace holdfast-system --wait --timeout 3m
@@ -49,7 +62,7 @@ kubectl -n holdfast-system delete secret holdfast-gitmirror-audit
 kubectl delete --ignore-not-found -f charts/holdfast/files/crds`)
 		restartController(ctx)
 	}, NodeTimeout(5*time.Minute))
-	// The charts of these releases lend no namespaces, and the story's trigger is in the namespace of its team. They have no gate.
+	// The charts of these releases lend no namespaces, and the story's trigger is in the namespace of its team. They have no gate.fence.
 	forRelease := strings.NewReplacer("charts/holdfast", dir+"/charts/holdfast "+values, "gate:\n  fence: true\n", "",
 		`allowedGitTargets: [{namespace: flux-system, sourceNamespaces: ["*"]}]`, "allowCrossNamespace: {appliers: true}")
 	for _, script := range withAudit() {
@@ -115,6 +128,11 @@ func upgradeFrom(ctx context.Context, commit, chart string) *scene.Team {
 }
 
 func releaseStories() {
+	It("fda7712 loses nothing", releaseBound, func(ctx SpecContext) {
+		installRelease(ctx, "fda7712", "")
+		upgradeFrom(ctx, "fda7712", "charts/holdfast")
+	})
+
 	It("753dd30 loses nothing, and the files of make dist work", releaseBound, func(ctx SpecContext) {
 		installRelease(ctx, "753dd30", "")
 		dir := GinkgoT().TempDir()
@@ -136,7 +154,7 @@ cd "$1"; sha256sum -c checksums.txt; tar -xzf holdfast_*_linux_*.tar.gz`)
 		}
 	})
 
-	It("daa70cb loses nothing, and its values still work", Label("soak"), releaseBound, func(ctx SpecContext) {
+	It("daa70cb loses nothing, and its values still work", releaseBound, func(ctx SpecContext) {
 		installRelease(ctx, "daa70cb", "--set injector.restartMissing=true --set 'injector.extraArgs={--drain=1s}' --set 'holder.extraArgs={--start-bound=20s}'")
 		upgradeFrom(ctx, "daa70cb", "charts/holdfast")
 

@@ -98,7 +98,7 @@ func rolloutStories() {
 		Expect(ids["r2"]).To(Equal(1))
 	})
 
-	It("is drained off the node: what is held stays held, and goes on where the pod comes back", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("is drained off the node: what is held stays held, and goes on where the pod comes back", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "node-drain")
 		commit := pushed(ctx, t, "debug")
 		first := controllerPod(ctx)
@@ -116,7 +116,7 @@ func rolloutStories() {
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
-	It("leaves an injector behind when a node is drained", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("leaves an injector behind when a node is drained", storyBound, func(ctx SpecContext) {
 		evict := func(pod string) error {
 			e := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.HoldfastNamespace, Name: pod}}
 			p := &corev1.Pod{ObjectMeta: e.ObjectMeta}
@@ -129,7 +129,7 @@ func rolloutStories() {
 		Expect(n.RolledOut(ctx, cluster.HoldfastNamespace, "deployment/holdfast-injector")).To(Succeed())
 	})
 
-	It("comes back without a holder while no injector runs: nothing is applied, and an Event says so", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("comes back without a holder while no injector runs: nothing is applied, and an Event says so", storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "node-injector")
 		replicas(ctx, "holdfast-injector", 0)
 		DeferCleanup(func(ctx SpecContext) {

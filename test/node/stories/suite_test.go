@@ -67,12 +67,18 @@ var _ = AfterSuite(func() {
 // chartImage is the default image of the chart.
 func chartImage() string {
 	GinkgoHelper()
+	return chartImageOf(world.Checkout())
+}
+
+// chartImageOf is chartImage for another checkout.
+func chartImageOf(checkout string) string {
+	GinkgoHelper()
 	var chart struct{ AppVersion string }
 	var values struct {
 		Image struct{ Repository, Tag string }
 	}
 	for file, into := range map[string]any{"Chart.yaml": &chart, "values.yaml": &values} {
-		content, err := os.ReadFile(filepath.Join(world.Checkout(), "charts", "holdfast", file))
+		content, err := os.ReadFile(filepath.Join(checkout, "charts", "holdfast", file))
 		Expect(err).NotTo(HaveOccurred())
 		Expect(yaml.Unmarshal(content, into)).To(Succeed())
 	}

@@ -82,7 +82,7 @@ spec:
 func troubleStories() {
 	BeforeAll(func(ctx SpecContext) { installed(ctx) })
 
-	It("is deleted with an operation that the busy controller could not begin: the last suspend comes after its exit", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("is deleted with an operation that the busy controller could not begin: the last suspend comes after its exit", storyBound, func(ctx SpecContext) {
 		arguments(ctx, "--concurrent=1")
 		t := stillTeam(ctx, "node-busy")
 		commit := pushed(ctx, t, "debug")
@@ -123,7 +123,7 @@ func troubleStories() {
 		Expect(statuses(controllerPod(ctx))[manager].RestartCount).To(Equal(statuses(pod)[manager].RestartCount), "the controller was left alone")
 	})
 
-	It("loses its controller to the kernel, for want of memory, in the middle of an apply: what is said of it is so", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("loses its controller to the kernel, for want of memory, in the middle of an apply: what is said of it is so", storyBound, func(ctx SpecContext) {
 		const objects = 150
 		t := stillTeam(ctx, "node-memory")
 		files := scene.ConfigMaps(t.Name, objects, "1")

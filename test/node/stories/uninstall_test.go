@@ -119,7 +119,7 @@ func uninstallStories() {
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
-	It("hands everything back from a terminal where no pod can run, by the command that is printed for it", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("hands everything back from a terminal where no pod can run, by the command that is printed for it", storyBound, func(ctx SpecContext) {
 		reinstalled(ctx)
 		podless(ctx)
 		DeferCleanup(func(ctx SpecContext) { kubectl(ctx, "uncordon", node.Name) }, NodeTimeout(30*time.Second))

@@ -1,0 +1,97 @@
+package stories
+
+import (
+	"context"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+)
+
+// previousRelease is the commit of the newest release. releaseStories has the older ones.
+const previousRelease = "8f7c83d"
+
+// uninstall runs the commands of the guide, checks that Flux has the team back, and revokes the bot's token.
+func (f *fleet) uninstall(ctx context.Context) {
+	GinkgoHelper()
+	By("the uninstall, with its commands as they are printed")
+	for _, script := range slices.DeleteFunc(blocks("operate/uninstall.md"), fromTerminal) {
+		shell(ctx, script)
+	}
+	uninstalled(ctx)
+	Expect(liveField(ctx, cluster.FluxNamespace, "kustomization/team-a", "{.spec.suspend}")).To(BeElementOf("", "false"))
+	Expect(liveField(ctx, cluster.FluxNamespace, "kustomization/team-a", "{.metadata.annotations} {.metadata.finalizers}")).
+		NotTo(ContainSubstring("holdfast"))
+	Expect(holderOf(controllerPod(ctx))).To(BeNil())
+	Expect(f.gitea.RevokeToken(ctx, bot)).To(Succeed())
+}
+
+// installPrevious installs the previous release by its own README. Its own command adopts the team, with pull requests.
+func (f *fleet) installPrevious(ctx context.Context) {
+	GinkgoHelper()
+	By("the image of the previous release")
+	checkout := importRelease(ctx, previousRelease, f.gitea.Authority)
+
+	By("its quick start")
+	install, _ := quickStartOf(checkout, filepath.Join(checkout, "charts", "holdfast"))
+	shell(ctx, install)
+	Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", chartImageOf(checkout)))
+	inHome := f.withToken(ctx, filepath.Join(checkout, "image"))
+	shell(ctx, inHome+"holdfast adopt kustomization/team-a --username bot --password-file token --pull-requests")
+	shortenQuietPeriod(ctx)
+	eventuallyField(ctx, cluster.FluxNamespace, "fluxtrigger/team-a", "{.status.operation.phase}").Should(Equal("Succeeded"))
+}
+
+// upgradeDuringReview upgrades to the chart in a registry, while one edit is in a pull request and another waits for Git.
+func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
+	GinkgoHelper()
+	const (
+		request = "{.status.pullRequest.number} {.status.pullRequest.objects[*].authors[*]}"
+		state   = "{.spec.replicas} {.metadata.generation}" // the generation shows an edit that was undone and made again
+	)
+	By("one edit is in review, and another waits because Git is down")
+	before := f.pull(ctx)
+	edit(ctx, cluster.Alice, "scale deployment/web --replicas=0")
+	edited := liveField(ctx, "team-a", "deployment/web", state)
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", request).Should(Equal("1 " + cluster.Alice))
+	Expect(f.gitea.Down()).To(Succeed())
+	edit(ctx, cluster.Bob, "create configmap waiting --from-literal=for=git")
+	editWaits(ctx)
+
+	By("the new gitmirror adds the waiting edit to the same request")
+	run := blocks("operate/upgrade.md")
+	shell(ctx, strings.Replace(run[0], "charts/holdfast", publishedChart(registry), 1))
+	eventuallyField(ctx, cluster.HoldfastNamespace, "pods", "{.items[*].spec.containers[*].image}").
+		Should(WithTransform(strings.Fields, HaveEach(HavePrefix(registry+"/"))))
+	Expect(f.gitea.Up(ctx)).To(Succeed())
+	shell(ctx, run[1])
+	Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", HavePrefix(registry+"/")))
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", request).Should(Equal("1 " + cluster.Alice + " " + cluster.Bob))
+
+	By("the new holder applies a push, and spares the edit in review")
+	commit := f.pushLevel(ctx, "trace")
+	reconcile(ctx, "gitrepository/flux-system")
+	appliesCommit(ctx, "team-a", commit)
+	Expect(liveField(ctx, "team-a", "configmap/settings", "{.data.level}")).To(Equal("trace"))
+	Expect(liveField(ctx, "team-a", "deployment/web", state)).To(Equal(edited))
+	Expect(f.changesSince(ctx, before)).To(ConsistOf(colleague + " M settings.yaml"))
+
+	By("the merge brings both edits under their authors")
+	Eventually(ctx, func() error { // after a push, Gitea checks the request in the background
+		return f.gitea.Call(ctx, http.MethodPost, "/repos/"+cluster.GiteaUser+"/fleet/pulls/1/merge", `{"Do":"rebase"}`, nil)
+	}).WithTimeout(podBound).WithPolling(time.Second).Should(Succeed())
+	reconcile(ctx, "gitrepository/flux-system")
+	f.arrives(ctx, before, colleague+" M settings.yaml", cluster.Alice+" M web.yaml",
+		MatchRegexp("^"+cluster.Bob+" A .*waiting"), cluster.Bob+" M kustomization.yaml")
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", "{.status.lastPullRequest.state}{.status.pullRequest}").Should(Equal("Merged"))
+	Expect(liveField(ctx, "team-a", "deployment/web", state)).To(Equal(edited))
+	Expect(liveField(ctx, cluster.FluxNamespace, "fluxtrigger/team-a", "{.status.history[*].origin}")).
+		To(WithTransform(strings.Fields, HaveEach("Request")), "it was held all the time")
+	healthy(ctx)
+}
