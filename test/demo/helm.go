@@ -22,10 +22,10 @@ type helmStory struct {
 	charts *chartserver.Server
 }
 
-func runHelm(ctx context.Context, once bool) (err error) {
+func runHelm(ctx context.Context, audit, once bool) (err error) {
 	fmt.Println("Holdfast demo: a real API server, the real Flux with helm-controller, and servers for Git and charts, all on this machine's loopback.")
 	fmt.Println("There is no controller manager and no kubelet, so no container runs. Deployments only exist in the API.")
-	w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, WithoutAudit: true}.ForDemo())
+	w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, WithoutAudit: !audit}.ForDemo())
 	if err != nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func runHelm(ctx context.Context, once bool) (err error) {
 		return err
 	}
 	defer charts.Close()
-	s := helmStory{&story{ctx: ctx, world: w, applier: "Flux", trigger: "fluxtrigger"}, charts}
+	s := helmStory{&story{ctx: ctx, world: w, audit: audit, applier: "Flux", trigger: "fluxtrigger"}, charts}
 	fmt.Println("\nTo run the commands below in another terminal:")
 	see("export KUBECONFIG=%s; alias kubectl=%s", quoted(w.Kubeconfig(cluster.Alice)), quoted(quoted(w.KubectlPath())))
 	for _, tell := range []func() error{s.install, s.begin, s.hold, s.raise, s.add, s.takeBack, s.refuse} {

@@ -56,6 +56,10 @@ func (s *story) undo() error {
 }
 
 func (s *story) warning() error {
+	if s.audit {
+		fmt.Println("\nkubectl can also warn of an edit that would not last. That needs the admission webhook; AUTHORS=admission shows it.")
+		return nil
+	}
 	return s.timed("The administrator pins an image outside Git. kubectl tells Alice that an edit of it would not last", func() error {
 		pin := []string{"-n", cluster.FluxNamespace, "patch", "kustomization", s.team.Name, "--type=merge",
 			"-p", `{"spec":{"images":[{"name":"registry.example/web","newTag":"1.0"}]}}`}

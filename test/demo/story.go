@@ -25,6 +25,7 @@ type story struct {
 	count int
 
 	command string // the path of holdfast
+	audit   bool   // audit events name the authors, and the admission webhook is off
 	argocd  bool   // an Application of Argo CD applies the repository, and no Kustomization of Flux
 	applier string // Flux or Argo CD
 	trigger string // the kind of the trigger, as kubectl takes it
@@ -119,11 +120,11 @@ func (s *story) begin() error {
 		if s.command, err = s.world.BuildCommand(s.ctx); err != nil {
 			return err
 		}
-		admission, err := s.world.PrepareAdmission(s.ctx)
+		args, err := s.prepareAuthors()
 		if err != nil {
 			return err
 		}
-		receiver, err := s.world.StartGitmirrorWithNotices(s.ctx, admission...)
+		receiver, err := s.world.StartGitmirrorWithNotices(s.ctx, args...)
 		if err != nil {
 			return err
 		}
@@ -140,6 +141,28 @@ func (s *story) begin() error {
 	})
 }
 
+// prepareAuthors says where the authors come from, and returns gitmirror's arguments for that.
+func (s *story) prepareAuthors() ([]string, error) {
+	if s.audit {
+		say("The API server's audit events name the author of each edit, as with the chart's defaults.")
+		return nil, nil
+	}
+	say("An admission webhook names the author of each edit. With AUTHORS=audit, audit events do.")
+	return s.world.PrepareAdmission(s.ctx)
+}
+
+// awaitAuthors waits until the next edit would get its author.
+func (s *story) awaitAuthors() error {
+	if !s.audit {
+		return s.team.AwaitAdmission(s.ctx)
+	}
+	return s.team.Await(s.ctx, "audit events arrive", func(ctx context.Context) (bool, string, error) {
+		received, err := s.world.Field(ctx, "", "kubeprovider/"+v1alpha1.DefaultKubeProvider,
+			fmt.Sprintf("{.status.conditions[?(@.type==%q)].status}", v1alpha1.ConditionAuditFactsReceived))
+		return received == "True", received, err
+	})
+}
+
 func (s *story) hold() error {
 	return s.timed("Holdfast takes hold", func() error {
 		if err := s.team.Furnish(s.ctx); err != nil {
@@ -151,7 +174,7 @@ func (s *story) hold() error {
 		if err := s.team.AwaitHeld(s.ctx); err != nil {
 			return err
 		}
-		if err := s.team.AwaitAdmission(s.ctx); err != nil {
+		if err := s.awaitAuthors(); err != nil {
 			return err
 		}
 		if s.argocd {
