@@ -16,6 +16,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -26,12 +27,13 @@ type machine struct{ home, address string }
 // emptyWorld puts a cluster without any kind of Flux or Holdfast in the place of the shared one, for an ordered container.
 func emptyWorld(ctx context.Context) machine {
 	GinkgoHelper()
+	prerequisite.Command(GinkgoT(), "Git over OpenSSH", "sshd") // before the world, which takes longer
+	ownWorld(ctx, cluster.Options{Empty: true})
 	m := machine{home: GinkgoT().TempDir()}
 	m.address = sshd(ctx, filepath.Join(m.home, "identity.pub"))
 	host, port, err := net.SplitHostPort(m.address)
 	Expect(err).NotTo(HaveOccurred())
 	shellIn(ctx, m.home, "ssh-keygen -q -t ed25519 -N '' -f identity; ssh-keyscan -p "+port+" "+host+" >known_hosts")
-	ownWorld(ctx, cluster.Options{Empty: true})
 	return m
 }
 
