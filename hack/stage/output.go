@@ -27,6 +27,8 @@ var (
 type output struct {
 	lines []string
 	open  string // the last line, until it ends
+	// captured is true within the output of one of several processes, which Ginkgo indents.
+	captured bool
 }
 
 // add takes further text, and returns the headlines that it completes.
@@ -35,6 +37,13 @@ func (o *output) add(text string) []string {
 	o.open = lines[len(lines)-1]
 	var headlines []string
 	for _, line := range lines[:len(lines)-1] {
+		if strings.Contains(line, "Captured StdOut/StdErr Output") {
+			o.captured = strings.HasSuffix(line, ">>")
+			continue
+		}
+		if o.captured {
+			line = strings.TrimPrefix(line, "  ")
+		}
 		o.lines = append(o.lines, line)
 		if headline.MatchString(line) {
 			headlines = append(headlines, line)

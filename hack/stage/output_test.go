@@ -16,6 +16,7 @@ func TestTheCauseOfAFailure(t *testing.T) {
 	logged := strings.Repeat(" log\n", 14)
 	for _, row := range []struct{ name, output, want string }{
 		{"is a test with its messages", "ok  \ta\nnoise\n--- FAIL: TestB\n    b_test.go:3: got 1\nFAIL\nok  \tc\n", "--- FAIL: TestB\n    b_test.go:3: got 1"},
+		{"is a story of a parallel run", "  Captured StdOut/StdErr Output >>\n  --- FAIL: A\n      got 1\n  story 1 s  B\n", "--- FAIL: A\n    got 1"},
 		{"is an error of the compiler", "# a\na/a.go:3:2: undefined: b\nok  \tc\n", "a/a.go:3:2: undefined: b"},
 		{"is a panic without its stack", "panic: no map\n\ngoroutine 7:\n\t/a.go:3\n", "panic: no map"},
 		{"keeps both ends of a long test", "--- FAIL: A\n" + strings.Repeat(" log\n", 99) + " got 1\n", "--- FAIL: A\n" + logged + "    …\n" + logged + " got 1"},

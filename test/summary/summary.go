@@ -15,6 +15,9 @@ const Logs = "the logs of the programs"
 
 // Print prints each failure with its cause, and then each story that has passed, the slowest first.
 func Print(report types.Report) {
+	if report.SuiteConfig.DryRun {
+		return
+	}
 	lines := []string{""} // Ginkgo's progress has no line break
 	for _, story := range report.SpecReports.WithState(types.SpecStateFailureStates) {
 		lines = append(lines, "--- FAIL: "+cmp.Or(story.FullText(), story.LeafNodeType.String()))

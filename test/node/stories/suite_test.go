@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/node"
+	"github.com/holdfast-gitops/holdfast/test/summary"
 )
 
 // storyBound is for one story, on a busy machine.
@@ -112,6 +113,8 @@ var _ = ReportAfterEach(func(report SpecReport) {
 	AddReportEntry("kubelet", world.LogTail(cluster.Kubelet))
 })
 
+var _ = ReportAfterSuite("summary", summary.Print)
+
 // The time that each part took, whatever became of it.
 var _ = ReportAfterSuite("how long each part took", func(report Report) {
 	if n == nil {
@@ -120,11 +123,6 @@ var _ = ReportAfterSuite("how long each part took", func(report Report) {
 	var out strings.Builder
 	for _, p := range n.Timings() {
 		fmt.Fprintf(&out, "%6.1fs  %s\n", p.Took.Seconds(), p.Name)
-	}
-	for _, s := range report.SpecReports {
-		if s.RunTime > 100*time.Millisecond {
-			fmt.Fprintf(&out, "%6.1fs  %s %s\n", s.RunTime.Seconds(), s.LeafNodeType, s.LeafNodeText)
-		}
 	}
 	fmt.Fprintf(&out, "%6.1fs  together\n", report.RunTime.Seconds())
 	fmt.Print(out.String())
