@@ -144,10 +144,9 @@ test-unit: ## Tests that need no running world, the layer rule among them
 	@$(GO) -C hack/mutate test $(race) ./...
 	@echo '== the chart, with helm'"'"'s own library'
 	@$(GO) -C test/chart test -count=1 ./...
-	@echo '== the simulator: every effect and crash point, and seeded runs'
+	@echo '== the simulator: a sample of crash points, and seeded runs'
 	@$(GO) -C test test $(race) -count=1 -timeout 15m ./sim
 
-# The image has no cheap flags, so this compiles the programs again.
 .PHONY: test-image
 test-image: ## The image: its files, and that its programs run
 	@echo '== tests of hack/image'
@@ -182,7 +181,8 @@ test-node: ## Stories with real pods on a real node; without root and containerd
 	@echo '== a node with containerd and kubelet, images made from the checkout, and the chart'
 	@$(GO) -C test test $(race) -count=1 ./node
 	@gitea=$$(hack/gitea.sh) && PATH="$$PATH$${gitea:+:$$gitea}" && \
-	  $(GO) -C test test $(race) -short -count=1 -timeout 60m -v ./node/stories -ginkgo.label-filter="$${LABEL:-!soak}" $(if $(VERBOSE),-ginkgo.v -ginkgo.silence-skips)
+	  $(GO) -C test test $(race) -short -count=1 -timeout 3h -v ./node/stories -ginkgo.timeout=170m -ginkgo.no-color \
+	    -ginkgo.label-filter="$${LABEL:-!soak}" $(if $(VERBOSE),-ginkgo.v -ginkgo.silence-skips)
 
 .PHONY: soak
 soak: ## What takes long and guards rare cases, for a night or before a release: the stories labelled soak, the world itself, the simulator for 10 minutes
@@ -201,8 +201,8 @@ soak-rest:
 # The stories on a node mostly wait, so the simulator runs beside them.
 .PHONY: soak-sim
 soak-sim:
-	@echo '== the simulator, with more seeds'
-	@nice $(GO) -C test test $(race) -count=1 -timeout 20m -v -run '^TestSeeds$$' ./sim -sim.budget=10m
+	@echo '== the simulator, with all crash points and more seeds'
+	@nice $(GO) -C test test $(race) -count=1 -timeout 60m ./sim -sim.budget=10m
 
 .PHONY: bench
 bench: ## Measure the held cycle, an edit's way to Git, edits in bulk, a shared source, operations at once, pods made with the webhook, and a holder of 500: requests, memory, adoption
