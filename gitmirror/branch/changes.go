@@ -60,7 +60,11 @@ func (r Reviewer) Review(ctx context.Context, old Record, tip string, now time.T
 		return old, err
 	}
 	var changes []v1alpha1.PushedChange
-	if !m.forward || old.Tip == "" || !r.same(m.since, tip) { // most commits are of other folders
+	// An edit and its revert together leave the folder as it was.
+	hasEdit := slices.ContainsFunc(old.Committed, func(e v1alpha1.CommittedEdit) bool {
+		return slices.ContainsFunc(m.line, func(c gitstore.Logged) bool { return c.Hash == e.Commit })
+	})
+	if !m.forward || old.Tip == "" || hasEdit || !r.same(m.since, tip) { // most commits are of other folders
 		changes, err = r.changesOf(ctx, m, old.Committed)
 		if err != nil {
 			return old, err

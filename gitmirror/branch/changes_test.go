@@ -214,6 +214,14 @@ func TestAnEditWithoutFieldsGetsThemFromGit(t *testing.T) {
 	}
 }
 
+func TestARevertIsNamedAlsoIfItIsReviewedWithItsEdit(t *testing.T) {
+	d := newDesk(t)
+	d.git("revert", "--no-edit", d.edit(v1alpha1.EditUpdate, "web", "2"))
+	if got := d.review(); got != "bob Update web data.value" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestAChangeKnowsTheEditBeforeIt(t *testing.T) {
 	d := newDesk(t)
 	d.commit("bob", "one", valueOf("web", "2"))
