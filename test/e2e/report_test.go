@@ -13,8 +13,8 @@ import (
 
 var _ = ReportAfterSuite("summary", summary.Print)
 
-// A failed story reports the logs before its cleanup, which may stop the world.
-var _ = JustAfterEach(func() {
+// reportLogs reports the logs of a failed story. It must run before the story's cleanup, which may stop the world.
+func reportLogs() {
 	story := CurrentSpecReport()
 	if !story.Failed() || world == nil {
 		return
@@ -36,4 +36,4 @@ var _ = JustAfterEach(func() {
 		kept = err.Error()
 	}
 	AddReportEntry(summary.Logs, kept)
-})
+}

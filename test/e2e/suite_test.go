@@ -44,6 +44,7 @@ func TestStories(t *testing.T) {
 	SetDefaultEventuallyPollingInterval(scene.LookEvery)
 	SetDefaultConsistentlyPollingInterval(scene.LookEvery)
 	chosen = PreviewSpecs(name).SpecReports.WithState(types.SpecStatePassed)
+	JustAfterEach(reportLogs) // after PreviewSpecs, which drops such a node if it is outside a container
 	RunSpecs(t, name)
 }
 
