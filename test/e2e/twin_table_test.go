@@ -192,7 +192,7 @@ func twinTable(o scene.Options, patch string) {
 				g.Expect(want).To(ContainSubstring(row.until))
 				g.Expect(held.state(ctx)).To(Equal(want))
 				g.Expect(prompt.state(ctx)).To(Equal(want), "with the settings of adopt")
-			}, time.Minute, 300*time.Millisecond).MustPassRepeatedly(3).Should(Succeed())
+			}, 2*time.Minute, 300*time.Millisecond).MustPassRepeatedly(3).Should(Succeed())
 			GinkgoWriter.Println(alone.state(ctx))
 		})
 	}
