@@ -43,7 +43,7 @@ golangci-lint  := $(GO) tool -modfile=$(CURDIR)/hack/lint/go.mod golangci-lint
 # test/cluster/flux and fluxcli are not among them: they pin upstream mains, whose tests nobody here needs.
 tidy-modules := . test test/chart test/page hack/tools hack/lint hack/mutate hack/chart hack/image
 all-modules  := $(tidy-modules) test/cluster/kube test/cluster/flux test/cluster/fluxcli test/cluster/argocd \
-  test/cluster/oldest/flux test/cluster/oldest/source test/cluster/oldest/argocd
+  test/cluster/oldest/flux test/cluster/oldest/source test/cluster/oldest/argocd test/cluster/newest/flux
 
 # The test module's packages that need no running world. They look at the whole checkout, and the go command remembers a
 # result only by what is in their own module; so nothing is remembered.
@@ -117,9 +117,10 @@ test-others:
 test-versions: ## The stories of make test, of Helm and of Argo CD on the oldest versions, and the first two on the newest; needs micromamba
 	@hack/test.sh test-oldest test-newest
 
+# Flux 2.7 treats spared objects differently, so the story of trouble with Git runs too.
 .PHONY: test-oldest
 test-oldest:
-	@VERSIONS=oldest hack/stories.sh 'first || helm || (argocd && !soak)'
+	@VERSIONS=oldest hack/stories.sh 'first || helm || ((argocd || gittrouble) && !soak)'
 
 # The newest Argo CD is the usual one.
 .PHONY: test-newest

@@ -18,14 +18,25 @@ func pinned(t *testing.T, folder, module string) string {
 	return m[1]
 }
 
-func TestTheGuideForAnInstallSaysWithWhichVersionsTheTestsRun(t *testing.T) {
-	release := strings.Split(pinned(t, "test/cluster/fluxcli", "github.com/fluxcd/flux2/v2"), ".")
-	want := fmt.Sprintf("The tests run with Kubernetes %s, with kustomize-controller %s and source-controller %s as in Flux %s, and with Helm %s.",
-		pinned(t, "test/cluster/kube", "k8s.io/kubernetes"),
-		pinned(t, "test/cluster/flux", "github.com/fluxcd/kustomize-controller"),
-		pinned(t, "test/cluster/flux", "github.com/fluxcd/source-controller"),
-		strings.Join(release[:2], "."), pinned(t, "test/chart", "helm.sh/helm/v4"))
-	if page := strings.Join(strings.Fields(read(t, "docs/reference/versions.md")), " "); !strings.Contains(page, want) {
-		t.Errorf("docs/reference/versions.md does not say %q", want)
+func TestThePageOfVersionsHasThoseThatTheTestsRun(t *testing.T) {
+	cells := func(module string, folders ...string) string {
+		var versions []string
+		for _, folder := range folders {
+			versions = append(versions, pinned(t, "test/cluster/"+folder, module))
+		}
+		return fmt.Sprintf("| %s |", strings.Join(versions, " | "))
+	}
+	page := read(t, "docs/reference/versions.md")
+	for _, want := range []string{
+		cells("k8s.io/kubernetes", "kube"),
+		"kustomize-controller " + cells("github.com/fluxcd/kustomize-controller", "oldest/flux", "flux", "newest/flux"),
+		"helm-controller " + cells("github.com/fluxcd/helm-controller", "oldest/flux", "flux", "newest/flux"),
+		"source-controller " + cells("github.com/fluxcd/source-controller", "oldest/source", "flux", "newest/flux"),
+		"Argo CD " + cells("github.com/argoproj/argo-cd/v3", "oldest/argocd", "argocd"),
+		cells("helm.sh/helm/v4", "../chart"),
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("docs/reference/versions.md does not say %q", want)
+		}
 	}
 }
