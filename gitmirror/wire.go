@@ -59,6 +59,9 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, ports *authors.Port
 	options := mirror.Options{
 		DataDir: s.dataDir, Poll: s.poll, Pace: s.pace, MaxFetchBytes: s.dataSize.Value() / 2, Hosts: s.hosts,
 		Build: kustomize.Isolated(context.Background(), self), Log: log.WithName("mirror"),
+		Providers: func(ctx context.Context) ([]types.NamespacedName, error) {
+			return controller.GitProviders(ctx, mgr.GetClient())
+		},
 		Credentials: func(ctx context.Context, provider types.NamespacedName) (gitstore.Credentials, error) {
 			return controller.CredentialsOf(ctx, mgr.GetClient(), mgr.GetAPIReader(), provider)
 		},

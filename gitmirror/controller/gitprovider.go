@@ -93,6 +93,19 @@ func (r *GitProviderReconciler) ask(ctx context.Context, p *v1alpha1.GitProvider
 	return defaultBranch, repositoryFault(err, p)
 }
 
+// GitProviders returns the names of all GitProviders.
+func GitProviders(ctx context.Context, c client.Reader) ([]types.NamespacedName, error) {
+	var all v1alpha1.GitProviderList
+	if err := c.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list GitProviders: %w", err)
+	}
+	var names []types.NamespacedName
+	for _, p := range all.Items {
+		names = append(names, client.ObjectKeyFromObject(&p))
+	}
+	return names, nil
+}
+
 // CredentialsOf reads the credentials of a provider by its name.
 func CredentialsOf(ctx context.Context, providers, secrets client.Reader, name types.NamespacedName) (gitstore.Credentials, error) {
 	var p v1alpha1.GitProvider

@@ -77,9 +77,13 @@ func (m *Mirror) branch(t Target) (*owned, error) {
 		}
 		return b, nil
 	}
+	store := m.storePath(key.provider)
+	journal := m.dataPath(journalPrefix, key.provider.String()+" "+key.branch+key.proposer)
+	if err := noteJournal(store, journal); err != nil {
+		return nil, fmt.Errorf("write to the store of GitProvider %s: %w", key.provider, err)
+	}
 	ctx, cancel := context.WithCancel(m.ctx)
 	b := &owned{key: key, repo: repo, cancel: cancel, targets: map[types.NamespacedName]struct{}{}}
-	journal := m.dataPath("edits-", key.provider.String()+" "+key.branch+key.proposer)
 	var backup branch.Backup
 	if m.opts.Backup != nil {
 		backup = m.opts.Backup(filepath.Base(journal))
@@ -108,10 +112,14 @@ func (m *Mirror) branch(t Target) (*owned, error) {
 		OnChange: func() { m.branchChanged(b) },
 	})
 	m.branches[key] = b
+	m.workersIn[store]++
 	m.workers.Go(func() {
 		if err := b.worker.Run(ctx); err != nil {
 			m.opts.Log.Error(err, "branch worker ended", "branch", key.branch, "provider", key.provider)
 		}
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.workersIn[store]--
 	})
 	return b, nil
 }
@@ -134,7 +142,7 @@ func (m *Mirror) repository(key repoKey) (*gitstore.Repository, error) {
 	if repo := m.repos[key]; repo != nil {
 		return repo, nil
 	}
-	repo, err := gitstore.Open(m.dataPath("", key.provider.String()), key.url, gitstore.Options{
+	repo, err := gitstore.Open(m.storePath(key.provider), key.url, gitstore.Options{
 		Hosts:         m.opts.Hosts,
 		MaxFetchBytes: m.opts.MaxFetchBytes,
 		Credentials:   func(ctx context.Context) (gitstore.Credentials, error) { return m.opts.Credentials(ctx, key.provider) },
@@ -146,10 +154,13 @@ func (m *Mirror) repository(key repoKey) (*gitstore.Repository, error) {
 	return repo, nil
 }
 
+// hashBytes is how much of a hash a name in the data folder has.
+const hashBytes = 12
+
 // dataPath returns a path in the data folder for what belongs to key.
 func (m *Mirror) dataPath(prefix, key string) string {
 	sum := sha256.Sum256([]byte(key))
-	return filepath.Join(m.opts.DataDir, prefix+hex.EncodeToString(sum[:12]))
+	return filepath.Join(m.opts.DataDir, prefix+hex.EncodeToString(sum[:hashBytes]))
 }
 
 // Probe checks whether the server accepts the credentials of a GitProvider for the repository at url. It returns the

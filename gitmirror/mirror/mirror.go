@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
@@ -42,6 +43,8 @@ type Options struct {
 
 	// Hosts are the only Git hosts to contact. Empty: all.
 	Hosts gitstore.Hosts
+	// Providers returns all GitProviders. The stores of others are removed.
+	Providers func(ctx context.Context) ([]types.NamespacedName, error)
 	// Credentials returns the credentials of a GitProvider. It is called each time they are needed.
 	Credentials func(ctx context.Context, provider types.NamespacedName) (gitstore.Credentials, error)
 	// Signer returns a signer with the key in a Secret.
@@ -77,6 +80,8 @@ type Mirror struct {
 	targets  map[types.NamespacedName]*running
 	branches map[branchKey]*owned
 	repos    map[repoKey]*gitstore.Repository
+
+	workersIn map[string]int // by store; a reaped worker counts until it has ended
 }
 
 // errStopping is the error of Set while the program ends.
@@ -91,6 +96,8 @@ func New(o Options) *Mirror {
 		targets:  map[types.NamespacedName]*running{},
 		branches: map[branchKey]*owned{},
 		repos:    map[repoKey]*gitstore.Repository{},
+
+		workersIn: map[string]int{},
 	}
 }
 
@@ -102,6 +109,14 @@ func (m *Mirror) Start(ctx context.Context) error {
 	teller.Go(func() { m.sample(ctx, (*running).sampleTrail) })
 	teller.Go(func() { m.sample(ctx, func(r *running) { r.review(ctx) }) }) // a review may take many builds, so nothing waits for it
 	teller.Go(func() { m.sample(ctx, func(r *running) { r.followReleases(ctx) }) })
+	teller.Go(func() {
+		_ = wait.PollUntilContextCancel(ctx, sweepEvery, false, func(ctx context.Context) (bool, error) { // only ctx ends it
+			if err := m.sweep(ctx); err != nil {
+				m.opts.Log.Error(err, "stores of deleted GitProviders stay on disk")
+			}
+			return false, nil
+		})
+	})
 	<-ctx.Done()
 	m.mu.Lock()
 	m.stopping = true

@@ -139,6 +139,7 @@ func begin(t *testing.T, change ...func(*Options)) *stage {
 	}
 	opts := Options{
 		Build: kustomize.Build, DataDir: t.TempDir(), Poll: 50 * time.Millisecond, Metrics: NewMetrics(), Log: logr.Discard(),
+		Providers: noProviders,
 		Credentials: func(context.Context, types.NamespacedName) (gitstore.Credentials, error) {
 			return gitstore.Credentials{Username: gitstoretest.Username, Password: gitstoretest.Password}, nil
 		},
