@@ -6,6 +6,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
@@ -19,7 +20,7 @@ const refusalLasts = 3 * time.Second
 // awaitHeld waits until no adoption is Planned any more, or until ctx ends.
 func (h *holding) awaitHeld(ctx context.Context) {
 	refusedSince := map[*Adoption]time.Time{}
-	for {
+	_ = wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) { // each adoption has its result
 		seen := map[string]*Cluster{} // by namespace
 		for _, a := range planned(h.all) {
 			if seen[a.Namespace] == nil {
@@ -42,15 +43,8 @@ func (h *holding) awaitHeld(ctx context.Context) {
 				a.end(Failed, problem)
 			}
 		}
-		if len(planned(h.all)) == 0 {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pollEvery):
-		}
-	}
+		return len(planned(h.all)) == 0, nil
+	})
 }
 
 // progress returns how far the holder and gitmirror have got with the objects of an adoption.

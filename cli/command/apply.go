@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -89,35 +90,36 @@ func patchTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger, patc
 }
 
 // awaitApply returns the holder's answer to the annotation. If another user asks meanwhile, the answer to that newer request counts.
-func awaitApply(ctx context.Context, c client.Client, t v1alpha1.Trigger, progress io.Writer) (string, error) {
+func awaitApply(ctx context.Context, c client.Client, t v1alpha1.Trigger, progress io.Writer) (outcome string, err error) {
 	name, uid, said := client.ObjectKeyFromObject(t), t.GetUID(), ""
-	for {
+	err = wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) {
+		next := access.TriggerOfKind(v1alpha1.KindOf(t))
+		if err := c.Get(ctx, name, next); err == nil {
+			t = next
+		} else if ctx.Err() == nil {
+			return false, access.Advise("get", access.ResourceOf(t), name.Namespace, err)
+		}
 		st, id := t.Reported(), hold.ManualID(uid, t.GetAnnotations()[v1alpha1.RequestedAtAnnotation])
 		switch answer := st.LastHandledManual; {
 		case t.GetUID() != uid || id == "":
-			return "", errors.New("the trigger was replaced, or has lost the request; run this again")
+			return false, errors.New("the trigger was replaced, or has lost the request; run this again")
 		case answer != nil && answer.ID == id:
-			return outcomeOf(t, *answer)
+			outcome, err = outcomeOf(t, *answer)
+			return true, err
 		}
 		if err := cannotApply(t); err != nil && (st.Operation == nil || st.Operation.RequestID != id) {
-			return "", fmt.Errorf("%w; the request stays", err)
+			return false, fmt.Errorf("%w; the request stays", err)
 		}
 		if now := status.Get(st.Conditions, v1alpha1.ConditionReconciling); now != nil && now.Message != said {
 			said = now.Message
 			printLine(progress, said)
 		}
-		select {
-		case <-ctx.Done():
-			return "", fmt.Errorf("%w; the request stays, and holdfast status %s shows its end", context.Cause(ctx), name)
-		case <-time.After(pollEvery):
-		}
-		next := access.TriggerOfKind(v1alpha1.KindOf(t))
-		if err := c.Get(ctx, name, next); err == nil {
-			t = next
-		} else if ctx.Err() == nil {
-			return "", access.Advise("get", access.ResourceOf(t), name.Namespace, err)
-		}
+		return false, nil
+	})
+	if ctx.Err() != nil && wait.Interrupted(err) {
+		return "", fmt.Errorf("%w; the request stays, and holdfast status %s shows its end", context.Cause(ctx), name)
 	}
+	return outcome, err
 }
 
 // outcomeOf returns the message of an answer, as an error unless the commit is applied.

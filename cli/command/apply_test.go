@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -15,6 +17,10 @@ import (
 func TestApplyEndsWithTheAnswerToItsOwnRequest(t *testing.T) {
 	answer := func(value, outcome string) string {
 		return `lastHandledManual: {id: ` + hold.ManualID("u1", value) + `, outcome: ` + outcome + `, message: said}`
+	}
+	scheme := runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
+		t.Fatal(err)
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -34,7 +40,8 @@ func TestApplyEndsWithTheAnswerToItsOwnRequest(t *testing.T) {
 spec: {applicationRef: {namespace: argocd, name: web}}, status: {`+row.status+`}}`), &trigger); err != nil {
 			t.Fatal(err)
 		}
-		got, err := awaitApply(ended, nil, &trigger, io.Discard)
+		c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(&trigger).Build()
+		got, err := awaitApply(ended, c, &trigger, io.Discard)
 		if err != nil {
 			got = "error: " + err.Error()
 		}

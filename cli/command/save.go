@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -160,9 +161,9 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		return err
 	}
 	said, begun := "", time.Now()
-	for {
+	err := wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) {
 		if err := c.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil && ctx.Err() == nil {
-			return access.Advise("get", "commitrequests.holdfast.dev", r.Namespace, err)
+			return false, access.Advise("get", "commitrequests.holdfast.dev", r.Namespace, err)
 		}
 		ready, applied := status.Get(r.Status.Conditions, v1alpha1.ConditionReady), status.Get(r.Status.Conditions, v1alpha1.ConditionApplied)
 		done := ready != nil && ready.Status != metav1.ConditionUnknown
@@ -183,26 +184,26 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 		}
 		switch {
 		case done && (ready.Status == metav1.ConditionFalse || ready.Reason == string(v1alpha1.ReasonAuthorUnresolved)):
-			return errors.New(ready.Message)
+			return false, errors.New(ready.Message)
 		case done && applied != nil && applied.Status == metav1.ConditionFalse && !inReview:
-			return errors.New("the commit is not applied: " + applied.Message)
+			return false, errors.New("the commit is not applied: " + applied.Message)
 		case done && (r.Spec.CatchUp == "" || r.Status.Commit == "" || inReview || applied != nil && applied.Status == metav1.ConditionTrue):
 			if c := status.Get(r.Status.Conditions, v1alpha1.ConditionEditsAccepted); c != nil && c.Status == metav1.ConditionFalse {
-				return errors.New(c.Message)
+				return false, errors.New(c.Message)
 			}
-			return nil
+			return true, nil
 		case done:
 			if err := applyObstacle(ctx, c, r); err != nil {
-				return fmt.Errorf("the commit is in Git, and is not applied: %w", err)
+				return false, fmt.Errorf("the commit is in Git, and is not applied: %w", err)
 			}
 		}
-		select {
-		case <-ctx.Done():
-			if ready == nil {
-				return fmt.Errorf("%w: gitmirror has not taken request %s. If the GitTarget mirrors another cluster, see https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md", context.Cause(ctx), r.Name)
-			}
-			return fmt.Errorf("%w; the save goes on, and kubectl -n %s get commitrequest.holdfast.dev %s shows its end", context.Cause(ctx), r.Namespace, r.Name)
-		case <-time.After(pollEvery):
-		}
+		return false, nil
+	})
+	switch {
+	case ctx.Err() == nil || !wait.Interrupted(err):
+		return err
+	case status.Get(r.Status.Conditions, v1alpha1.ConditionReady) == nil:
+		return fmt.Errorf("%w: gitmirror has not taken request %s. If the GitTarget mirrors another cluster, see https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md", context.Cause(ctx), r.Name)
 	}
+	return fmt.Errorf("%w; the save goes on, and kubectl -n %s get commitrequest.holdfast.dev %s shows its end", context.Cause(ctx), r.Namespace, r.Name)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -244,24 +245,25 @@ func (u *undoing) request(ctx context.Context, asked v1alpha1.UndoRequest) (*v1a
 }
 
 // await reads a request until a condition is True or False, and returns that. It says once what holds the apply back.
-func (u *undoing) await(ctx context.Context, r *v1alpha1.CommitRequest, want v1alpha1.ConditionType) (*metav1.Condition, error) {
-	for said := ""; ; {
-		c := status.Get(r.Status.Conditions, want)
-		if c != nil && c.Status != metav1.ConditionUnknown {
-			return c, nil
+func (u *undoing) await(ctx context.Context, r *v1alpha1.CommitRequest, want v1alpha1.ConditionType) (c *metav1.Condition, err error) {
+	said := ""
+	err = wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) {
+		if err := u.client.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil && ctx.Err() == nil {
+			return false, access.Advise("get", "commitrequests.holdfast.dev", r.Namespace, err)
 		}
-		if want == v1alpha1.ConditionApplied && c != nil && c.Reason != string(v1alpha1.ReasonApplying) && c.Message != said {
+		c = status.Get(r.Status.Conditions, want)
+		if c == nil || c.Status != metav1.ConditionUnknown {
+			return c != nil, nil
+		}
+		if want == v1alpha1.ConditionApplied && c.Reason != string(v1alpha1.ReasonApplying) && c.Message != said {
 			said = c.Message
 			printLine(u.errs, "Warning: "+oneLine(said))
 		}
-		select {
-		case <-ctx.Done():
-			state := cmp.Or(c, &metav1.Condition{Message: "gitmirror has not taken it; it may be down, or not serve this cluster"})
-			return nil, fmt.Errorf("%w; CommitRequest %s/%s goes on: %s", context.Cause(ctx), r.Namespace, r.Name, oneLine(state.Message))
-		case <-time.After(pollEvery):
-		}
-		if err := u.client.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil && ctx.Err() == nil {
-			return nil, access.Advise("get", "commitrequests.holdfast.dev", r.Namespace, err)
-		}
+		return false, nil
+	})
+	if ctx.Err() != nil && wait.Interrupted(err) {
+		state := cmp.Or(c, &metav1.Condition{Message: "gitmirror has not taken it; it may be down, or not serve this cluster"})
+		return nil, fmt.Errorf("%w; CommitRequest %s/%s goes on: %s", context.Cause(ctx), r.Namespace, r.Name, oneLine(state.Message))
 	}
+	return c, err
 }

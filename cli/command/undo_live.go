@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -139,22 +139,20 @@ func (o editedObject) printRestored(out io.Writer, live *unstructured.Unstructur
 
 // awaitOld waits until the object exists again, or until no restored field has the edited value.
 func (o editedObject) awaitOld(ctx context.Context, c client.Client) error {
-	for {
+	left := ""
+	err := wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) {
 		live, err := readObject(context.WithoutCancel(ctx), c, o.Object)
 		if err != nil {
-			return err
+			return false, err
 		}
-		left := o.unrestored(live)
-		if left == "" {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("the edit is not in Git any more, but the apply has not changed %s; check it with kubectl, and see holdfast why %s -n %s",
-				left, status.ShellWord(status.KindArgument(o.Object)+"/"+o.Object.Name), cmp.Or(o.Object.Namespace, "default"))
-		case <-time.After(pollEvery):
-		}
+		left = o.unrestored(live)
+		return left == "", nil
+	})
+	if ctx.Err() != nil && wait.Interrupted(err) {
+		return fmt.Errorf("the edit is not in Git any more, but the apply has not changed %s; check it with kubectl, and see holdfast why %s -n %s",
+			left, status.ShellWord(status.KindArgument(o.Object)+"/"+o.Object.Name), cmp.Or(o.Object.Namespace, "default"))
 	}
+	return err
 }
 
 // unrestored names what the live object still lacks of its old state, or returns "".

@@ -12,6 +12,7 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -26,29 +27,31 @@ const seenWithin = 10 * time.Second
 // findUndoTarget returns the GitTarget of this cluster that has the edit to take back. from may be empty.
 func findUndoTarget(ctx context.Context, c client.Client, namespace, from string, asked v1alpha1.UndoRequest) (client.ObjectKey, error) {
 	patience, unknown := whyUnknown(asked, exists(ctx, c, asked.Object))
-	for deadline := time.Now().Add(patience); ; {
+	deadline := time.Now().Add(patience)
+	var target client.ObjectKey
+	err := wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
 		targets, err := localTargets(ctx, c, namespace)
 		if err != nil {
-			return client.ObjectKey{}, err
+			return false, err
 		}
 		found := chooseUndoTargets(targets, asked)
 		switch {
 		case len(found) == 1:
-			return client.ObjectKeyFromObject(found[0]), nil
+			target = client.ObjectKeyFromObject(found[0])
 		case len(found) > 1:
-			return client.ObjectKey{}, fmt.Errorf("the GitTargets %s and %s both have it; choose one with --target",
+			return false, fmt.Errorf("the GitTargets %s and %s both have it; choose one with --target",
 				client.ObjectKeyFromObject(found[0]), client.ObjectKeyFromObject(found[1]))
 		case len(targets) == 0:
-			return client.ObjectKey{}, whyNoTarget(namespace, cmp.Or(from, namespace), mayRequest(ctx, c, cmp.Or(from, namespace)))
+			return false, whyNoTarget(namespace, cmp.Or(from, namespace), mayRequest(ctx, c, cmp.Or(from, namespace)))
 		case !time.Now().Before(deadline):
-			return client.ObjectKey{}, unknown
+			return false, unknown
 		}
-		select {
-		case <-ctx.Done():
-			return client.ObjectKey{}, context.Cause(ctx)
-		case <-time.After(time.Second):
-		}
+		return len(found) == 1, nil
+	})
+	if ctx.Err() != nil && wait.Interrupted(err) {
+		return target, context.Cause(ctx)
 	}
+	return target, err
 }
 
 // whyUnknown returns the error for an edit that no status has, and how long a status may need to get it.

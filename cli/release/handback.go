@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -140,29 +141,28 @@ func (r *Releaser) markReleased(ctx context.Context, t v1alpha1.Trigger) {
 // handBackHere is handBack for what r's client reaches.
 func (r *Releaser) handBackHere(ctx context.Context, h Held) (string, error) {
 	p := progress{Held: h}
-	for lost := 0; ; {
+	lost := 0
+	err := wait.PollUntilContextCancel(ctx, pollEvery, true, func(ctx context.Context) (bool, error) {
 		acted, err := r.step(ctx, &p)
-		switch {
-		case errors.Is(err, errDone):
-			return p.summary(), nil
-		case errors.Is(err, applier.ErrMoved), apierrors.IsConflict(err), apierrors.IsNotFound(err):
-			if lost++; lost >= races {
-				return "", fmt.Errorf("another client keeps changing it; run this again: %w", err)
-			}
-		case err != nil && ctx.Err() != nil:
-			return "", interrupted(ctx)
-		case err != nil:
-			return "", err
-		case acted:
+		for acted && err == nil {
 			lost = 0
-			continue
+			acted, err = r.step(ctx, &p)
 		}
-		select {
-		case <-ctx.Done():
-			return "", interrupted(ctx)
-		case <-time.After(pollEvery):
+		if !errors.Is(err, applier.ErrMoved) && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
+			return false, err
 		}
+		if lost++; lost >= races {
+			return false, fmt.Errorf("another client keeps changing it; run this again: %w", err)
+		}
+		return false, nil
+	})
+	switch {
+	case errors.Is(err, errDone):
+		return p.summary(), nil
+	case ctx.Err() != nil:
+		return "", interrupted(ctx)
 	}
+	return "", err
 }
 
 func interrupted(ctx context.Context) error {
