@@ -23,8 +23,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/release"
 	"github.com/holdfast-gitops/holdfast/internal/chart"
 	"github.com/holdfast-gitops/holdfast/internal/chart/pull"
+	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // wire creates the parts and connects them.
@@ -56,9 +58,11 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, ports *authors.Port
 	holders := &controller.Holders{Client: mgr.GetClient(), Clock: now, Turned: holderTurned}
 	counts, requests := mirror.NewMetrics(), controller.NewRequestCounter()
 	var clusters *cluster.Set
+	pool := child.NewPool(self, s.memory)
 	options := mirror.Options{
 		DataDir: s.dataDir, Poll: s.poll, Pace: s.pace, MaxFetchBytes: s.dataSize.Value() / 2, Hosts: s.hosts,
-		Build: kustomize.Isolated(context.Background(), self), Log: log.WithName("mirror"),
+		Build: func(team string) render.Build { return kustomize.Isolated(context.Background(), pool, team) },
+		Log:   log.WithName("mirror"),
 		Providers: func(ctx context.Context) ([]types.NamespacedName, error) {
 			return controller.GitProviders(ctx, mgr.GetClient())
 		},
@@ -85,7 +89,7 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, ports *authors.Port
 		Metrics:    counts,
 	}
 	puller := pull.New(s.charts, "helm.chartHosts of Holdfast's chart")
-	options.Charts = release.NewCharts(chart.NewRenderer(self), options.Build, s.artifacts, puller, mgr.GetAPIReader())
+	options.Charts = release.NewCharts(&chart.Renderer{Pool: pool}, options.Build, s.artifacts, puller, mgr.GetAPIReader())
 	m, mirroring := newMirror(mgr, options, types.NamespacedName{Namespace: s.namespace, Name: s.backup})
 	adviser := m.Adviser(ports.Wake)
 	if ports.Advise(adviser) {

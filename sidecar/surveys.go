@@ -2,13 +2,12 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"os"
-	"sync"
 
 	"k8s.io/client-go/rest"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
@@ -20,13 +19,8 @@ const renderedFiles = 10_000
 // newSurveyor returns what plans for the gate. One build runs at a time, because all count against the container's memory.
 func newSurveyor(ctx context.Context, config *rest.Config, remote bool) (*survey.Flux, error) {
 	self, err := os.Executable()
-	var building sync.Mutex
-	build := kustomize.Isolated(ctx, self)
-	by := &survey.Flux{Config: config, Remote: remote, Renderer: render.New(renderedFiles, func(folder string, files map[string][]byte) ([]json.RawMessage, error) {
-		building.Lock()
-		defer building.Unlock()
-		return build(folder, files)
-	})}
+	build := kustomize.Isolated(ctx, child.NewPool(self, 0), "holder") // all as one team
+	by := &survey.Flux{Config: config, Remote: remote, Renderer: render.New(renderedFiles, build)}
 	if account, known := os.LookupEnv(v1alpha1.DefaultAccountVariable); known {
 		by.DefaultAccount = &account
 	}

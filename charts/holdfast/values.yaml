@@ -184,8 +184,8 @@ gitmirror:
   extraVolumes: []
   # -- Mounts of these volumes.
   extraVolumeMounts: []
-  # -- Resources of the pod. Up to 768 MiB of the limit are for two builds at once, and 512 MiB for two Helm charts. gitmirror
-  # tries to keep to the rest, or to half of the limit if that is more. 2560Mi has room for all at their bounds.
+  # -- Resources of the pod. Builds and Helm charts share 7/12 of the memory limit, from 640 to 1,280 MiB, and wait until they fit.
+  # gitmirror tries to keep to the rest. 2200Mi has room for two builds and two charts at once.
   resources:
     requests: {cpu: 50m, memory: 128Mi}
     limits: {cpu: "2", memory: 1536Mi}

@@ -20,6 +20,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/pull"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -77,7 +78,7 @@ func (g *gitops) open(cmd *cobra.Command, c cluster) (*session, error) {
 
 func newRenderer(ctx context.Context) (*render.Renderer, error) {
 	self, err := os.Executable()
-	return render.New(checkedFiles, kustomize.Isolated(ctx, self)), err
+	return render.New(checkedFiles, kustomize.Isolated(ctx, child.NewPool(self, 0), child.SoleUser)), err
 }
 
 // errNoSource means that the source, or its kind, does not exist.

@@ -90,12 +90,12 @@ func (m *Mirror) branch(t Target) (*owned, error) {
 	}
 	var proposes *branch.ProposalOptions
 	if t.Proposes != nil {
-		proposes = &branch.ProposalOptions{Origin: *t.Proposes, Store: repo, Planner: m.index, Pushed: m.opts.Metrics.pushed}
+		proposes = &branch.ProposalOptions{Origin: *t.Proposes, Store: repo, Planner: m.planner(t.Name), Pushed: m.opts.Metrics.pushed}
 	}
 	b.worker = branch.New(branch.Options{
 		Proposal:   proposes,
 		Repository: counted,
-		Planner:    m.index,
+		Planner:    m.planner(t.Name),
 		History:    m.history,
 		Branch:     key.branch,
 		Poll:       m.opts.Poll,

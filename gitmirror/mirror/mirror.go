@@ -33,7 +33,7 @@ const (
 
 // Options configure a Mirror. All fields are required.
 type Options struct {
-	Build   render.Build
+	Build   func(team string) render.Build // a team is a namespace
 	Charts  *release.Charts
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
@@ -66,7 +66,7 @@ type Options struct {
 // Mirror mirrors targets. Make it with New and call Start once. Set, Remove and State are safe for concurrent use.
 type Mirror struct {
 	opts    Options
-	index   writeback.Planner
+	index   *render.Renderer // it cannot build; use planner
 	history *branch.History
 	news    *workqueue.Typed[news]
 	// A stop ends the parts in the order of the data: the streams, then the lines, then the branch workers.
@@ -91,7 +91,7 @@ var errStopping = errors.New("gitmirror is stopping")
 func New(o Options) *Mirror {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Mirror{
-		opts: o, index: writeback.NewPlanner(indexedFiles, o.Build), news: workqueue.NewTyped[news](), ctx: ctx, cancel: cancel,
+		opts: o, index: render.New(indexedFiles, nil), news: workqueue.NewTyped[news](), ctx: ctx, cancel: cancel,
 		history:  branch.NewHistory(),
 		targets:  map[types.NamespacedName]*running{},
 		branches: map[branchKey]*owned{},
@@ -99,6 +99,11 @@ func New(o Options) *Mirror {
 
 		workersIn: map[string]int{},
 	}
+}
+
+// planner returns a Planner whose builds count against the team of a GitTarget.
+func (m *Mirror) planner(target types.NamespacedName) writeback.Planner {
+	return writeback.Planner{Renderer: m.index.With(m.opts.Build(target.Namespace))}
 }
 
 // Start calls Changed and Refused until ctx is done. Then it lets applies end, ends the streams, lets the last changes get their

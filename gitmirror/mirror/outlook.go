@@ -115,7 +115,7 @@ func (l *lookout) refresh() bool {
 	}
 	tree, err := t.repo.Tree(next.commit, t.Folder)
 	if err == nil {
-		next.Forecast, err = m.index.Forecast(t.Folder, t.Reading, gitstore.Source{Tree: tree}, t.spec().WatchesKind)
+		next.Forecast, err = m.planner(t.Name).Forecast(t.Folder, t.Reading, gitstore.Source{Tree: tree}, t.spec().WatchesKind)
 	}
 	if err == nil { // else the condition Validated says why
 		next.unmirrored = t.unmirrored(next.Forecast.Objects)

@@ -7,7 +7,7 @@ import (
 
 // commits returns the reader of the target's commits.
 func (r *running) commits(t *setup) branch.Commits {
-	return branch.Commits{View: t.view(), Target: r.name, Settings: t.settings(), Renderer: r.mirror.index.Renderer, History: r.mirror.history}
+	return branch.Commits{View: t.view(), Target: r.name, Settings: t.settings(), Renderer: r.mirror.planner(r.name).Renderer, History: r.mirror.history}
 }
 
 // LastApplied returns what the applier has made of the commit that it applied last. It returns nil without a trigger, during

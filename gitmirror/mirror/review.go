@@ -22,7 +22,7 @@ func (r *running) review(ctx context.Context) {
 	if len(t.Resources) == 0 {
 		return // a new GitTarget may run before its WatchRule, and old commits are read only once
 	}
-	reviewer := branch.Reviewer{Repository: t.repo, Renderer: m.index.Renderer, History: m.history, Target: name, Settings: t.settings(), Mirrors: t.spec().MirrorsRendered}
+	reviewer := branch.Reviewer{Repository: t.repo, Renderer: m.planner(name).Renderer, History: m.history, Target: name, Settings: t.settings(), Mirrors: t.spec().MirrorsRendered}
 	record, err := reviewer.Review(ctx, branch.Record{Tip: before.Reviewed, Committed: before.Committed, Changes: before.Changes}, snap.Tip, time.Now())
 	if ctx.Err() != nil {
 		return

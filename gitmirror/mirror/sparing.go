@@ -81,7 +81,7 @@ func (m *Mirror) Changed(name types.NamespacedName, writers []types.NamespacedNa
 	return m.history.Changed(v, branch.Comparison{
 		From: from, To: to, Objects: objects, Writers: writers, Arrivals: m.arrivals(writers),
 		Render: func(commit string) (*render.Snapshot, error) {
-			return branch.Render(v.Repository, m.index.Renderer, commit, settings)
+			return branch.Render(v.Repository, m.planner(name).Renderer, commit, settings)
 		},
 	})
 }

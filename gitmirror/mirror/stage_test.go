@@ -29,6 +29,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // bound is how long anything here may take.
@@ -138,7 +139,8 @@ func begin(t *testing.T, change ...func(*Options)) *stage {
 		Streams: watch.NewStreams(watching, s.client, func(scope watch.Scope) { s.mirror.WatchTurned(scope) }),
 	}
 	opts := Options{
-		Build: kustomize.Build, DataDir: t.TempDir(), Poll: 50 * time.Millisecond, Metrics: NewMetrics(), Log: logr.Discard(),
+		Build:   func(string) render.Build { return kustomize.Build },
+		DataDir: t.TempDir(), Poll: 50 * time.Millisecond, Metrics: NewMetrics(), Log: logr.Discard(),
 		Providers: noProviders,
 		Credentials: func(context.Context, types.NamespacedName) (gitstore.Credentials, error) {
 			return gitstore.Credentials{Username: gitstoretest.Username, Password: gitstoretest.Password}, nil

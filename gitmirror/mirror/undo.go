@@ -26,7 +26,7 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 		return branch.Undo{}, "", ErrUnsettled
 	}
 	own := snap.Targets[name]
-	reverts := branch.Reverts{Repository: t.repo, Planner: m.index, Target: t.settings(), Tip: snap.Head(), Proposal: snap.Proposal, Committed: trail.Join(own.Committed, before.Committed)}
+	reverts := branch.Reverts{Repository: t.repo, Planner: m.planner(name), Target: t.settings(), Tip: snap.Head(), Proposal: snap.Proposal, Committed: trail.Join(own.Committed, before.Committed)}
 	reverts.Target.Reading.Secrets = r
 	choice := branch.UndoChoice{Target: own, Unsettled: snap.Unsettled[name], Secrets: r, Revert: reverts.Plan}
 	r.own(func() { choice.Untraced, _ = r.state.WithUntraced(nil, 0) })

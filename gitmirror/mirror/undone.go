@@ -29,7 +29,7 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 	})
 	r.notify(r.ctx, notices)
 	doubts.Ask(func(commit string, edits []writeback.Intent) []bool {
-		says, err := branch.Says(t.repo, m.index.Renderer, commit, t.settings(), edits)
+		says, err := branch.Says(t.repo, m.planner(name).Renderer, commit, t.settings(), edits)
 		if err != nil {
 			m.opts.Log.Error(err, "cannot find out whether a commit has the edits that were undone", "target", name, "commit", commit)
 		}

@@ -43,7 +43,7 @@ var chartResources = map[string]string{"HelmChart": "helmcharts", "OCIRepository
 // Charts gets charts from source-controller or from their repositories, and starts their processes. It is safe for concurrent use.
 type Charts struct {
 	renderer *chart.Renderer
-	build    render.Build
+	build    func(team string) render.Build
 	hosts    gitstore.Hosts
 	client   *http.Client
 	archives *lru.Cache[digest.Digest, []byte]
@@ -53,7 +53,7 @@ type Charts struct {
 
 // NewCharts returns Charts that take artifacts only from these hosts. build runs the post-renderers of a release. secrets reads
 // the credentials for puller, without a cache.
-func NewCharts(renderer *chart.Renderer, build render.Build, hosts gitstore.Hosts, puller *pull.Puller, secrets client.Reader) *Charts {
+func NewCharts(renderer *chart.Renderer, build func(team string) render.Build, hosts gitstore.Hosts, puller *pull.Puller, secrets client.Reader) *Charts {
 	archives, _ := lru.New[digest.Digest, []byte](keptArchives) // it fails only for a size below 1
 	artifacts := &http.Client{
 		Transport:     &http.Transport{DialContext: (&net.Dialer{Timeout: connectWithin}).DialContext, DisableKeepAlives: true},

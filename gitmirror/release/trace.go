@@ -90,7 +90,7 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, l
 		if err != nil {
 			return nil, err
 		}
-		return h.postRender(r.Charts.build, objects)
+		return h.postRender(r.Charts.build(r.Team), objects)
 	}}
 	err = loaded.MatchHelm(values, live.Object)
 	if err == nil {

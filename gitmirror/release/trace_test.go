@@ -86,7 +86,7 @@ func (s site) releases(t *testing.T) Releases {
 		t.Fatal(err)
 	}
 	var hosts gitstore.Hosts
-	charts := NewCharts(chart.NewRenderer(os.Args[0]), nil, hosts, nil, nil)
+	charts := NewCharts(chart.NewRenderer(os.Args[0]), func(string) render.Build { return nil }, hosts, nil, nil)
 	sum := digest.FromBytes(archive)
 	charts.archives.Add(sum, archive)
 	const (

@@ -1,29 +1,15 @@
 package chart
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os/exec"
-	"slices"
-	"sync"
-	"time"
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
-)
-
-// Limits of the process of one chart.
-const (
-	cpuOfRender  = 5 * time.Second
-	cpuOfProcess = 30 * time.Second
-	lifetime     = time.Minute // on the clock; a busy machine is no fault of the chart, so its end is no refusal
-	maxMemory    = 256 << 20
-	atOnce       = 2
 )
 
 // Limits of what one render returns, because the caller has none.
@@ -32,9 +18,6 @@ const (
 	maxFields    = 500_000
 	maxDepth     = 100
 )
-
-// MemoryOfRenders is how many bytes the processes of one Renderer may need together.
-const MemoryOfRenders = atOnce * maxMemory
 
 // Release is what a render knows besides the chart and the values.
 type Release struct {
@@ -73,53 +56,24 @@ type Release struct {
 }
 
 // Renderer starts the processes of charts. It runs one for each team at a time, so that a team cannot take them all.
-type Renderer struct {
-	program string
-	slots   chan struct{}
-	teams   sync.Map // of the name to a chan struct{} with one slot
-}
+type Renderer struct{ Pool *child.Pool }
 
-// NewRenderer returns a Renderer. program is the path of a program that calls ServeIfAsked.
-func NewRenderer(program string) *Renderer {
-	return &Renderer{program: program, slots: make(chan struct{}, atOnce)}
-}
+// NewRenderer returns a Renderer with a pool of its own. program is the path of a program that calls ServeIfAsked.
+func NewRenderer(program string) *Renderer { return &Renderer{child.NewPool(program, 0)} }
 
 // Chart is a loaded chart in its process. It is for one goroutine and one search, and must be closed.
 //
 // Its methods return a *helmvalues.Refusal if the chart or the values are at fault. Other errors may pass.
-type Chart struct {
-	ctx      context.Context
-	cmd      *exec.Cmd
-	requests io.Writer
-	answers  *json.Decoder
-	stderr   head
-	end      func() // stops the process, and frees its slots
-}
+type Chart struct{ session *child.Session }
 
 // Open loads a chart from its archive, a .tgz with the subcharts. It waits until the team may start a process. The end
 // of ctx stops the process.
 func (r *Renderer) Open(ctx context.Context, team string, archive []byte, release Release) (*Chart, error) {
-	free, err := r.reserve(ctx, team)
+	session, err := r.Pool.Open(ctx, child.Helm, team)
 	if err != nil {
-		return nil, fmt.Errorf("wait to render the chart: %w", err)
+		return nil, err
 	}
-	ctx, kill := context.WithTimeout(ctx, lifetime)
-	c := &Chart{ctx: ctx, cmd: exec.CommandContext(ctx, r.program, argument)}
-	c.cmd.Env = []string{}
-	c.cmd.Stderr = &c.stderr
-	c.end = sync.OnceFunc(func() {
-		kill()
-		_ = c.cmd.Wait() // cmd.ProcessState has the result
-		free()
-	})
-	requests, errIn := c.cmd.StdinPipe()
-	answers, errOut := c.cmd.StdoutPipe()
-	if err := errors.Join(errIn, errOut, c.cmd.Start()); err != nil {
-		c.Close()
-		return nil, fmt.Errorf("start to render the chart: %w", err)
-	}
-	context.AfterFunc(ctx, c.end) // other teams need not wait for a slow caller
-	c.requests, c.answers = requests, json.NewDecoder(answers)
+	c := &Chart{session}
 	if _, err := c.ask(request{Verb: verbLoad, Archive: archive, Release: release}); err != nil {
 		c.Close()
 		return nil, err
@@ -127,29 +81,8 @@ func (r *Renderer) Open(ctx context.Context, team string, archive []byte, releas
 	return c, nil
 }
 
-// reserve takes the slot of the team, and then one of all.
-func (r *Renderer) reserve(ctx context.Context, team string) (free func(), err error) {
-	stored, _ := r.teams.LoadOrStore(team, make(chan struct{}, 1))
-	own := stored.(chan struct{})
-	select {
-	case own <- struct{}{}:
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	select {
-	case r.slots <- struct{}{}:
-	case <-ctx.Done():
-		<-own
-		return nil, ctx.Err()
-	}
-	return func() {
-		<-r.slots
-		<-own
-	}, nil
-}
-
 // Close ends the process.
-func (c *Chart) Close() { c.end() }
+func (c *Chart) Close() { c.session.Close() }
 
 // Outline returns the values that the chart has. The user's values decide which subcharts count, and which keys a
 // schema's open maps have.
@@ -189,35 +122,16 @@ func (c *Chart) ask(r request) (answer, error) {
 		return answer{}, rejected("they are not JSON")
 	}
 	var result answer
-	if _, err = c.requests.Write(text); err == nil {
-		err = c.answers.Decode(&result)
-	}
-	if err != nil {
-		return answer{}, c.whyEnded()
-	}
-	if result.Refusal != nil {
+	err = c.session.Ask(text, &result)
+	switch {
+	case errors.As(err, new(child.LimitError)):
+		return answer{}, unusable("%v", err)
+	case err != nil:
+		return answer{}, fmt.Errorf("render the chart: %w", err)
+	case result.Refusal != nil:
 		return answer{}, result.Refusal
 	}
 	return result, nil
-}
-
-// whyEnded returns the error for a process that gave no answer.
-func (c *Chart) whyEnded() error {
-	interrupted := c.ctx.Err()
-	c.end()
-	state := c.cmd.ProcessState
-	switch {
-	case c.stderr.has(tooSlow):
-		return unusable("a render needs more than %s of processor time", cpuOfRender)
-	case c.stderr.has("out of memory", "cannot allocate memory", "stack overflow", "failed to allocate"),
-		c.stderr.has("SIGSEGV") && c.stderr.has("runtime.(*spanQueue)"): // the collector of Go 1.26 does not check that it has got memory
-		return unusable("it needs more than %d MiB", maxMemory>>20)
-	case state != nil && state.UserTime()+state.SystemTime() > cpuOfProcess-time.Second:
-		return unusable("the search needs more than %s of processor time", cpuOfProcess)
-	case interrupted != nil:
-		return fmt.Errorf("render the chart: %w", interrupted)
-	}
-	return fmt.Errorf("render the chart: its process ended: %s", state)
 }
 
 func unusable(format string, args ...any) *helmvalues.Refusal {
@@ -226,16 +140,4 @@ func unusable(format string, args ...any) *helmvalues.Refusal {
 
 func rejected(format string, args ...any) *helmvalues.Refusal {
 	return &helmvalues.Refusal{Code: helmvalues.Rejected, Detail: fmt.Sprintf(format, args...)}
-}
-
-// head keeps the start of what a process writes. It may have rendered values, so it is never shown.
-type head struct{ text []byte }
-
-func (h *head) Write(p []byte) (int, error) {
-	h.text = append(h.text, p[:min(len(p), 1024-len(h.text))]...)
-	return len(p), nil
-}
-
-func (h *head) has(phrases ...string) bool {
-	return slices.ContainsFunc(phrases, func(phrase string) bool { return bytes.Contains(h.text, []byte(phrase)) })
 }

@@ -218,7 +218,7 @@ func TestAChartIsRefusedWithoutItsValues(t *testing.T) {
 }
 
 func TestTheProcessHasNoEnvironmentAndCanOpenNothing(t *testing.T) {
-	process := fmt.Sprintf("/proc/%d/", open(t, printing("a"), Release{}).cmd.Process.Pid)
+	process := fmt.Sprintf("/proc/%d/", open(t, printing("a"), Release{}).session.Cmd.Process.Pid)
 	environment, errEnvironment := os.ReadFile(process + "environ")
 	limits, errLimits := os.ReadFile(process + "limits")
 	if err := errors.Join(errEnvironment, errLimits); err != nil {

@@ -2,22 +2,10 @@ package chart
 
 import (
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
-	"log"
-	"os"
-	"runtime"
-	"runtime/debug"
 
+	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/helmvalues"
 )
-
-// argument makes a program serve a chart, if it is the only one.
-const argument = "helm-render"
-
-// tooSlow is what a process writes before it ends itself, because a render has used up its processor time.
-const tooSlow = "out of processor time"
 
 // verb is what a request asks for. The first request of a process loads its chart.
 type verb string
@@ -57,55 +45,20 @@ type answer struct {
 
 // ServeIfAsked renders a chart until its input ends, and then ends the process, if a Renderer has started it.
 func ServeIfAsked() {
-	if len(os.Args) != 2 || os.Args[1] != argument {
-		return
-	}
-	log.SetOutput(io.Discard) // Helm's warnings have values
-	runtime.GOMAXPROCS(2)     // each thread's stack counts as memory
-	debug.SetGCPercent(400)
-	debug.SetMemoryLimit(maxMemory / 2)
-	debug.SetMaxStack(maxMemory / 4)
-	if err := serve(os.Stdin, os.Stdout); err != nil {
-		fmt.Fprint(os.Stderr, err)
-		os.Exit(1)
-	}
-	os.Exit(0)
-}
-
-func serve(in io.Reader, out io.Writer) error {
-	if err := confine(); err != nil {
-		return err
-	}
-	requests, answers := json.NewDecoder(in), json.NewEncoder(out)
 	var chart *loaded
-	for {
-		var r request
-		err := requests.Decode(&r)
-		if errors.Is(err, io.EOF) {
-			return nil
+	child.ServeIfAsked(child.Helm, func(r request) (result answer) {
+		if r.Verb != verbLoad {
+			return chart.answer(r)
 		}
-		if err != nil {
-			return err
-		}
-		if err := grantProcessorTime(); err != nil {
-			return err
-		}
-		var result answer
-		if r.Verb == verbLoad {
-			chart, result.Refusal = load(r.Archive, r.Release)
-		} else {
-			result = chart.answer(r)
-		}
-		if err := answers.Encode(result); err != nil {
-			return err
-		}
-	}
+		chart, result.Refusal = load(r.Archive, r.Release)
+		return result
+	})
 }
 
 func (l *loaded) answer(r request) (result answer) {
 	restoreIntegers(r.Values, l.set)
 	switch r.Verb {
-	case verbLoad: // serve does that
+	case verbLoad: // ServeIfAsked does that
 	case verbMatch:
 		l.asHelm3 = l.fitsHelm3(r.Values, r.Live)
 	case verbOutline:

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/holdfast-gitops/holdfast/internal/child"
 )
 
 func TestMain(m *testing.M) {
@@ -18,7 +20,7 @@ func TestMain(m *testing.M) {
 }
 
 func buildIsolated(ctx context.Context, kustomization string) ([]json.RawMessage, error) {
-	return Isolated(ctx, os.Args[0])("apps", map[string][]byte{"apps/kustomization.yaml": []byte(kustomization),
+	return Isolated(ctx, child.NewPool(os.Args[0], 0), "team")("apps", map[string][]byte{"apps/kustomization.yaml": []byte(kustomization),
 		"apps/web.yaml": []byte("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: 1}\n")})
 }
 
@@ -37,7 +39,7 @@ func TestABuildThatNeedsTooMuchStopsNobody(t *testing.T) {
 		if want == "" && (err != nil || len(objects) != 1) || want != "" && (err == nil || !regexp.MustCompile(want).MatchString(err.Error())) {
 			t.Errorf("%s: %v, %v", text, objects, err)
 		}
-		if took := time.Since(begin); took > within+5*time.Second {
+		if took := time.Since(begin); took > child.Kustomize.Within+5*time.Second {
 			t.Errorf("it took %s", took)
 		}
 	}
@@ -57,7 +59,7 @@ func TestABuildLeavesNothingToTheNextOneOfItsProcess(t *testing.T) {
 		"x-kubernetes-patch-merge-key": "name", "x-kubernetes-patch-strategy": "merge"}}}}}`
 	const pool = "apiVersion: example.org/v1\nkind: Pool\nmetadata: {name: pool}\n"
 	const patched = "resources: [pool.yaml]\npatches: [{path: patch.yaml}]\n"
-	build := Isolated(t.Context(), os.Args[0])
+	build := Isolated(t.Context(), child.NewPool(os.Args[0], 0), "team")
 	for _, step := range []struct {
 		kustomization string
 		fails, merges bool

@@ -38,6 +38,13 @@ func New(maxFiles int, build Build) *Renderer {
 		scans: newCache[scanKey, *scanned](maxFiles, maxScannedBytes), builds: newCache[string, *outcome](maxBuilds, maxBuiltBytes)}
 }
 
+// With returns a Renderer that shares what r remembers, and builds with another function.
+func (r *Renderer) With(build Build) *Renderer {
+	other := *r
+	other.build = build
+	return &other
+}
+
 func digest(text []byte) string {
 	sum := sha256.Sum256(text)
 	return string(sum[:])

@@ -1,4 +1,4 @@
-package chart
+package child
 
 import (
 	"errors"
@@ -10,7 +10,10 @@ import (
 )
 
 // confine has the kernel limit this process. A watchdog would be too late for one large allocation.
-func confine() error {
+func confine(task Task) error {
+	if hasCgo && task.portable {
+		return errors.New("the kernel would also count the memory of the race detector, which needs cgo")
+	}
 	reserved, used, err := sizes()
 	if err != nil {
 		return err
@@ -19,17 +22,15 @@ func confine() error {
 	signal.Notify(exhausted, syscall.SIGXCPU)
 	go func() {
 		<-exhausted
-		fmt.Fprint(os.Stderr, tooSlow)
-		os.Exit(1)
+		die(tooSlow)
 	}()
-	time.AfterFunc(lifetime, func() { os.Exit(1) }) // the first timer also opens the descriptors that Go's runtime needs
 	limit := func(resource int, most uint64) error {
 		return syscall.Setrlimit(resource, &syscall.Rlimit{Cur: most, Max: most})
 	}
 	return errors.Join(
-		limit(syscall.RLIMIT_DATA, used+maxMemory),
+		limit(syscall.RLIMIT_DATA, used+uint64(task.Memory)),
 		// Go maps its heap over space that it has reserved. RLIMIT_DATA lets one such mapping of any size pass.
-		limit(syscall.RLIMIT_AS, reserved+maxMemory+spareSpace),
+		limit(syscall.RLIMIT_AS, reserved+uint64(task.Memory)+spareSpace),
 		limit(syscall.RLIMIT_CORE, 0),
 		limit(syscall.RLIMIT_NOFILE, 0), // no new file or socket
 	)
@@ -47,13 +48,16 @@ func sizes() (all, data uint64, _ error) {
 	return all * page, data * page, err
 }
 
-// grantProcessorTime lets the process work for cpuOfRender more, within cpuOfProcess.
-func grantProcessorTime() error {
+// grantProcessorTime lets the process work for cpuOfRequest more, within cpuOfProcess.
+func grantProcessorTime(task Task) error {
+	if task.cpuOfRequest == 0 {
+		return nil
+	}
 	var usage syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
 		return err
 	}
-	until := time.Duration(usage.Utime.Nano()+usage.Stime.Nano()) + cpuOfRender
+	until := time.Duration(usage.Utime.Nano()+usage.Stime.Nano()) + task.cpuOfRequest
 	seconds := func(d time.Duration) uint64 { return uint64(d.Round(time.Second) / time.Second) }
-	return syscall.Setrlimit(syscall.RLIMIT_CPU, &syscall.Rlimit{Cur: seconds(min(until, cpuOfProcess)), Max: seconds(cpuOfProcess)})
+	return syscall.Setrlimit(syscall.RLIMIT_CPU, &syscall.Rlimit{Cur: seconds(min(until, task.cpuOfProcess)), Max: seconds(task.cpuOfProcess)})
 }
