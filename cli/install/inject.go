@@ -1,12 +1,12 @@
 package install
 
 import (
-	"encoding/json"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 )
 
 // LastingManager is the flag of kubectl for a change of an object that Flux applies. Flux removes the fields of kubectl's own managers.
@@ -22,9 +22,9 @@ func Label(namespace string) string {
 
 // LabelRemover returns the program whose next apply of a namespace removes its InjectLabel, or "".
 func LabelRemover(namespace metav1.Object) string {
-	owners := ownersOf(namespace, "metadata", "labels", v1alpha1.InjectLabel)
+	owners := fields.Owners(namespace, "metadata", "labels", v1alpha1.InjectLabel)
 	for _, owner := range owners {
-		if !strings.HasPrefix(owner, "kubectl") && owner != "before-first-apply" {
+		if !strings.HasPrefix(owner.Manager, "kubectl") && owner.Manager != "before-first-apply" {
 			return ""
 		}
 	}
@@ -49,27 +49,4 @@ func isExemptFromCleanup(o metav1.Object) bool {
 		}
 	}
 	return false
-}
-
-// ownersOf returns the field managers of the field at a path.
-func ownersOf(o metav1.Object, path ...string) []string {
-	var managers []string
-	for _, entry := range o.GetManagedFields() {
-		if entry.FieldsV1 != nil && hasField(entry.FieldsV1.GetRawBytes(), path) {
-			managers = append(managers, entry.Manager)
-		}
-	}
-	return managers
-}
-
-// hasField reports whether the managed fields of one manager have a path.
-func hasField(fields []byte, path []string) bool {
-	for _, name := range path {
-		var children map[string]json.RawMessage
-		if json.Unmarshal(fields, &children) != nil || children["f:"+name] == nil {
-			return false
-		}
-		fields = children["f:"+name]
-	}
-	return true
 }

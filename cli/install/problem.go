@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -76,8 +77,8 @@ func Lend(p *v1alpha1.KubeProvider, loans []v1alpha1.AllowedGitTarget) (string, 
 	if err != nil {
 		return "", fmt.Errorf("write the loans of the KubeProvider: %w", err)
 	}
-	isHelm := func(manager string) bool { return strings.HasPrefix(manager, "helm") }
-	if slices.ContainsFunc(ownersOf(p, "spec", "allowedGitTargets"), isHelm) {
+	isHelm := func(owner metav1.ManagedFieldsEntry) bool { return strings.HasPrefix(owner.Manager, "helm") }
+	if slices.ContainsFunc(fields.Owners(p, "spec", "allowedGitTargets"), isHelm) {
 		return ReleaseOf(p).Upgrade() + " --set-json " + status.ShellWord("kubeProvider.default.allowedGitTargets="+string(list)), nil
 	}
 	patch := fmt.Sprintf(`{"spec":{"allowedGitTargets":%s}}`, list)

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -26,9 +27,9 @@ func Fingerprint(live *unstructured.Unstructured) string {
 
 // writeTimes returns when each field manager wrote last, sorted.
 func writeTimes(live *unstructured.Unstructured) (times []string) {
-	for key, entry := range entries(live) {
-		if key.subresource != "status" {
-			times = append(times, fmt.Sprint(key, entry["time"]))
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Subresource != "status" {
+			times = append(times, fmt.Sprint(entry.EntryKey, entry.Raw["time"])) // statuses store the hash of this text
 		}
 	}
 	slices.Sort(times)

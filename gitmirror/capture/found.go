@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -100,8 +101,8 @@ func LostVariable(last Last, live *unstructured.Unstructured, edits []object.Cha
 
 // appliedEmpty reports whether an applier owns a field that live lacks. The API server drops most empty values.
 func appliedEmpty(live *unstructured.Unstructured, p object.Path) bool {
-	for key, entry := range entries(live) {
-		if field, _ := fieldsAt(entry["fieldsV1"], live.Object, p); field != nil && appliers[key.manager] {
+	for _, entry := range fields.Of(live.Object) {
+		if field, _ := fieldsAt(entry.Set, live.Object, p); field != nil && appliers[entry.Manager] {
 			return true
 		}
 	}
@@ -175,12 +176,11 @@ func authorOf(c object.Change, patches []fact.Reading, bodies []any) *fact.Fact 
 // WrittenAt returns when a user or a program has written an object last, or now if that is not known.
 func WrittenAt(live *unstructured.Unstructured, now time.Time) time.Time {
 	var last time.Time
-	for key, entry := range entries(live) {
-		if key.subresource == "status" || appliers[key.manager] || bookkeeping[key.manager] {
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Subresource == "status" || appliers[entry.Manager] || bookkeeping[entry.Manager] {
 			continue
 		}
-		text, _ := entry["time"].(string)
-		at, err := time.Parse(time.RFC3339, text)
+		at, err := time.Parse(time.RFC3339, entry.Time)
 		if err != nil {
 			return now // a scale has no time
 		}
@@ -194,8 +194,8 @@ func WrittenAt(live *unstructured.Unstructured, now time.Time) time.Time {
 // lastSynced returns the object that Argo CD applied last, if a client-side apply noted it on the object; else nil. Other clients note
 // there what they applied.
 func lastSynced(live *unstructured.Unstructured) map[string]any {
-	for key, entry := range entries(live) {
-		if key.manager != ArgoCDManager || !owns(entry, "annotations", lastApplied) {
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Manager != ArgoCDManager || entry.Set.At("metadata", "annotations", lastApplied) == nil {
 			continue
 		}
 		var obj map[string]any
@@ -237,14 +237,14 @@ func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 	}
 	_, isList := c.Value.([]any)
 	owned := false
-	for key, entry := range entries(live) {
-		if key.subresource == "status" || !has(live, entry, c.Path) {
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Subresource == "status" || !has(live, entry, c.Path) {
 			continue
 		}
-		if !appliers[key.manager] && isList {
+		if !appliers[entry.Manager] && isList {
 			return false
 		}
-		owned = owned || appliers[key.manager]
+		owned = owned || appliers[entry.Manager]
 	}
 	return owned
 }
@@ -252,12 +252,11 @@ func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 // addedSince reports whether a user or a program owns the field that c adds, and has written the object since then. What nobody owns is a
 // default.
 func addedSince(live *unstructured.Unstructured, c object.Change, then time.Time) bool {
-	for key, entry := range entries(live) {
-		if key.subresource == "status" || key.manager == "kube-controller-manager" || bookkeeping[key.manager] {
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Subresource == "status" || entry.Manager == "kube-controller-manager" || bookkeeping[entry.Manager] {
 			continue
 		}
-		at, _ := entry["time"].(string) // in UTC and whole seconds; there is none after a scale
-		if (at == "" || at >= then.UTC().Format(time.RFC3339)) && has(live, entry, c.Path) {
+		if (entry.Time == "" || entry.Time >= then.UTC().Format(time.RFC3339)) && has(live, entry, c.Path) {
 			return true
 		}
 	}

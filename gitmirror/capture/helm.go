@@ -3,6 +3,7 @@ package capture
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -64,17 +66,12 @@ func TrackedBy(live *unstructured.Unstructured, application v1alpha1.NamespacedR
 }
 
 func ownedBy(manager string, live *unstructured.Unstructured) func(object.Path) bool {
-	var found []map[string]any
-	for key, entry := range entries(live) {
-		if key.manager == manager && key.subresource == "" {
-			found = append(found, entry)
-		}
-	}
+	found := slices.DeleteFunc(fields.Of(live.Object), func(e fields.Entry) bool { return e.Manager != manager || e.Subresource != "" })
 	if len(found) == 0 {
 		return nil
 	}
 	return func(p object.Path) bool {
-		return slices.ContainsFunc(found, func(entry map[string]any) bool { return has(live, entry, p) })
+		return slices.ContainsFunc(found, func(entry fields.Entry) bool { return has(live, entry, p) })
 	}
 }
 
@@ -138,8 +135,8 @@ func MayEndUnseen(refused writeback.Intent, live *unstructured.Unstructured) boo
 // PatchedByHelm reports whether helm-controller applies an object client-side, as it does for each release from before Flux 2.8.
 // It then takes over no field that has its value already.
 func PatchedByHelm(live *unstructured.Unstructured) bool {
-	for key := range entries(live) {
-		if key.manager == HelmManager && key.operation == "Update" {
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Manager == HelmManager && entry.Operation == "Update" {
 			return true
 		}
 	}
@@ -172,10 +169,9 @@ func (e Editors) EditedSince(live *unstructured.Unstructured, then time.Time) bo
 }
 
 // editorsSince returns the entries of managedFields of those managers.
-func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (found []map[string]any) {
-	for key, entry := range entries(live) {
-		at, _ := entry["time"].(string) // in UTC and whole seconds; there is none after a scale
-		if e.mayEdit(key) && (at == "" || at >= then.UTC().Format(time.RFC3339)) {
+func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (found []fields.Entry) {
+	for _, entry := range fields.Of(live.Object) {
+		if e.mayEdit(entry) && (entry.Time == "" || entry.Time >= then.UTC().Format(time.RFC3339)) {
 			found = append(found, entry)
 		}
 	}
@@ -183,8 +179,8 @@ func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (
 }
 
 // mayEdit reports whether an entry of managedFields may be that of an editor.
-func (e Editors) mayEdit(key entryKey) bool {
-	return key.subresource != "status" && !appliers[key.manager] && !bookkeeping[key.manager] && !e.excludesManager(key.manager)
+func (e Editors) mayEdit(entry fields.Entry) bool {
+	return entry.Subresource != "status" && !appliers[entry.Manager] && !bookkeeping[entry.Manager] && !e.excludesManager(entry.Manager)
 }
 
 // FoundInRelease returns what editors have set in an object since then, and what the chart does not give. A removal leaves no trace
@@ -197,7 +193,7 @@ func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unst
 		added, isMap := c.Value.(map[string]any)
 		switch {
 		case c.Remove, object.Identifies(c.Path), object.Contains(c.Path, c.Value, c.Old) && c.Old != nil && !isList:
-		case !slices.ContainsFunc(editors, func(entry map[string]any) bool { return has(live, entry, c.Path) }):
+		case !slices.ContainsFunc(editors, func(entry fields.Entry) bool { return has(live, entry, c.Path) }):
 		case isMap && OwnedByChart(live, c.Path):
 			for _, part := range object.Diff(map[string]any{}, added) {
 				part.Path = slices.Concat(c.Path, part.Path)
@@ -217,57 +213,29 @@ func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unst
 // whether they shared one. A server-side apply removes only the fields that have no other owner, so a shared field would
 // outlast its value.
 func (e Editors) HandedToHelm(live *unstructured.Unstructured) (managed []any, shared bool) {
-	var applied map[string]any
-	for key, entry := range entries(live) {
-		if key == (entryKey{manager: HelmManager, operation: "Apply", apiVersion: live.GetAPIVersion()}) {
-			applied = object.MapOf(entry["fieldsV1"])
+	var applied fields.Set
+	for _, entry := range fields.Of(live.Object) {
+		if entry.EntryKey == (fields.EntryKey{Manager: HelmManager, Operation: "Apply", APIVersion: live.GetAPIVersion()}) {
+			applied = entry.Set
 		}
 	}
 	if applied == nil {
 		return nil, false
 	}
-	list, _, _ := unstructured.NestedFieldNoCopy(live.Object, "metadata", "managedFields")
-	for _, entry := range object.MapsOf(list) {
-		var key entryKey
-		key.manager, _ = entry["manager"].(string)
-		key.subresource, _ = entry["subresource"].(string)
-		if !e.mayEdit(key) || entry["apiVersion"] != live.GetAPIVersion() {
-			managed = append(managed, entry)
+	for _, entry := range fields.Of(live.Object) {
+		if !e.mayEdit(entry) || entry.APIVersion != live.GetAPIVersion() {
+			managed = append(managed, entry.Raw)
 			continue
 		}
-		rest, changed := withoutShared(object.MapOf(entry["fieldsV1"]), applied)
+		rest, changed := entry.Set.Without(applied)
 		shared = shared || changed
 		if len(rest) > 0 {
-			entry = object.MapOf(object.Copy(entry))
-			entry["fieldsV1"] = rest
-			managed = append(managed, entry)
+			raw := maps.Clone(entry.Raw)
+			raw["fieldsV1"] = rest
+			managed = append(managed, raw)
 		}
 	}
 	return managed, shared
-}
-
-// withoutShared returns a set of fields without those of another, and reports whether it had one. Both are in the form of fieldsV1.
-func withoutShared(own, other map[string]any) (rest map[string]any, changed bool) {
-	rest = map[string]any{}
-	for field, below := range own {
-		theirs, has := other[field].(map[string]any)
-		switch mine := object.MapOf(below); {
-		case !has || field == ".":
-			rest[field] = below
-		case len(mine) == 0:
-			changed = true
-		default:
-			left, shared := withoutShared(mine, theirs)
-			changed = changed || shared
-			if shared {
-				delete(left, ".") // else an element or a map would stay without its fields
-			}
-			if len(left) > 0 {
-				rest[field] = left
-			}
-		}
-	}
-	return rest, changed
 }
 
 // duplicatePort finds the API server's refusal of a Service with two ports of one name, or of none. A port's

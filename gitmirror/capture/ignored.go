@@ -3,10 +3,10 @@ package capture
 import (
 	"path"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -25,19 +25,15 @@ func (i Ignored) Matches(object object.Identity) bool {
 	return group && kind && (i.Namespace == "" || i.Namespace == object.Namespace) && (i.Name == "" || i.Name == object.Name)
 }
 
-// fields returns the sets of fields that i selects in live, in the form of fieldsV1.
-func (i Ignored) fields(live *unstructured.Unstructured) []any {
-	var sets []any
+// fields returns the sets of fields that i selects in live.
+func (i Ignored) fields(live *unstructured.Unstructured) []fields.Set {
+	var sets []fields.Set
 	for _, pointer := range i.Pointers {
-		var set any // nil is the whole value
-		for _, step := range slices.Backward(strings.Split(pointer, "/")[1:]) {
-			set = map[string]any{"f:" + strings.NewReplacer("~1", "/", "~0", "~").Replace(step): set}
-		}
-		sets = append(sets, set)
+		sets = append(sets, fields.OfPointer(pointer))
 	}
-	for key, entry := range entries(live) {
-		if slices.Contains(i.Managers, key.manager) {
-			sets = append(sets, entry["fieldsV1"])
+	for _, entry := range fields.Of(live.Object) {
+		if slices.Contains(i.Managers, entry.Manager) {
+			sets = append(sets, entry.Set)
 		}
 	}
 	return sets
@@ -52,7 +48,7 @@ func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ig
 			changes[i].Keys = listKeys(live, c.Path)
 		}
 	}
-	var sets []any
+	var sets []fields.Set
 	for _, i := range ignored {
 		if i.Matches(IdentityOf(live)) {
 			sets = append(sets, i.fields(live)...)
@@ -63,8 +59,8 @@ func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ig
 	}
 	new = object.Sanitize(new) // a copy
 	for _, set := range sets {
-		removeFields(old, set)
-		removeFields(new, set)
+		set.RemoveFrom(old)
+		set.RemoveFrom(new)
 	}
 	rest := object.Diff(old, new)
 	return slices.DeleteFunc(changes, func(c object.Change) bool { return !slices.ContainsFunc(rest, c.Touches) })

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -69,19 +70,18 @@ func (e Editors) Unlikely(c Candidate) bool {
 func (e Editors) foreign(live *unstructured.Unstructured, doubt bool) Skip {
 	var ofContent, ofRest Skip
 	editor := false
-	for key, entry := range entries(live) {
-		if key.subresource != "" || appliers[key.manager] || bookkeeping[key.manager] {
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Subresource != "" || appliers[entry.Manager] || bookkeeping[entry.Manager] {
 			continue
 		}
-		skip := e.skipOf(key.manager)
-		if skip == "" && doubt && e.Listed != nil && !isKubectl(key.manager) {
+		skip := e.skipOf(entry.Manager)
+		if skip == "" && doubt && e.Listed != nil && !isKubectl(entry.Manager) {
 			skip = EditorUnproven
 		}
-		fields, _ := entry["fieldsV1"].(map[string]any)
-		switch _, marks := fields["f:metadata"]; {
+		switch {
 		case skip == "":
 			editor = true
-		case key.manager == controllerManager, marks && len(fields) == 1:
+		case entry.Manager == controllerManager, entry.Set.At("metadata") != nil && len(entry.Set) == 1:
 			ofRest = surer(ofRest, skip)
 		default:
 			ofContent = surer(ofContent, skip)
@@ -114,13 +114,13 @@ func (e Editors) skipOf(manager string) Skip {
 
 // withoutExcluded returns a copy of a sanitized object without the fields that operators own in live.
 func (e Editors) withoutExcluded(whole map[string]any, live *unstructured.Unstructured) map[string]any {
-	for key, entry := range entries(live) {
+	for _, entry := range fields.Of(live.Object) {
 		switch {
-		case key.reportsStatus():
+		case reportsStatus(entry):
 			whole = withoutMetadataOf(entry, whole)
-		case key.subresource != "status" && e.excludesManager(key.manager):
+		case entry.Subresource != "status" && e.excludesManager(entry.Manager):
 			whole = object.Sanitize(whole) // a copy
-			removeFields(whole, entry["fieldsV1"])
+			entry.Set.RemoveFrom(whole)
 		}
 	}
 	return whole
@@ -170,9 +170,9 @@ func ManagerOf(c object.Change, live *unstructured.Unstructured) string {
 
 // ownersOf returns the field managers, other than appliers, that own what c has set in live. A removal has none.
 func ownersOf(c object.Change, live *unstructured.Unstructured) (managers []string) {
-	for key, entry := range entries(live) {
-		if !c.Remove && key.subresource != "status" && !appliers[key.manager] && has(live, entry, c.Path) {
-			managers = append(managers, key.manager)
+	for _, entry := range fields.Of(live.Object) {
+		if !c.Remove && entry.Subresource != "status" && !appliers[entry.Manager] && has(live, entry, c.Path) {
+			managers = append(managers, entry.Manager)
 		}
 	}
 	return managers

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
 )
 
@@ -59,8 +60,8 @@ func NamesApplier(obj *unstructured.Unstructured, applier v1alpha1.ApplierRefere
 // labelled reports whether an applier set the label app.kubernetes.io/instance of obj. Argo CD can track objects by it alone, but
 // users and Helm set it too.
 func labelled(obj *unstructured.Unstructured) bool {
-	for key, entry := range entries(obj) {
-		if appliers[key.manager] && owns(entry, "labels", marks.InstanceLabel) {
+	for _, entry := range fields.Of(obj.Object) {
+		if appliers[entry.Manager] && entry.Set.At("metadata", "labels", marks.InstanceLabel) != nil {
 			return true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -39,12 +40,14 @@ func matchesUser(pattern, username string) bool {
 
 // reportsStatus reports whether the entry is that of a program which writes through /status. For built-in kinds, such a
 // write can set labels and annotations too.
-func (k entryKey) reportsStatus() bool { return k.subresource == "status" && !isKubectl(k.manager) }
+func reportsStatus(entry fields.Entry) bool {
+	return entry.Subresource == "status" && !isKubectl(entry.Manager)
+}
 
 // writtenWithStatus reports whether a program has set what c has set in live, through /status.
 func writtenWithStatus(c object.Change, live *unstructured.Unstructured) bool {
-	for key, entry := range entries(live) {
-		if key.reportsStatus() && !c.Remove && has(live, entry, c.Path) {
+	for _, entry := range fields.Of(live.Object) {
+		if reportsStatus(entry) && !c.Remove && has(live, entry, c.Path) {
 			return true
 		}
 	}
@@ -52,12 +55,12 @@ func writtenWithStatus(c object.Change, live *unstructured.Unstructured) bool {
 }
 
 // withoutMetadataOf returns a sanitized object without the labels and annotations that an entry of managedFields has.
-func withoutMetadataOf(entry, whole map[string]any) map[string]any {
-	fields := object.MapOf(entry["fieldsV1"])["f:metadata"]
-	if fields == nil {
+func withoutMetadataOf(entry fields.Entry, whole map[string]any) map[string]any {
+	owned := entry.Set.At("metadata")
+	if owned == nil {
 		return whole
 	}
 	whole = object.Sanitize(whole) // a copy
-	removeFields(whole["metadata"], fields)
+	owned.RemoveFrom(whole["metadata"])
 	return whole
 }

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -64,9 +65,9 @@ func HasEditor(live *unstructured.Unstructured) bool { return editorOf(live, nil
 
 // editorOf returns such a manager of the field, or "".
 func editorOf(live *unstructured.Unstructured, field object.Path) (manager string) {
-	for key, entry := range entries(live) {
-		if key.subresource != "status" && !appliers[key.manager] && !bookkeeping[key.manager] && has(live, entry, field) {
-			manager = max(manager, key.manager)
+	for _, entry := range fields.Of(live.Object) {
+		if entry.Subresource != "status" && !appliers[entry.Manager] && !bookkeeping[entry.Manager] && has(live, entry, field) {
+			manager = max(manager, entry.Manager)
 		}
 	}
 	return manager

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 )
 
 // appliers are the field managers and user agents of kustomize-controller and of Argo CD's application-controller. Argo CD writes as
@@ -27,12 +28,9 @@ func (w writers) onlyAppliers() bool {
 	return len(w) > 0 && !slices.ContainsFunc(w, func(manager string) bool { return !appliers[manager] })
 }
 
-// entryKey identifies an entry in the managedFields of an object.
-type entryKey struct{ manager, operation, apiVersion, subresource string }
-
-// autoscaler reports whether the entry is the HorizontalPodAutoscaler's, which scales from within kube-controller-manager.
-func (k entryKey) autoscaler() bool {
-	return k.manager == "kube-controller-manager" && k.subresource == "scale"
+// ofAutoscaler reports whether the entry is the HorizontalPodAutoscaler's, which scales from within kube-controller-manager.
+func ofAutoscaler(entry fields.Entry) bool {
+	return entry.Manager == "kube-controller-manager" && entry.Subresource == "scale"
 }
 
 // writersBetween returns the field managers that wrote new since old. old is nil for a new object.
@@ -43,19 +41,21 @@ func (k entryKey) autoscaler() bool {
 // The result can be empty, because some writes leave no trace. One is an update that only removes fields, as an undo does.
 // Another is a second update by one manager in the same second, because times are whole seconds.
 func writersBetween(old, new *unstructured.Unstructured) writers {
-	before, applied := map[entryKey]map[string]any{}, false
+	before, applied := map[fields.EntryKey]fields.Entry{}, false
 	if old != nil {
-		before = entries(old)
+		for _, entry := range fields.Of(old.Object) {
+			before[entry.EntryKey] = entry
+		}
 		applied = old.GetAnnotations()[lastApplied] != new.GetAnnotations()[lastApplied]
 	}
 	found := map[string]bool{}
-	for key, entry := range entries(new) {
-		was, known := before[key]
-		if key.subresource == "status" || key.autoscaler() || bookkeeping[key.manager] {
+	for _, entry := range fields.Of(new.Object) {
+		was, known := before[entry.EntryKey]
+		if entry.Subresource == "status" || ofAutoscaler(entry) || bookkeeping[entry.Manager] {
 			continue
 		}
-		if !known || was["time"] != entry["time"] || gained(was["fieldsV1"], entry["fieldsV1"]) || applied && owns(entry, "annotations", lastApplied) {
-			found[key.manager] = true
+		if !known || was.Time != entry.Time || entry.Set.Exceeds(was.Set) || applied && entry.Set.At("metadata", "annotations", lastApplied) != nil {
+			found[entry.Manager] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(found))
@@ -64,27 +64,10 @@ func writersBetween(old, new *unstructured.Unstructured) writers {
 // withoutAutoscaled removes from state, a sanitized object, the fields that the HorizontalPodAutoscaler owns in live: its
 // replicas. A user who scales takes them over, and then they stay.
 func withoutAutoscaled(state map[string]any, live *unstructured.Unstructured) map[string]any {
-	for key, entry := range entries(live) {
-		if key.autoscaler() {
-			fields, _, _ := unstructured.NestedFieldNoCopy(entry, "fieldsV1", "f:spec") // a scale changes nothing else
-			removeFields(state["spec"], fields)
+	for _, entry := range fields.Of(live.Object) {
+		if ofAutoscaler(entry) {
+			entry.Set.At("spec").RemoveFrom(state["spec"]) // a scale changes nothing else
 		}
 	}
 	return state
-}
-
-// entries returns the managedFields of an object by their keys. It does not convert them, because that copies them all.
-func entries(obj *unstructured.Unstructured) map[entryKey]map[string]any {
-	meta, _ := obj.Object["metadata"].(map[string]any)
-	list, _ := meta["managedFields"].([]any)
-	out := make(map[entryKey]map[string]any, len(list))
-	for _, v := range list {
-		entry, _ := v.(map[string]any)
-		word := func(field string) string {
-			s, _ := entry[field].(string)
-			return s
-		}
-		out[entryKey{word("manager"), word("operation"), word("apiVersion"), word("subresource")}] = entry
-	}
-	return out
 }

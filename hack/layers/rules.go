@@ -100,6 +100,7 @@ var Holdfast = Rules{
 		"injector/inject",
 		"internal/argocd",
 		"internal/binding",
+		"internal/fields",
 		"internal/gate",
 		"internal/argochart/followers.go", "internal/argochart/layers.go",
 		"internal/helmvalues",

@@ -1,11 +1,11 @@
 package helmvalues
 
 import (
-	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -66,18 +66,17 @@ func carrierOf(d object.Change, changes []object.Change) object.Path {
 // managedFields are the sets of fields that have an owner in a live object.
 type managedFields struct {
 	live         map[string]any
-	all, applier []map[string]any
+	all, applier []fields.Set
 	updates      bool // the applier does not always use server-side apply, so it also owns the defaults
 }
 
 func managedFieldsOf(edit Edit) managedFields {
 	m := managedFields{live: edit.Before}
-	for _, entry := range object.MapsOf(object.MapOf(edit.Before["metadata"])["managedFields"]) {
-		set := object.MapOf(entry["fieldsV1"])
-		m.all = append(m.all, set)
-		if entry["manager"] == edit.Manager {
-			m.applier = append(m.applier, set)
-			m.updates = m.updates || entry["operation"] != "Apply"
+	for _, entry := range fields.Of(edit.Before) {
+		m.all = append(m.all, entry.Set)
+		if entry.Manager == edit.Manager {
+			m.applier = append(m.applier, entry.Set)
+			m.updates = m.updates || entry.Operation != "Apply"
 		}
 	}
 	return m
@@ -104,31 +103,26 @@ const (
 )
 
 // ownership returns how the sets have the field at p of a live value.
-func ownership(sets []map[string]any, live any, p object.Path) owned {
+func ownership(sets []fields.Set, live any, p object.Path) owned {
 	if len(sets) == 0 {
 		return unowned
 	}
 	if len(p) == 0 {
 		return ownedItself
 	}
-	if !slices.ContainsFunc(sets, func(set map[string]any) bool { return len(set) > 0 }) {
+	if !slices.ContainsFunc(sets, func(set fields.Set) bool { return len(set) > 0 }) {
 		return ownedAround
 	}
 	value, present := object.Lookup(live, p[:1])
-	var below []map[string]any
+	var below []fields.Set
 	for _, set := range sets {
-		for member, fields := range set {
-			if member == "f:"+p[0].Key || p[0].InList() && present && selects(member, value) {
-				below = append(below, object.MapOf(fields))
-			}
+		next := set.At(p[0].Key)
+		if p[0].InList() && present {
+			next = set.Element(value)
+		}
+		if next != nil {
+			below = append(below, next)
 		}
 	}
 	return ownership(below, value, p[1:])
-}
-
-// selects reports whether a member of a set of fields, such as k:{"name":"web"}, stands for a list element.
-func selects(member string, element any) bool {
-	_, text, _ := strings.Cut(member, ":")
-	var key any
-	return json.Unmarshal([]byte(text), &key) == nil && object.Contains(nil, element, key)
 }

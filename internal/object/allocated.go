@@ -1,34 +1,34 @@
 package object
 
 import (
-	"fmt"
 	"slices"
+
+	managed "github.com/holdfast-gitops/holdfast/internal/fields"
 )
 
 // dropAllocated removes the fields of a live object that a user may set, if the API server has chosen them instead.
 // No field manager owns such a field. An object without managed fields, such as a document, stays as it is.
 func dropAllocated(obj map[string]any) {
-	entries := MapsOf(MapOf(obj["metadata"])["managedFields"])
+	entries := managed.Of(obj)
 	if len(entries) == 0 {
 		return
 	}
-	dropUnowned := func(parent map[string]any, key string, within ...Step) {
-		at := slices.Concat(Path{{Key: "fieldsV1"}, {Key: "f:spec"}}, within, Path{{Key: "f:" + key}})
-		if !slices.ContainsFunc(entries, func(entry map[string]any) bool { return Has(entry, at) }) {
+	dropUnowned := func(parent map[string]any, key string, within func(managed.Set) managed.Set) {
+		if !slices.ContainsFunc(entries, func(entry managed.Entry) bool { return within(entry.Set).At(key) != nil }) {
 			delete(parent, key)
 		}
 	}
+	inSpec := func(all managed.Set) managed.Set { return all.At("spec") }
 	spec := MapOf(obj["spec"])
 	switch id := IdentityOf(obj); id.Group + "/" + id.Kind {
 	case "/Service":
 		for _, port := range MapsOf(spec["ports"]) {
-			element := fmt.Sprintf(`k:{"port":%v,"protocol":%q}`, port["port"], port["protocol"])
-			dropUnowned(port, "nodePort", Step{Key: "f:ports"}, Step{Key: element})
+			dropUnowned(port, "nodePort", func(all managed.Set) managed.Set { return all.At("spec", "ports").Element(port) })
 		}
 	case "/PersistentVolumeClaim":
-		dropUnowned(spec, "storageClassName")
+		dropUnowned(spec, "storageClassName", inSpec)
 	case "networking.k8s.io/Ingress":
-		dropUnowned(spec, "ingressClassName")
+		dropUnowned(spec, "ingressClassName", inSpec)
 	}
 }
 

@@ -1,16 +1,15 @@
 package ownership
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fluxcd/pkg/apis/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/fields"
 )
 
 // Holder returns the value of o's held-by annotation. It is empty if no holder applied the annotation.
@@ -39,7 +38,7 @@ func Token(o metav1.Object) string {
 // annotation returns the value of an annotation of o. It is empty if no holder applied the annotation.
 func annotation(o metav1.Object, key string) string {
 	value := o.GetAnnotations()[key]
-	if value == "" || !applied(o, key, func(f fieldSet) bool { return f.Metadata.Annotations["f:"+key] != nil }) {
+	if value == "" || !slices.ContainsFunc(fields.Owners(o, "metadata", "annotations", key), byHolder) {
 		return ""
 	}
 	return value
@@ -47,7 +46,9 @@ func annotation(o metav1.Object, key string) string {
 
 // Suspend reports whether a holder owns the value of spec.suspend. The holder loses the field when another client sets
 // another value, and does not get it back when a client sets the old value again.
-func Suspend(o metav1.Object) bool { return applied(o, suspend, fieldSet.suspend) }
+func Suspend(o metav1.Object) bool {
+	return slices.ContainsFunc(fields.Owners(o, "spec", "suspend"), byHolder)
+}
 
 // Finalized reports whether o has Holdfast's finalizer. It does not matter who added it, because it delays the deletion
 // of o in any case.
@@ -75,12 +76,7 @@ func (o Other) String() string {
 // Others returns the field managers, other than a holder, that own spec.suspend of o. The newest write comes first. A
 // field that was removed has no owner.
 func Others(o metav1.Object) []Other {
-	var found []metav1.ManagedFieldsEntry
-	for _, m := range o.GetManagedFields() {
-		if !byHolder(m) && fields(m, suspend).suspend() {
-			found = append(found, m)
-		}
-	}
+	found := slices.DeleteFunc(fields.Owners(o, "spec", "suspend"), byHolder)
 	slices.SortStableFunc(found, func(a, b metav1.ManagedFieldsEntry) int { return at(b).Compare(at(a)) })
 	var all []Other
 	for _, m := range found {
@@ -110,35 +106,4 @@ func at(m metav1.ManagedFieldsEntry) time.Time {
 // byHolder reports whether a holder applied m. An update under the holder's name comes from another client.
 func byHolder(m metav1.ManagedFieldsEntry) bool {
 	return m.Manager == v1alpha1.HolderFieldManager && m.Operation == metav1.ManagedFieldsOperationApply
-}
-
-// applied reports whether such is true for the fields that a holder applied to o and still owns. Only entries that
-// contain word are read.
-func applied(o metav1.Object, word string, such func(fieldSet) bool) bool {
-	return slices.ContainsFunc(o.GetManagedFields(), func(m metav1.ManagedFieldsEntry) bool {
-		return byHolder(m) && such(fields(m, word))
-	})
-}
-
-const suspend = "f:suspend"
-
-// fieldSet is the part of an entry's fields that is needed.
-type fieldSet struct {
-	Metadata struct {
-		Annotations map[string]*struct{} `json:"f:annotations"`
-	} `json:"f:metadata"`
-	Spec struct {
-		Suspend *struct{} `json:"f:suspend"`
-	} `json:"f:spec"`
-}
-
-func (f fieldSet) suspend() bool { return f.Spec.Suspend != nil }
-
-// fields returns the fields that m owns. The result is empty if m does not contain word or cannot be read.
-func fields(m metav1.ManagedFieldsEntry, word string) fieldSet {
-	var f fieldSet
-	if m.FieldsV1 == nil || !strings.Contains(m.FieldsV1.GetRawString(), word) || json.Unmarshal(m.FieldsV1.GetRawBytes(), &f) != nil {
-		return fieldSet{}
-	}
-	return f
 }
