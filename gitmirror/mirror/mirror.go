@@ -33,7 +33,7 @@ const (
 
 // Options configure a Mirror. All fields are required.
 type Options struct {
-	Build   func(team string) render.Build // a team is a namespace
+	Build   func(team string) render.Build // a team gets one build at a time
 	Charts  *release.Charts
 	DataDir string        // for repositories; created if missing
 	Poll    time.Duration // how often to check the tip of each branch
@@ -101,9 +101,10 @@ func New(o Options) *Mirror {
 	}
 }
 
-// planner returns a Planner whose builds count against the team of a GitTarget.
+// planner returns a Planner whose builds count against a GitTarget. Its namespace is no team: holdfast adopt puts all
+// GitTargets into one.
 func (m *Mirror) planner(target types.NamespacedName) writeback.Planner {
-	return writeback.Planner{Renderer: m.index.With(m.opts.Build(target.Namespace))}
+	return writeback.Planner{Renderer: m.index.With(m.opts.Build(target.String()))}
 }
 
 // Start calls Changed and Refused until ctx is done. Then it lets applies end, ends the streams, lets the last changes get their

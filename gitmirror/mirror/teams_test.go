@@ -9,12 +9,12 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-func TestABuildCountsAgainstTheNamespaceOfItsTarget(t *testing.T) {
+func TestABuildCountsAgainstItsTargetAndNotItsNamespace(t *testing.T) {
 	var built atomic.Bool
 	s := begin(t, func(o *Options) {
 		o.Build = func(team string) render.Build {
 			return func(folder string, files map[string][]byte) ([]json.RawMessage, error) {
-				if team != apps.Namespace {
+				if team != apps.String() {
 					t.Errorf("a build of the team %q", team)
 				}
 				built.Store(true)
