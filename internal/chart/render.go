@@ -2,6 +2,7 @@ package chart
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"regexp"
 	"slices"
@@ -130,7 +131,7 @@ func (l *loaded) execute(values map[string]any, draw template.FuncMap, isUpgrade
 		}
 	}
 	ran := actions{}
-	files, err := engine.Engine{CustomTemplateFuncs: ran.functions(draw)}.Render(chart, top)
+	files, err := engine.Engine{CustomTemplateFuncs: ran.functions(draw)}.RenderWithContext(context.Background(), chart, top)
 	if err != nil {
 		return nil, rejected("%s fails", placeOf(chart, err))
 	}
