@@ -219,8 +219,11 @@ func (w World) RefusedToUndo(asked v1alpha1.UndoRequest, committed []v1alpha1.Co
 	}
 	edit := w.Branch.Refused[i]
 	isNewer := func(e v1alpha1.CommittedEdit) bool { return e.Object == ref && e.At.After(edit.At) }
-	if !capture.Stands(edit.Intent, w.live().Objects[edit.Object]) || slices.ContainsFunc(committed, isNewer) {
+	live := w.live().Objects[edit.Object]
+	if !capture.Stands(edit.Intent, live) || slices.ContainsFunc(committed, isNewer) {
 		return nil
 	}
+	// A refusal also has the changes of earlier ones. The old value of a change that has ended would undo what came since.
+	edit.Changes = slices.DeleteFunc(slices.Clone(edit.Changes), func(c object.Change) bool { return live != nil && !c.In(live.Object) })
 	return &edit
 }
