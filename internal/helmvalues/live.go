@@ -30,7 +30,7 @@ func firstDifference(rendered map[string]any, edit Edit, changes []object.Change
 		case object.Same(bare, after, d.Path): // the values have the edit already
 		case isIncidental(d):
 		case managed.mayBeDefault(d) && len(d.Path) > len(carrier):
-		case carrier != nil, managed.applier == nil, ownership(managed.applier, edit.Before, d.Path) != unowned:
+		case carrier != nil, managed.applier == nil, managed.isOfApplier(d.Path):
 			return d.Path
 		}
 	}
@@ -80,6 +80,16 @@ func managedFieldsOf(edit Edit) managedFields {
 		}
 	}
 	return m
+}
+
+// isOfApplier reports whether the applier owns a field. A client-side applier keeps a list whose last element a user has taken.
+// In its own entry, that list looks atomic.
+func (m managedFields) isOfApplier(p object.Path) bool {
+	own := ownership(m.applier, m.live, p)
+	if own == ownedAround {
+		return ownership(m.all, m.live, p) == ownedAround
+	}
+	return own == ownedItself
 }
 
 // mayBeDefault reports whether the API server may have added a field that the render lacks. An element of a list never is.
