@@ -122,7 +122,7 @@ func (s State) serve() hold.Action {
 	op := s.NewOperation(ask.Origin)
 	op.RequestID, op.Reason, op.Commit, op.Message = ask.ID, ask.Reason, ask.Commit, "recorded; to be synced"
 	op.SpecDigest, op.Objects = s.Applier.SpecDigest, s.editedObjects(ask)
-	op.AllIfOutOfSync = ask.AllIfOutOfSync
+	op.AllIfOutOfSync = ask.AllIfOutOfSync && len(op.Objects) > 0
 	switch { // what differs is drift only if the commit, the spec and the charts were synced before
 	case op.Reason != v1alpha1.ApplyDrift:
 	case s.Due() == v1alpha1.ApplySpecChanged:

@@ -74,7 +74,7 @@ func (s State) keepObjects(op v1alpha1.Operation) (act hold.Action, kept bool) {
 	if a.ComparedCommit() == op.Commit && len(outOfSync(a)) == 0 {
 		return act, true
 	}
-	op.Objects, op.AllIfOutOfSync, op.Plan = nil, false, nil
+	op.Objects, op.Plan = nil, nil
 	act = s.ReportProgress(op)
 	act.Again = true
 	return act, false
@@ -110,7 +110,8 @@ func SyncOptions(a *argocd.Application, op *v1alpha1.Operation) []string {
 	if len(op.Objects) > 0 || op.Reason.ChangesLive() {
 		options = slices.DeleteFunc(options, func(o string) bool { return strings.HasPrefix(o, "ApplyOutOfSyncOnly") })
 	}
-	if len(op.Objects) > 0 && op.Reason != v1alpha1.ApplyDrift {
+	beganWithObjects := len(op.Objects) > 0 || op.AllIfOutOfSync
+	if beganWithObjects && op.Reason != v1alpha1.ApplyDrift {
 		options = append(options, "RespectIgnoreDifferences=true")
 	}
 	return options
