@@ -57,5 +57,8 @@ func chosenVersions() (versions, error) {
 	return v, nil
 }
 
+// HasOldestVersions reports whether worlds run the oldest versions, for a story whose input they would not take.
+func HasOldestVersions() bool { return os.Getenv(versionsVariable) == "oldest" }
+
 // pins returns the folder of a module that versions names.
 func pins(root, module string) string { return filepath.Join(root, "test", "cluster", module) }

@@ -73,7 +73,7 @@ func (t witnessed) rests(ctx context.Context, g Gomega) {
 	if trigger, err := t.AnyTrigger(ctx); err == nil {
 		st := trigger.Reported()
 		g.Expect(st.Request).To(HaveField("Commit", tip))
-		g.Expect(apply.Unanswered(*st) || st.Operation.InFlight()).To(BeFalse(), scene.Say(trigger))
+		g.Expect(apply.Unanswered(*st) || st.Operation.InFlight()).To(BeFalse(), "the apply has not ended: "+scene.Say(trigger))
 		if t.ArgoCD && st.Operation != nil && st.Operation.Retry != nil {
 			g.Expect(st.Operation.Retry.After).To(BeNil())
 		}
@@ -204,8 +204,12 @@ var _ = Describe("A held Kustomization agrees with its twin after", Label("twin"
 
 var _ = Describe("A held Application agrees with its twin after", Label("twin", "argocd"), Ordered, func() {
 	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
+	retries := 1
+	if cluster.HasOldestVersions() { // the own retry of Argo CD 3.1 can end without running the hook
+		retries = 0
+	}
 	twinTable(scene.Options{Name: "table-argo", ArgoCD: true},
-		`{"spec":{"syncPolicy":{"syncOptions":["ApplyOutOfSyncOnly=true"],"retry":{"limit":1,"backoff":{"duration":"2"}}}}}`)
+		fmt.Sprintf(`{"spec":{"syncPolicy":{"syncOptions":["ApplyOutOfSyncOnly=true"],"retry":{"limit":%d,"backoff":{"duration":"2"}}}}}`, retries))
 })
 
 var _ = Describe("The commit of a live edit", Label("argocd"), func() {
