@@ -16,8 +16,9 @@ var (
 	headline      = regexp.MustCompile(`^(== |story )`)
 	passedPackage = regexp.MustCompile(`^ok\s`)
 	passedStory   = regexp.MustCompile(`^story `)
+	failedStory   = regexp.MustCompile(`• \[(FAILED|PANICKED|TIMEDOUT)\]`)
 	// activity matches what says how far a build or a run of go test is.
-	activity = regexp.MustCompile(`^(ok\s|go: downloading |\S+: (compiled|downloading|building|micromamba|another process) )`)
+	activity = regexp.MustCompile(`^(ok\s|\S+: (compiled|downloading|building|micromamba|another process) )`)
 	// failure matches the first line of a failure, and detail the lines that belong to it.
 	failure = regexp.MustCompile(`^(--- FAIL|panic: |fatal error: |\S+\.go:\d+:\d+: )`)
 	detail  = regexp.MustCompile(`^\s`)
@@ -54,7 +55,11 @@ func (o *output) add(text string) []string {
 
 // progress says how many stories have ended, for each of which Ginkgo prints a dot. Before the first, it is the last activity.
 func (o *output) progress() string {
-	dots := strings.Count(strings.Join(o.lines, "")+o.open, "•")
+	text := strings.Join(o.lines, "") + o.open
+	dots, failed := strings.Count(text, "•"), len(failedStory.FindAllString(text, -1))
+	if failed > 0 {
+		return fmt.Sprintf("stories that have ended: %d; FAILED: %d", dots, failed)
+	}
 	if dots > 0 {
 		return fmt.Sprintf("stories that have ended: %d", dots)
 	}

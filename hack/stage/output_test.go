@@ -33,6 +33,7 @@ func TestTheProgress(t *testing.T) {
 		{"is the last package", "ok  \ta\t1s\n?   \tb\t[no test files]\n", "ok a 1s"},
 		{"is that of a build", "etcd: compiled 3 of at most 9 packages, 10s\n", "etcd: compiled 3 of at most 9 packages, 10s"},
 		{"is not that of an earlier step", "ok  \ta\t1s\n== the chart\n", "still compiling or running"},
+		{"tells of a failure at once", "••\n• [FAILED] [3 seconds]\n", "stories that have ended: 3; FAILED: 1"},
 		{"counts stories, also in an open line", "Stories •• SUCCESS!\nStories •", "stories that have ended: 3"},
 	} {
 		if got := printed(row.output).progress(); got != row.want {
