@@ -140,7 +140,14 @@ func (s helmStory) refuse() error {
 			return err
 		}
 		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonEditRefused, "web")
+		if err != nil {
+			return err
+		}
 		say("Event EditRefused: %s", message)
+		say("Helm would leave that field, so Alice removes it again.")
+		const removal = `{"spec":{"minReadySeconds":null}}`
+		see("kubectl -n team-a patch deployment/web -p '%s'", removal)
+		_, err = s.world.Kubectl(s.ctx, cluster.Alice, "-n", s.team.Name, "patch", "deployment/web", "-p", removal)
 		return err
 	})
 }
