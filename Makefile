@@ -27,7 +27,7 @@ cheap-flags   := -trimpath -vet=off '-gcflags=all=-l -dwarf=false' -gcflags=std=
 users-flags   := $(shell $(GO) env GOFLAGS)
 cheap-targets := demo cluster lint generate chart verify verify-source soak soak-rest soak-sim \
   test test-all test-rest test-unit test-race test-image test-page test-world test-first test-others test-e2e test-node \
-  test-versions test-oldest test-newest
+  test-versions test-oldest test-newest histories
 $(cheap-targets): export GOFLAGS := $(strip $(subst $(cheap-flags),,$(users-flags)) $(cheap-flags))
 $(cheap-targets): export GOGC ?= 400
 
@@ -204,6 +204,11 @@ soak-rest:
 soak-sim:
 	@echo '== the simulator, with all crash points and more seeds'
 	@nice $(GO) -C test test $(race) -count=1 -timeout 60m ./sim -sim.budget=10m
+
+.PHONY: histories
+histories: ## Play random histories of edits, pushes and faults, and check the promises from outside (HISTORY=, AUTHORS=); needs redis-server
+	@$(GO) -C test build -o ../bin/histories ./histories
+	@exec bin/histories "$${HISTORY:-1-100}" $(if $(HISTORY),,expected)
 
 .PHONY: bench
 bench: ## Measure the held cycle, an edit's way to Git, edits in bulk, a shared source, operations at once, pods made with the webhook, and a holder of 500: requests, memory, adoption

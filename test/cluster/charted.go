@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,27 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
+
+// ReadmeValues returns the values of README's helm install for ApplyChart, without those that name the image.
+func (w *World) ReadmeValues() ([]string, error) {
+	text, err := os.ReadFile(filepath.Join(w.root, "README.md"))
+	if err != nil {
+		return nil, err
+	}
+	var values []string
+	for _, match := range regexp.MustCompile(`--set (\S+)`).FindAllStringSubmatch(string(text), -1) {
+		if !strings.HasPrefix(match[1], "image.") {
+			values = append(values, match[1])
+		}
+	}
+	for _, match := range regexp.MustCompile(`--set-json '(.*)'`).FindAllStringSubmatch(string(text), -1) {
+		values = append(values, "--set-json="+match[1])
+	}
+	if len(values) == 0 {
+		return nil, errors.New("README.md sets no value of the chart")
+	}
+	return values, nil
+}
 
 // ApplyChart applies what the chart renders with these values, each as for --set, or a whole flag such as --set-json=….
 // The world has no node, so the chart's pods never run.
@@ -41,7 +63,7 @@ func (w *World) ApplyChart(ctx context.Context, values ...string) error {
 }
 
 // StartChartsGitmirror starts gitmirror with the account and the arguments of the chart's Deployment, and then args. The chart
-// must have been applied with admission.
+// must have been applied with admission in a world without audit, and with audit in any other.
 func (w *World) StartChartsGitmirror(ctx context.Context, args ...string) error {
 	var deployment appsv1.Deployment
 	if err := w.client.Get(ctx, client.ObjectKey{Namespace: HoldfastNamespace, Name: "holdfast-gitmirror"}, &deployment); err != nil {
@@ -53,13 +75,16 @@ func (w *World) StartChartsGitmirror(ctx context.Context, args ...string) error 
 		return err
 	}
 	charted := slices.DeleteFunc(pod.Containers[0].Args, needsPod)
-	return w.StartGitmirror(ctx, slices.Concat(charted, w.admissionArgs(), []string{"--kubeconfig=" + w.Kubeconfig(user)}, args)...)
+	if w.options.WithoutAudit {
+		charted = append(charted, w.admissionArgs()...)
+	}
+	return w.StartGitmirror(ctx, slices.Concat(charted, []string{"--kubeconfig=" + w.Kubeconfig(user)}, args)...)
 }
 
 // needsPod reports whether an argument of the chart names a port, a volume or a variable of its pod.
 func needsPod(arg string) bool {
 	name, value, _ := strings.Cut(arg, "=")
-	return strings.HasSuffix(name, "-bind-address") || name == "--data-dir" || strings.Contains(value, "$(")
+	return strings.HasSuffix(name, "-bind-address") || name == "--data-dir" || strings.HasPrefix(value, "/etc/holdfast/audit") || strings.Contains(value, "$(")
 }
 
 // StartInjectedHolder starts the holder as the injector adds it beside this world's kustomize-controller, under the policy of

@@ -3,11 +3,7 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -29,8 +25,10 @@ var _ = Describe("Between two tenants under Flux's lockdown,", Label("tenants", 
 		for _, user := range []string{red.Admin, red.Editor, blue.Admin, blue.Editor} {
 			Expect(world.AddUser(user)).To(Succeed())
 		}
+		readmeValues, err := world.ReadmeValues()
+		Expect(err).NotTo(HaveOccurred())
 		// The guides for objects by hand also let a team hold an applier of another namespace, which is the harder case.
-		tenantsValues = append(readmeValues(), "kubeProvider.default.allowCrossNamespace.appliers=true")
+		tenantsValues = append(readmeValues, "kubeProvider.default.allowCrossNamespace.appliers=true")
 		Expect(world.ApplyChart(ctx, tenantsValues...)).To(Succeed())
 		Expect(world.StartChartsGitmirror(ctx, quick...)).To(Succeed())
 		Expect(world.StartInjectedHolder(ctx)).To(Succeed())
@@ -46,24 +44,6 @@ var _ = Describe("Between two tenants under Flux's lockdown,", Label("tenants", 
 
 // tenantsValues are the values with which the chart is installed between the steps.
 var tenantsValues []string
-
-// readmeValues returns the values of README's helm install, without those that name the image.
-func readmeValues() []string {
-	GinkgoHelper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "README.md"))
-	Expect(err).NotTo(HaveOccurred())
-	var values []string
-	for _, match := range regexp.MustCompile(`--set (\S+)`).FindAllStringSubmatch(string(text), -1) {
-		if !strings.HasPrefix(match[1], "image.") {
-			values = append(values, match[1])
-		}
-	}
-	for _, match := range regexp.MustCompile(`--set-json '(.*)'`).FindAllStringSubmatch(string(text), -1) {
-		values = append(values, "--set-json="+match[1])
-	}
-	Expect(values).NotTo(BeEmpty())
-	return values
-}
 
 // withChartValues upgrades the chart with further values, each as for --set, and restarts gitmirror with its new arguments. Both
 // are undone at the end of the step. Objects that only these values render stay.

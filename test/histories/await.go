@@ -1,0 +1,93 @@
+package main
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+const (
+	// patience is how long a user waits for one effect. After that the history goes on, and the checks judge the end.
+	patience  = 30 * time.Second
+	lookEvery = 500 * time.Millisecond
+)
+
+// await waits until done reports true, or the patience is over. The latter is no error.
+func await(ctx context.Context, done func() (bool, error)) error {
+	begin := time.Now()
+	return wait.PollUntilContextCancel(ctx, lookEvery, true, func(context.Context) (bool, error) {
+		isDone, err := done()
+		return isDone || time.Since(begin) > patience, err
+	})
+}
+
+// awaitAnswers waits until each edit since its last call has a commit or an Event. During a fault it does not wait.
+func (t *team) awaitAnswers(ctx context.Context) error {
+	if t.endFault != nil {
+		return nil
+	}
+	defer func() { t.awaited = len(t.record.Deeds) }()
+	return await(ctx, func() (bool, error) {
+		err := t.readAnswers(ctx)
+		recent := t.record
+		recent.Deeds = recent.Deeds[t.awaited:]
+		return recent.IsAnswered(), err
+	})
+}
+
+// awaitRest is awaitAnswers, and then waits until the tip is applied, has failed, or is said to wait.
+func (t *team) awaitRest(ctx context.Context) error {
+	if err := t.awaitAnswers(ctx); err != nil || t.endFault != nil {
+		return err
+	}
+	return await(ctx, func() (bool, error) {
+		for _, rests := range []func(context.Context) (bool, error){t.reviewRests, t.triggerRests, t.releaseRests} {
+			if ok, err := rests(ctx); !ok || err != nil {
+				return false, err
+			}
+		}
+		return true, nil
+	})
+}
+
+// reviewRests reports whether the GitTarget knows that a request is open, or that none is.
+func (t *team) reviewRests(ctx context.Context) (bool, error) {
+	branches, err := t.reviewBranches(ctx)
+	if err != nil {
+		return false, err
+	}
+	target := t.target()
+	err = t.Client.Get(ctx, t.home(), target)
+	return (branches == "") == (target.Status.PullRequest == nil), err
+}
+
+func (t *team) triggerRests(ctx context.Context) (bool, error) {
+	tip, err := t.World.Git.Head(ctx, t.Name, "main")
+	if err != nil {
+		return false, err
+	}
+	trigger := t.trigger()
+	if err := t.Client.Get(ctx, t.home(), trigger); err != nil {
+		return false, err
+	}
+	status := trigger.Reported()
+	if status.Operation == nil && !t.ArgoCD { // the hold of a Kustomization begins with an apply
+		return false, nil
+	}
+	tried := status.Operation != nil && status.Operation.Commit == tip
+	found := status.AtRest != nil && status.AtRest.Commit == tip
+	handled := tried || found || status.Obstacle != nil
+	return handled && !status.Operation.InFlight(), nil
+}
+
+// releaseRests reports whether helm-controller has ended its work on the newest values, if the team has a HelmRelease.
+func (t *team) releaseRests(ctx context.Context) (bool, error) {
+	if t.Files["apps/release.yaml"] == "" {
+		return true, nil
+	}
+	generations, err := t.World.Field(ctx, t.Name, "helmreleases/web", "{.metadata.generation} {.status.observedGeneration}")
+	newest, observed, _ := strings.Cut(generations, " ")
+	return newest == observed, err
+}

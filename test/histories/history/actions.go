@@ -1,0 +1,119 @@
+package history
+
+import (
+	"math/rand/v2"
+	"slices"
+)
+
+// Action is what a step does. A step that cannot be done, such as a merge without a request, is skipped.
+type Action string
+
+// The edits.
+const (
+	Scale      Action = "scale"
+	SetImage   Action = "set-image"
+	SetKey     Action = "set-key"
+	AddKey     Action = "add-key"
+	AddEnv     Action = "add-env"
+	ReplaceEnv Action = "replace-env" // value becomes valueFrom
+	RemoveKey  Action = "remove-key"
+	RemoveEnv  Action = "remove-env"
+	Create     Action = "create"
+	Delete     Action = "delete"
+	SetRefused Action = "set-refused" // a text that Holdfast may not write
+)
+
+// The pushes, and the ends of an edit.
+const (
+	PushImage Action = "push-image" // the field of SetImage
+	PushNote  Action = "push-note"  // a field that no user edits
+	Revert    Action = "revert"     // git revert of the newest commit of an edit
+	Undo      Action = "undo"       // holdfast undo of the object that was edited last
+	Merge     Action = "merge"
+	Close     Action = "close"
+)
+
+// The faults. Each lasts until Recover, the next fault, or the end of the history.
+const (
+	StopGitmirror Action = "stop-gitmirror"
+	KillGitmirror Action = "kill-gitmirror"
+	KillHolder    Action = "kill-holder"
+	StopGit       Action = "stop-git"
+	Recover       Action = "recover"
+)
+
+var (
+	// removals cannot be sent as a server-side apply, which removes only its own fields.
+	removals = []Action{ReplaceEnv, RemoveKey, RemoveEnv, Delete}
+	edits    = slices.Concat([]Action{Scale, SetImage, SetKey, AddKey, AddEnv, Create, SetRefused}, removals)
+	others   = []Action{PushImage, PushNote, Revert, Undo}
+	verdicts = []Action{Merge, Close}
+	faults   = []Action{StopGitmirror, KillGitmirror, KillHolder, StopGit}
+	actions  = slices.Concat(edits, others, verdicts, faults, []Action{Recover})
+)
+
+// stepsOf returns the steps with an action, for each user and client that it can have.
+func stepsOf(action Action) []Step {
+	var clients []Client
+	switch {
+	case slices.Contains(removals, action):
+		clients = []Client{Kubectl, Put}
+	case slices.Contains(edits, action):
+		clients = []Client{Kubectl, Put, Apply}
+	case action == Undo:
+		clients = []Client{""}
+	default:
+		return []Step{{Action: action}}
+	}
+	var steps []Step
+	for _, user := range Users {
+		for _, client := range clients {
+			steps = append(steps, Step{action, user, client})
+		}
+	}
+	return steps
+}
+
+const (
+	length     = 10
+	faultEvery = 5 // seeds
+)
+
+// Generate returns the history of a seed. Twelve seeds in a row have each applier with each layout and route.
+func Generate(seed uint64) History {
+	random := rand.New(rand.NewPCG(seed, 0))
+	h := History{Applier: appliers[seed%2], Layout: layouts[seed%3], Route: routes[seed/6%2], Pace: pick(random, paces)}
+	reactions := others
+	if h.Route == Review {
+		reactions = slices.Concat(others, verdicts, verdicts)
+	}
+	for i := range length {
+		choices := edits
+		if i > 0 && random.IntN(5) < 2 {
+			choices = reactions
+		}
+		h.Steps = append(h.Steps, pick(random, stepsOf(pick(random, choices))))
+	}
+	if seed%faultEvery == 0 {
+		begin := 1 + random.IntN(length-4)
+		h.Steps[begin] = Step{Action: pick(random, faults)}
+		h.Steps[begin+1+random.IntN(3)] = Step{Action: Recover}
+	}
+	return h
+}
+
+func pick[T any](random *rand.Rand, choices []T) T { return choices[random.IntN(len(choices))] }
+
+// Shrink leaves out steps as long as the history still fails. It tries long runs of steps first, because each try takes a minute.
+func Shrink(h History, fails func(History) bool) History {
+	for size := max(len(h.Steps)/2, 1); size > 0; size /= 2 {
+		for end := len(h.Steps); end >= size; end -= size {
+			shorter := h
+			shorter.Steps = slices.Concat(h.Steps[:end-size], h.Steps[end:])
+			if fails(shorter) {
+				h = shorter
+			}
+		}
+	}
+	return h
+}

@@ -1,0 +1,208 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Breach is the way in which a promise is broken.
+type Breach string
+
+// The breaches.
+const (
+	ApplyFails  Breach = "the last apply fails"
+	Differs     Breach = "the cluster differs from the tip"
+	LeftOver    Breach = "the cluster has more than the tip"
+	Lost        Breach = "an edit is neither in Git nor named"
+	WrongAuthor Breach = "an edit is in Git under another name"
+	Unmeant     Breach = "a commit has what no user has meant"
+	Undone      Breach = "an edit was undone without a word"
+	PushStuck   Breach = "a further push has no effect"
+)
+
+// Violation is a breach, with the field that shows it.
+type Violation struct {
+	Breach Breach
+	Change Change
+	Detail string
+}
+
+func (v Violation) String() string {
+	if v.Change == (Change{}) {
+		return fmt.Sprintf("%s: %s", v.Breach, v.Detail)
+	}
+	return fmt.Sprintf("%s: %s (%s)", v.Breach, v.Change, v.Detail)
+}
+
+// endingReasons are those of the Events that say that an edit does not reach the branch.
+var endingReasons = []string{"EditRefused", "PullRequestClosed"}
+
+// Check returns each broken promise.
+func (r Record) Check() []Violation {
+	return slices.Concat(r.checkCluster(), r.checkEdits(), r.checkCommits(), r.checkSightings(), r.CheckPush())
+}
+
+// checkCluster wants the cluster to equal the tip. Only an object whose creation was refused may stay.
+func (r Record) checkCluster() []Violation {
+	if r.ApplyError != "" {
+		return []Violation{{Breach: ApplyFails, Detail: r.ApplyError}}
+	}
+	var found []Violation
+	for _, live := range Diff(r.Tip, r.Live) {
+		wanted := r.Tip[live.Object][live.Field]
+		switch {
+		case wanted != Absent:
+			found = append(found, Violation{Differs, live, "the tip has " + wanted})
+		case live.Field == Existence && r.isRefusedCreation(live):
+		default:
+			found = append(found, Violation{LeftOver, live, "the tip lacks it"})
+		}
+	}
+	return found
+}
+
+func (r Record) isRefusedCreation(creation Change) bool {
+	return slices.ContainsFunc(r.Deeds, func(d Deed) bool { return d.makes(creation) && r.isNamed(d, "EditRefused") })
+}
+
+// checkEdits wants each edit in Git under its author, unless an Event names it.
+func (r Record) checkEdits() []Violation {
+	var found []Violation
+	for i, edit := range r.Deeds {
+		if !edit.isEdit() || r.isNamed(edit, endingReasons...) {
+			continue
+		}
+		change := edit.Changes[0]
+		later := r.laterDeeds(i)
+		// A request may be rewritten without a value that has been replaced.
+		authors := r.authorsOf(change, len(later) > 0)
+		withdrawn := slices.ContainsFunc(later, func(d Deed) bool { return d.Action == Undo || d.User == edit.User })
+		switch {
+		case slices.Contains(authors, edit.User), withdrawn:
+		case len(authors) > 0:
+			found = append(found, Violation{WrongAuthor, change, fmt.Sprintf("%s; Git has %v", edit.Step, authors)})
+		default:
+			found = append(found, Violation{Lost, change, edit.String()})
+		}
+	}
+	return found
+}
+
+// checkCommits wants an edit for each change on the branch, and an undo for each commit that says it is one.
+func (r Record) checkCommits() []Violation {
+	var found []Violation
+	unused := slices.Clone(r.Deeds)
+	for _, commit := range r.Commits {
+		if !commit.OnBranch {
+			continue
+		}
+		for _, change := range commit.Changes {
+			undoes := func(d Deed) bool { return d.Action == Undo && d.User == commit.Author && d.touches(change) }
+			edit := slices.IndexFunc(unused, func(d Deed) bool { return d.makes(change) })
+			switch {
+			case commit.Undoes && slices.ContainsFunc(r.Deeds, undoes):
+			case edit >= 0:
+				unused = slices.Delete(unused, edit, edit+1)
+			default:
+				found = append(found, Violation{Unmeant, change, fmt.Sprintf("commit %.10s by %s", commit.Hash, commit.Author)})
+			}
+		}
+	}
+	return found
+}
+
+// checkSightings wants each edit to stay live until a later step ends it, unless an Event names it.
+func (r Record) checkSightings() []Violation {
+	var found []Violation
+	for i, edit := range r.Deeds {
+		if !edit.isEdit() || r.isNamed(edit, endingReasons...) || r.isNamed(edit, "EditOvertaken") {
+			continue
+		}
+		end, ended := r.endOf(edit)
+		meant := slices.ContainsFunc(r.laterDeeds(i), func(d Deed) bool { return d.After < end.Version })
+		if ended && !meant {
+			change := edit.Changes[0]
+			found = append(found, Violation{Undone, change, fmt.Sprintf("%s; it became %q", edit.Step, end.Fields[change.Field])})
+		}
+	}
+	return found
+}
+
+// CheckPush wants the further push to be live.
+func (r Record) CheckPush() []Violation {
+	var found []Violation
+	for _, pushed := range r.Pushed {
+		live := r.LiveAfterPush[pushed.Object][pushed.Field]
+		if live != pushed.Value {
+			found = append(found, Violation{PushStuck, pushed, "the cluster has " + live})
+		}
+	}
+	return found
+}
+
+// endOf returns the first sighting without an edit, after one with it.
+func (r Record) endOf(edit Deed) (Sighting, bool) {
+	change := edit.Changes[0]
+	wasLive := false
+	for _, seen := range r.Sightings {
+		if seen.Version <= edit.After || seen.Object != change.Object {
+			continue
+		}
+		isLive := seen.Fields[change.Field] == change.Value
+		if wasLive && !isLive {
+			return seen, true
+		}
+		wasLive = isLive
+	}
+	return Sighting{}, false
+}
+
+// laterDeeds returns the deeds after the edit with this index that may change its field.
+func (r Record) laterDeeds(index int) []Deed {
+	change := r.Deeds[index].Changes[0]
+	return slices.DeleteFunc(slices.Clone(r.Deeds[index+1:]), func(d Deed) bool { return !d.touches(change) })
+}
+
+func (r Record) authorsOf(change Change, onAnyBranch bool) []string {
+	var authors []string
+	for _, commit := range r.Commits {
+		counts := commit.OnBranch || onAnyBranch
+		if counts && slices.Contains(commit.Changes, change) {
+			authors = append(authors, commit.Author)
+		}
+	}
+	return authors
+}
+
+// isNamed reports whether an Event with one of the reasons has named the object of an edit since. A refusal does not name an edit
+// that has a commit.
+func (r Record) isNamed(edit Deed, reasons ...string) bool {
+	change := edit.Changes[0]
+	hasCommit := len(r.authorsOf(change, true)) > 0
+	return slices.ContainsFunc(r.Events, func(e Event) bool {
+		ofAnotherEdit := e.Reason == "EditRefused" && hasCommit
+		return e.Version > edit.After && slices.Contains(reasons, e.Reason) && strings.Contains(e.Message, "/"+change.Object) && !ofAnotherEdit
+	})
+}
+
+// IsAnswered reports whether each edit has a commit on some branch, was named, or was replaced.
+func (r Record) IsAnswered() bool {
+	for i, edit := range r.Deeds {
+		if !edit.isEdit() || len(r.laterDeeds(i)) > 0 {
+			continue
+		}
+		if len(r.authorsOf(edit.Changes[0], true)) == 0 && !r.isNamed(edit, endingReasons...) {
+			return false
+		}
+	}
+	return true
+}
+
+func (d Deed) isEdit() bool { return slices.Contains(edits, d.Action) }
+
+func (d Deed) makes(change Change) bool { return d.isEdit() && d.Changes[0] == change }
+
+func (d Deed) touches(change Change) bool {
+	return slices.ContainsFunc(d.Changes, func(c Change) bool { return c.covers(change) })
+}

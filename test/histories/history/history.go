@@ -1,0 +1,144 @@
+// Package history is the pure core of test/histories. It makes a history from a seed, writes it as one line, judges the record
+// of its run, and shrinks it. It knows nothing of Holdfast's code.
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Applier is the program that applies the repository.
+type Applier string
+
+// The appliers.
+const (
+	Flux   Applier = "flux"
+	ArgoCD Applier = "argocd"
+)
+
+// Layout is how the repository gives its objects.
+type Layout string
+
+// The layouts.
+const (
+	Plain   Layout = "plain"
+	Overlay Layout = "overlay" // with a generator
+	Helm    Layout = "helm"
+)
+
+// Route is how an edit reaches the branch.
+type Route string
+
+// The routes.
+const (
+	Direct Route = "direct"
+	Review Route = "review"
+)
+
+// Pace says whether a step waits for the effects of the one before it.
+type Pace string
+
+// The paces.
+const (
+	Calm  Pace = "calm"
+	Quick Pace = "quick"
+)
+
+// Client is how a user sends an edit.
+type Client string
+
+// The clients.
+const (
+	Kubectl Client = "kubectl"
+	Put     Client = "put" // GET and PUT, as a console does
+	Apply   Client = "ssa"
+)
+
+var (
+	appliers = []Applier{Flux, ArgoCD}
+	layouts  = []Layout{Plain, Overlay, Helm}
+	routes   = []Route{Direct, Review}
+	paces    = []Pace{Calm, Quick}
+)
+
+// Users are the first names of those who edit.
+var Users = []string{"alice", "bob", "carol"}
+
+// Step is one action. Only an edit and an undo have a User, and only an edit has a Client.
+type Step struct {
+	Action Action
+	User   string
+	Client Client
+}
+
+func (s Step) String() string {
+	return strings.TrimSpace(fmt.Sprintf("%s %s %s", s.Action, s.User, s.Client))
+}
+
+// History is what happens to one team.
+type History struct {
+	Applier Applier
+	Layout  Layout
+	Route   Route
+	Pace    Pace
+	Steps   []Step
+}
+
+// Has reports whether a step has one of the actions.
+func (h History) Has(actions ...Action) bool {
+	return slices.ContainsFunc(h.Steps, func(s Step) bool { return slices.Contains(actions, s.Action) })
+}
+
+// HasFault reports whether the history stops a program that all teams share.
+func (h History) HasFault() bool { return h.Has(faults...) }
+
+// String returns the line that Parse reads.
+func (h History) String() string {
+	steps := make([]string, len(h.Steps))
+	for i, step := range h.Steps {
+		steps[i] = step.String()
+	}
+	return fmt.Sprintf("%s %s %s %s: %s", h.Applier, h.Layout, h.Route, h.Pace, strings.Join(steps, ", "))
+}
+
+// Parse reads a line such as "flux plain direct calm: add-key alice put, revert".
+func Parse(line string) (History, error) {
+	head, steps, _ := strings.Cut(line, ":")
+	words := strings.Fields(head)
+	malformed := fmt.Errorf("%q must begin with one word each of %v %v %v %v, and a colon", line, appliers, layouts, routes, paces)
+	if len(words) != 4 {
+		return History{}, malformed
+	}
+	h := History{Applier: Applier(words[0]), Layout: Layout(words[1]), Route: Route(words[2]), Pace: Pace(words[3])}
+	known := slices.Contains(appliers, h.Applier) && slices.Contains(layouts, h.Layout) &&
+		slices.Contains(routes, h.Route) && slices.Contains(paces, h.Pace)
+	if !known {
+		return History{}, malformed
+	}
+	if strings.TrimSpace(steps) == "" {
+		return h, nil
+	}
+	for text := range strings.SplitSeq(steps, ",") {
+		step, err := parseStep(strings.Join(strings.Fields(text), " "))
+		if err != nil {
+			return History{}, err
+		}
+		h.Steps = append(h.Steps, step)
+	}
+	return h, nil
+}
+
+func parseStep(text string) (Step, error) {
+	action, _, _ := strings.Cut(text, " ")
+	if !slices.Contains(actions, Action(action)) {
+		return Step{}, fmt.Errorf("the step %q must begin with one of %v", text, actions)
+	}
+	possible := stepsOf(Action(action))
+	for _, step := range possible {
+		if step.String() == text {
+			return step, nil
+		}
+	}
+	return Step{}, fmt.Errorf("the step %q must be one of %q", text, possible)
+}

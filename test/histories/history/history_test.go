@@ -1,0 +1,64 @@
+package history
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+)
+
+func parsed(t *testing.T, line string) History {
+	t.Helper()
+	h, err := Parse(line)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+func TestAHundredSeedsHaveEachActionAndCanBeReplayed(t *testing.T) {
+	used := map[Action]bool{}
+	settings := map[string]bool{}
+	for seed := range uint64(100) {
+		h := Generate(seed)
+		if again := parsed(t, h.String()); !reflect.DeepEqual(again, Generate(seed)) {
+			t.Errorf("seed %d is %s, and is read as %s", seed, h, again)
+		}
+		setting, _, _ := strings.Cut(h.String(), ":")
+		settings[setting] = true
+		for _, step := range h.Steps {
+			used[step.Action] = true
+		}
+	}
+	if len(used) != len(actions) || len(settings) != len(appliers)*len(layouts)*len(routes)*len(paces) {
+		t.Errorf("the seeds have only the actions %v, and the settings %v", used, settings)
+	}
+}
+
+func TestABadArgumentSaysWhatIsPossible(t *testing.T) {
+	for arg, want := range map[string]string{
+		"9-3":                            "a range such as 1-100",
+		"flux plain: revert":             "[direct review]",
+		"flux plain direct slow: revert": "[calm quick]",
+		"flux plain direct calm: jump":   "set-image",
+		"flux plain direct calm: remove-key alice ssa": `"remove-key alice put"`,
+	} {
+		if _, err := Choose([]string{arg}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v", arg, err)
+		}
+	}
+}
+
+func TestSeedsRangesAndExamplesAreChosen(t *testing.T) {
+	chosen, err := Choose([]string{"7", "1-3", "expected"})
+	if err != nil || len(chosen) != 4+len(Expected) || chosen[3].String() != Generate(3).String() {
+		t.Errorf("got %v, %v", chosen, err)
+	}
+}
+
+func TestShrinkKeepsOnlyTheStepsThatFail(t *testing.T) {
+	long := parsed(t, "flux plain direct calm: scale bob put, add-key alice put, push-note, merge, close, revert, undo bob")
+	short := Shrink(long, func(h History) bool { return h.Has(AddKey) && h.Has(Revert) })
+	if short.String() != "flux plain direct calm: add-key alice put, revert" {
+		t.Errorf("got %s", short)
+	}
+}

@@ -1,0 +1,51 @@
+package history
+
+// Version is a resourceVersion. The world has one etcd, so versions of all kinds can be compared.
+type Version uint64
+
+// Deed is a step that was done.
+type Deed struct {
+	Step
+	After Version // of the cluster just before the step
+	// Changes has the one change of an edit, or those of a push or a revert. For an undo, it has the Existence of the object.
+	Changes []Change
+}
+
+// Commit is a commit of Holdfast that is no merge, on any branch that there ever was.
+type Commit struct {
+	Hash     string
+	Author   string // the first name
+	OnBranch bool   // the applied branch has it
+	Undoes   bool   // its message says that it is an undo
+	Changes  []Change
+}
+
+// Event is an Event about the team's GitTarget or trigger.
+type Event struct {
+	Version Version
+	Reason  string
+	Message string
+}
+
+// Sighting is a state of an object that a watch has reported.
+type Sighting struct {
+	Version Version
+	Object  string
+	Fields  Fields // nil after a deletion
+}
+
+// Record is what the users have done, and what could be seen from outside after the last holdfast apply. Only Tip and Live
+// have the generator's hashes.
+type Record struct {
+	Deeds     []Deed
+	Commits   []Commit // oldest first
+	Events    []Event
+	Sightings []Sighting
+
+	ApplyError string // the output of the last holdfast apply, if it has failed
+	Tip        State  // what kustomize or helm makes of the tip, with the API server's defaults
+	Live       State
+
+	Pushed        []Change // by a further push
+	LiveAfterPush State
+}

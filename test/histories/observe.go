@@ -1,0 +1,164 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/test/histories/history"
+)
+
+var (
+	deployments = schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "Deployment"}
+	configMaps  = schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}
+	editedKinds = []schema.GroupVersionKind{deployments, configMaps}
+)
+
+func stateOf(objects []*unstructured.Unstructured) history.State {
+	state := history.State{}
+	for _, object := range objects {
+		state[object.GetName()] = history.FieldsOf(object)
+	}
+	return state
+}
+
+func versionOf(resourceVersion string) history.Version {
+	number, _ := strconv.ParseUint(resourceVersion, 10, 64) // etcd's are numbers
+	return history.Version(number)
+}
+
+func (t *team) list(ctx context.Context, kind schema.GroupVersionKind) (*unstructured.UnstructuredList, error) {
+	list := &unstructured.UnstructuredList{}
+	list.SetGroupVersionKind(kind)
+	return list, t.Client.List(ctx, list, client.InNamespace(t.Name))
+}
+
+// live returns the team's objects, and the version of the cluster.
+func (t *team) live(ctx context.Context) (history.State, history.Version, error) {
+	state := history.State{}
+	var version history.Version
+	for _, kind := range editedKinds {
+		list, err := t.list(ctx, kind)
+		if err != nil {
+			return nil, 0, err
+		}
+		for _, object := range list.Items {
+			state[object.GetName()] = history.FieldsOf(&object)
+		}
+		version = versionOf(list.GetResourceVersion())
+	}
+	delete(state, "kube-root-ca.crt")
+	return state, version, nil
+}
+
+// tip returns the objects of the branch's tip, as the API server would create them.
+func (t *team) tip(ctx context.Context) (history.State, error) {
+	commit, err := t.World.Git.Head(ctx, t.Name, "main")
+	if err != nil {
+		return nil, err
+	}
+	objects, err := t.render(ctx, commit)
+	if err != nil {
+		return nil, err
+	}
+	state := history.State{}
+	for _, object := range objects {
+		object = object.DeepCopy()
+		object.SetNamespace(metav1.NamespaceDefault)
+		if err := t.Client.Create(ctx, object, client.DryRunAll); err != nil {
+			return nil, fmt.Errorf("the API server refuses the tip: %w", err)
+		}
+		state[object.GetName()] = history.FieldsOf(object)
+	}
+	return state, nil
+}
+
+// readAnswers brings the commits and the Events of the record up to date.
+func (t *team) readAnswers(ctx context.Context) (err error) {
+	var events corev1.EventList
+	if err := t.Client.List(ctx, &events, client.InNamespace(t.home().Namespace), client.MatchingFields{"involvedObject.name": t.Name}); err != nil {
+		return err
+	}
+	t.record.Events = nil
+	for _, event := range events.Items {
+		t.record.Events = append(t.record.Events, history.Event{Version: versionOf(event.ResourceVersion), Reason: event.Reason, Message: event.Message})
+	}
+	t.record.Commits, err = t.commits(ctx)
+	return err
+}
+
+// readAll brings all of the record up to date that precedes the further push.
+func (t *team) readAll(ctx context.Context) (err error) {
+	if t.record.Tip, err = t.tip(ctx); err != nil {
+		return err
+	}
+	if t.record.Live, _, err = t.live(ctx); err != nil {
+		return err
+	}
+	if t.record.Sightings, err = t.watcher.sightings(); err != nil {
+		return err
+	}
+	return t.readAnswers(ctx)
+}
+
+// watcher keeps what watches report.
+type watcher struct {
+	mu   sync.Mutex
+	seen []history.Sighting
+	err  error
+}
+
+// watch watches the team's objects until ctx ends. It begins at a listed version, because an old etcd may fail other watches.
+func (t *team) watch(ctx context.Context) error {
+	for _, kind := range editedKinds {
+		list, err := t.list(ctx, kind)
+		if err != nil {
+			return err
+		}
+		from := &client.ListOptions{Namespace: t.Name, Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()}}
+		stream, err := t.site.watches.Watch(ctx, list, from)
+		if err != nil {
+			return err
+		}
+		go func() {
+			for event := range stream.ResultChan() {
+				t.watcher.add(event)
+			}
+			t.watcher.add(watch.Event{Type: watch.Error})
+		}()
+	}
+	return nil
+}
+
+func (w *watcher) add(event watch.Event) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	object, ok := event.Object.(*unstructured.Unstructured)
+	if !ok || event.Type == watch.Error {
+		w.err = fmt.Errorf("a watch has ended: %v", event.Object)
+		return
+	}
+	seen := history.Sighting{Version: versionOf(object.GetResourceVersion()), Object: history.Unhashed(object.GetName())}
+	switch {
+	case event.Type != watch.Deleted:
+		seen.Fields = history.FieldsOf(object)
+	case seen.Object != object.GetName(): // the generator's next object has replaced it
+		return
+	}
+	w.seen = append(w.seen, seen)
+}
+
+func (w *watcher) sightings() ([]history.Sighting, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Clone(w.seen), w.err
+}

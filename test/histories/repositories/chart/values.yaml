@@ -1,0 +1,6 @@
+replicaCount: 1
+image:
+  repository: registry.example/web
+  tag: latest
+env: []
+settings: {}

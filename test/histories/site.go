@@ -1,0 +1,106 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/histories/history"
+)
+
+const (
+	domain    = "@example.org"
+	thirdUser = "carol" + domain // a world has the other two
+)
+
+func username(firstName string) string { return firstName + domain }
+
+// site is a world with both appliers, and Holdfast as README installs it.
+type site struct {
+	world   *cluster.World
+	watches client.WithWatch
+	token   string // the path of the file with the bot's password
+	teams   atomic.Int32
+}
+
+// besideArgoCD are the values that the install guide for Argo CD adds to README's.
+var besideArgoCD = []string{
+	"argocd.enabled=true",
+	`--set-json=kubeProvider.default.allowedGitTargets=[{"namespace":"flux-system","sourceNamespaces":["*"]},{"namespace":"argocd","sourceNamespaces":["*"]}]`,
+}
+
+// fluxRoles lets the standard roles have HelmReleases, as flux install does.
+const fluxRoles = `apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: flux-view, labels: {rbac.authorization.k8s.io/aggregate-to-view: "true"}}
+rules: [{apiGroups: [helm.toolkit.fluxcd.io, source.toolkit.fluxcd.io], resources: ["*"], verbs: [get, list, watch]}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: flux-edit, labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true"}}
+rules: [{apiGroups: [helm.toolkit.fluxcd.io], resources: ["*"], verbs: [create, delete, patch, update]}]
+`
+
+// install starts the appliers and Holdfast in a world.
+func install(ctx context.Context, world *cluster.World, authors string) (*site, error) {
+	s := &site{world: world, token: filepath.Join(world.Dir, "token")}
+	values, err := world.ReadmeValues()
+	if err != nil {
+		return nil, err
+	}
+	values = append(append(values, besideArgoCD...), "gitmirror.authors="+authors)
+	for _, start := range []func(context.Context) error{
+		func(ctx context.Context) error { return world.Apply(ctx, fluxRoles) },
+		world.StartHelmController,
+		world.StartArgoCD,
+		func(ctx context.Context) error { return world.ApplyChart(ctx, values...) },
+		s.startGitmirror,
+		world.StartInjectedHolder,
+		func(ctx context.Context) error { return world.StartArgoCDHolder(ctx) },
+	} {
+		if err := start(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := world.BuildCommand(ctx); err != nil {
+		return nil, err
+	}
+	if s.watches, err = client.NewWithWatch(world.RESTConfig(cluster.Admin), client.Options{}); err != nil {
+		return nil, err
+	}
+	return s, errors.Join(world.AddUser(thirdUser), os.WriteFile(s.token, []byte(world.Git.Password(cluster.GitHoldfast)), 0o600))
+}
+
+// startGitmirror starts gitmirror. It polls often, because the Git server sends no webhook.
+func (s *site) startGitmirror(ctx context.Context) error {
+	return s.world.StartChartsGitmirror(ctx, "--poll-interval=2s")
+}
+
+// run plays a history in a new team. A history with a fault must be the only one that runs.
+func (s *site) run(ctx context.Context, h history.History) result {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	t, err := s.newTeam(ctx, h)
+	if err != nil {
+		return result{history: h, err: err}
+	}
+	if err := errors.Join(t.play(ctx), t.leave(ctx), t.saveRecord()); err != nil {
+		return result{history: h, team: t.Name, err: err}
+	}
+	return result{history: h, team: t.Name, violations: t.record.Check()}
+}
+
+// saveRecord writes the record beside the logs of the programs.
+func (t *team) saveRecord() error {
+	text, err := json.MarshalIndent(t.record, "", " ")
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(t.World.LogDir(), t.Name+".json"), text, 0o600)
+}

@@ -1,0 +1,162 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/histories/history"
+)
+
+// lastNumber is in the values of the further push.
+const lastNumber = 1000
+
+// play does the steps of the history, and completes its record. An error is a fault of the test or its world.
+func (t *team) play(ctx context.Context) error {
+	for i, step := range t.history.Steps {
+		if err := t.do(ctx, step, i+1); err != nil {
+			return fmt.Errorf("step %d, %s: %w", i+1, step, err)
+		}
+		if t.history.Pace == history.Calm {
+			if err := t.awaitRest(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	if err := t.recover(); err != nil {
+		return err
+	}
+	if err := t.applyAll(ctx); err != nil {
+		return err
+	}
+	return t.pushFurther(ctx)
+}
+
+func (t *team) do(ctx context.Context, step history.Step, number int) error {
+	needsCommit := slices.Contains([]history.Action{history.Revert, history.Merge, history.Close}, step.Action)
+	if needsCommit {
+		if err := t.awaitAnswers(ctx); err != nil {
+			return err
+		}
+	}
+	live, version, err := t.live(ctx)
+	if err != nil {
+		return err
+	}
+	deed := history.Deed{Step: step, After: version}
+	switch step.Action {
+	case history.StopGitmirror, history.KillGitmirror, history.KillHolder, history.StopGit:
+		err = t.beginFault(ctx, step.Action)
+	case history.Recover:
+		err = t.recover()
+	case history.PushImage:
+		deed.Changes = []history.Change{editOf(history.SetImage, number).Change}
+		err = t.pushValues(ctx, number, "tag")
+	case history.PushNote:
+		err = t.pushValues(ctx, number, "note")
+	case history.Revert:
+		deed.Changes, err = t.revert(ctx)
+	case history.Merge, history.Close:
+		err = t.endReviews(ctx, step.Action)
+	case history.Undo:
+		deed.Changes = t.undo(ctx, step.User, live)
+	default:
+		edit := editOf(step.Action, number)
+		object := t.reference(live, edit.Object)
+		if live[object.GetName()][edit.Field] == edit.Value {
+			return nil
+		}
+		deed.Changes = []history.Change{edit.Change}
+		err = t.send(ctx, step, edit, object)
+	}
+	t.record.Deeds = append(t.record.Deeds, deed)
+	return err
+}
+
+// undo takes back an edit of the object that was edited last.
+func (t *team) undo(ctx context.Context, user string, live history.State) []history.Change {
+	for _, deed := range slices.Backward(t.record.Deeds) {
+		if deed.Client == "" {
+			continue
+		}
+		name := deed.Changes[0].Object
+		object := t.reference(live, name)
+		// The command may refuse, or give up while its request goes on. The checks judge what it leaves.
+		_ = t.holdfast(ctx, username(user), "undo", object.GetKind()+"/"+object.GetName(), "-n", t.Name, "--yes", "--timeout="+patience.String())
+		return []history.Change{{Object: name, Field: history.Existence}}
+	}
+	return nil
+}
+
+func (t *team) beginFault(ctx context.Context, fault history.Action) error {
+	if err := t.recover(); err != nil {
+		return err
+	}
+	switch fault {
+	case history.StopGit:
+		t.endFault = t.World.Git.Up
+		return t.World.Git.Down()
+	case history.KillHolder:
+		holder := cluster.Holder
+		if t.ArgoCD {
+			holder = cluster.ArgoCDHolder
+		}
+		t.endFault = func() error { return t.World.Revive(context.WithoutCancel(ctx), holder) }
+		return t.World.Kill(holder)
+	default:
+		t.endFault = func() error { return t.site.startGitmirror(context.WithoutCancel(ctx)) }
+		return t.World.StopGitmirror(fault == history.StopGitmirror)
+	}
+}
+
+func (t *team) recover() error {
+	end := t.endFault
+	if end == nil {
+		return nil
+	}
+	t.endFault = nil
+	return end()
+}
+
+// applyAll merges what is in review, runs holdfast apply, and reads the result.
+func (t *team) applyAll(ctx context.Context) error {
+	if err := t.awaitAnswers(ctx); err != nil {
+		return err
+	}
+	err := await(ctx, func() (bool, error) { // the end of a request can open the next one
+		if err := t.endReviews(ctx, history.Merge); err != nil {
+			return false, err
+		}
+		target := t.target()
+		err := t.Client.Get(ctx, t.home(), target)
+		return target.Status.PullRequest == nil && target.Status.WaitingCount == 0, err
+	})
+	if err != nil {
+		return err
+	}
+	if err := t.awaitRest(ctx); err != nil {
+		return err
+	}
+	if err := t.holdfast(ctx, cluster.Admin, "apply", t.home().String(), "--timeout=1m"); err != nil {
+		t.record.ApplyError = err.Error()
+		return t.readAll(ctx)
+	}
+	return await(ctx, func() (bool, error) { // Helm's upgrade and Events come after the apply
+		err := t.readAll(ctx)
+		return len(t.record.Check()) == 0, err
+	})
+}
+
+// pushFurther pushes new values for two fields that users edit, and waits until they are live.
+func (t *team) pushFurther(ctx context.Context) error {
+	t.record.Pushed = []history.Change{editOf(history.SetImage, lastNumber).Change, editOf(history.SetKey, lastNumber).Change}
+	if err := t.pushValues(ctx, lastNumber, "tag", "level"); err != nil {
+		return err
+	}
+	return await(ctx, func() (bool, error) {
+		live, _, err := t.live(ctx)
+		t.record.LiveAfterPush = history.State{"web": live["web"], "settings": live[t.reference(live, "settings").GetName()]}
+		return len(t.record.CheckPush()) == 0, err
+	})
+}

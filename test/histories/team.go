@@ -1,0 +1,136 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/histories/history"
+	"github.com/holdfast-gitops/holdfast/test/scene"
+)
+
+// team has the namespace, the repository and the applier of one run of a history.
+type team struct {
+	*scene.Team
+	site    *site
+	history history.History
+	dir     string // for checkouts
+
+	record   history.Record
+	watcher  watcher
+	rendered map[string][]*unstructured.Unstructured // by commit
+	reverted []string
+	awaited  int          // the number of deeds whose answers were waited for
+	endFault func() error // nil while all programs run
+}
+
+// newTeam returns a team whose first commit is applied, and that holdfast adopt has held.
+func (s *site) newTeam(ctx context.Context, h history.History) (*team, error) {
+	name := fmt.Sprintf("team-%04d", s.teams.Add(1))
+	applied, err := scene.New(ctx, s.world, teamOptions(name, h))
+	if err != nil {
+		return nil, err
+	}
+	t := &team{Team: applied, site: s, history: h, dir: filepath.Join(s.world.Dir, name), rendered: map[string][]*unstructured.Unstructured{}}
+	if h.Layout == history.Helm && !t.ArgoCD {
+		if err := t.AwaitInstalled(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := gitIn(ctx, s.world.Dir, "clone", "--shared", t.origin(), t.clone()); err != nil {
+		return nil, err
+	}
+	if err := s.world.Apply(ctx, fmt.Sprintf(thirdUsersRights, name, thirdUser)); err != nil {
+		return nil, err
+	}
+	if err := t.adopt(ctx); err != nil {
+		return nil, err
+	}
+	return t, t.watch(ctx)
+}
+
+const thirdUsersRights = `apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: oncall, namespace: %s}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: edit}
+subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: %s}]
+`
+
+// adopt holds the applier as README does. Then it shortens the two waits that would make a calm history take seven minutes.
+func (t *team) adopt(ctx context.Context) error {
+	args := []string{"adopt", t.applier(), "--yes", "--timeout=2m", "--username", cluster.GitHoldfast, "--password-file", t.site.token}
+	if t.history.Route == history.Review {
+		args = append(args, "--pull-requests")
+	}
+	if err := t.holdfast(ctx, cluster.Admin, args...); err != nil {
+		return err
+	}
+	err := errors.Join(
+		t.Client.Patch(ctx, t.target(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"commit":{"idleTimeout":"1s"}}}`))),
+		t.Client.Patch(ctx, t.trigger(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"quietPeriod":"3s"}}`))),
+	)
+	if err != nil {
+		return err
+	}
+	return t.awaitRest(ctx)
+}
+
+// home names the applier, and the GitTarget and the trigger beside it.
+func (t *team) home() types.NamespacedName {
+	if t.ArgoCD {
+		return types.NamespacedName{Namespace: cluster.ArgoCDNamespace, Name: t.Name}
+	}
+	return t.FluxName()
+}
+
+func (t *team) applier() string {
+	if t.ArgoCD {
+		return "application/" + t.Name
+	}
+	return "kustomization/" + t.Name
+}
+
+func (t *team) target() *v1alpha1.GitTarget {
+	return &v1alpha1.GitTarget{ObjectMeta: metav1.ObjectMeta{Namespace: t.home().Namespace, Name: t.Name}}
+}
+
+func (t *team) trigger() v1alpha1.Trigger {
+	if t.ArgoCD {
+		return &v1alpha1.ArgoCDTrigger{ObjectMeta: t.target().ObjectMeta}
+	}
+	return &v1alpha1.FluxTrigger{ObjectMeta: t.target().ObjectMeta}
+}
+
+func (t *team) holdfast(ctx context.Context, user string, args ...string) error {
+	_, err := t.run(ctx, user, "holdfast", args...)
+	return err
+}
+
+// run returns the output of one of the world's programs. An error has the output too.
+func (t *team) run(ctx context.Context, user, program string, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, t.World.ProgramPath(program), args...)
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.World.Dir, "KUBECONFIG=" + t.World.Kubeconfig(user)}
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%s %s: %w: %s", program, args[0], err, strings.TrimSpace(string(out)))
+	}
+	return string(out), nil
+}
+
+// leave deletes what would keep the world busy.
+func (t *team) leave(ctx context.Context) error {
+	_, err := t.World.Kubectl(ctx, cluster.Admin, "-n", t.home().Namespace, "delete", "--wait=false", "--ignore-not-found",
+		"watchrule/"+t.Name, "gittarget/"+t.Name, fmt.Sprint(v1alpha1.KindOf(t.trigger()), "/", t.Name), t.applier())
+	return errors.Join(err, t.recover())
+}
