@@ -103,6 +103,9 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("is what the repo-server makes", storyBound, func(ctx SpecContext) {
+		if cluster.HasOldestVersions() {
+			Skip("gitmirror renders as a newer Argo CD does; docs/reference/versions.md has the differences")
+		}
 		shop := tellingChart(map[string]string{}, "", "shop", "")
 		server := servedChart(shop)
 		url, secure := server.URL, withTLS(ctx, server)
@@ -126,25 +129,21 @@ var _ = Describe("The render of an Application's charts", Label("helm", "argocd"
 		files["locked/Chart.lock"] = lockOf(ctx, files["locked/Chart.yaml"], secure.URL)
 		shop["Chart.yaml"] = strings.Replace(shop["Chart.yaml"], "1.0.0", "1.1.0", 1)
 		Expect(server.Publish("1.1.0", shop)).To(Succeed())
-		several := `"/env/**/*.yaml"`
-		if cluster.HasOldestVersions() { // Argo CD 3.1 knows no patterns
-			several = "/env/b/in.yaml, /env/c.yaml"
-		}
 		t := team(ctx, scene.Options{Name: "chart-render", ArgoCD: true, NoHold: true, Files: files, Sources: fmt.Sprintf(`sources:
   - {GIT, ref: git}
   - {GIT, path: own}
   - {GIT, path: top, helm: {releaseName: umbrella}}
   - {GIT, path: locked, helm: {releaseName: old}}
   - {GIT, path: patched, helm: {valueFiles: [large.yaml], parameters: [{name: c, value: spec}]}}
-  - {GIT, path: plain, helm: {releaseName: files, ignoreMissingValueFiles: true, valueFiles: [%[2]s, missing.yaml, /env/a.yaml]}}
-  - {GIT, path: plain, helm: {releaseName: patterns, valueFiles: [%[2]s], values: "a: inline"}}
+  - {GIT, path: plain, helm: {releaseName: files, ignoreMissingValueFiles: true, valueFiles: ["/env/**/*.yaml", missing.yaml, /env/a.yaml]}}
+  - {GIT, path: plain, helm: {releaseName: patterns, valueFiles: ["/env/**/*.yaml"], values: "a: inline"}}
   - {GIT, path: plain, helm: {releaseName: object, valueFiles: [../$ARGOCD_APP_NAME.yaml], values: "c: text", valuesObject: {a: object}}}
   - {GIT, path: plain, helm: {releaseName: cluster, namespace: other, kubeVersion: 1.31.4-gke.7, apiVersions: [example.org/v1]}}
   - {GIT, path: plain, helm: {releaseName: set, valueFiles: [large.yaml], valuesObject: {a: object}, fileParameters: [{name: motd, path: ../motd.txt}],
       parameters: [{name: c, value: "1", forceString: true}, {name: c, value: "2"}, {name: a, value: "x,y"}, {name: b, value: "{x,y}"},
         {name: number, value: "20260102"}, {name: "list[1]", value: "true"}, {name: gone.x, value: "null"},
         {name: env, value: "$ARGOCD_APP_REVISION_SHORT ${ARGOCD_APP_NAMESPACE} $ARGOCD_APP_SOURCE_PATH $ARGOCD_APP_PROJECT_NAME $$5 $NONE"}]}}
-  - {repoURL: %[1]q, chart: shop, targetRevision: "*", helm: {valueFiles: [large.yaml, $git/env/c.yaml], parameters: [{name: v, value: $ARGOCD_APP_REVISION}]}}`, url, several)})
+  - {repoURL: %q, chart: shop, targetRevision: "*", helm: {valueFiles: [large.yaml, $git/env/c.yaml], parameters: [{name: v, value: $ARGOCD_APP_REVISION}]}}`, url)})
 
 		a, err := t.Application(ctx)
 		Expect(err).NotTo(HaveOccurred())
