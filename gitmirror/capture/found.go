@@ -256,9 +256,14 @@ func addedSince(live *unstructured.Unstructured, c object.Change, then time.Time
 		if entry.Subresource == "status" || entry.Manager == "kube-controller-manager" || bookkeeping[entry.Manager] {
 			continue
 		}
-		if (entry.Time == "" || entry.Time >= then.UTC().Format(time.RFC3339)) && has(live, entry, c.Path) {
+		if mayHaveWrittenSince(entry, then) && has(live, entry, c.Path) {
 			return true
 		}
 	}
 	return false
+}
+
+// mayHaveWrittenSince reports whether a field manager may have written at or after a time. The entry of a scale has no time.
+func mayHaveWrittenSince(entry fields.Entry, then time.Time) bool {
+	return entry.Time == "" || entry.Time >= then.UTC().Format(time.RFC3339)
 }

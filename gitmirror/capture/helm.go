@@ -171,7 +171,7 @@ func (e Editors) EditedSince(live *unstructured.Unstructured, then time.Time) bo
 // editorsSince returns the entries of managedFields of those managers.
 func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (found []fields.Entry) {
 	for _, entry := range fields.Of(live.Object) {
-		if e.mayEdit(entry) && (entry.Time == "" || entry.Time >= then.UTC().Format(time.RFC3339)) {
+		if e.mayEdit(entry) && mayHaveWrittenSince(entry, then) {
 			found = append(found, entry)
 		}
 	}

@@ -54,7 +54,8 @@ func writersBetween(old, new *unstructured.Unstructured) writers {
 		if entry.Subresource == "status" || ofAutoscaler(entry) || bookkeeping[entry.Manager] {
 			continue
 		}
-		if !known || was.Time != entry.Time || entry.Set.Exceeds(was.Set) || applied && entry.Set.At("metadata", "annotations", lastApplied) != nil {
+		appliedClientSide := applied && entry.Set.At("metadata", "annotations", lastApplied) != nil
+		if !known || was.Time != entry.Time || entry.Set.Exceeds(was.Set) || appliedClientSide {
 			found[entry.Manager] = true
 		}
 	}
