@@ -148,7 +148,7 @@ func (a Applier) managerOf(live *unstructured.Unstructured) string {
 	case a.Kind == Application && capture.TrackedBy(live, a.NamespacedReference):
 		return capture.ArgoCDManager
 	case a.Kind == Kustomization && capture.NamesApplier(live, a.ApplierReference):
-		return "kustomize-controller"
+		return fluxManager
 	case slices.Contains(a.releases, capture.ReleaseOf(live)):
 		return capture.HelmManager
 	}

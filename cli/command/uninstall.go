@@ -23,7 +23,8 @@ func uninstallCommand(c *cluster) *cobra.Command {
 It deletes Holdfast's kinds with all their objects, the credentials and roles of holdfast adopt, and gitmirror's volumes.
 It deletes the namespace if holdfast install has created it, and no other workload is there. You can run it again at any time.
 
-It changes nothing while an edit is not in Git, a gate blocks a commit, or Git has objects of Holdfast's kinds.
+It changes nothing while an edit is not in Git, the restart may reset a live change, a gate blocks a commit,
+or Git has objects of Holdfast's kinds.
 
 Exit codes: 0 Holdfast is removed, 1 it is not, 2 wrong arguments.`,
 		Args:              cobra.NoArgs,
@@ -61,14 +62,14 @@ func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *setup.Clust
 		return err
 	}
 	warnWaiting(ctx, reach, cmd.ErrOrStderr(), removal.Held)
-	if err := f.checkLosses(cmd, target); err != nil || f.dryRun {
+	if err := f.checkLosses(cmd, target, removal); err != nil || f.dryRun {
 		return err
 	}
 	if err := f.confirm(cmd); err != nil {
 		return err
 	}
 	if !f.yes && !f.force { // users may have edited while the question was open
-		if err := f.checkLosses(cmd, target); err != nil {
+		if err := f.checkLosses(cmd, target, removal); err != nil {
 			return err
 		}
 	}
@@ -79,8 +80,8 @@ func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *setup.Clust
 	return nil
 }
 
-func (f *uninstallFlags) checkLosses(cmd *cobra.Command, target *setup.Cluster) error {
-	losses, err := target.Losses(cmd.Context())
+func (f *uninstallFlags) checkLosses(cmd *cobra.Command, target *setup.Cluster, removal *setup.Removal) error {
+	losses, err := target.Losses(cmd.Context(), removal)
 	if err != nil {
 		return setup.Unchanged(cmd.Context(), err)
 	}

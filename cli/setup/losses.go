@@ -15,8 +15,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/release"
 )
 
-// Losses returns a line for each thing that an uninstall would lose or break now.
-func (c *Cluster) Losses(ctx context.Context) (lines []string, _ error) {
+// Losses returns a line for each thing that a removal would lose or break now.
+func (c *Cluster) Losses(ctx context.Context, r *Removal) (lines []string, _ error) {
 	targets, err := c.targets(ctx)
 	if err != nil {
 		return nil, err
@@ -41,6 +41,9 @@ func (c *Cluster) Losses(ctx context.Context) (lines []string, _ error) {
 		if plan != nil {
 			lines = append(lines, fmt.Sprintf("%s would apply commit %.10s, which the gate has blocked", h.Trigger.Applier(), plan.Commit))
 		}
+	}
+	if resets := c.resetsOf(ctx, r.restarts); len(resets) > 0 {
+		lines = append(lines, describeResets(resets)...)
 	}
 	inGit, err := c.objectsInGit(ctx)
 	return append(lines, inGit...), err

@@ -30,6 +30,7 @@ type Request struct {
 	Registry    string // where this command's image and chart are published
 	KeepVersion bool
 	Wait        bool // without it, only the release is applied
+	Restart     bool // the controllers are restarted in any case
 }
 
 // onlyAdjusts reports whether the request only sets values or puts objects back, as a remedy does.
@@ -53,6 +54,10 @@ type Plan struct {
 	served      []controller
 	labels      []*corev1.Namespace
 	restarts    []controller
+
+	restartsAnyway bool
+	resets         []string     // the live changes that a restart may reset
+	postponed      []controller // they need a restart, and do not get it
 }
 
 // Plan reads the cluster, and checks the values with the chart.
@@ -69,7 +74,7 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{name: c.name, createsHome: s.namespaces[s.home] == nil}
+	p := &Plan{name: c.name, createsHome: s.namespaces[s.home] == nil, restartsAnyway: r.Restart}
 	if isOlder(chart, own) {
 		p.newer = own.Version
 	}
@@ -81,7 +86,8 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 	if p.objects, err = chart.Render(ctx, c.name, values, c.kubernetes); err != nil {
 		return nil, err
 	}
-	return p, p.addControllers(s, p.Upgrades() && len(p.chosen) == 0 && r.onlyAdjusts())
+	isRemedy := p.Upgrades() && len(p.chosen) == 0 && r.onlyAdjusts() && !r.Restart
+	return p, p.addControllers(s, isRemedy)
 }
 
 // PlanInstall returns a Plan that the user can carry out.
@@ -97,7 +103,11 @@ func (c *Cluster) PlanInstall(ctx context.Context, r Request) (*Plan, error) {
 		return nil, fmt.Errorf("another operation on the Helm release %s has not ended. If it was killed, run helm rollback %s --namespace %s, "+
 			"or holdfast uninstall after a first install", c.name, c.name.Name, c.name.Namespace)
 	}
-	return p, c.require(ctx, p.rights())
+	if err := c.require(ctx, p.rights()); err != nil {
+		return nil, err
+	}
+	p.protect(c.resetsOf(ctx, p.restarts))
+	return p, nil
 }
 
 // addControllers finds the controllers that get a holder by the rendered chart, and what each of them lacks.
@@ -131,7 +141,8 @@ func (p *Plan) addControllers(s survey, onlyLabelled bool) (err error) {
 		if !labelLasts && !slices.Contains(p.labels, c.namespace) {
 			p.labels = append(p.labels, c.namespace)
 		}
-		if policyChanges || slices.ContainsFunc(c.pods, func(pod corev1.Pod) bool { return !runsHolder(pod, p.policy.Image) }) {
+		lacksHolder := slices.ContainsFunc(c.pods, func(pod corev1.Pod) bool { return !runsHolder(pod, p.policy.Image) })
+		if policyChanges || lacksHolder || p.restartsAnyway {
 			p.restarts = append(p.restarts, c)
 		}
 	}
@@ -164,9 +175,7 @@ func (p *Plan) Lines() (lines []string) {
 	for _, c := range p.restarts {
 		lines = append(lines, "  restart "+c.String())
 	}
-	if slices.ContainsFunc(p.restarts, func(c controller) bool { return c.flavour == inject.Flux }) {
-		lines = append(lines, "After a restart, Flux applies each Kustomization that is not held or suspended. That resets its live fixes.")
-	}
+	lines = append(lines, p.resetLines()...)
 	if p.newer != "" {
 		lines = append(lines, "The version stays. To upgrade to chart "+p.newer+", name its image with --image.")
 	}

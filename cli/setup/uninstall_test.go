@@ -101,7 +101,7 @@ func TestAnUninstallNamesWhatItWouldLose(t *testing.T) {
 		{"an object in Git", &v1alpha1.WatchRule{ObjectMeta: inGit}, "Kustomization a/root applies WatchRule a/web"},
 	} {
 		t.Run(row.rule, func(t *testing.T) {
-			lines, err := newWorld(t, row.object).Losses(t.Context())
+			lines, err := newWorld(t, row.object).Losses(t.Context(), &Removal{})
 			must(t, err)
 			expect(t, strings.Join(lines, "\n"), row.want)
 		})

@@ -13,6 +13,7 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/meta/testrestmapper"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/uuid"
@@ -43,9 +44,10 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 	kinds := runtime.NewSchemeBuilder(clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v1alpha1.AddToScheme, argocd.AddToScheme,
 		kustomizev1.AddToScheme, sourcev1.AddToScheme)
 	must(t, kinds.AddToScheme(scheme))
+	mapper := testrestmapper.TestOnlyStaticRESTMapper(clientgoscheme.Scheme)
 	w := &world{t: t, unpullable: "none"}
 	w.Cluster = &Cluster{helm: worldHelm{w}, kubernetes: "v1.31.2-eks-7f9249a", timeout: time.Minute, progress: func(string) {}}
-	w.client = fake.NewClientBuilder().WithScheme(scheme).WithInterceptorFuncs(interceptor.Funcs{
+	w.client = fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithReturnManagedFields().WithInterceptorFuncs(interceptor.Funcs{
 		Create: w.create,
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
 			defer w.rollOut()

@@ -1,0 +1,125 @@
+package adopt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	fluxmeta "github.com/fluxcd/pkg/apis/meta"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
+	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
+)
+
+// fluxManager is the field manager of a Kustomization's runs.
+const fluxManager = "kustomize-controller"
+
+// Resets returns a line for each live change that the next run of a Kustomization may reset. It leaves out the Kustomizations that
+// are held or suspended, and the changes that have outlasted a run.
+func Resets(ctx context.Context, c client.Client) (lines []string, _ error) {
+	var all kustomizev1.KustomizationList
+	if err := list(ctx, c, &all, ""); err != nil {
+		return nil, fmt.Errorf("list Kustomizations: %w", err)
+	}
+	finder := resetFinder{client: c, listed: map[AppliedKind][]metav1.PartialObjectMetadata{}}
+	for _, k := range all.Items {
+		if k.Spec.Suspend || ownership.Marked(&k) || k.Spec.KubeConfig != nil || !k.DeletionTimestamp.IsZero() {
+			continue
+		}
+		applier, since := OfKustomization(&k, nil), lastFullRun(&k)
+		for _, ref := range ownership.Applied(&k) {
+			change, err := finder.changeOf(ctx, ref, applier, since)
+			if err != nil {
+				return nil, err
+			}
+			if change != "" {
+				lines = append(lines, fmt.Sprintf("%s: %s (%s)", object.Referred(ref), change, applier.ApplierReference))
+			}
+		}
+	}
+	return lines, nil
+}
+
+// lastFullRun returns when the newest run began that has applied all objects. It is zero if there is none.
+func lastFullRun(k *kustomizev1.Kustomization) time.Time {
+	for _, run := range k.Status.History {
+		if run.LastReconciledStatus != fluxmeta.ReconciliationFailedReason {
+			return run.LastReconciled.Add(-run.LastReconciledDuration.Duration).Truncate(time.Second)
+		}
+	}
+	return time.Time{}
+}
+
+// resetFinder lists the metadata of each kind once. It reads a whole object only if a person has changed it, and never a Secret.
+type resetFinder struct {
+	client client.Client
+	listed map[AppliedKind][]metav1.PartialObjectMetadata
+}
+
+// changeOf says what people have done to an applied object since a time, or returns "".
+func (f resetFinder) changeOf(ctx context.Context, ref v1alpha1.ObjectReference, a Applier, since time.Time) (string, error) {
+	kind := schema.GroupKind{Group: ref.Group, Kind: ref.Kind}
+	all, err := f.list(ctx, AppliedKind{kind, ref.Namespace})
+	switch {
+	case meta.IsNoMatchError(err):
+		return "", nil
+	case err != nil:
+		return "", fmt.Errorf("look for live changes of %s: %w", object.Referred(ref), err)
+	}
+	i := slices.IndexFunc(all, func(o metav1.PartialObjectMetadata) bool { return o.Name == ref.Name })
+	switch {
+	case i < 0 && kind == schema.GroupKind{Group: "batch", Kind: "Job"}: // Kubernetes deletes finished ones
+		return "", nil
+	case i < 0:
+		return "deleted", nil
+	case !transfer.ChangedByPerson(writtenSince(all[i].ManagedFields, since), fluxManager):
+		return "", nil
+	case kind == schema.GroupKind{Kind: "Secret"}:
+		return "changed", nil
+	}
+	live, err := access.Live(ctx, f.client, ref)
+	if live == nil || a.managerOf(live) == "" {
+		return "", err
+	}
+	live.SetManagedFields(writtenSince(live.GetManagedFields(), since))
+	var fields []string
+	for _, path := range capture.ChangedByPeople(live) {
+		fields = append(fields, path.String())
+	}
+	return strings.Join(fields, ", "), nil
+}
+
+func (f resetFinder) list(ctx context.Context, k AppliedKind) ([]metav1.PartialObjectMetadata, error) {
+	if items, ok := f.listed[k]; ok {
+		return items, nil
+	}
+	mapping, err := f.client.RESTMapper().RESTMapping(k.GroupKind)
+	if err != nil {
+		return nil, err
+	}
+	var all metav1.PartialObjectMetadataList
+	all.SetGroupVersionKind(mapping.GroupVersionKind)
+	if err := f.client.List(ctx, &all, client.InNamespace(k.Namespace)); err != nil {
+		return nil, err
+	}
+	f.listed[k] = all.Items
+	return all.Items, nil
+}
+
+// writtenSince returns the entries of Flux, and those that may be newer than a time. The entry of a scale has no time.
+func writtenSince(entries []metav1.ManagedFieldsEntry, since time.Time) []metav1.ManagedFieldsEntry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Manager != fluxManager && e.Time != nil && e.Time.Time.Before(since)
+	})
+}

@@ -1,0 +1,95 @@
+package setup
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	fluxmeta "github.com/fluxcd/pkg/apis/meta"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+const (
+	fixedLevel = "ConfigMap shop/settings: data.level (Kustomization a/web)"
+	postponed  = "do not restart deployment/kustomize-controller"
+)
+
+// web returns a Kustomization that has applied one object. Its newest run is first.
+func web(id string, runs ...fluxmeta.Snapshot) *kustomizev1.Kustomization {
+	k := &kustomizev1.Kustomization{ObjectMeta: named("a", "web")}
+	k.Status.Inventory = &kustomizev1.ResourceInventory{Entries: []kustomizev1.ResourceRef{{ID: id, Version: "v1"}}}
+	k.Status.History = runs
+	return k
+}
+
+func run(reason string, endsIn, took time.Duration) fluxmeta.Snapshot {
+	return fluxmeta.Snapshot{
+		LastReconciledStatus: reason, LastReconciled: metav1.NewTime(time.Now().Add(endsIn)), LastReconciledDuration: metav1.Duration{Duration: took},
+	}
+}
+
+// fix has kubectl write a ConfigMap and a Secret that the Kustomization has placed.
+func (w *world) fix() {
+	meta := named("shop", "settings", "kustomize.toolkit.fluxcd.io/name=web", "kustomize.toolkit.fluxcd.io/namespace=a")
+	settings, secret := &corev1.ConfigMap{ObjectMeta: meta}, &corev1.Secret{ObjectMeta: meta}
+	for _, o := range []client.Object{settings, secret} {
+		must(w.t, w.client.Create(w.t.Context(), o, client.FieldOwner("kustomize-controller")))
+	}
+	settings.Data, secret.Data = map[string]string{"level": "debug"}, map[string][]byte{"password": []byte("hunter2")}
+	for _, o := range []client.Object{settings, secret} {
+		must(w.t, w.client.Update(w.t.Context(), o, client.FieldOwner("kubectl-edit")))
+	}
+}
+
+func TestTheRestartWaitsForLiveChanges(t *testing.T) {
+	const settings = "shop_settings__ConfigMap"
+	before := run(fluxmeta.ReconciliationSucceededReason, -time.Minute, time.Second)
+	suspended := web(settings, before)
+	suspended.Spec.Suspend = true
+	for _, row := range []struct {
+		rule string
+		k    *kustomizev1.Kustomization
+		want string
+	}{
+		{"a fix since the last run", web(settings, before), fixedLevel + "|" + postponed + "|!label namespace"},
+		{"a fix during a health check", web(settings, run(fluxmeta.HealthCheckFailedReason, time.Minute, 5*time.Minute)), fixedLevel},
+		{"a run has left it", web(settings, run(fluxmeta.ReconciliationSucceededReason, time.Minute, time.Second)), "  restart |!data.level"},
+		{"a failed apply proves nothing", web(settings, run(fluxmeta.ReconciliationFailedReason, time.Minute, time.Second), before), fixedLevel},
+		{"suspended", suspended, "  restart |!data.level"},
+		{"a Secret", web("shop_settings__Secret", before), "Secret shop/settings: changed|" + postponed + "|!password|!hunter2"},
+		{"a deletion", web("shop_gone__ConfigMap", before), "ConfigMap shop/gone: deleted|" + postponed},
+		{"a finished Job", web("shop_migrate_batch_Job", before), "  restart |!migrate"},
+	} {
+		t.Run(row.rule, func(t *testing.T) {
+			w := newWorld(t, fluxIn("a"), row.k)
+			w.fix()
+			expect(t, w.planned(request(t, "new")), strings.Split(row.want, "|")...)
+		})
+	}
+}
+
+func TestAFixAfterThePlanIsKeptUntilTheUserAsksForTheRestart(t *testing.T) {
+	k := web("shop_settings__ConfigMap")
+	w := newWorld(t, fluxIn("a"), argoCD())
+	plan, err := w.PlanInstall(t.Context(), request(t, "new"))
+	must(t, err)
+	w.add(k)
+	w.fix()
+	must(t, w.Install(t.Context(), plan))
+	expect(t, w.state(), `release "new", label false, holder "", ready true`)
+	if argo := w.look().controllers[1]; !plan.PostponesRestart() || !hasHolder(argo.pods[0]) {
+		t.Errorf("postponed %v, and Argo CD has %v", plan.postponed, argo.pods)
+	}
+
+	again := Request{Wait: true, KeepVersion: true, Restart: true}
+	expect(t, w.planned(again), fixedLevel, "label namespace a", "!"+postponed)
+	must(t, w.install(t.Context(), again))
+	expect(t, w.state(), `label true, holder "holdfast:new"`)
+
+	losses, err := w.Losses(t.Context(), w.removal())
+	must(t, err)
+	expect(t, strings.Join(losses, "\n"), fixedLevel)
+}
