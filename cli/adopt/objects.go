@@ -65,6 +65,7 @@ func (a *Adoption) target(o Options) *v1alpha1.GitTarget {
 		target.Spec.Mode = v1alpha1.GitTargetWatch
 		target.Spec.ApplierRef = &v1alpha1.WatchedApplier{Kind: a.applier.Kind, NamespacedReference: a.applier.NamespacedReference}
 		target.Spec.ApplyTriggerRef = nil
+		target.Spec.Suspend = true // the mode Watch ignores it; after a rollback to a release without that mode, it prevents pushes
 	}
 	if a.beganAsWatch {
 		target.Annotations = map[string]string{beganAsWatchAnnotation: "true"}

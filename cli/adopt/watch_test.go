@@ -103,7 +103,7 @@ func TestAWatchExportsNothingThatHoldsOrPushes(t *testing.T) {
 	if err != nil || len(secrets) > 0 || strings.Contains(string(text), "Trigger") {
 		t.Fatalf("%v, %v:\n%s", err, secrets, text)
 	}
-	for _, want := range []string{"mode: Watch", "readOnly: true", "secretRef:\n    name: platform", "applierRef:\n    kind: Kustomization"} {
+	for _, want := range []string{"mode: Watch", "suspend: true", "readOnly: true", "secretRef:\n    name: platform", "applierRef:\n    kind: Kustomization"} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("want %q in:\n%s", want, text)
 		}
