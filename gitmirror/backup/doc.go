@@ -5,4 +5,5 @@
 // or deletes the Secret.
 //
 // The same write has the marks of all watches (marks.go). So a mark passes a waiting edit only if the Secret has that edit.
+// The room that is left is for the authors of watched edits (credits.go).
 package backup

@@ -18,7 +18,7 @@ import (
 const (
 	// marksKey is the key in the Secret; see docs/reference/formats.md.
 	marksKey = "marks.json.gz"
-	// maxTogether bounds the edits and the marks. The Secret also has the key for review branches.
+	// maxTogether bounds the edits, the marks and the credits. The Secret also has the key for review branches.
 	maxTogether = 1_040_000
 	// refreshEvery is how often marks are written that have passed no edit.
 	refreshEvery = time.Minute
@@ -88,15 +88,9 @@ func (s *Secret) refresh() {
 // loadMarks reads the value of marksKey, and makes the data folder that of the leader.
 func (s *Secret) loadMarks(data []byte) marks {
 	stored := storedMarks{}
-	if len(data) > 0 {
-		zip, err := gzip.NewReader(bytes.NewReader(data))
-		if err == nil {
-			err = json.NewDecoder(zip).Decode(&stored)
-		}
-		if err != nil {
-			s.opts.Log.Error(err, "the marks are damaged; edits from before the start are looked for in the cluster", "secret", s.opts.Name)
-			stored = storedMarks{}
-		}
+	if err := unzip(data, &stored); err != nil {
+		s.opts.Log.Error(err, "the marks are damaged; edits from before the start are looked for in the cluster", "secret", s.opts.Name)
+		stored = storedMarks{}
 	}
 	folder, err := claimFolder(s.opts.DataDir, stored.Folder)
 	if err != nil {
@@ -125,16 +119,29 @@ func packMarks(m storedMarks, all journals, leftOut []entry, room int) ([]byte, 
 	for name, set := range m.Targets {
 		m.Targets[name] = set.Beside(edits)
 	}
-	data, err := m.zipped()
+	data, err := zipped(m)
 	if len(data) > room {
-		return storedMarks{Folder: m.Folder}.zipped()
+		return zipped(storedMarks{Folder: m.Folder})
 	}
 	return data, err
 }
 
-func (m storedMarks) zipped() ([]byte, error) {
+// zipped returns a value as compressed JSON.
+func zipped(value any) ([]byte, error) {
 	var packed bytes.Buffer
 	zip := gzip.NewWriter(&packed)
-	err := errors.Join(json.NewEncoder(zip).Encode(m), zip.Close())
+	err := errors.Join(json.NewEncoder(zip).Encode(value), zip.Close())
 	return packed.Bytes(), err
+}
+
+// unzip reads what zipped has returned. Without data, it leaves into as it is.
+func unzip(data []byte, into any) error {
+	if len(data) == 0 {
+		return nil
+	}
+	zip, err := gzip.NewReader(bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	return json.NewDecoder(zip).Decode(into)
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -57,8 +58,9 @@ type Secret struct {
 	mu       sync.Mutex
 	journals journals // nil until the Secret was read; the lists are replaced, never changed
 	marks    marks
-	dirty    bool    // the Secret may differ from these
-	outcome  outcome // of the newest write
+	credits  []credit.Object // replaced, never changed
+	dirty    bool            // the Secret may differ from these
+	outcome  outcome         // of the newest write
 }
 
 // New returns a Secret that is not read yet.
@@ -157,6 +159,7 @@ func (s *Secret) load(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.journals, s.marks = all, s.loadMarks(secret.Data[marksKey])
+	s.credits = s.loadCredits(secret.Data[creditsKey])
 	if len(secret.Data[dataKey])+len(secret.Data[marksKey]) > 0 {
 		s.changed()
 	}
@@ -194,6 +197,7 @@ func (s *Secret) flush(ctx context.Context, bound time.Duration) {
 	s.mu.Lock()
 	all, dirty := maps.Clone(s.journals), s.dirty
 	newest := storedMarks{Folder: s.marks.Folder, Targets: maps.Clone(s.marks.Targets)}
+	credits := s.credits
 	s.dirty = false
 	s.mu.Unlock()
 	if !dirty {
@@ -201,8 +205,9 @@ func (s *Secret) flush(ctx context.Context, bound time.Duration) {
 	}
 	data, leftOut, err := pack(all)
 	packed, errMarks := packMarks(newest, all, leftOut, maxTogether-len(data))
-	if err = errors.Join(err, errMarks); err == nil {
-		err = s.write(ctx, map[string][]byte{dataKey: data, marksKey: packed})
+	authors, errCredits := packCredits(credits, maxTogether-len(data)-len(packed))
+	if err = errors.Join(err, errMarks, errCredits); err == nil {
+		err = s.write(ctx, map[string][]byte{dataKey: data, marksKey: packed, creditsKey: authors})
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

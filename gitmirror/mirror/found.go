@@ -45,7 +45,7 @@ func (r *running) compare(t *setup, q target.Search) {
 func (r *running) askAuthors(f target.Found, seen, now time.Time) target.Answered {
 	if f.Object != nil {
 		patches, until := r.cluster.Authors.Patches(f.Object.GetUID(), f.Written, seen, now)
-		return target.Answered{Found: f, Seen: seen, Patches: patches, Until: until}
+		return target.Answered{Found: f, Seen: seen, Patches: patches, Credits: r.creditsOf(f.Object), Until: until}
 	}
 	id := f.Intent.Object
 	answer := r.cluster.Authors.Deleter(fact.Ref{Group: id.Group, Resource: f.Intent.Resource, Namespace: id.Namespace, Name: id.Name}, seen, now)

@@ -37,7 +37,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-const backupKey, marksKey = "edits.jsonl.gz", "marks.json.gz"
+const backupKey, marksKey, creditsKey = "edits.jsonl.gz", "marks.json.gz", "credits.json.gz"
 
 var backupName = types.NamespacedName{Namespace: "holdfast-system", Name: "holdfast-journal"}
 
@@ -47,6 +47,7 @@ type remains struct {
 	dataDir string
 	backup  []byte // the value in the Secret
 	marks   []byte // the same
+	credits []byte // the same
 }
 
 // install is a cluster and a repository, with one process of gitmirror after the other.
@@ -122,7 +123,7 @@ func (in *install) start(from remains) {
 func (in *install) startBackup(from remains) *backup.Secret {
 	scheme := runtime.NewScheme()
 	in.must(errors.Join(corev1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
-	data := map[string][]byte{backupKey: from.backup, marksKey: from.marks}
+	data := map[string][]byte{backupKey: from.backup, marksKey: from.marks, creditsKey: from.credits}
 	if in.past == nil {
 		delete(data, marksKey)
 	}
@@ -220,13 +221,14 @@ func (in *install) terminate(meanwhile func()) remains {
 	}
 	in.endBackup()
 	left.backup, left.marks = in.backedUp(backupKey), in.backedUp(marksKey)
+	left.credits = in.backedUp(creditsKey)
 	in.stage = newStage(in.T, in.server, in.client)
 	return left
 }
 
 // kill cuts the process off from Git, and copies what it has stored so far.
 func (in *install) kill() remains {
-	left := remains{marks: in.backedUp(marksKey), status: in.statusJSON(), backup: in.backedUp(backupKey)}
+	left := remains{marks: in.backedUp(marksKey), status: in.statusJSON(), backup: in.backedUp(backupKey), credits: in.backedUp(creditsKey)}
 	in.killed.Store(true)
 	in.eventually("a copy of the data folder", func() bool { // a temporary file may vanish
 		left.dataDir = in.TempDir()

@@ -6,6 +6,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
@@ -42,8 +43,19 @@ func (r *running) consider(sub *watch.Subscription, res target.Resource) {
 			Candidate: c, Skip: skip, Old: ev.Old, New: ev.New,
 			Watch: res, Version: ev.Version, Resumed: ev.Resumed, Vanished: ev.Resumed && !sub.Has(c.Key.UID),
 		}).Await
+		if skip != capture.AppliedElsewhere { // the target of that applier follows it
+			mayEdit := change != nil && isOneRequest && !c.Applied()
+			write := credit.Write{Cluster: r.cluster.UID, Old: ev.Old, New: ev.New, MayEdit: mayEdit, Watched: t.Watches}
+			r.mirror.withCredits(func(book *credit.Book) bool { return book.Follow(write) })
+		}
+		var creator *fact.Fact
+		if change != nil && c.Initial && !t.Watches {
+			creator = r.creditsOf(ev.New).Creator()
+		}
 		switch {
 		case change == nil:
+		case creator != nil:
+			r.attributed(*change, creator)
 		case ev.Resumed && admitted == nil && !c.Deployed():
 			err = r.queue.ObserveUntil(r.ctx, c.Key, r.auditedUntil(c, ev), *change)
 		case !c.Initial:
@@ -82,7 +94,8 @@ func (r *running) awaitCreator(sub *watch.Subscription, c target.Change, created
 
 // attributed passes a change from the queue to the core, and its edit to the branch worker.
 func (r *running) attributed(c target.Change, by *fact.Fact) {
-	r.send(target.Attributed{Change: c, By: by})
+	author := r.send(target.Attributed{Change: c, By: by}).Credited
+	r.mirror.withCredits(func(book *credit.Book) bool { return book.Settle(r.cluster.UID, c.Key, author) })
 	r.send(target.Handed{Change: c})
 }
 

@@ -77,6 +77,7 @@ type Mirror struct {
 	index   *render.Renderer // it cannot build; use planner
 	history *history.Cache
 	forges  *forge.Pool
+	credits credits
 	news    *workqueue.Typed[news]
 	// A stop ends the parts in the order of the data: the streams, then the lines, then the branch workers.
 	ctx     context.Context // of the lines and the workers

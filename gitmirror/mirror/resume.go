@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
@@ -23,6 +24,10 @@ type Backup interface {
 	TakeMarks(ctx context.Context, target types.NamespacedName) mark.Set
 	// StoreMarks replaces the marks of a target. The zero Set removes them.
 	StoreMarks(target types.NamespacedName, marks mark.Set)
+	// Credits returns the authors of watched edits. It may block.
+	Credits(ctx context.Context) []credit.Object
+	// StoreCredits replaces them.
+	StoreCredits(newestFirst []credit.Object)
 }
 
 // Reported says that the status of a target has the records of the Report with these marks.

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -93,6 +94,7 @@ type Answered struct {
 	Found   Found
 	Seen    time.Time      // when the Search ended
 	Patches []fact.Reading // of an object that exists
+	Credits credit.Object  // the same
 	Deleter *fact.Fact     // of one that does not; nil if it is not known
 	Until   time.Time      // until when more may become known; zero if the answer is final
 }
@@ -103,7 +105,8 @@ func (e Answered) fold(s *State) {
 		return
 	}
 	id, live := e.Found.Intent.Object, e.Found.Object
-	all := capture.Authors(capture.Separate(e.Found.Intent.Changes, live), e.Patches)
+	all, rest := e.Credits.Divide(capture.Separate(e.Found.Intent.Changes, live), live)
+	all = append(all, capture.Authors(rest, e.Patches)...)
 	var skip capture.Skip
 	if i := slices.IndexFunc(all, func(a capture.Authored) bool { return a.By == nil }); i >= 0 {
 		all[i].Changes, skip = s.editors.ByManagers(all[i].Changes, live)

@@ -105,6 +105,7 @@ func (e Attributed) fold(s *State) {
 	if skip == "" {
 		s.keepPast(e.Change.old)
 		s.supersedeRestores(edit.Intent)
+		s.creditWatched(edit)
 	}
 	if r := e.Change.restores; skip == "" && r != nil && r.result != UndoFailed {
 		r.edit, r.decided = record, &edit

@@ -9,6 +9,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -72,6 +73,7 @@ type Effects struct {
 	Park      []ledger.Edit // go to its journal at once, and wait there for their values
 	Unpark    ledger.ID     // leaves the journal without them
 	Outdated  bool          // answers RestoreAsked: the undo must be planned again
+	Credited  credit.Author // answers Attributed in the mode Watch; zero unless an editor is proven
 	Notices   []Notice
 	Undone    []ledger.Undone          // answers Judged
 	Upgrading []v1alpha1.CommittedEdit // answers Ticked: their releases are to be read now

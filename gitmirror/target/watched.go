@@ -1,12 +1,14 @@
 package target
 
 import (
+	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -16,6 +18,13 @@ import (
 func (s *State) endWatched(c capture.Candidate, byApplier bool) {
 	if s.spec.Watches && !c.Initial && s.Ledger.EndWatched(c, byApplier) {
 		s.out.News = true
+	}
+}
+
+// creditWatched keeps the author of an edit for the hold that may follow the watch.
+func (s *State) creditWatched(edit capture.Edit) {
+	if s.spec.Watches && edit.Username != "" {
+		s.out.Credited = credit.Author{Username: edit.Username, Impersonator: edit.Impersonator, Evidence: edit.Evidence, At: cmp.Or(edit.Made, s.now).UTC()}
 	}
 }
 

@@ -88,6 +88,7 @@ var Holdfast = Rules{
 		"gitmirror/branch/window.go",
 		"gitmirror/capture",
 		"gitmirror/conditions",
+		"gitmirror/credit",
 		"gitmirror/deploy",
 		"gitmirror/ledger",
 		"gitmirror/mark",

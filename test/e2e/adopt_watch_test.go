@@ -44,10 +44,13 @@ var _ = Describe("holdfast adopt --watch", Label("adopt"), func() {
 		Expect(shell(ctx, hold)).To(And(ContainSubstring("new file:  ConfigMap adopt-watch/by-hand"), ContainSubstring("is held by the trigger")))
 		Expect(adoptedIn(ctx, cluster.FluxNamespace)).NotTo(MatchRegexp(`GitProvider adopt-watch-\w+-watch`))
 		Expect(shell(ctx, watch)).To(ContainSubstring("is held by the trigger"))
+
+		By("the edits of the watch are committed under their author")
+		Eventually(ctx, world.Git.Log).WithArguments(t.Name, "main").WithTimeout(time.Minute).WithPolling(time.Second).Should(And(
+			ContainElement(And(HaveField("AuthorEmail", cluster.Alice), HaveField("Files", ContainElement("apps/settings.yaml")))),
+			ContainElement(And(HaveField("AuthorEmail", cluster.Alice), HaveField("Files", ContainElement(ContainSubstring("by-hand")))))))
 		kubectl(ctx, cluster.Bob, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
-		c, err := t.AwaitCommit(ctx, tip, cluster.Bob)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/settings.yaml")).To(Equal(scene.Web(t.Name)["apps/settings.yaml"]))
+		Expect(t.AwaitCommit(ctx, tip, cluster.Bob)).Error().NotTo(HaveOccurred())
 	})
 
 	Context("with Argo CD", Label("argocd", "soak"), func() {

@@ -100,7 +100,7 @@ func (f *firstHour) heldStories() {
 		Expect(out).To(ContainSubstring("2 held, 1 skipped (Kustomization flux-system/flux-system)"))
 		Expect(out).To(MatchRegexp(`changed: +ConfigMap team-a/legacy`))
 		shortenQuietPeriod(ctx)
-		f.arrives(ctx, before, HaveSuffix(" M legacy.yaml"))
+		f.arrives(ctx, before, append(f.watched, And(HaveSuffix(" M legacy.yaml"), Not(HavePrefix(alice)), Not(HavePrefix(bob))))...)
 		Expect(os.ReadFile(f.path(teamFolder + "/legacy.yaml"))).To(ContainSubstring("owner: bob"))
 	}, installBound)
 

@@ -16,6 +16,7 @@ type firstHour struct {
 	*fleet
 	registry              string // has the image and the chart
 	install, watch, adopt string // README's commands; install is a script that has the image and the answer
+	watched               []any  // the changes that the hold must commit for edits during the watch
 }
 
 // withoutTeams removes the appliers of earlier stories, which --all would find.
@@ -42,6 +43,9 @@ func firstHourStories() {
 
 		By("earlier drift: Flux never removes a field that a console has added")
 		edit(ctx, cluster.Bob, `patch configmap/legacy --field-manager=console -p {"data":{"owner":"bob"}}`)
+		changedAt := time.Now()
+		Eventually(ctx, func() time.Duration { return time.Since(changedAt) }).WithTimeout(podBound).Should(BeNumerically(">", 2*time.Second)) // both times are in whole seconds
+		reconcile(ctx, "kustomization/team-a")
 
 		By("README's first command")
 		commands := typedIn("../README.md")
@@ -72,10 +76,17 @@ func firstHourStories() {
 		}, NodeTimeout(podBound))
 		Eventually(ctx, status).WithTimeout(podBound).WithPolling(time.Second).
 			Should(MatchRegexp(cluster.Alice + ` changed spec.replicas of apps/Deployment team-a/web\s+would be written to apps/team-a/web.yaml:7\n`))
+		Expect(fails(ctx, "holdfast uninstall --dry-run")).To(ContainSubstring("team-a/web: spec.replicas (Kustomization flux-system/team-a)"))
 
 		reconcile(ctx, "kustomization/team-a")
 		Expect(liveField(ctx, "team-a", "deployment/web", "{.spec.replicas}")).To(Equal("1"))
 		Eventually(ctx, status).WithTimeout(podBound).WithPolling(time.Second).Should(ContainSubstring("the applier has undone it"))
+
+		By("two edits are still live when the hold begins, and one of them has replaced that of another user")
+		edit(ctx, cluster.Alice, "annotate configmap/legacy ticket=7 reason=outage")
+		edit(ctx, cluster.Bob, "annotate --overwrite configmap/legacy ticket=8")
+		Eventually(ctx, status).WithTimeout(podBound).WithPolling(time.Second).Should(ContainSubstring(cluster.Bob + " changed metadata.annotations.ticket"))
+		f.watched = []any{cluster.Alice + " M legacy.yaml", cluster.Bob + " M legacy.yaml"}
 		Expect(f.pull(ctx)).To(Equal(before))
 	})
 
