@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
@@ -80,14 +81,15 @@ func notAppliedYet() *install.Problem {
 	return install.Problemf("it has applied nothing yet, so its namespaces and kinds are not known").Mend("let it apply once, and run this again")
 }
 
-// OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist.
-func OfKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) Applier {
+// OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist, and copied is nil
+// unless it names an ExternalArtifact.
+func OfKustomization(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) Applier {
 	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, writesValues: true}
 	if parent := marks.Of(k).Kustomization; parent.Name != "" {
 		a.Parent = reference(Kustomization, parent.Namespace, parent.Name)
 	}
 	if g != nil {
-		a.Source = binding.Source{URL: g.Spec.URL, Path: holdflux.PathOf(k)}
+		a.Source = binding.Source{URL: g.Spec.URL, Path: holdflux.FolderOf(k, copied)}
 		a.layout.Folder = a.Source.Path
 		a.Source.Branch, _ = holdflux.BranchOf(g)
 		a.SignedOnly = g.Spec.Verification != nil && g.Spec.Verification.VerifyHEAD()
@@ -104,7 +106,7 @@ func OfKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) Ap
 	}
 	manager := ownership.Applier(k)
 	a.Manages = holdflux.ManagedPart(k, "flux-system")
-	switch refusal := holdflux.RefuseSource("it", k, g, ""); {
+	switch refusal := holdflux.RefuseSource("it", k, copied, g, ""); {
 	case k.Spec.KubeConfig != nil:
 		a.Obstacle = otherCluster()
 	case refusal != nil:

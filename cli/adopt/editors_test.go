@@ -16,7 +16,7 @@ import (
 // adoption returns what is planned for the Kustomization.
 func (s *setting) adoption(t *testing.T) *Adoption {
 	t.Helper()
-	all, err := Plan([]Applier{OfKustomization(&s.k, &s.g)}, s.Cluster, s.Options)
+	all, err := Plan([]Applier{OfKustomization(&s.k, nil, &s.g)}, s.Cluster, s.Options)
 	if err != nil || all[0].Outcome != Planned {
 		t.Fatalf("%v: %s", err, s.outcome())
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
+	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
@@ -109,8 +110,8 @@ func kustomizations(ctx context.Context, c client.Client, namespace string) (all
 	sources := map[client.ObjectKey]*sourcev1.GitRepository{}
 	for _, k := range listed.Items {
 		var source *sourcev1.GitRepository
-		var err error
-		if name := holdflux.SourceOf(&k); k.Spec.SourceRef.Kind == sourcev1.GitRepositoryKind {
+		copied, err := applierflux.ReadCopy(ctx, c, &k)
+		if name, isGit := holdflux.RepositoryOf(&k, copied); isGit {
 			if source = sources[name]; source == nil {
 				source = &sourcev1.GitRepository{}
 				if err = c.Get(ctx, name, source); err != nil {
@@ -119,7 +120,7 @@ func kustomizations(ctx context.Context, c client.Client, namespace string) (all
 				sources[name] = source
 			}
 		}
-		a := OfKustomization(&k, source)
+		a := OfKustomization(&k, copied, source)
 		if client.IgnoreNotFound(err) != nil {
 			a.Obstacle = install.Problemf("its GitRepository cannot be read: %v", err)
 		}

@@ -38,6 +38,7 @@ func isPlatform(namespace string) bool {
 var steering = []schema.GroupKind{
 	{Group: "kustomize.toolkit.fluxcd.io", Kind: Kustomization},
 	{Group: "source.toolkit.fluxcd.io", Kind: "GitRepository"},
+	{Group: "source.extensions.fluxcd.io", Kind: "ArtifactGenerator"},
 	{Group: "argoproj.io", Kind: Application},
 	{Group: "argoproj.io", Kind: ApplicationSet},
 }

@@ -71,7 +71,7 @@ func (s *setting) argo() *argocd.Application {
 
 // another adds a Kustomization that is planned first.
 func (s *setting) another(namespace, name, url string) {
-	a := OfKustomization(&s.k, &s.g)
+	a := OfKustomization(&s.k, nil, &s.g)
 	a.Namespace, a.Name, a.Source.URL = namespace, name, url
 	s.more = append(s.more, a)
 }
@@ -139,7 +139,7 @@ func (s *setting) ownTarget() {
 
 // outcome describes what is planned for the last applier.
 func (s *setting) outcome() string {
-	applier := OfKustomization(&s.k, &s.g)
+	applier := OfKustomization(&s.k, nil, &s.g)
 	if s.app != nil {
 		applier = OfApplication(s.app, &Applications{})
 	}
@@ -308,7 +308,7 @@ func TestAnExportHasOneGitProviderWithAllBranches(t *testing.T) {
 	s.Options = Options{Export: true}
 	s.another("flux-system", "stage", fleet)
 	s.more[0].Source.Branch = "stage"
-	all, err := Plan(append(s.more, OfKustomization(&s.k, &s.g)), s.Cluster, s.Options)
+	all, err := Plan(append(s.more, OfKustomization(&s.k, nil, &s.g)), s.Cluster, s.Options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -336,7 +336,7 @@ func TestAnExportKeepsTheGateAsItIs(t *testing.T) {
 	} {
 		s := standard()
 		s.Options, s.Gates = Options{Export: true, Gate: c.flag}, []v1alpha1.GitOpsSource{c.exists}
-		all, err := Plan([]Applier{OfKustomization(&s.k, &s.g)}, s.Cluster, s.Options)
+		all, err := Plan([]Applier{OfKustomization(&s.k, nil, &s.g)}, s.Cluster, s.Options)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ import (
 // planOne plans the standard Kustomization.
 func (s *setting) planOne(t *testing.T) *Adoption {
 	t.Helper()
-	all, err := Plan([]Applier{OfKustomization(&s.k, &s.g)}, s.Cluster, s.Options)
+	all, err := Plan([]Applier{OfKustomization(&s.k, nil, &s.g)}, s.Cluster, s.Options)
 	if err != nil {
 		t.Fatal(err)
 	}

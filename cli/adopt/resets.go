@@ -37,7 +37,7 @@ func Resets(ctx context.Context, c client.Client) (lines []string, _ error) {
 		if k.Spec.Suspend || ownership.Marked(&k) || k.Spec.KubeConfig != nil || !k.DeletionTimestamp.IsZero() {
 			continue
 		}
-		applier, since := OfKustomization(&k, nil), lastFullRun(&k)
+		applier, since := OfKustomization(&k, nil, nil), lastFullRun(&k)
 		for _, ref := range ownership.Applied(&k) {
 			change, err := finder.changeOf(ctx, ref, applier, since)
 			if err != nil {

@@ -113,7 +113,7 @@ func TestAWatchExportsNothingThatHoldsOrPushes(t *testing.T) {
 func TestAPublicRepositoryIsWatchedWithoutASecret(t *testing.T) {
 	s := standard()
 	r := Adopter{Client: clusterWith(t).Build(), Options: Options{Watch: true}}
-	appliers := []Applier{OfKustomization(&s.k, &s.g), OfApplication(s.argo(), &Applications{})}
+	appliers := []Applier{OfKustomization(&s.k, nil, &s.g), OfApplication(s.argo(), &Applications{})}
 	all, err := Plan(r.findAnonymous(t.Context(), appliers), s.Cluster, r.Options)
 	if err != nil {
 		t.Fatal(err)
@@ -240,7 +240,7 @@ func TestOnlyADryRunWorksBeforeTheInstall(t *testing.T) {
 			return c.Get(ctx, name, o)
 		},
 	}).Build()
-	appliers := []Applier{OfKustomization(&s.k, &s.g)}
+	appliers := []Applier{OfKustomization(&s.k, nil, &s.g)}
 	all, err := Adopter{Client: c, Options: Options{DryRun: true}}.Prepare(t.Context(), appliers)
 	if err != nil {
 		t.Fatal(err)

@@ -8,8 +8,11 @@ import (
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	watcherv1 "github.com/fluxcd/source-watcher/api/v2/v1beta1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -43,7 +46,7 @@ type applier struct {
 
 func declares(id object.Identity) bool {
 	return slices.Contains([]string{"kustomize.toolkit.fluxcd.io/Kustomization", "source.toolkit.fluxcd.io/GitRepository",
-		"fluxcd.controlplane.io/FluxInstance", "argoproj.io/Application", "argoproj.io/ApplicationSet"}, id.Group+"/"+id.Kind)
+		"source.extensions.fluxcd.io/ArtifactGenerator", "fluxcd.controlplane.io/FluxInstance", "argoproj.io/Application", "argoproj.io/ApplicationSet"}, id.Group+"/"+id.Kind)
 }
 
 // declarations returns those of all files. One that is in a base counts as each overlay gives it, because its path is
@@ -135,7 +138,10 @@ func (c Checkout) appliersOf(declared, others []declaration) (all []applier) {
 		case "Kustomization":
 			k := as[kustomizev1.Kustomization](one.content)
 			if k.Name, k.Namespace = one.Name, one.Namespace; k.Spec.SourceRef.Name != "" { // else it is a patch
-				all = append(all, ofKustomization(one.place, k, sourceOf(k, slices.Concat(declared, others))))
+				sources := slices.Concat(declared, others)
+				copied := copyOf(k, nearestFirst(sources, one.file))
+				repository, _ := holdflux.RepositoryOf(k, copied)
+				all = append(all, ofKustomization(one.place, k, copied, sourceOf(repository, sources)))
 			}
 		case "Application":
 			a := as[argocd.Application](one.content)
@@ -149,25 +155,61 @@ func (c Checkout) appliersOf(declared, others []declaration) (all []applier) {
 	return all
 }
 
-// sourceOf returns the GitRepository of k. If none is declared, a bootstrap has made one for this repository.
-func sourceOf(k *kustomizev1.Kustomization, declared []declaration) *sourcev1.GitRepository {
-	ref := holdflux.SourceOf(k)
+// mayBeIn reports whether the declaration may be applied to a namespace. "" stands for any.
+func (d declaration) mayBeIn(namespace string) bool {
+	return d.Namespace == namespace || d.Namespace == "" || namespace == ""
+}
+
+// nearestFirst returns the generators among declarations, first those that share the longest path with file. Each cluster's
+// folder may have one of the same name.
+func nearestFirst(declared []declaration, file string) []declaration {
+	distance := func(d declaration) (steps int) {
+		for folder := path.Dir(file); !render.Within(folder, d.file); folder = path.Dir(folder) {
+			steps++
+		}
+		return steps
+	}
+	generators := slices.DeleteFunc(slices.Clone(declared), func(d declaration) bool { return d.Kind != watcherv1.ArtifactGeneratorKind })
+	slices.SortStableFunc(generators, func(a, b declaration) int { return distance(a) - distance(b) })
+	return generators
+}
+
+// copyOf returns the ExternalArtifact of k, as the first of the generators declares it. It is nil for another kind of source.
+func copyOf(k *kustomizev1.Kustomization, generators []declaration) *artifactcopy.Copy {
+	if k.Spec.SourceRef.Kind != sourcev1.ExternalArtifactKind {
+		return nil
+	}
+	name := holdflux.SourceOf(k)
+	for _, one := range generators {
+		g := as[watcherv1.ArtifactGenerator](one.content)
+		g.Name, g.Namespace = one.Name, cmp.Or(one.Namespace, name.Namespace)
+		lists := slices.ContainsFunc(g.Spec.OutputArtifacts, func(a watcherv1.OutputArtifact) bool { return a.Name == name.Name })
+		if lists && one.mayBeIn(name.Namespace) {
+			return artifactcopy.Declared(name, g)
+		}
+	}
+	return artifactcopy.Refused(name, "no ArtifactGenerator of this checkout lists it by that name; list it in one, without spec.pathPattern")
+}
+
+// sourceOf returns a GitRepository. If none of that name is declared, a bootstrap has made one for this repository.
+func sourceOf(ref types.NamespacedName, declared []declaration) *sourcev1.GitRepository {
 	for _, one := range declared {
-		if one.Kind == sourcev1.GitRepositoryKind && one.Name == ref.Name && (one.Namespace == ref.Namespace || one.Namespace == "" || ref.Namespace == "") {
+		if one.Kind == sourcev1.GitRepositoryKind && one.Name == ref.Name && one.mayBeIn(ref.Namespace) {
 			return as[sourcev1.GitRepository](one.content)
 		}
 	}
 	return &sourcev1.GitRepository{}
 }
 
-func ofKustomization(at place, k *kustomizev1.Kustomization, g *sourcev1.GitRepository) applier {
+func ofKustomization(at place, k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) applier {
 	a := applier{place: at, url: g.Spec.URL, settings: render.Settings{Applier: "Kustomization " + path.Join(k.Namespace, k.Name),
-		From: holdflux.PathOf(k), Substitution: holdflux.Substitution(k.Spec.PostBuild)}}
-	a.settings.SetFlux(k.Spec, g.Spec)
-	if refusal := holdflux.RefuseSource(a.settings.Applier, k, g, ""); refusal != nil {
+		From: holdflux.FolderOf(k, copied), Substitution: holdflux.Substitution(k.Spec.PostBuild)}}
+	a.settings.SetFlux(k.Spec, copied, g.Spec)
+	if refusal := holdflux.RefuseSource(a.settings.Applier, k, copied, g, ""); refusal != nil {
 		a.obstacle = refusal.Message
 	}
-	if k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind {
+	// Another source is often packed from this checkout. Its root may be any folder, so only a path says which objects it has.
+	if _, isGit := holdflux.RepositoryOf(k, copied); !isGit && a.settings.From == "." {
 		a.skipped = "its source is no Git repository"
 	}
 	return a
@@ -183,7 +225,7 @@ func ofInstance(instance declaration) []applier {
 	k.Namespace, k.Name, g.Namespace, g.Name = instance.Namespace, instance.Namespace, instance.Namespace, instance.Namespace
 	k.Spec.Path, k.Spec.SourceRef.Kind = sync.Path, sync.Kind
 	g.Spec.URL, g.Spec.Reference = sync.URL, &sourcev1.GitRepositoryRef{Name: sync.Ref}
-	return []applier{ofKustomization(instance.place, k, g)}
+	return []applier{ofKustomization(instance.place, k, nil, g)}
 }
 
 func ofApplication(at place, app *argocd.Application) applier {

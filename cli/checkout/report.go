@@ -21,7 +21,7 @@ type Report struct {
 	Objects  int                 `json:"objects"`
 	Writable int                 `json:"writable"`
 	Causes   map[render.Code]int `json:"causes"`  // of the objects that are not writable
-	Omitted  map[render.Code]int `json:"omitted"` // charts, URLs and files whose objects are not counted
+	Omitted  map[render.Code]int `json:"omitted"` // appliers, charts, URLs and files whose objects are not counted
 }
 
 // Applier is a Kustomization, an Application, or a folder without a name.
@@ -92,6 +92,9 @@ func (r *Report) Add(a Applier) {
 		} else {
 			r.Causes[o.Refusal.Code]++
 		}
+	}
+	if a.Obstacle != "" && a.Skipped != "" { // its objects are not known, so no share can be given
+		r.Omitted[NotHeld]++
 	}
 	for _, c := range a.Omitted {
 		r.Omitted[c.Code]++

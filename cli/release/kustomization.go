@@ -15,6 +15,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
+	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
@@ -74,8 +75,11 @@ func (r *Releaser) observe(ctx context.Context, p *progress, t *v1alpha1.FluxTri
 		seen.Appliers = all.Items
 	}
 	p.marked = p.marked || ownership.Marked(&k)
-	if k.Spec.SourceRef.Kind == sourcev1.GitRepositoryKind {
-		if seen.GitRepository, err = r.source(ctx, flux.SourceOf(&k)); err != nil {
+	if seen.Copy, err = applierflux.ReadCopy(ctx, r.client, &k); err != nil {
+		return seen, err
+	}
+	if name, isGit := flux.RepositoryOf(&k, seen.Copy); isGit {
+		if seen.GitRepository, err = r.source(ctx, name); err != nil {
 			return seen, err
 		}
 	}

@@ -15,12 +15,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // +kubebuilder:rbac:groups=kustomize.toolkit.fluxcd.io,resources=kustomizations,verbs=get
 // +kubebuilder:rbac:groups=source.toolkit.fluxcd.io,resources=gitrepositories,verbs=get;list;watch
+// +kubebuilder:rbac:groups=source.extensions.fluxcd.io,resources=artifactgenerators,verbs=get
 // +kubebuilder:rbac:groups=argoproj.io,resources=applications,verbs=get;list;watch
 
 // readAs adds to a target how the trigger's applier reads the folder, and what it changes on the documents.
@@ -52,7 +55,11 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 	if err := c.Get(ctx, sourceName, &source); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read its GitRepository: %w", err)
 	}
-	readAsFlux(k, sourceName, source.Spec, target)
+	copied, err := applierflux.ReadCopy(ctx, c, k)
+	if err != nil {
+		return err
+	}
+	readAsFlux(k, copied, sourceName, source.Spec, target)
 	return nil
 }
 
@@ -71,10 +78,10 @@ func readAsArgoCD(c client.Reader, a *argocd.Application, last *v1alpha1.Operati
 	return nil
 }
 
-// readAsFlux adds the settings of a Kustomization and of its GitRepository to a target.
-func readAsFlux(k *kustomizev1.Kustomization, sourceName types.NamespacedName, source sourcev1.GitRepositorySpec, target *mirror.Target) {
+// readAsFlux adds the settings of a Kustomization and of its GitRepository to a target. copied may be nil.
+func readAsFlux(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, sourceName types.NamespacedName, source sourcev1.GitRepositorySpec, target *mirror.Target) {
 	target.Fetcher = mirror.Fetcher{Resource: mirror.GitRepositories, NamespacedName: sourceName}
-	target.Reading.SetFlux(k.Spec, source)
+	target.Reading.SetFlux(k.Spec, copied, source)
 	target.Closed = true
 	if k.Spec.ServiceAccountName != "" {
 		target.ApplierAccount = k.Namespace + "/" + k.Spec.ServiceAccountName

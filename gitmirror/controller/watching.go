@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
@@ -60,10 +61,11 @@ func readWatchedKustomization(ctx context.Context, c client.Reader, target *mirr
 	if err := c.Get(ctx, client.ObjectKey(target.Applier.NamespacedReference), k); err != nil {
 		return nil, err
 	}
-	if k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind || k.Spec.KubeConfig != nil {
-		return nil, nil
+	copied, err := applierflux.ReadCopy(ctx, c, k)
+	name, isGit := holdflux.RepositoryOf(k, copied)
+	if !isGit || k.Spec.KubeConfig != nil {
+		return nil, err
 	}
-	name := holdflux.SourceOf(k)
 	g, err := get(ctx, c, name.Namespace, name.Name, &sourcev1.GitRepository{})
 	if g == nil {
 		return nil, err
@@ -74,8 +76,8 @@ func readWatchedKustomization(ctx context.Context, c client.Reader, target *mirr
 	}
 	target.Reading.Namespace = cmp.Or(k.Spec.TargetNamespace, target.Reading.Namespace)
 	target.Reading.Substitution = holdflux.Substitution(k.Spec.PostBuild)
-	readAsFlux(k, name, g.Spec, target)
-	return &binding.Source{URL: g.Spec.URL, Branch: branch, Path: holdflux.PathOf(k)}, nil
+	readAsFlux(k, copied, name, g.Spec, target)
+	return &binding.Source{URL: g.Spec.URL, Branch: branch, Path: holdflux.FolderOf(k, copied)}, nil
 }
 
 // readWatchedApplication is readWatchedKustomization for an Application.

@@ -102,6 +102,7 @@ var Holdfast = Rules{
 		"gitmirror/watch/backlog.go",
 		"injector/inject",
 		"internal/argocd",
+		"internal/artifactcopy",
 		"internal/binding",
 		"internal/editstate",
 		"internal/fields",

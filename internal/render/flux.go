@@ -12,6 +12,8 @@ import (
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/resid"
+
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 )
 
 // Artifact says in what source-controller's artifact differs from the commit.
@@ -20,10 +22,11 @@ type Artifact struct {
 	Ignore   string   // as in a .sourceignore
 	Sparse   []string // the only folders; empty: all
 	Included []string // folders that come from other GitRepositories
+	Copied   []string // the only folders and files that an ArtifactGenerator copies; empty: there is no generator
 }
 
-// SetFlux adds the fields of a Kustomization and of its GitRepository.
-func (s *Settings) SetFlux(k kustomizev1.KustomizationSpec, source sourcev1.GitRepositorySpec) {
+// SetFlux adds the fields of a Kustomization and of its GitRepository. copied is the ExternalArtifact between them, or nil.
+func (s *Settings) SetFlux(k kustomizev1.KustomizationSpec, copied *artifactcopy.Copy, source sourcev1.GitRepositorySpec) {
 	s.Tool, s.IgnoreMissingComponents = Flux, k.IgnoreMissingComponents
 	s.Decrypts = k.Decryption != nil
 	s.Overrides = types.Kustomization{Namespace: k.TargetNamespace, NamePrefix: k.NamePrefix, NameSuffix: k.NameSuffix, Components: k.Components}
@@ -48,6 +51,9 @@ func (s *Settings) SetFlux(k kustomizev1.KustomizationSpec, source sourcev1.GitR
 		s.Variables = k.PostBuild.Substitute
 	}
 	s.Artifact = Artifact{Sparse: source.SparseCheckout}
+	if copied != nil {
+		s.Artifact.Copied = copied.Copied
+	}
 	if source.Ignore != nil {
 		s.Artifact.Ignore = *source.Ignore
 	}
@@ -69,6 +75,8 @@ func (s *Snapshot) notInArtifact(file string) *Problem {
 		return Remote.In(file, "%s comes by spec.include of the GitRepository; change it in that repository", file)
 	case len(a.Sparse) > 0 && !slices.ContainsFunc(a.Sparse, func(folder string) bool { return strings.HasPrefix(file, strings.TrimPrefix(folder, "./")) }):
 		return NotApplied.In(file, "%s is not applied, because spec.sparseCheckout of the GitRepository leaves it out", file)
+	case len(a.Copied) > 0 && !slices.ContainsFunc(a.Copied, func(copied string) bool { return Within(copied, file) }):
+		return NotApplied.In(file, "%s is not applied, because no rule of the ArtifactGenerator copies it", file)
 	case s.ignored(file):
 		return NotApplied.In(file, "%s is not applied, because source-controller ignores it; see .sourceignore, and spec.ignore of the GitRepository", file)
 	}

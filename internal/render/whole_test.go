@@ -88,7 +88,7 @@ func whole(t *testing.T, f files, spec string) (all []render.Applied, built bool
 		t.Fatal(err)
 	}
 	var settings render.Settings
-	settings.SetFlux(parsed, sourcev1.GitRepositorySpec{})
+	settings.SetFlux(parsed, nil, sourcev1.GitRepositorySpec{})
 	settings.Artifact.Packed = true
 	all, err = render.New(100, func(folder string, given map[string][]byte) ([]json.RawMessage, error) {
 		built = true

@@ -159,7 +159,7 @@ func (f *Flux) documents(ctx context.Context, k *kustomizev1.Kustomization, arti
 		return nil, err
 	}
 	settings, at := render.Settings{Applier: nameOf(k)}, path.Join(".", path.Clean("/"+k.Spec.Path))
-	settings.SetFlux(k.Spec, sourcev1.GitRepositorySpec{})
+	settings.SetFlux(k.Spec, nil, sourcev1.GitRepositorySpec{})
 	settings.Artifact.Packed = true
 	rendered, err := f.Renderer.Whole(at, settings, folder{files, at})
 	if err != nil {

@@ -66,6 +66,7 @@ type Flux struct {
 
 	rounds       rounds
 	inputs       inputs
+	copies       copies
 	destinations destinations
 }
 
@@ -190,11 +191,11 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 	if !known {
 		s.Controller.Leader, s.Controller.LedFor = "", 0
 	}
-	if k := s.Kustomization; k != nil && k.Spec.SourceRef.Kind == sourcev1.GitRepositoryKind && !f.Lockdown.Denies(k) {
-		if s.GitRepository, err = get(ctx, read, flux.SourceOf(k), &sourcev1.GitRepository{}); err != nil {
-			return s, err
-		}
-		s.InputVersions = f.inputs.versions(ctx, r, flux.Inputs(k), live && !trigger.Reported().Operation.InFlight())
+	if err := f.readSource(ctx, r, read, &s, live); err != nil {
+		return s, err
+	}
+	if s.GitRepository != nil {
+		s.InputVersions = f.inputs.versions(ctx, r, flux.Inputs(s.Kustomization), live && !trigger.Reported().Operation.InFlight())
 	}
 	s.Destination = f.destinations.of(ctx, r.Live, s.Kustomization, live && !trigger.Reported().Operation.InFlight())
 	if op := trigger.Status.Operation; op != nil && op.FreezeToken != "" && !op.Phase.Final() {
@@ -264,7 +265,7 @@ func applied(s flux.Seen) *binding.Source {
 	if !ok {
 		return nil
 	}
-	return &binding.Source{URL: g.Spec.URL, Branch: branch, Path: flux.PathOf(k), Destination: s.AppliesTo()}
+	return &binding.Source{URL: g.Spec.URL, Branch: branch, Path: flux.FolderOf(k, s.Copy), Destination: s.AppliesTo()}
 }
 
 // nameOf parses a reference of the form namespace/name.

@@ -3,6 +3,7 @@ package controller
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -136,8 +137,14 @@ func (r *Reconciler) survey(ctx context.Context, s seen, key string) hold.Survey
 
 func (s fluxSeen) survey(ctx context.Context, by *survey.Flux, limits transfer.Limits) ([]gate.Observed, error) {
 	var artifact *meta.Artifact // a deletion needs none
-	if s.GitRepository != nil {
+	switch {
+	case s.Copy != nil:
+		artifact = s.Copy.Artifact
+	case s.GitRepository != nil:
 		artifact = s.GitRepository.Status.Artifact
+	}
+	if artifact == nil && s.Kustomization.DeletionTimestamp.IsZero() {
+		return nil, errors.New("its source has no artifact")
 	}
 	handed := flux.HandOverOf(s.Seen)
 	run, err := by.Observe(ctx, s.Kustomization, artifact, s.Gate.Mirrored(), handover.Planned(handed)...)

@@ -41,7 +41,7 @@ func (r *Reconciler) ofSource(ctx context.Context, o client.Object) []reconcile.
 // sourceChanged reconciles the triggers of a GitRepository, and the bystanders among them later.
 func (f *Flux) sourceChanged(r *Reconciler) handler.EventHandler {
 	wake := func(ctx context.Context, g client.Object, q queue) {
-		for _, req := range r.ofSource(ctx, g) {
+		for _, req := range slices.Concat(r.ofSource(ctx, g), f.rounds.withCopies(client.ObjectKeyFromObject(g))) {
 			if f.rounds.isBystander(req.NamespacedName) {
 				q.AddAfter(req, unhurried)
 			} else {

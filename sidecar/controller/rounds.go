@@ -10,7 +10,9 @@ import (
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
@@ -31,6 +33,7 @@ type rounds struct {
 type line struct {
 	round.Line
 	triggers  map[string]types.NamespacedName // by member
+	copies    map[string]*artifactcopy.Copy   // by member, for those that apply one
 	charts    charts
 	consumers flux.Consumers
 }
@@ -56,7 +59,7 @@ func (rs *rounds) line(source types.NamespacedName) *line {
 		rs.lines, rs.places = map[types.NamespacedName]*line{}, map[types.NamespacedName]place{}
 	}
 	if rs.lines[source] == nil {
-		rs.lines[source] = &line{triggers: map[string]types.NamespacedName{}}
+		rs.lines[source] = &line{triggers: map[string]types.NamespacedName{}, copies: map[string]*artifactcopy.Copy{}}
 	}
 	return rs.lines[source]
 }
@@ -74,6 +77,32 @@ func (rs *rounds) isBystander(trigger types.NamespacedName) bool {
 	defer rs.mu.Unlock()
 	at, known := rs.places[trigger]
 	return known && rs.line(at.source).Len() > 1 && rs.line(at.source).Phase(at.member) == round.Idle
+}
+
+// withCopies returns the triggers that apply copies of a source.
+func (rs *rounds) withCopies(source types.NamespacedName) (all []reconcile.Request) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	if l := rs.lines[source]; l != nil {
+		for member := range l.copies {
+			all = append(all, reconcile.Request{NamespacedName: l.triggers[member]})
+		}
+	}
+	return all
+}
+
+// noteCopy keeps the ExternalArtifact of a member, for all members that share it. copied may be nil.
+func (l *line) noteCopy(member string, copied *artifactcopy.Copy) {
+	delete(l.copies, member)
+	if copied == nil {
+		return
+	}
+	l.copies[member] = copied
+	for other, known := range l.copies {
+		if known.Name == copied.Name {
+			l.copies[other] = copied
+		}
+	}
 }
 
 // join updates the trigger's member in the line of its source, and adds its turn to s.
@@ -95,6 +124,7 @@ func (f *Flux) join(ctx context.Context, r *Reconciler, trigger types.Namespaced
 	var err error
 	f.rounds.with(at.source, func(l *line) {
 		f.rounds.places[trigger], l.triggers[at.member] = at, trigger
+		l.noteCopy(at.member, s.Copy)
 		changed := l.Join(at.member, member, s.Now)
 		if changed || member.Ask != "" {
 			_, _, err = f.step(ctx, r, at.source, l)
@@ -114,6 +144,7 @@ func (f *Flux) leave(trigger types.NamespacedName) {
 	if l := f.rounds.lines[at.source]; known && l != nil && l.triggers[at.member] == trigger { // else its heir has the place
 		l.Leave(at.member)
 		delete(l.triggers, at.member)
+		delete(l.copies, at.member)
 		f.WakeSource.call(at.source, 0)
 	}
 }
@@ -137,7 +168,7 @@ func (f *Flux) step(ctx context.Context, r *Reconciler, source types.NamespacedN
 		return nil, round.Plan{}, err
 	}
 	seen := round.Seen{Now: r.Now(), Source: flux.RoundSource(g), Serial: f.CancelsHealthChecks}
-	if seen.Kustomizations, err = f.kustomizationsOf(ctx, r.Client, g); err != nil {
+	if seen.Kustomizations, err = f.kustomizationsOf(ctx, r.Client, g, l); err != nil {
 		return nil, round.Plan{}, err
 	}
 	if consumers := flux.ConsumersOf(seen.Kustomizations, l.charts.names, l.charts.known); !consumers.Equal(l.consumers) {
@@ -154,21 +185,27 @@ func (f *Flux) step(ctx context.Context, r *Reconciler, source types.NamespacedN
 	return g, plan, nil
 }
 
-// kustomizationsOf returns the Kustomizations of g, and their dependencies. It leaves out those to which Flux denies g.
-func (f *Flux) kustomizationsOf(ctx context.Context, cache client.Reader, g *sourcev1.GitRepository) (map[string]round.Kustomization, error) {
-	var list kustomizev1.KustomizationList
+// kustomizationsOf returns the Kustomizations of g and of the copies in its line, and their dependencies. It leaves out those to which Flux denies g.
+func (f *Flux) kustomizationsOf(ctx context.Context, cache client.Reader, g *sourcev1.GitRepository, l *line) (map[string]round.Kustomization, error) {
 	source := client.ObjectKeyFromObject(g)
-	if err := cache.List(ctx, &list, client.MatchingFields{appliersBySource: source.String()}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list the Kustomizations of GitRepository %s: %w", source, err)
+	keys := map[string]*artifactcopy.Copy{source.String(): nil}
+	for _, copied := range l.copies {
+		keys[copyKey(copied.Name)] = copied
 	}
-	all := make(map[string]round.Kustomization, len(list.Items))
+	all := make(map[string]round.Kustomization, l.Len())
 	var dependencies []round.Dependency
-	for i := range list.Items {
-		if f.Lockdown.Denies(&list.Items[i]) {
-			continue
+	for key, copied := range keys {
+		var list kustomizev1.KustomizationList
+		if err := cache.List(ctx, &list, client.MatchingFields{appliersBySource: key}, client.UnsafeDisableDeepCopy); err != nil {
+			return nil, fmt.Errorf("list the Kustomizations of GitRepository %s: %w", source, err)
 		}
-		k := flux.RoundKustomization(&list.Items[i], g)
-		all[client.ObjectKeyFromObject(&list.Items[i]).String()], dependencies = k, append(dependencies, k.DependsOn...)
+		for i := range list.Items {
+			if f.Lockdown.Denies(&list.Items[i]) {
+				continue
+			}
+			k := flux.RoundKustomization(&list.Items[i], copied, g)
+			all[client.ObjectKeyFromObject(&list.Items[i]).String()], dependencies = k, append(dependencies, k.DependsOn...)
+		}
 	}
 	for _, d := range dependencies {
 		if _, known := all[d.Name]; known {
@@ -179,7 +216,7 @@ func (f *Flux) kustomizationsOf(ctx context.Context, cache client.Reader, g *sou
 			return nil, err
 		}
 		if k != nil {
-			all[d.Name] = flux.RoundKustomization(k, g)
+			all[d.Name] = flux.RoundKustomization(k, nil, g)
 		}
 	}
 	return all, nil

@@ -48,7 +48,7 @@ const (
 	triggersByApplier = "applier"              // namespace/name
 	targetsByTrigger  = "spec.applyTriggerRef" // name, in the same namespace
 	targetsByProvider = "spec.gitProviderRef"  // name, in the same namespace
-	appliersBySource  = "spec.sourceRef"       // namespace/name of a GitRepository
+	appliersBySource  = "spec.sourceRef"       // namespace/name of a GitRepository, or a copyKey
 )
 
 // workers is how many triggers are reconciled at the same time.
@@ -159,10 +159,12 @@ func indexes(k Kind) []index {
 
 var fluxIndexes = []index{
 	{&kustomizev1.Kustomization{}, appliersBySource, func(o client.Object) []string {
-		k := o.(*kustomizev1.Kustomization)
-		if k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind {
-			return nil
+		switch k := o.(*kustomizev1.Kustomization); k.Spec.SourceRef.Kind {
+		case sourcev1.GitRepositoryKind:
+			return []string{flux.SourceOf(k).String()}
+		case sourcev1.ExternalArtifactKind:
+			return []string{copyKey(flux.SourceOf(k))}
 		}
-		return []string{flux.SourceOf(k).String()}
+		return nil
 	}},
 }

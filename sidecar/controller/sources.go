@@ -103,7 +103,7 @@ func (f *Flux) setUpSources(r *Reconciler, mgr ctrl.Manager, appliers cluster.Cl
 	return ctrl.NewControllerManagedBy(mgr).Named("round").
 		WatchesRawSource(in(appliers, &sourcev1.GitRepository{}, &handler.EnqueueRequestForObject{})).
 		WatchesRawSource(in(appliers, &kustomizev1.Kustomization{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
-			return []reconcile.Request{{NamespacedName: flux.SourceOf(o.(*kustomizev1.Kustomization))}}
+			return []reconcile.Request{{NamespacedName: f.repositoryOf(o.(*kustomizev1.Kustomization))}}
 		}))).
 		WatchesRawSource(f.connect(&f.WakeSource)).
 		WithOptions(controller.Options{

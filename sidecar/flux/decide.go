@@ -19,7 +19,8 @@ func Decide(seen Seen) hold.Action {
 	}
 	s := Observe(seen)
 	act := s.Write(s.decide())
-	if len(seen.InputVersions) > 0 && s.acts() {
+	polled := len(seen.InputVersions) > 0 || seen.Copy != nil
+	if polled && s.acts() {
 		act.RecheckWithin(RecheckInputs)
 	}
 	if s.Applier.Hold == hold.Held && lags(seen.Kustomization) {

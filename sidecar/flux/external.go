@@ -54,7 +54,7 @@ func (s State) recordUnseen() hold.Action {
 func (s State) external(by string) v1alpha1.Operation {
 	op := s.NewOperation(v1alpha1.OriginExternal)
 	op.By, op.SpecDigest, op.Controller = bounded(by), s.Applier.SpecDigest, s.Seen.Controller.Leader
-	op.SourceRef = fmt.Sprintf("%.317s", SourceOf(s.Seen.Kustomization)) // the reference may be longer than any name
+	op.SourceRef = fmt.Sprintf("%.317s", s.repository()) // the reference may be longer than any name
 	if s.WasHeld() {
 		op.Before = s.Trigger.Status.AtRest.Baseline
 	}

@@ -20,7 +20,8 @@ func (s State) refresh() hold.Refresh {
 	if g == nil || g.Spec.Suspend {
 		return hold.Refresh{}
 	}
-	return hold.Refresh{Verb: hold.Fetch, Running: g.Status.LastHandledReconcileAt != g.Annotations[meta.ReconcileRequestAnnotation]}
+	fetches := g.Status.LastHandledReconcileAt != g.Annotations[meta.ReconcileRequestAnnotation]
+	return hold.Refresh{Verb: hold.Fetch, Running: fetches || s.copyLags()}
 }
 
 // StillToken returns the token of a round's freeze. Once source-controller has handled it, no fetch is under way.

@@ -23,6 +23,11 @@ func (s State) leave() hold.Action {
 		act.RecheckWithin(last.Left)
 		return act
 	}
+	if last := s.LastEdits(); last.Fetch != nil && s.copyLags() {
+		act := s.awaitCopy()
+		act.RecheckWithin(last.Left)
+		return act
+	}
 	return s.GatedHandBack(s.refresh(), Halt)
 }
 

@@ -64,7 +64,8 @@ func (s State) hasApplied(op v1alpha1.Operation, verdict hold.Verdict) bool {
 	k := s.Seen.Kustomization
 	switch readyReason(k) {
 	case meta.HealthCheckFailedReason, meta.HealthCheckCanceledReason, meta.PruneFailedReason:
-		return hold.IsAt(k.Status.LastAttemptedRevision, op.Commit)
+		copyWasFrozen := s.Seen.Copy != nil && op.FreezeToken != "" // Flux notes no commit for a copy's run that it cancels
+		return copyWasFrozen || hold.IsAt(k.Status.LastAttemptedRevision, op.Commit)
 	}
 	return false
 }

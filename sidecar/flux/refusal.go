@@ -7,6 +7,7 @@ import (
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -27,7 +28,11 @@ func (s State) unfit() *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonNotPermitted,
 			"spec.sourceRef of %s names another namespace, and kustomize-controller runs with --no-cross-namespace-refs; name a GitRepository in namespace %s", s.Applier.Name, k.Namespace)
 	}
-	if refusal := RefuseSource(s.Applier.Name, k, g, hold.OrDeleteTrigger); refusal != nil {
+	if s.Seen.Controller.Lockdown.DeniesCopy(k, s.Seen.Copy) {
+		return hold.Refuse(v1alpha1.ReasonNotPermitted,
+			"%s applies a copy from another namespace, and kustomize-controller runs with --no-cross-namespace-refs; copy from a GitRepository in namespace %s", s.Applier.Name, k.Namespace)
+	}
+	if refusal := RefuseSource(s.Applier.Name, k, s.Seen.Copy, g, hold.OrDeleteTrigger); refusal != nil {
 		return refusal
 	}
 	if why := s.Seen.Destination.Problem; why != "" {
@@ -44,20 +49,24 @@ func (s State) unfit() *hold.Refusal {
 	return hold.RefuseBinding(s.Binding)
 }
 
-// RefuseSource returns why a Kustomization cannot be held, by its spec and that of its GitRepository; or nil. g may be nil.
+// RefuseSource returns why a Kustomization cannot be held, by its spec and that of its source; or nil. copied and g may be nil.
 // orElse ends the advice for a source of another kind.
-func RefuseSource(name string, k *kustomizev1.Kustomization, g *sourcev1.GitRepository, orElse string) *hold.Refusal {
+func RefuseSource(name string, k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository, orElse string) *hold.Refusal {
 	unsupported := func(format string, args ...any) *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, format, args...)
 	}
+	if refusal := refuseCopy(name, k, copied); refusal != nil {
+		return refusal
+	}
+	repository, isGit := RepositoryOf(k, copied)
 	switch {
 	case k.Spec.SourceRef.Kind == "":
 		return unsupported("%s has no spec.sourceRef; name the GitRepository it applies", name)
-	case k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind:
+	case !isGit:
 		return unsupported("spec.sourceRef of %s is a %s; name a GitRepository there%s", name, k.Spec.SourceRef.Kind, orElse)
 	case g == nil:
 		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
-			"spec.sourceRef of %s names GitRepository %s, which does not exist; create it or correct the reference", name, SourceOf(k))
+			"spec.sourceRef of %s names GitRepository %s, which does not exist; create it or correct the reference", name, repository)
 	case !followsBranch(g):
 		return unsupported("spec.ref of GitRepository %s/%s names a commit, semver, tag or another ref that is no branch; set ref.branch, or ref.name to refs/heads/BRANCH", g.Namespace, g.Name)
 	case len(publicURL(g)) > maxURL:

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
@@ -70,7 +71,7 @@ func (s State) priority(ask *hold.Ask) round.Priority {
 
 // awaitTurn waits for the other Kustomizations of the source.
 func (s State) awaitTurn() hold.Action {
-	turn, source, r := s.Seen.Turn, SourceOf(s.Seen.Kustomization), s.Report()
+	turn, source, r := s.Seen.Turn, s.repository(), s.Report()
 	act := hold.Action{Reason: v1alpha1.ReasonProgressing, Report: r, Recheck: recheckLine}
 	switch {
 	case turn.Dependency != "":
@@ -103,19 +104,26 @@ func RoundSource(g *sourcev1.GitRepository) round.Source {
 	return s
 }
 
-// RoundKustomization returns what a round on g must know of k.
-func RoundKustomization(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) round.Kustomization {
+// RoundKustomization returns what a round on g must know of k. copied is the ExternalArtifact of k, or nil.
+func RoundKustomization(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) round.Kustomization {
 	revision, st := artifactRevision(g), &k.Status
+	if copied.Traced() && copied.Artifact != nil {
+		revision = copied.Artifact.Revision
+	}
+	repository, isGit := RepositoryOf(k, copied)
 	out := round.Kustomization{
 		Held: k.Annotations[v1alpha1.HeldByAnnotation] != "", Suspended: k.Spec.Suspend,
 		Ready:   apimeta.IsStatusConditionTrue(st.Conditions, meta.ReadyCondition) && st.ObservedGeneration == k.Generation,
-		Outside: k.Spec.SourceRef.Kind != sourcev1.GitRepositoryKind || SourceOf(k) != types.NamespacedName{Namespace: g.Namespace, Name: g.Name},
+		Outside: !isGit || repository != types.NamespacedName{Namespace: g.Namespace, Name: g.Name},
 		Current: st.LastAppliedRevision == revision,
 		Failed: apimeta.IsStatusConditionFalse(st.Conditions, meta.ReadyCondition) && !awaitsDependency(k) &&
 			(st.LastAttemptedRevision == revision || readyReason(k) == meta.ArtifactFailedReason),
 	}
 	if out.Outside {
 		return out
+	}
+	if copied != nil {
+		out.Copy, out.Lagging = copied.Name.String(), copied.Lags(g)
 	}
 	for _, d := range k.Spec.DependsOn {
 		out.DependsOn = append(out.DependsOn, round.Dependency{Name: cmp.Or(d.Namespace, k.Namespace) + "/" + d.Name, Custom: d.ReadyExpr != ""})

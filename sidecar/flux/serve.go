@@ -36,6 +36,9 @@ func (s State) serve() hold.Action {
 	case s.Satisfies(ask, commit):
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, s.Applier.Applied+" is applied already")
 	}
+	if s.copyLags() {
+		return s.awaitCopy()
+	}
 	if why := s.cannotSpare(); len(ask.Spare) > 0 && why != "" {
 		return s.refuseSparing(ask, commit, why)
 	}
@@ -50,7 +53,7 @@ func (s State) serve() hold.Action {
 	}
 	op := s.OperationFor(ask, commit)
 	op.Message = "recorded; to be resumed"
-	op.SourceRef = SourceOf(s.Seen.Kustomization).String()
+	op.SourceRef = s.repository().String()
 	op.Generation, op.Controller = s.Seen.Kustomization.Generation, s.Seen.Controller.Leader
 	if s.Seen.Controller.CancelsHealthChecks {
 		op.FreezeToken = s.FreshToken + "-freeze"
@@ -62,13 +65,13 @@ func (s State) serve() hold.Action {
 }
 
 // nextAsk returns what needs a run. Flux alone runs for each push, and so does a held Kustomization unless its trigger
-// says RunIfTouched. A commit of others' live edits is no push.
+// says RunIfTouched, or it applies a copy. A commit of others' live edits is no push.
 func (s State) nextAsk() (*hold.Ask, hold.Action) {
 	ask, act := s.NextAsk()
 	if ask == nil {
 		return nil, act
 	}
-	maySkip := ask.Reason != v1alpha1.ApplyForeignCommit || s.Seen.Trigger.Spec.OnPush == v1alpha1.OnPushRunIfTouched
+	maySkip := ask.Reason != v1alpha1.ApplyForeignCommit || s.Seen.Trigger.Spec.OnPush == v1alpha1.OnPushRunIfTouched || s.runsOnlyForOwnFiles()
 	if maySkip && s.Satisfies(ask, ask.SameAs) {
 		return nil, s.Answer(ask, v1alpha1.OutcomeCurrent, "the folder says the same as at "+ask.SameAs+", which is applied")
 	}

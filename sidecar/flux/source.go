@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -35,8 +36,13 @@ func (l Lockdown) Denies(k *kustomizev1.Kustomization) bool {
 	return l.NoCrossNamespaceRefs && SourceOf(k).Namespace != k.Namespace
 }
 
-// PathOf returns the folder that k applies, from the root of the repository; "." is the root itself. As in Flux, it cannot
-// leave the repository.
+// DeniesCopy reports whether the ExternalArtifact of k comes from a GitRepository that Flux would not give to k. copied may be nil.
+func (l Lockdown) DeniesCopy(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) bool {
+	return l.NoCrossNamespaceRefs && copied.Traced() && copied.Repository.Namespace != k.Namespace
+}
+
+// PathOf returns the folder that k applies, from the root of its artifact; "." is the root itself. As in Flux, it cannot
+// leave the artifact.
 func PathOf(k *kustomizev1.Kustomization) string {
 	return cmp.Or(path.Clean("/" + k.Spec.Path)[1:], ".")
 }
@@ -88,7 +94,7 @@ func publicURL(g *sourcev1.GitRepository) string {
 }
 
 // publishedSource returns what k applies, for the trigger's status; nil if g is nil.
-func publishedSource(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) *v1alpha1.TriggerSource {
+func publishedSource(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) *v1alpha1.TriggerSource {
 	if g == nil {
 		return nil
 	}
@@ -97,7 +103,7 @@ func publishedSource(k *kustomizev1.Kustomization, g *sourcev1.GitRepository) *v
 		GitRepository: v1alpha1.NamespacedReference{Namespace: g.Namespace, Name: g.Name},
 		URL:           publicURL(g),
 		Branch:        branch,
-		Path:          PathOf(k),
+		Path:          FolderOf(k, copied),
 		Namespace:     k.Spec.TargetNamespace,
 		Substitution:  Substitution(k.Spec.PostBuild),
 		Verified:      g.Spec.Verification != nil && g.Spec.Verification.VerifyHEAD(),

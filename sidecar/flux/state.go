@@ -38,6 +38,7 @@ func Observe(seen Seen) State {
 	if k := seen.Kustomization; k != nil && !k.DeletionTimestamp.IsZero() && !ownership.Finalized(k) {
 		seen.Kustomization = nil
 	}
+	seen.Kustomization = withCommits(seen.Kustomization, seen.Copy)
 	t, k, g := seen.Trigger, seen.Kustomization, seen.GitRepository
 	ref := t.Spec.KustomizationRef
 	s := State{Seen: seen, State: hold.State{
@@ -68,12 +69,12 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 	a.UID, a.Holder, a.Manager = string(k.UID), ownership.Holder(k), ownership.Applier(k)
 	a.Suspend, a.Owned = k.Spec.Suspend, ownership.Suspend(k)
 	a.Marked = a.Owned || ownership.Finalized(k)
-	a.Baseline, a.SpecDigest, a.Applied = BaselineOf(k), SpecDigest(k), k.Status.LastAppliedRevision
+	a.Baseline, a.SpecDigest, a.Applied = BaselineOf(k), specDigest(k, s.Seen.Copy), k.Status.LastAppliedRevision
 	a.Ready = apimeta.IsStatusConditionTrue(k.Status.Conditions, meta.ReadyCondition)
 	a.Undecided = !a.Ready && !apimeta.IsStatusConditionFalse(k.Status.Conditions, meta.ReadyCondition) || awaitsDependency(k)
-	a.Source, a.Paused = publishedSource(k, s.Seen.GitRepository), paused(s.Seen.GitRepository)
+	a.Source, a.Paused = publishedSource(k, s.Seen.Copy, s.Seen.GitRepository), paused(s.Seen.GitRepository)
 	if a.Source != nil {
-		a.Source.Spares, a.SourceFailure = s.Seen.Controller.Marks, sourceFailure(s.Seen.GitRepository)
+		a.Source.Spares, a.SourceFailure = s.Seen.Controller.Marks, cmp.Or(sourceFailure(s.Seen.GitRepository), s.copyFailure())
 		a.Source.HandsOver = s.Seen.Controller.HandsOver
 		a.Source.Destination = s.Seen.AppliesTo()
 		a.Source.OtherConsumers, a.Source.Prefetch = s.Seen.Consumers.Others, s.Seen.Consumers.AllHeld

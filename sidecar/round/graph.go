@@ -32,23 +32,25 @@ func newGraph(s Seen, members map[string]*entry) graph {
 // await notes that name waits for its dependencies, and for theirs.
 func (g graph) await(name string, priority Priority) {
 	for _, d := range g.Kustomizations[name].DependsOn {
-		if was, known := g.awaited[d.Name]; !g.isReady(d.Name) && (!known || priority < was) {
+		if was, known := g.awaited[d.Name]; !g.isReady(name, d) && (!known || priority < was) {
 			g.awaited[d.Name] = priority
 			g.await(d.Name, priority)
 		}
 	}
 }
 
-// isReady reports whether Flux accepts name as a dependency, and no operation is about to change that.
-func (g graph) isReady(name string) bool {
-	k, m := g.Kustomizations[name], g.members[name]
+// isReady reports whether Flux accepts d as a dependency of dependent, and no operation is about to change that. Flux compares their
+// revisions only if both name the same source.
+func (g graph) isReady(dependent string, d Dependency) bool {
+	k, m := g.Kustomizations[d.Name], g.members[d.Name]
+	anyRevision := k.Outside || k.Copy != g.Kustomizations[dependent].Copy
 	busy := m != nil && (m.Phase == Running || m.isStarting())
-	return k.Ready && (k.Current || k.Outside) && !busy
+	return k.Ready && (k.Current || anyRevision) && !busy
 }
 
-// blocks reports whether a dependent must wait for d.
-func (g graph) blocks(d Dependency) bool {
-	if d.Custom || g.isReady(d.Name) {
+// blocks reports whether dependent must wait for d.
+func (g graph) blocks(dependent string, d Dependency) bool {
+	if d.Custom || g.isReady(dependent, d) {
 		return g.members[d.Name] != nil && g.mayRun(d.Name)
 	}
 	return true
@@ -57,7 +59,7 @@ func (g graph) blocks(d Dependency) bool {
 // blocker returns the first dependency that name must wait for, or "".
 func (g graph) blocker(name string) string {
 	all := g.Kustomizations[name].DependsOn
-	if i := slices.IndexFunc(all, g.blocks); i >= 0 {
+	if i := slices.IndexFunc(all, func(d Dependency) bool { return g.blocks(name, d) }); i >= 0 {
 		return all[i].Name
 	}
 	return ""
@@ -71,7 +73,7 @@ func (g graph) mayRun(name string) bool {
 	g.hopes[name] = false // a cycle never runs
 	k, exists := g.Kustomizations[name]
 	unblocked := func() bool {
-		return !slices.ContainsFunc(k.DependsOn, func(d Dependency) bool { return g.blocks(d) && !g.mayRun(d.Name) })
+		return !slices.ContainsFunc(k.DependsOn, func(d Dependency) bool { return g.blocks(name, d) && !g.mayRun(d.Name) })
 	}
 	switch m := g.members[name]; {
 	case m == nil:
@@ -79,7 +81,7 @@ func (g graph) mayRun(name string) bool {
 	case m.Phase == Starting, m.Phase == Running:
 		g.hopes[name] = m.Commit == g.Source.Commit
 	case m.Phase == Waiting:
-		g.hopes[name] = m.fetched && unblocked()
+		g.hopes[name] = m.fetched && !k.Lagging && unblocked()
 	}
 	return g.hopes[name]
 }

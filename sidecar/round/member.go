@@ -58,6 +58,9 @@ type Kustomization struct {
 	Current   bool // it has applied the revision that the source has
 	Failed    bool // it has tried that revision, and is not ready
 	DependsOn []Dependency
+
+	Copy    string // the ExternalArtifact by which it gets the files of the source; empty if it applies the source itself
+	Lagging bool   // that artifact lacks the commit of the source, so a run must wait
 }
 
 // Dependency is an entry of spec.dependsOn.

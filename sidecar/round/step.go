@@ -42,6 +42,9 @@ func (l *Line) Step(s Seen) Plan {
 	for _, e := range l.members {
 		has := e.AnyCommit || e.Commit == s.Source.Commit || s.Source.Fetched != "" && (e.fetch == s.Source.Fetched || e.Ask == s.Source.Fetched)
 		e.fetched = e.Ask != "" && s.Source.Commit != "" && (e.fetched || has)
+		if e.Phase == Waiting && s.Kustomizations[e.name].Lagging { // it must not keep the others waiting
+			e.admitted = time.Time{}
+		}
 	}
 	g := newGraph(s, l.members)
 	q := l.sort(g)

@@ -43,7 +43,7 @@ func buildOnDemand(ctx context.Context, root string, v versions, out io.Writer) 
 	if err != nil {
 		return err
 	}
-	for _, p := range append(slices.Collect(maps.Values(clients(root))), argoCD(root, v), helmController(root, v)) {
+	for _, p := range append(slices.Collect(maps.Values(clients(root))), argoCD(root, v), helmController(root, v), sourceWatcher(root)) {
 		if _, err := cache.Get(ctx, p); err != nil {
 			return err
 		}

@@ -105,7 +105,7 @@ func (w *World) sourceController() component {
 
 func (w *World) kustomizeController() component {
 	return w.flux(KustomizeController, kustomizeControllerUser, w.ports.kustomizeMetrics, w.ports.kustomizeHealth,
-		append([]string{"--no-remote-bases=true"}, w.versions.sourceFlags...)...)
+		append([]string{"--no-remote-bases=true", "--feature-gates=ExternalArtifact=true"}, w.versions.sourceFlags...)...)
 }
 
 func (w *World) holder(name string, status int, extra []string) component {

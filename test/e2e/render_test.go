@@ -65,7 +65,7 @@ var _ = DescribeTable("A folder is rendered as Flux applies it", Label("folders"
 	Expect(errors.Join(errK, errG)).To(Succeed())
 	DeferCleanup(func(ctx SpecContext) error { return t.Client.Delete(ctx, k) })
 	var settings render.Settings
-	settings.SetFlux(k.Spec, g.Spec)
+	settings.SetFlux(k.Spec, nil, g.Spec)
 	expectRendered(ctx, t, settings, count)
 },
 	Entry("with ignored files", storyBound, "render-ignored", oneEach(rendertest.Files{".sourceignore": "old/\n", "apps/sub/kustomization.yaml": "resources: [a.json]"},

@@ -1,4 +1,5 @@
-// Package flux writes to Kustomizations and GitRepositories for the holder, and for the command that hands them back.
+// Package flux writes to Kustomizations and GitRepositories for the holder, and for the command that hands them back. ReadCopy
+// traces an ExternalArtifact, for all programs.
 //
 // A Kustomization is only ever written by server-side apply, and every apply comes from one builder: what a manager leaves
 // out of an apply it gives up, so a second builder that forgets a field would let it go. A GitRepository belongs to others;

@@ -6,6 +6,7 @@ require (
 	github.com/fluxcd/helm-controller v1.6.4
 	github.com/fluxcd/kustomize-controller v1.9.6
 	github.com/fluxcd/source-controller v1.9.6
+	github.com/fluxcd/source-watcher/v2 v2.2.3
 )
 
 require (

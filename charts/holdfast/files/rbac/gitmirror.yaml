@@ -111,6 +111,12 @@ rules:
   verbs:
   - get
 - apiGroups:
+  - source.extensions.fluxcd.io
+  resources:
+  - artifactgenerators
+  verbs:
+  - get
+- apiGroups:
   - source.toolkit.fluxcd.io
   resources:
   - externalartifacts

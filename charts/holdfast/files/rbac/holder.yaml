@@ -102,6 +102,18 @@ rules:
   - patch
   - watch
 - apiGroups:
+  - source.extensions.fluxcd.io
+  resources:
+  - artifactgenerators
+  verbs:
+  - get
+- apiGroups:
+  - source.toolkit.fluxcd.io
+  resources:
+  - externalartifacts
+  verbs:
+  - get
+- apiGroups:
   - source.toolkit.fluxcd.io
   resources:
   - gitrepositories

@@ -314,6 +314,12 @@ rules:
     verbs:
     - get
   - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
     - externalartifacts
@@ -685,6 +691,18 @@ rules:
     - list
     - patch
     - watch
+  - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - externalartifacts
+    verbs:
+    - get
   - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
@@ -1289,6 +1307,12 @@ rules:
   - apiGroups: [source.toolkit.fluxcd.io]
     resources: [gitrepositories]
     verbs: [get, list, patch]
+  - apiGroups: [source.toolkit.fluxcd.io]
+    resources: [externalartifacts]
+    verbs: [get]
+  - apiGroups: [source.extensions.fluxcd.io]
+    resources: [artifactgenerators]
+    verbs: [get]
   - apiGroups: [argoproj.io]
     resources: [applications]
     verbs: [get, list, patch]

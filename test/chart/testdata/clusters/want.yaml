@@ -631,6 +631,12 @@ rules:
     verbs:
     - get
   - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
     - externalartifacts
@@ -1010,6 +1016,18 @@ rules:
     - list
     - patch
     - watch
+  - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - externalartifacts
+    verbs:
+    - get
   - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
@@ -1843,6 +1861,12 @@ rules:
   - apiGroups: [source.toolkit.fluxcd.io]
     resources: [gitrepositories]
     verbs: [get, list, patch]
+  - apiGroups: [source.toolkit.fluxcd.io]
+    resources: [externalartifacts]
+    verbs: [get]
+  - apiGroups: [source.extensions.fluxcd.io]
+    resources: [artifactgenerators]
+    verbs: [get]
   - apiGroups: [argoproj.io]
     resources: [applications]
     verbs: [get, list, patch]

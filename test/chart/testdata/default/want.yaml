@@ -233,6 +233,12 @@ rules:
     verbs:
     - get
   - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
     - externalartifacts
@@ -606,6 +612,18 @@ rules:
     - list
     - patch
     - watch
+  - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - externalartifacts
+    verbs:
+    - get
   - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
@@ -1211,6 +1229,12 @@ rules:
   - apiGroups: [source.toolkit.fluxcd.io]
     resources: [gitrepositories]
     verbs: [get, list, patch]
+  - apiGroups: [source.toolkit.fluxcd.io]
+    resources: [externalartifacts]
+    verbs: [get]
+  - apiGroups: [source.extensions.fluxcd.io]
+    resources: [artifactgenerators]
+    verbs: [get]
   - apiGroups: [argoproj.io]
     resources: [applications]
     verbs: [get, list, patch]

@@ -320,6 +320,12 @@ rules:
     verbs:
     - get
   - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
     - externalartifacts
@@ -693,6 +699,18 @@ rules:
     - list
     - patch
     - watch
+  - apiGroups:
+    - source.extensions.fluxcd.io
+    resources:
+    - artifactgenerators
+    verbs:
+    - get
+  - apiGroups:
+    - source.toolkit.fluxcd.io
+    resources:
+    - externalartifacts
+    verbs:
+    - get
   - apiGroups:
     - source.toolkit.fluxcd.io
     resources:
@@ -1298,6 +1316,12 @@ rules:
   - apiGroups: [source.toolkit.fluxcd.io]
     resources: [gitrepositories]
     verbs: [get, list, patch]
+  - apiGroups: [source.toolkit.fluxcd.io]
+    resources: [externalartifacts]
+    verbs: [get]
+  - apiGroups: [source.extensions.fluxcd.io]
+    resources: [artifactgenerators]
+    verbs: [get]
   - apiGroups: [argoproj.io]
     resources: [applications]
     verbs: [get, list, patch]
