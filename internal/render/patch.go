@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -138,4 +141,42 @@ func (p *Patch) MayMatch(o *Object) bool {
 // Shared reports whether a patch may be for objects of several kinds or names.
 func (s *Snapshot) Shared(p *Patch) bool {
 	return p.Name() == "" || s.patchUses[p.File] > 1 || p.Target != nil && p.Target.Kind == ""
+}
+
+// SelectsOnly reports whether the target of a layer's patch selects o, and no other object. Only a build is certain.
+func (s *Snapshot) SelectsOnly(l *Layer, p *Patch, o *Object) bool {
+	if p.Target == nil || s.patchUses[p.File] > 1 || !s.selects(l, p, o) {
+		return false
+	}
+	return !slices.ContainsFunc(s.Objects, func(other *Object) bool { return other != o && s.selects(l, p, other) })
+}
+
+// selects is MayMatch for a patch with a target, and also follows its selectors.
+func (s *Snapshot) selects(l *Layer, p *Patch, o *Object) bool {
+	chain := o.Layer.Chain()
+	at := slices.Index(chain, l)
+	if at < 0 || !p.MayMatch(o) {
+		return false
+	}
+	if p.Target.LabelSelector == "" && p.Target.AnnotationSelector == "" {
+		return true
+	}
+	var source metav1.PartialObjectMetadata
+	if document, err := s.Source(o); err == nil { // a generated object has none
+		_ = runtime.DefaultUnstructuredConverter.FromUnstructured(document, &source) // the build reports such a document
+	}
+	labelSet, annotationSet := labels.Set(source.Labels), labels.Set(source.Annotations)
+	for _, earlier := range chain[:at] {
+		labelSet = labels.Merge(labelSet, earlier.built.CommonLabels)
+		for _, entry := range earlier.built.Labels {
+			labelSet = labels.Merge(labelSet, entry.Pairs)
+		}
+		annotationSet = labels.Merge(annotationSet, earlier.built.CommonAnnotations)
+	}
+	return matchesSelector(p.Target.LabelSelector, labelSet) && matchesSelector(p.Target.AnnotationSelector, annotationSet)
+}
+
+func matchesSelector(text string, set labels.Set) bool {
+	selector, err := labels.Parse(text)
+	return err == nil && selector.Matches(set)
 }

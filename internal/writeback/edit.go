@@ -26,12 +26,13 @@ type writer interface {
 type source struct {
 	writer
 	origin
-	file     string
-	writable bool
-	shared   bool   // it may be for other objects too
-	sealed   bool   // SOPS has encrypted its file
-	needs    bool   // a build fails if it has no object
-	drop     func() // removes all that it says; nil: it stays when its object goes
+	file      string
+	writable  bool
+	selecting bool   // it names no object, and selects only this one today
+	shared    bool   // it may be for other objects too
+	sealed    bool   // SOPS has encrypted its file
+	needs     bool   // a build fails if it has no object
+	drop      func() // removes all that it says; nil: it stays when its object goes
 }
 
 // method is which writers get an edit.
@@ -131,6 +132,7 @@ func (d *draft) edit(j *job, w way) error {
 	}
 	e.have = object.MapOf(d.mapNames(nil, j.have, name))
 	e.next = object.MapOf(object.Copy(e.have))
+	d.shared = d.shared || slices.ContainsFunc(e.sources, func(s *source) bool { return s.selecting })
 	if w.method == exclusive {
 		e.sources = slices.DeleteFunc(e.sources, func(s *source) bool { return s.shared || !s.writable && s.file != j.object.File })
 	}

@@ -16,7 +16,11 @@ func (e *editor) addPatches(l *render.Layer, writable bool) {
 	for i := range l.Patches {
 		if p := &l.Patches[i]; p.MayMatch(e.object) {
 			s := source{origin: patchOrigin(l, p), file: cmp.Or(p.File, l.File), shared: e.now.Shared(p), needs: p.Target == nil, sealed: p.Sealed}
-			if s.writable = writable && e.owns(s.file) && !p.OfApplier && !p.Sealed; s.writable {
+			s.writable = writable && e.owns(s.file) && !p.OfApplier && !p.Sealed
+			if s.writable && s.shared && e.method == deciding && e.now.SelectsOnly(l, p, e.object) {
+				s.shared, s.selecting = false, true
+			}
+			if s.writable {
 				e.addPatch(s, e.patchSheet(l, p).page(p.Index))
 			} else {
 				e.addPatch(s, parsePage(p.Text))
@@ -29,7 +33,7 @@ func (e *editor) addPatch(s source, p *page) {
 	if s.writer = (strategic{e, p}); p.operations != nil {
 		s.writer = jsonPatch{e, p}
 	}
-	if !s.shared {
+	if !s.shared && !s.selecting {
 		s.drop = func() { p.gone = true }
 	}
 	e.add(s)
