@@ -16,6 +16,7 @@ import (
 	"github.com/fluxcd/pkg/apis/meta"
 	"github.com/opencontainers/go-digest"
 
+	"github.com/holdfast-gitops/holdfast/internal/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
@@ -45,6 +46,9 @@ func download(ctx context.Context, a *meta.Artifact) (*archive, error) {
 		return nil, err
 	}
 	response, err := http.DefaultClient.Do(request)
+	if artifact.FailsInTLS(err) {
+		return nil, errors.New(artifact.ExplainTLS(request.Host))
+	}
 	if err != nil {
 		return nil, err
 	}
