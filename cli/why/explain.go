@@ -165,7 +165,7 @@ func (q Question) reportedBy(m Mirror) Finding {
 		Edits: q.editsIn(m), Events: q.eventsIn(m),
 	}
 	f.History = q.historyOf(f.Edits, t.Status.Changes)
-	q.addRelease(t, &f)
+	q.addRelease(m, &f)
 	if f.File == "" && t.Spec.Helm.WriteValues {
 		f.File = q.valuesFiles(m, f)
 	}

@@ -12,23 +12,38 @@ import (
 )
 
 // addRelease adds to a finding the HelmRelease whose values get the edits of the object, and their file.
-func (q Question) addRelease(t *v1alpha1.GitTarget, f *Finding) {
+func (q Question) addRelease(m Mirror, f *Finding) {
+	t := m.Target
 	var release v1alpha1.NamespacedReference
 	if q.Live != nil && t.Spec.Helm.WriteValues {
 		release = capture.ReleaseOf(q.Live)
 	}
-	document := v1alpha1.ObjectReference{Group: "helm.toolkit.fluxcd.io", Kind: "HelmRelease", Namespace: release.Namespace, Name: release.Name}
+	document := helmReleaseNamed(release)
 	if len(f.Edits) > 0 && f.Edits[0].Helm.OfHelmRelease() {
 		release, document = f.Edits[0].Helm.Release, f.Edits[0].Helm.Document
 	}
 	if release.Name != "" && f.File == "" {
 		f.HelmRelease, f.File = release.Namespace+"/"+release.Name, Question{Object: document}.fileIn(t.Status.Files)
 	}
+	if release.Name != "" {
+		f.Events = append(f.Events, hiddenIn(m, release)...)
+		slices.SortStableFunc(f.Events, func(a, b Event) int { return b.At.Compare(a.At.Time) })
+	}
 	if remedy, failed := q.failedUpgrade(release, t.Status.Committed); failed {
 		note := UpgradeFailed.because("the newest upgrade of the release has failed, so the object may differ from the values in Git")
 		note.Remedy = cmp.Or(remedy, note.Remedy)
 		f.Notes = append(f.Notes, *note)
 	}
+}
+
+func helmReleaseNamed(name v1alpha1.NamespacedReference) v1alpha1.ObjectReference {
+	return v1alpha1.ObjectReference{Group: "helm.toolkit.fluxcd.io", Kind: "HelmRelease", Namespace: name.Namespace, Name: name.Name}
+}
+
+// hiddenIn returns the Events about pushes to a HelmRelease that a patch of a live edit hides.
+func hiddenIn(m Mirror, release v1alpha1.NamespacedReference) []Event {
+	events := Question{Object: helmReleaseNamed(release)}.eventsIn(m)
+	return slices.DeleteFunc(events, func(e Event) bool { return e.Reason != v1alpha1.ReasonChangeHidden })
 }
 
 // valuesFiles returns the files with the values for an object that a chart of the GitTarget's Application makes, or "".

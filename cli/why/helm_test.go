@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
@@ -50,5 +51,19 @@ func TestAFailedUpgradeIsNoted(t *testing.T) {
 		if (len(f.Notes) > 0) != (row.remedy != "") || !strings.Contains(fmt.Sprint(f.Notes), row.remedy) || (f.Undo != "") != row.undo {
 			t.Errorf("%s: %v, undo: %q", row.says, f.Notes, f.Undo)
 		}
+	}
+}
+
+func TestAPushThatThePatchOfAReleaseHidesIsShownForItsObjects(t *testing.T) {
+	m := mirror(t, "")
+	m.Target.Spec.Helm.WriteValues = true
+	for _, reason := range []string{"ChangeHidden", "EditRefused"} {
+		release := &corev1.ObjectReference{APIVersion: "helm.toolkit.fluxcd.io/v2", Kind: "HelmRelease", Namespace: "shop", Name: "web"}
+		m.Events = append(m.Events, corev1.Event{InvolvedObject: corev1.ObjectReference{UID: m.Target.UID}, Related: release, Reason: reason})
+	}
+	const released = `labels: {helm.toolkit.fluxcd.io/name: web, helm.toolkit.fluxcd.io/namespace: shop}, annotations: {meta.helm.sh/release-name: web}, `
+	events := Explain(question(t, released+writtenBy("helm-controller")), []Mirror{m}).Findings[0].Events
+	if len(events) != 1 || events[0].Reason != "ChangeHidden" {
+		t.Error(events)
 	}
 }

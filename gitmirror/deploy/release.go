@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // release is what the next run does to a HelmRelease whose objects have edits. A later value wins over an earlier one.
@@ -18,7 +19,7 @@ type release int
 
 const (
 	unchanged release = iota // its edits are refused, deployed or not pushed
-	deferred                 // only edits have changed its spec.values, so the run skips it
+	deferred                 // only edits have changed its values, so the run skips their documents
 	deployed                 // it gets the values of its edits
 	takenBack                // it needs an upgrade, even if its values stay the same
 	pushed                   // a push has changed it, and may have set or reverted the edited fields
@@ -33,7 +34,10 @@ func (p Plan) judgeReleases() map[v1alpha1.NamespacedReference]release {
 	}
 	for name := range all {
 		id := target.HelmRelease(name)
-		itselfTakenBack := slices.ContainsFunc(p.seen.Edits, func(u ledger.Undeployed) bool { return u.ObjectReference == id.Reference() && needsRun(u) })
+		documents := append(p.documentsOf(name), id.Reference())
+		itselfTakenBack := slices.ContainsFunc(p.seen.Edits, func(u ledger.Undeployed) bool {
+			return slices.Contains(documents, u.ObjectReference) && needsRun(u)
+		})
 		switch {
 		case p.isPushed(id):
 			all[name] = pushed
@@ -46,15 +50,43 @@ func (p Plan) judgeReleases() map[v1alpha1.NamespacedReference]release {
 
 // askedBy returns what one edit asks of its release.
 func (p Plan) askedBy(u ledger.Undeployed) release {
+	canWait := u.InGit().Kind == "HelmRelease" || keepsName(u)
 	switch {
 	case u.TakenBack(), p.ends(u):
 		return takenBack
 	case !isOnBranch(u):
 		return unchanged
-	case u.State == v1alpha1.EditNotDeployed && p.defers() && u.InGit().Kind == "HelmRelease":
+	case u.State == v1alpha1.EditNotDeployed && p.defers() && canWait:
 		return deferred
 	}
 	return deployed
+}
+
+// keepsName reports whether the values of an edit are in a ConfigMap without a hash. Its HelmRelease then stays the same, so
+// helm-controller may notice the values only at its interval.
+func keepsName(u ledger.Undeployed) bool {
+	if u.Document == nil || u.Document.Kind != "ConfigMap" {
+		return false
+	}
+	_, hashed := render.Stem(u.Document.Name)
+	return !hashed
+}
+
+// needsUpgrade reports whether the holder must start the upgrade for an edit, unless the run has done so.
+func (p Plan) needsUpgrade(u ledger.Undeployed) bool {
+	state := p.releaseOf(u)
+	staysUnnoticed := state == deployed && keepsName(u)
+	return state >= takenBack || staysUnnoticed
+}
+
+// documentsOf returns the objects whose documents have values of edits for a release, on the branch.
+func (p Plan) documentsOf(name v1alpha1.NamespacedReference) (documents []v1alpha1.ObjectReference) {
+	for _, u := range p.seen.Edits {
+		if u.HelmRelease != nil && *u.HelmRelease == name && isOnBranch(u) {
+			documents = union(documents, []v1alpha1.ObjectReference{u.InGit()})
+		}
+	}
+	return documents
 }
 
 // isOnBranch reports whether the branch has an edit that is not applied.
@@ -123,14 +155,15 @@ func (p Plan) isPushed(id object.Identity) bool {
 	})
 }
 
-// deferredReleases returns the HelmReleases that a run skips, sorted. One whose chart follows each commit is upgraded anyway.
+// deferredReleases returns the HelmReleases and their ConfigMaps that a run skips, sorted. A release whose chart follows each
+// commit is upgraded anyway.
 func (p Plan) deferredReleases() (objects []v1alpha1.ObjectReference) {
 	for name, state := range p.releases {
 		if state != deferred {
 			continue
 		}
 		if spec, err := p.specOf(target.HelmRelease(name)); err == nil && spec.Chart.Spec.ReconcileStrategy != "Revision" {
-			objects = append(objects, target.HelmRelease(name).Reference())
+			objects = union(objects, p.documentsOf(name))
 		}
 	}
 	slices.SortFunc(objects, byName)
@@ -149,7 +182,7 @@ func (p Plan) DeferredBy(request *v1alpha1.ApplyRequest) []v1alpha1.ObjectRefere
 		return nil
 	}
 	return slices.DeleteFunc(p.deferredReleases(), func(o v1alpha1.ObjectReference) bool {
-		return !slices.Contains(request.Spare, o) || slices.ContainsFunc(p.seen.Edits, func(u ledger.Undeployed) bool {
+		return o.Kind != "HelmRelease" || !slices.Contains(request.Spare, o) || slices.ContainsFunc(p.seen.Edits, func(u ledger.Undeployed) bool {
 			return u.ObjectReference == o && u.State != v1alpha1.EditNotDeployed && u.State != v1alpha1.EditApplied
 		})
 	})

@@ -125,7 +125,7 @@ func (p Plan) handed(edits []ledger.Undeployed) v1alpha1.HandedObject {
 	for _, u := range edits {
 		o.Edits = max(o.Edits, u.Edit)
 		if isUnapplied(u) || p.ends(u) {
-			o.Upgrade = p.releaseOf(u) >= takenBack
+			o.Upgrade = o.Upgrade || p.needsUpgrade(u)
 		}
 		if !u.Created {
 			continue

@@ -41,6 +41,7 @@ type world struct {
 	now     time.Time
 	tip     string
 	argoCD  bool
+	asked   bool
 	reviews reviews
 }
 
@@ -101,6 +102,12 @@ func (w *world) edit(name, key string) ledger.Outcome {
 		changes := []object.Change{{Path: object.Through("spec", "values", key), Value: "x"}}
 		o.Edit.Intent.Values = &writeback.Values{Release: release, Document: target.HelmRelease(release), Changes: changes}
 		o.Commit.Helm = &v1alpha1.HelmEdit{Release: release, Document: target.HelmRelease(release).Reference()}
+	case "common": // it has values of chart
+		release := v1alpha1.NamespacedReference{Namespace: "shop", Name: "chart"}
+		o.Edit.Intent.Values = &writeback.Values{Release: release, Document: id, Changes: o.Edit.Intent.Changes}
+		o.Commit.Helm = &v1alpha1.HelmEdit{Release: release, Document: id.Reference()}
+		id.Name = "made"
+		o.Edit.Intent.Object, o.Commit.Object = id, id.Reference()
 	case "new":
 		o.Edit.Intent.Made, o.Commit.Action = true, v1alpha1.EditCreate
 	}
@@ -141,6 +148,8 @@ func (w *world) play(step string) {
 		w.status.Kept = &v1alpha1.Kept{Failed: w.plan().Keeping(nil).Needed}
 	case "restart":
 		w.open(v1alpha1.EditTrail{Committed: w.ledger.Listed(), Undeployed: deploy.Listed(w.ledger.Undeployed(nil))})
+	case "ask":
+		w.asked = true
 	case "apply":
 		w.status.ClearanceRequest = &v1alpha1.ClearanceRequest{}
 	case "adopt-after":
@@ -190,8 +199,8 @@ func (w *world) run(failure string) {
 func (w *world) plan() deploy.Plan {
 	p := deploy.Decide(deploy.Seen{
 		Settings: deploy.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
-		ArgoCD:   w.argoCD,
-		Status:   &w.status, Git: w.git, Proven: w.proof, Commits: deploy.Range{To: w.tip, Listed: w.ledger.Listed()},
+		ArgoCD:   w.argoCD, Asked: w.asked,
+		Status: &w.status, Git: w.git, Proven: w.proof, Commits: deploy.Range{To: w.tip, Listed: w.ledger.Listed()},
 		Edits: append(w.ledger.Undeployed(ledger.Copies(w.ledger.In(v1alpha1.EditRefused))), w.ledger.InHand(w.tip)...),
 	})
 	w.proof = p.Proof

@@ -106,6 +106,7 @@ func (s *synced) open(ctx context.Context, at state, live *unstructured.Unstruct
 		}
 		r, err := s.charts.Open(ctx, at.folder, source, revision)
 		if err == nil {
+			r.MarkAdded(s.addedTo(s.Name))
 			r.Add(earlier)
 			var rendered map[string]any
 			err = r.MatchHelm(live.Object)

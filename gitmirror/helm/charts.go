@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/internal/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
 	"github.com/holdfast-gitops/holdfast/internal/helm/pull"
@@ -63,7 +64,7 @@ func NewCharts(renderer *chart.Renderer, build func(team string) render.Build, h
 	return &Charts{renderer: renderer, build: build, hosts: hosts, client: artifacts, archives: archives, puller: puller, secrets: secrets}
 }
 
-// open loads the chart of a release that has been installed.
+// open loads the chart of a release that has been installed, for its next upgrade.
 func (c *Charts) open(ctx context.Context, in *cluster.Cluster, team string, h *helmRelease) (*chart.Chart, error) {
 	archive, err := c.archive(ctx, in, h.chartSource())
 	if err != nil {
@@ -71,7 +72,7 @@ func (c *Charts) open(ctx context.Context, in *cluster.Cluster, team string, h *
 	}
 	newest := h.Status.History[0]
 	release := chart.Options{
-		Name: newest.Name, Namespace: newest.Namespace, Revision: newest.Version, IsUpgrade: newest.Version > 1,
+		Name: newest.Name, Namespace: newest.Namespace, Revision: max(newest.Version, 2), IsUpgrade: true, Unread: h.secretNames(),
 		Version: newest.ChartVersion, Tests: h.GetTest().Enable, SkipSchema: h.GetUpgrade().DisableSchemaValidation, UniqueKeys: true,
 	}
 	release.KubeVersion, release.APIVersions, err = Capabilities(in.Served)
@@ -137,6 +138,9 @@ func (c *Charts) download(ctx context.Context, url string, sum digest.Digest) ([
 		return nil, fmt.Errorf("%s is not in helm.artifactHosts of Holdfast's chart", request.Host)
 	}
 	response, err := c.client.Do(request)
+	if artifact.FailsInTLS(err) {
+		return nil, &search.Refusal{Code: search.Unusable, Detail: artifact.ExplainTLS(request.Host)}
+	}
 	if err != nil { // its text may have the answer of a server that is no source-controller
 		return nil, fmt.Errorf("%s does not answer; if a NetworkPolicy is in the way, holdfast doctor has the remedy", request.Host)
 	}

@@ -1,7 +1,10 @@
 package helm
 
 import (
+	"crypto/tls"
 	"fmt"
+	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -10,6 +13,7 @@ import (
 	"github.com/opencontainers/go-digest"
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/helm/values"
 )
 
 func TestOnlyTheArchiveWithTheDigestIsTaken(t *testing.T) {
@@ -49,6 +53,22 @@ func TestOnlyTheArchiveWithTheDigestIsTaken(t *testing.T) {
 			t.Errorf("%s: %v", row.path, err)
 		case row.want != "" && (err == nil || !strings.Contains(err.Error(), row.want) || strings.Contains(err.Error(), "private")):
 			t.Errorf("%s: %v, want %q", row.path, err, row.want)
+		}
+	}
+}
+
+func TestMutualTLSIsNamedAsTheCause(t *testing.T) {
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+	withoutCA, withCA := NewCharts(nil, nil, gitstore.Hosts{}, nil, nil), NewCharts(nil, nil, gitstore.Hosts{}, nil, nil)
+	withCA.client = server.Client()
+	for _, charts := range []*Charts{withoutCA, withCA} {
+		_, err := charts.download(t.Context(), server.URL, digest.FromString("the chart"))
+		if !values.IsFinal(err) || !strings.Contains(err.Error(), "mutual TLS") {
+			t.Error(err)
 		}
 	}
 }

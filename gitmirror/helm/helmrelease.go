@@ -2,6 +2,7 @@ package helm
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,6 +54,40 @@ func (h *helmRelease) mayBeHidden(configMap string) bool {
 }
 
 func (h *helmRelease) hasSecrets() bool { return len(h.configMaps()) < len(h.Spec.ValuesFrom) }
+
+// secretNames returns the Secrets of valuesFrom for a message, or "".
+func (h *helmRelease) secretNames() string {
+	var names []string
+	for _, ref := range h.Spec.ValuesFrom {
+		if ref.Kind == "Secret" {
+			names = append(names, "Secret "+ref.Name)
+		}
+	}
+	return strings.Join(slices.Compact(names), " and ")
+}
+
+// deployedChart returns the chart of the newest revision, as the label helm.sh/chart would name it, or "".
+func (h *helmRelease) deployedChart() string {
+	if len(h.Status.History) == 0 {
+		return ""
+	}
+	return h.Status.History[0].ChartName + "-" + h.Status.History[0].ChartVersion
+}
+
+// isBehind reports whether the live objects may stay at an earlier chart or at earlier values. They do after a failed upgrade, while
+// the release is suspended, and until helm-controller notices a changed ConfigMap. digest is as for upgradeFor.
+func (h *helmRelease) isBehind(digest string) bool {
+	conditions := h.Status.Conditions
+	switch {
+	case h.upgrading():
+		return false
+	case digest != "" && digest != h.Status.LastAttemptedConfigDigest:
+		return true
+	case meta.IsStatusConditionTrue(conditions, fluxmeta.ReadyCondition):
+		return false
+	}
+	return meta.IsStatusConditionFalse(conditions, helmv2.ReleasedCondition) || meta.IsStatusConditionTrue(conditions, helmv2.RemediatedCondition)
+}
 
 // upgrading reports whether helm-controller has still to act on the spec, or is doing so.
 func (h *helmRelease) upgrading() bool {

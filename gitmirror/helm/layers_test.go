@@ -71,18 +71,22 @@ func told(v *writeback.Values, err error) string {
 
 func TestWhereAValueIsWritten(t *testing.T) {
 	const was, a, both, withC, inRelease = "a: 1, b: 1", "a: 2, b: 1", "a: 2, b: 2", "a: 1, b: 1, c: 3", `web {"values":{"a":2}}`
+	wholeMap := func(s *site) { s.template = "m: {{ toJson .Values.m }}" }
 	for _, row := range []struct {
 		rule                string
 		site                site
 		before, after, want string
 	}{
-		{"a default of the chart", layered("", "b: 1", "b: 1"), was, a, inRelease},
+		{"a new value goes to the last ConfigMap", layered("", "b: 1", "b: 1"), was, a, "strong b: 1\na: 2"},
+		{"also to one without values", layered("", "", "# none yet\n"), was, a, "strong # none yet\na: 2"},
+		{"or else to the one before", layered("", "b: 1", "b: 1", notInGit), was, a, "weak b: 1\na: 2"},
+		{"but not away from its neighbours", layered("m: {d: 4}", "", "b: 1", wholeMap), "m: {d: 4}", "m: {c: 3, d: 4}", `web {"values":{"m":{"c":3,"d":4}}}`},
 		{"spec.values wins", layered("a: 1", "a: 1", "a: 1"), was, a, inRelease},
 		{"the last ConfigMap wins", layered("", "a: 1", "a: 1 # few"), was, a, "strong a: 2 # few"},
 		{"the only one with the value", layered("", "a: 1", "b: 1"), was, a, "weak a: 2"},
 		{"one with all values", layered("", "", "a: 1\nb: 1"), was, both, "strong a: 2\nb: 2"},
-		{"one document for a whole edit", layered("", "a: 1", "b: 1"), was, both, `web {"values":{"a":2,"b":2}}`},
-		{"no ConfigMap that Flux does not watch", layered("", "", "a: 1", unwatched), was, a, inRelease},
+		{"one document for a whole edit", layered("", "a: 1", "b: 1"), was, both, "strong b: 2\na: 2"},
+		{"also one that Flux does not watch", layered("", "", "a: 1", unwatched), was, a, "strong a: 2"},
 		{"none that Git lacks", layered("", "", "a: 1", notInGit), was, a, inRelease},
 		{"none that is encrypted", layered("", "", "a: 1", encrypted), was, a, inRelease},
 		{"none of a base", layered("", "", "a: 1", inBase), was, a, inRelease},
@@ -123,7 +127,7 @@ func TestARefusalNamesThePlaceAndTheRemedy(t *testing.T) {
 		{"a targetPath wins", layered("m: {d: 0}", "", "", targeted), was + ", c: 1", was + ", c: 2", "web at : Overridden", "change the value there"},
 		{"a broken chart", site{template: was, defaults: "["}, was, a, "web at spec.values: Chart", "; change the values in Git"},
 		{"another render", layered("b: 5", "", ""), was, a, "web at spec.values: Chart", "; change the values in Git"},
-		{"after a failed upgrade", layered("b: 5", "", "", failed), was, a, "web at spec.values: Chart", "with holdfast undo"},
+		{"after a failed upgrade", layered("a: pw@x", "", "", failed), "a: old@x, b: 1", "a: old@y, b: 1", "web at spec.values: Chart", "with holdfast undo"},
 		{"none during an upgrade", layered("b: 5", "", "", upgrading), was, a, "later", "is being upgraded"},
 		{"none while a ConfigMap is missing", layered("", "", "", followedBy("{kind: ConfigMap, name: gone}")), was, a, "later", "no valid values"},
 	} {

@@ -12,13 +12,45 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
+	"github.com/holdfast-gitops/holdfast/internal/helm/values"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// postRender returns the objects of a chart as helm-controller gives them to Helm: after postRenderers and commonMetadata. Hooks stay as they are.
+// postRender returns the objects and hooks of a chart after postRenderers and commonMetadata.
+//
+// Without spec.postRenderStrategy, the version and the flags of helm-controller decide whether hooks pass them. The release is
+// deployed, so the first strategy that works is taken, and set in h.
 func (h *helmRelease) postRender(build render.Build, rendered []map[string]any) (objects []map[string]any, err error) {
-	objects = slices.DeleteFunc(slices.Clone(rendered), search.IsHook)
+	strategies := []helmv2.PostRenderStrategy{h.Spec.PostRenderStrategy}
+	if h.Spec.PostRenderStrategy == "" {
+		strategies = []helmv2.PostRenderStrategy{helmv2.PostRenderStrategyCombined, helmv2.PostRenderStrategyNoHooks}
+	}
+	for _, strategy := range strategies {
+		objects, err = h.postRenderWith(strategy, build, rendered)
+		if err == nil {
+			h.Spec.PostRenderStrategy = strategy
+		}
+		if !values.IsFinal(err) {
+			break
+		}
+	}
+	return objects, err
+}
+
+func (h *helmRelease) postRenderWith(strategy helmv2.PostRenderStrategy, build render.Build, rendered []map[string]any) ([]map[string]any, error) {
+	if strategy == helmv2.PostRenderStrategyCombined {
+		return h.postRenderStream(build, rendered)
+	}
+	hooks := slices.DeleteFunc(slices.Clone(rendered), func(o map[string]any) bool { return !search.IsHook(o) })
+	objects, err := h.postRenderStream(build, slices.DeleteFunc(slices.Clone(rendered), search.IsHook))
+	if err == nil && strategy == helmv2.PostRenderStrategySeparate && len(hooks) > 0 {
+		hooks, err = h.postRenderStream(build, hooks)
+	}
+	return slices.Concat(objects, hooks), err
+}
+
+func (h *helmRelease) postRenderStream(build render.Build, objects []map[string]any) (_ []map[string]any, err error) {
 	for _, p := range h.Spec.PostRenderers {
 		objects, err = runKustomize(build, cmp.Or(p.Kustomize, &helmv2.Kustomize{}), objects)
 		if err != nil {
@@ -31,11 +63,6 @@ func (h *helmRelease) postRender(build render.Build, rendered []map[string]any) 
 			for _, o := range objects {
 				_, _ = object.Apply(o, object.Change{Path: object.Path{{Key: "metadata"}, {Key: field}, {Key: key}}, Value: value}) // Helm rejects such an object
 			}
-		}
-	}
-	for _, o := range rendered {
-		if search.IsHook(o) {
-			objects = append(objects, o)
 		}
 	}
 	return objects, nil

@@ -1,10 +1,14 @@
 package helm
 
 import (
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -29,6 +33,34 @@ func TestWhatAHelmReleaseChangesAfterTheRender(t *testing.T) {
 		got, err := h.postRender(kustomize.Build, []map[string]any{pod("name: web", "shop:1")})
 		if err != nil || len(got) != 1 || !object.SameValue(got[0], pod(row.metadata, row.image)) {
 			t.Errorf("%s: %v, %v", row.spec, got, err)
+		}
+	}
+}
+
+func TestHooksPassThePostRenderersAsTheStrategySays(t *testing.T) {
+	const (
+		pod       = "{apiVersion: v1, kind: Pod, metadata: {%s}, spec: {containers: [{name: a, image: 'shop:1'}]}}"
+		retag     = "postRenderers: [{kustomize: {images: [{name: shop, newTag: '2'}]}}]"
+		patchHook = "postRenderers: [{kustomize: {patches: [{patch: '{apiVersion: v1, kind: Pod, metadata: {name: job}, " +
+			`spec: {containers: [{name: a, image: "shop:3"}]}}'}]}}]`
+	)
+	for _, row := range []struct{ rule, spec, hook, want string }{
+		{"by default they do", retag, "job", "shop:2"},
+		{"so a patch needs no target", patchHook, "job", "shop:3"},
+		{"not with nohooks", retag + ", postRenderStrategy: nohooks", "job", "shop:1"},
+		{"apart, a hook may have the name of an object", retag + ", postRenderStrategy: separate", "web", "shop:2"},
+		{"so it may under an older controller", retag, "web", "shop:1"},
+		{"but not in one stream", retag + ", postRenderStrategy: combined", "web", "postRenderers of the HelmRelease fail"},
+	} {
+		h, err := parse(&unstructured.Unstructured{Object: decoded(t, "spec: {"+row.spec+"}")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		hook := decoded(t, fmt.Sprintf(pod, "annotations: {helm.sh/hook: pre-upgrade}, name: "+row.hook))
+		objects, err := h.postRender(kustomize.Build, []map[string]any{decoded(t, fmt.Sprintf(pod, "name: web")), hook})
+		hooks := slices.DeleteFunc(objects, func(o map[string]any) bool { return !search.IsHook(o) })
+		if got := fmt.Sprint(hooks, err); !strings.Contains(got, row.want) {
+			t.Errorf("%s: %s", row.rule, got)
 		}
 	}
 }

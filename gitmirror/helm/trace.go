@@ -38,6 +38,14 @@ type Releases struct {
 
 	// Own is the folder at gitmirror's newest commit, or at the applied one if that is newer. It may be nil.
 	Own *render.Snapshot
+
+	// Added are the values that live edits have added on the branch. An edit back to the default removes such a value.
+	Added []writeback.AddedValue
+}
+
+// addedTo returns the added values of one release.
+func (r Releases) addedTo(release v1alpha1.NamespacedReference) []writeback.AddedValue {
+	return slices.DeleteFunc(slices.Clone(r.Added), func(v writeback.AddedValue) bool { return v.Release != release })
 }
 
 // InFolder reports whether the folder has a HelmRelease.
@@ -72,14 +80,14 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, l
 	case h.Spec.KubeConfig != nil, len(h.Status.History) == 0:
 		return nil, render.Chart.In("", "it has the labels of a HelmRelease that has installed nothing in this cluster")
 	}
-	c := values.FluxChart{Live: layers, Layers: layers, Folder: r.Folder}
+	c := values.FluxChart{Live: layers, Layers: layers, Folder: r.Folder, HasSecrets: h.hasSecrets(), PreservesValues: h.GetUpgrade().PreserveValues}
 	if from.folder != nil {
 		c.Layers, err = layers.Committed(from.folder)
 		if err != nil {
 			return nil, err
 		}
 	}
-	c.Layers = c.Layers.WithEarlier(from.earlier)
+	c.Layers = c.Layers.WithAdded(r.Folder, r.addedTo(name)).WithEarlier(from.earlier)
 	merged, err := c.Layers.MergedByFlux()
 	if err != nil && from.folder != nil { // a push may have changed valuesFrom too
 		return r.open(ctx, name, live, basis{earlier: from.earlier})
@@ -91,13 +99,7 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, l
 	if err != nil {
 		return nil, err
 	}
-	c.Release = search.Release{Values: merged, AllowSideEffects: r.AllowSideEffects, Render: func(values map[string]any) ([]map[string]any, error) {
-		objects, err := loaded.Render(values)
-		if err != nil {
-			return nil, err
-		}
-		return h.postRender(r.Charts.build(r.Team), objects)
-	}}
+	c.Release = search.Release{Values: merged, AllowSideEffects: r.AllowSideEffects}
 	err = loaded.MatchHelm(merged, live.Object)
 	if err == nil {
 		c.Outline, err = loaded.Outline(merged)
@@ -105,6 +107,11 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, l
 	if err != nil {
 		loaded.Close()
 		return nil, err
+	}
+	next := newUpgrade(h, c, r.Charts.build(r.Team))
+	c.Render = next.around(loaded.Render)
+	if h.Status.History[0].Version == 1 {
+		c.RenderInstall = next.around(loaded.RenderInstall)
 	}
 	if h.failed() {
 		c.FailureRemedy = cmp.Or(h.remedy(), "the last upgrade has failed, so correct the values in Git, or take their last edit back with holdfast undo")
@@ -163,6 +170,12 @@ func (r Releases) trace(ctx context.Context, q target.Trace, from basis) (*write
 		if err == nil {
 			found, err = o.chart.Trace(editOf(before, q, capture.HelmManager))
 		}
+	}
+	if differs(err) && o.isBehind(digestOf(o.helmRelease, o.chart.Live)) {
+		found, err = o.chart.TraceBehind(edit)
+	}
+	if err == nil && found.Added.PinsImage {
+		found.Added.Chart = values.ChartOf(q.Before.Object, o.deployedChart())
 	}
 	if differs(err) && o.upgrading() {
 		err = fmt.Errorf("HelmRelease %s/%s is being upgraded", o.Namespace, o.Name)

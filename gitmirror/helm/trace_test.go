@@ -46,6 +46,8 @@ type site struct {
 	valuesFrom         string           // its entries, in place of the one for configMap
 	objects            []string         // further ones in the cluster
 	conditions         string           // in place of Ready
+	spec, status       string           // further fields of the live HelmRelease
+	chart              rendertest.Files // further files of the chart
 }
 
 var web = v1alpha1.NamespacedReference{Namespace: "shop", Name: "web"}
@@ -83,11 +85,15 @@ func (s site) tree() render.Tree {
 
 func (s site) releases(t *testing.T) Releases {
 	t.Helper()
-	archive, errPack := chart.Pack(map[string][]byte{
+	files := map[string][]byte{
 		"Chart.yaml":       []byte("{apiVersion: v2, name: shop, version: v1.0.0}"),
 		"values.yaml":      []byte("{" + s.defaults + "}"),
 		"templates/a.yaml": []byte(thing(s.template)),
-	})
+	}
+	for name, text := range s.chart {
+		files[name] = []byte(text)
+	}
+	archive, errPack := chart.Pack(files)
 	folder, errFolder := writeback.Planner{Renderer: render.New(10, kustomize.Build)}.Render("prod", render.Settings{}, s.tree())
 	if err := errors.Join(errPack, errFolder); err != nil {
 		t.Fatal(err)
@@ -98,13 +104,13 @@ func (s site) releases(t *testing.T) Releases {
 	charts.archives.Add(sum, archive)
 	const (
 		source = "{apiVersion: source.toolkit.fluxcd.io/v1, kind: %s, metadata: {name: %s, namespace: shop}, status: {artifact: {digest: %q}}}"
-		status = "status: {helmChart: %s, conditions: [%s], history: [{name: web, version: 1, chartVersion: %s, %s}]}"
+		status = "status: {helmChart: %s, conditions: [%s], history: [{name: web, version: 1, chartName: shop, chartVersion: %s, %s}], %s}"
 	)
 	var objects []runtime.Object
-	release := strings.Replace(releaseWith(s.own), oneConfigMap, cmp.Or(s.valuesFrom, oneConfigMap), 1)
+	release := strings.Replace(releaseWith(s.own), oneConfigMap, cmp.Or(s.valuesFrom, oneConfigMap), 1) + "  " + s.spec + "\n"
 	conditions := cmp.Or(s.conditions, "{type: Ready, status: 'True'}")
 	for _, text := range append([]string{
-		release + fmt.Sprintf(status, cmp.Or(s.source, "shop/chart"), conditions, cmp.Or(s.version, "v1.0.0"), s.newest),
+		release + fmt.Sprintf(status, cmp.Or(s.source, "shop/chart"), conditions, cmp.Or(s.version, "v1.0.0"), s.newest, s.status),
 		configMapWith(s.configMap),
 		fmt.Sprintf(source, "HelmChart", "chart", sum),
 		fmt.Sprintf(source, "OCIRepository", "image", sum),
@@ -165,6 +171,8 @@ func TestAnEditCommitsNoValueThatGitLacksInTheClear(t *testing.T) {
 		copies   = "would copy"
 	)
 	inGit := func(values string) rendertest.Files { return rendertest.Files{"values.yaml": configMapWith(values)} }
+	inLines := func(value string) string { return "env:\n- name: PW\n  value: " + value + "\n" }
+	otherRelease := []string{strings.Replace(releaseWith(""), "name: web", "name: other", 1)}
 	seal := "sops:\n  mac: " + cipher + "\n  version: 3.9.0\n"
 	sealed := rendertest.Files{"values.yaml": configMapWith(cipher) + seal}
 	sealedEnv := "env: [{name: PW, value: '" + cipher + "'}]"
@@ -187,7 +195,9 @@ func TestAnEditCommitsNoValueThatGitLacksInTheClear(t *testing.T) {
 		{"a list of an encrypted patch only grows", site{template: listed, own: env, ownInGit: "a: b", files: patched}, env, moreEnv, "/spec/values/env/-"},
 		{"a text of that patch", site{template: listed, own: env, ownInGit: "a: b", files: patched}, env, "env: [{name: PW, value: hunter2 b}]", "refused"},
 		{"a variable in a changed text", site{template: listed, own: env, ownInGit: variable}, env, "env: [{name: PW, value: hunter2 b}]", "${"},
-		{"a short variable", site{template: listed, configMap: env, files: inGit(variable)}, env, moreEnv, copies},
+		{"a short variable", site{template: listed, configMap: env, files: inGit(variable), objects: otherRelease}, env, moreEnv, copies},
+		{"one in the edited line of a file", site{template: listed, configMap: env, files: inGit(variable)}, env, moreEnv, "has a variable"},
+		{"one in another line stays", site{template: listed, configMap: inLines(password), files: inGit(inLines("${PW}"))}, env, moreEnv, "value: debug"},
 		{"the rest of a list", site{template: listed, configMap: moreEnv}, moreEnv, env, copies},
 		{"the rest of a text", site{template: "url: {{ .Values.url }}", configMap: "url: hunter2@a"}, "url: hunter2@a", "url: hunter2@b", copies},
 		{"a variable in a preset", site{template: preset, own: "pw: hunter2", ownInGit: "pw: '${PW}'"}, "args: [-phunter2]", "args: [-phunter2, -v]", copies},

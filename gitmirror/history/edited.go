@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// rememberedCommits and rememberedDigests bound a Cache.
+	// These bound a Cache.
+	rememberedTargets = 2_000
 	rememberedCommits = 10_000
 	rememberedDigests = 20_000
 
@@ -31,6 +32,7 @@ const (
 type Cache struct {
 	made    *lru.Cache[string, madeCommit]
 	digests *lru.Cache[digestKey, string]
+	added   *lru.Cache[types.NamespacedName, addedValues]
 }
 
 // madeCommit is a commit that a worker of this process made. Its trailer would not prove that, because a cherry-pick
@@ -48,7 +50,8 @@ type digestKey struct{ commit, folder, components, sources string }
 func NewCache() *Cache {
 	made, _ := lru.New[string, madeCommit](rememberedCommits) // only a size of 0 fails
 	digests, _ := lru.New[digestKey, string](rememberedDigests)
-	return &Cache{made: made, digests: digests}
+	added, _ := lru.New[types.NamespacedName, addedValues](rememberedTargets)
+	return &Cache{made: made, digests: digests, added: added}
 }
 
 // Record notes a commit that a branch worker has made of edits of these live objects.

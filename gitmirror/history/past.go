@@ -81,18 +81,23 @@ func (r Reader) RenamedBy(tip string, id object.Identity) string {
 	return ""
 }
 
-// Hidden returns the changes between two commits that have no effect, because the patch of a live edit overrides their line.
-// now is the folder at tip. Hidden also compares tip with the newest edit, whose patch may be newer than before.
+// Hidden returns the changes between two commits that have no effect, because the patch or the Helm value of a live edit
+// overrides their line. now is the folder at tip. Hidden also compares tip with the newest edit, which may be newer than before.
 func (r Reader) Hidden(before, tip string, now *render.Snapshot) ([]writeback.Note, error) {
-	patched := slices.ContainsFunc(now.Objects, func(o *render.Object) bool { return !now.Plain(o) })
-	if before == "" || !patched || r.OnlyEdits(before, tip) {
+	if before == "" || r.OnlyEdits(before, tip) {
 		return nil, nil
+	}
+	added, err := r.AddedValues(tip)
+	patched := slices.ContainsFunc(now.Objects, func(o *render.Object) bool { return !now.Plain(o) })
+	mayHide := patched || len(added) > 0
+	if err != nil || !mayHide {
+		return nil, err
 	}
 	edit, err := r.Newest(tip, before)
 	if err != nil {
 		return nil, err
 	}
-	var sought []writeback.Note
+	var sought, ofValues []writeback.Note
 	for _, commit := range slices.Compact([]string{before, edit}) {
 		then, err := r.Render(commit)
 		if err != nil {
@@ -102,13 +107,20 @@ func (r Reader) Hidden(before, tip string, now *render.Snapshot) ([]writeback.No
 		if err != nil {
 			return nil, err
 		}
-		for _, n := range notes {
-			if !slices.ContainsFunc(sought, func(known writeback.Note) bool { return known.Object == n.Object && known.Field == n.Field }) {
-				sought = append(sought, n)
-			}
+		sought, ofValues = withNotes(sought, notes), withNotes(ofValues, writeback.HiddenValues(then, now, added))
+	}
+	found, err := OfLiveEdits(r.Repository, tip, sought)
+	return append(found, ofValues...), err
+}
+
+// withNotes appends to known the notes about other fields.
+func withNotes(known, notes []writeback.Note) []writeback.Note {
+	for _, n := range notes {
+		if !slices.ContainsFunc(known, func(other writeback.Note) bool { return other.Object == n.Object && other.Field == n.Field }) {
+			known = append(known, n)
 		}
 	}
-	return OfLiveEdits(r.Repository, tip, sought)
+	return known
 }
 
 // OfLiveEdits returns those notes whose fields a commit of live edits in the history of tip has overridden.

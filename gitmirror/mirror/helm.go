@@ -22,7 +22,7 @@ func (r *running) releases(ctx context.Context, t *setup) (helm.Releases, error)
 		return all, err
 	}
 	folder, err := r.commits(t).Render(r.branchState().Head())
-	all.Folder, all.Own = folder, r.ownFolder(t)
+	all.Folder, all.Own, all.Added = folder, r.ownFolder(t), r.addedValues(t)
 	return all, err
 }
 

@@ -126,6 +126,7 @@ func (m *Mirror) Start(ctx context.Context) error {
 	teller.Go(func() { m.sample(ctx, (*running).listFiles) })
 	teller.Go(func() { m.sample(ctx, func(r *running) { r.scan(ctx) }) }) // a scan may take many builds, so nothing waits for it
 	teller.Go(func() { m.sample(ctx, func(r *running) { r.tick(ctx) }) })
+	teller.Go(func() { m.sample(ctx, (*running).reportPins) })
 	teller.Go(func() {
 		_ = wait.PollUntilContextCancel(ctx, sweepEvery, false, func(ctx context.Context) (bool, error) { // only ctx ends it
 			if err := m.sweep(ctx); err != nil {

@@ -36,6 +36,7 @@ type running struct {
 	resumes bool    // the last process has left marks
 	listing listing // only listFiles uses it
 	scanned scanned // only scan uses it
+	pins    pins    // only reportPins uses it
 
 	carriers sync.WaitGroup // the goroutines of carry
 	finished sync.Once      // a removal and a stop may both call finish

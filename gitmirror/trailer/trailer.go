@@ -25,6 +25,7 @@ const (
 	Undoes       Key = "Holdfast-Undoes: "    // the commit that an undo takes back
 	Proposes     Key = "Holdfast-Object: "    // a live object in review, as group/kind/namespace/name
 	Overrides    Key = "Holdfast-Overrides: " // a field that the commit sets over another line
+	Value        Key = "Holdfast-Value: "     // a Helm value that only live edits have set in its document
 	Proof        Key = "Holdfast-Proof: "     // shows that gitmirror has made the commit for its review branch
 )
 
@@ -48,6 +49,9 @@ func (t Key) All(message string) (values []string) {
 
 // Override returns the line for a note about a hidden line. It tells the patch of a live edit from one that a person wrote.
 func Override(n writeback.Note) string {
+	if n.Added != nil {
+		return valueLine(*n.Added)
+	}
 	name, _ := render.Stem(n.Object.Name)
 	words := strings.Fields(fmt.Sprintf("%s%s %s/%s %s", Overrides, n.File, n.Object.Kind, name, n.Field))
 	return WithoutControls(strings.Join(words, " ")) + "\n"

@@ -22,6 +22,8 @@ type Note struct {
 
 	Placeholder bool // the patch sets only the place of a variable in its list
 	Removed     bool // a later push has removed Hidden; only HiddenChanges sets it
+
+	Added *AddedValue // nil unless the field is a Helm value that a live edit has added
 }
 
 // String returns the note as a sentence, without the object.
@@ -69,7 +71,7 @@ func (p *plan) notes(intents []Intent) (all []Note) {
 			all = append(all, n)
 		}
 	}
-	return all
+	return append(all, p.notesOfAddedValues(intents)...)
 }
 
 func (p *plan) notesOf(before *render.Snapshot, j *job) (notes []Note) {

@@ -8,10 +8,13 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// withStaying returns a HelmRelease or a values file as it was before a commit, but with the values that stay.
+// withStaying returns a HelmRelease, its ConfigMap or a values file as it was before a commit, but with the values that stay.
 func (rev Reversal) withStaying(before, after outputObject) outputObject {
 	if len(rev.Stay) == 0 || before.Object == nil || after.Object == nil {
 		return before
+	}
+	if after.Kind == "ConfigMap" {
+		return rev.withStayingLines(before, after)
 	}
 	root := object.Through("spec", "values")
 	if render.IsValuesFile(after.Identity) {
@@ -22,6 +25,24 @@ func (rev Reversal) withStaying(before, after outputObject) outputObject {
 	before.content = object.MapOf(object.Copy(before.content))
 	mixed := rev.mix(object.MapOf(old), object.MapOf(edited), nil)
 	_, _ = object.Apply(before.content, object.Change{Path: root, Value: mixed}) // it fails only for a document without values
+	return before
+}
+
+// withStayingLines is withStaying for the texts of a ConfigMap.
+func (rev Reversal) withStayingLines(before, after outputObject) outputObject {
+	before.content = object.MapOf(object.Copy(before.content))
+	data := object.MapOf(before.content["data"])
+	for key, old := range data {
+		at := object.Through("data", key)
+		was, is := valuesAt(before.content, at), valuesAt(after.content, at)
+		text, isText := old.(string)
+		if !isText || object.SameValue(was, is) {
+			continue
+		}
+		if mixed, err := RewriteValues([]byte(text), rev.mix(was, is, nil)); err == nil { // the edit was written to that text
+			data[key] = string(mixed)
+		}
+	}
 	return before
 }
 

@@ -23,6 +23,9 @@ type Values struct {
 	Whole    map[string]any               // the live object of Document, sanitized, with Changes; nil for a file
 	Names    []string                     // of the changed values, such as resources.limits.memory
 
+	// Added are the changed values that the document has only because of live edits.
+	Added Addition
+
 	// Followers are the other objects that a change of a values file changes.
 	Followers []object.Identity
 	// SideEffects reports whether the values change more than the edit did, so that only a deploy completes them.

@@ -51,6 +51,10 @@ type Options struct {
 	// SkipSchema renders values that the chart's schemas forbid.
 	SkipSchema bool
 
+	// Unread names the sources of values that the release has and the renders lack, such as a Secret. What the chart misses in
+	// the first render is then no reason to reject values, and a required value is StandIn.
+	Unread string
+
 	// UniqueKeys rejects values that make a template render a key twice. Helm takes the last one, but Flux's post-renderers fail.
 	UniqueKeys bool
 }

@@ -25,6 +25,7 @@ type loaded struct {
 	release      Options
 	capabilities *common.Capabilities
 	schemas      schemas
+	missed       map[string]bool // see excuses
 	set          map[string]any  // by the parameters
 	asHelm3      bool            // see MatchHelm
 	modeIsKnown  bool            // a render has worked, so release.IsUpgrade stays
@@ -57,7 +58,7 @@ func load(archive []byte, release Options) (*loaded, *search.Refusal) {
 	} else if len(release.APIVersions) > 0 {
 		capabilities.APIVersions = release.APIVersions
 	}
-	l := &loaded{chart: chart, release: release, capabilities: capabilities, schemas: schemas{}}
+	l := &loaded{chart: chart, release: release, capabilities: capabilities, schemas: schemas{}, missed: map[string]bool{}}
 	set, refusal := l.withParameters(nil)
 	l.set = set
 	return l, refusal
@@ -102,7 +103,7 @@ func (l *loaded) render(values map[string]any, draw template.FuncMap) ([]json.Ra
 		l.release.IsUpgrade = refusal != nil
 	}
 	if refusal != nil {
-		return nil, refusal
+		return nil, l.withUnread(refusal)
 	}
 	l.modeIsKnown = true
 	return l.objectsIn(files)
@@ -126,12 +127,12 @@ func (l *loaded) execute(values map[string]any, draw template.FuncMap, isUpgrade
 	}
 	if !l.release.SkipSchema {
 		merged, _ := top["Values"].(common.Values)
-		if refusal := l.schemas.validate(chart, nil, merged); refusal != nil {
+		if refusal := l.schemas.validate(chart, nil, merged, l.excusesSchema); refusal != nil {
 			return nil, refusal
 		}
 	}
 	ran := actions{}
-	files, err := engine.Engine{CustomTemplateFuncs: ran.functions(draw)}.RenderWithContext(context.Background(), chart, top)
+	files, err := engine.Engine{CustomTemplateFuncs: ran.functions(l.withExcuses(draw))}.RenderWithContext(context.Background(), chart, top)
 	if err != nil {
 		return nil, rejected("%s fails", placeOf(chart, err))
 	}

@@ -67,13 +67,13 @@ func publishedAt(chart *helmchart.Chart) string {
 }
 
 // validate checks the merged values of a chart, which are at path in the release's values, and those of its subcharts.
-func (s schemas) validate(chart *helmchart.Chart, path []string, values map[string]any) *search.Refusal {
+func (s schemas) validate(chart *helmchart.Chart, path []string, values map[string]any, excuses func(error) bool) *search.Refusal {
 	schema, refusal := s.of(chart)
 	if refusal != nil {
 		return refusal
 	}
 	if schema != nil {
-		if err := schema.Validate(values); err != nil {
+		if err := schema.Validate(values); err != nil && !excuses(err) {
 			return rejected("values.schema.json of %s forbids %s", chart.Name(), forbidden(path, err))
 		}
 	}
@@ -82,7 +82,7 @@ func (s schemas) validate(chart *helmchart.Chart, path []string, values map[stri
 		if own == nil {
 			continue
 		}
-		if refusal := s.validate(subchart, slices.Concat(path, []string{subchart.Name()}), own); refusal != nil {
+		if refusal := s.validate(subchart, slices.Concat(path, []string{subchart.Name()}), own, excuses); refusal != nil {
 			return refusal
 		}
 	}

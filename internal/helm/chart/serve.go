@@ -16,6 +16,7 @@ const (
 	verbOutline  verb = "outline"
 	verbRender   verb = "render"
 	verbRedraw   verb = "redraw"
+	verbInstall  verb = "install"
 	verbCRDs     verb = "crds"
 	verbDefaults verb = "defaults"
 	verbFile     verb = "file"
@@ -67,6 +68,8 @@ func (l *loaded) answer(r request) (result answer) {
 		result.Objects, result.Refusal = l.render(r.Values, firstDraw)
 	case verbRedraw:
 		result.Objects, result.Refusal = l.render(r.Values, otherDraw)
+	case verbInstall:
+		result.Objects, result.Refusal = l.renderInstall(r.Values)
 	case verbCRDs:
 		result.Objects, result.Refusal = l.crds(r.Values)
 	case verbDefaults:

@@ -72,7 +72,7 @@ func (c ArgoCharts) options(s *render.Snapshot, r *render.ChartSource, revision 
 		Name:      cmp.Or(r.Helm.ReleaseName, marks.Instance(env.Application).Reference("").Name),
 		Namespace: cmp.Or(r.Helm.Namespace, env.Namespace, "default"),
 
-		APIVersions: c.APIVersions, BuiltInAPIs: true, SkipSchema: r.Helm.SkipSchemaValidation,
+		APIVersions: c.APIVersions, BuiltInAPIs: true, SkipSchema: r.Helm.SkipSchemaValidation, Unread: unreadFiles(r),
 	}
 	if len(r.Helm.APIVersions) > 0 {
 		options.APIVersions = r.Helm.APIVersions

@@ -1,6 +1,7 @@
 package values
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -21,11 +22,26 @@ type FluxChart struct {
 	// IsExclusive reports whether only this release takes values from a ConfigMap, and no Secret may hide them.
 	IsExclusive func(configMap string) (bool, error)
 
-	FailureRemedy string // "" unless the last upgrade has failed
+	// RenderInstall is Render for the first revision. It is nil unless that is the deployed one.
+	RenderInstall func(values map[string]any) ([]map[string]any, error)
+
+	FailureRemedy   string // "" unless the last upgrade has failed
+	HasSecrets      bool   // among its valuesFrom
+	PreservesValues bool   // an upgrade keeps each value of the revision before
 }
 
-// Find returns what the chart gives for a live object, or nil.
+// Find returns what the chart gives for a live object as the deployed revision, or nil.
 func (c FluxChart) Find(id object.Identity) (map[string]any, error) {
+	renderValues := c.Render
+	if c.RenderInstall != nil {
+		renderValues = c.RenderInstall
+	}
+	objects, err := renderValues(c.Values)
+	return find(objects, id, search.IsHook), err
+}
+
+// findUpgraded is Find for the next upgrade.
+func (c FluxChart) findUpgraded(id object.Identity) (map[string]any, error) {
 	objects, err := c.Render(c.Values)
 	return find(objects, id, search.IsHook), err
 }
@@ -35,13 +51,13 @@ func (c FluxChart) Trace(edit search.Edit) (*writeback.Values, error) {
 	return place(c, c.Release, edit)
 }
 
-// Upgraded returns an edit as if the release had deployed Layers before it. It lacks them while a push waits for its apply, and
-// while an edit is not deployed.
+// Upgraded returns an edit as if the release had been upgraded with Layers before it. It lacks them while a push waits for its apply,
+// and while an edit is not deployed.
 func (c FluxChart) Upgraded(edit search.Edit) search.Edit {
 	deployed, id := c, object.IdentityOf(edit.Before)
 	deployed.Values, _ = c.Live.MergedByFlux() // without values, the render fails or differs
 	from, _ := deployed.Find(id)
-	to, _ := c.Find(id)
+	to, _ := c.findUpgraded(id)
 	if from == nil || to == nil {
 		return edit
 	}
@@ -55,8 +71,12 @@ func (c FluxChart) Refused(err error) *writeback.Values {
 		problem, _ := errors.AsType[*render.Problem](err)
 		return &writeback.Values{Refusal: problem}
 	}
+	ifNoValue := "set it with a value or with spec.postRenderers in Git"
+	if c.PreservesValues {
+		ifNoValue += ". No deployed value can be removed while spec.upgrade.preserveValues is set"
+	}
 	refused := &writeback.Values{Refusal: problemOf(refusal, "Git", map[search.Code]string{
-		search.NoValue: "set it with a value or with spec.postRenderers in Git",
+		search.NoValue: ifNoValue,
 		search.Wider:   "change the value in Git, or set spec.helm.allowSideEffects of the GitTarget",
 		search.Copies:  "make the change where that value is set, such as in a ConfigMap of spec.valuesFrom",
 		search.Differs: c.FailureRemedy,
@@ -84,17 +104,49 @@ func (c FluxChart) configMapWith(paths []object.Path) (layer, *render.Object) {
 	return c.Layers[i], InFolder(c.Folder, c.Layers[i].document)
 }
 
-// choose returns the ConfigMap that has the values, if it may be written, and then spec.values.
+// choose returns the ConfigMap that suits the values best, if one may be written, and then spec.values. A layer suits them if no
+// stronger one sets them, and better if it has more of their paths. Of equal ones, a ConfigMap wins, because it hides fewer pushes.
 func (c FluxChart) choose(paths []object.Path) (Layers, error) {
-	own := c.Layers[len(c.Layers)-1]
-	l, inGit := c.configMapWith(paths)
-	if inGit == nil || !isOwnText(inGit, c.Folder.Folder) || !noticesChanges(l.content, inGit) {
-		return Layers{own}, nil
+	weakest := 0
+	for _, p := range paths {
+		weakest = max(weakest, c.Layers.strongest(func(l layer) bool { return l.sets(p) }))
 	}
-	if ok, err := c.IsExclusive(l.ref.Name); err != nil || !ok {
-		return Layers{own}, err
+	suited := slices.Clone(c.Layers[weakest:])
+	own := suited[len(suited)-1]
+	slices.Reverse(suited[:len(suited)-1])
+	slices.SortStableFunc(suited, func(a, b layer) int { return cmp.Compare(b.stepsOf(paths), a.stepsOf(paths)) })
+	for _, l := range suited {
+		if l.origin == specValues {
+			break
+		}
+		if ok, err := c.mayWrite(l); ok || err != nil {
+			return Layers{l, own}, err
+		}
 	}
-	return Layers{l, own}, nil
+	return Layers{own}, nil
+}
+
+// stepsOf returns how many steps of some paths the values of a layer have.
+func (l layer) stepsOf(paths []object.Path) (steps int) {
+	for _, p := range paths {
+		for n := 1; n <= len(p) && object.Has(l.values, p[:n]); n++ {
+			steps++
+		}
+	}
+	return steps
+}
+
+// mayWrite reports whether the text of a ConfigMap is in the folder, and for this release alone. A patch of one in a base would copy
+// all its values, and hide later pushes to them.
+func (c FluxChart) mayWrite(l layer) (bool, error) {
+	if l.ref.TargetPath != "" || !object.Has(l.content, l.at) {
+		return false, nil
+	}
+	inGit := InFolder(c.Folder, l.document)
+	if inGit == nil || !writeback.OwnsText(c.Folder, inGit, l.at) {
+		return false, nil
+	}
+	return c.IsExclusive(l.ref.Name)
 }
 
 func (FluxChart) ways(l layer, writes []search.Write) []map[string]any {
@@ -146,18 +198,4 @@ func InFolder(s *render.Snapshot, id object.Identity) *render.Object {
 		return nil
 	}
 	return o
-}
-
-// noticesChanges reports whether a change of a ConfigMap makes helm-controller upgrade at once: by its label, or by a new name.
-func noticesChanges(configMap map[string]any, inGit *render.Object) bool {
-	label, _ := object.Lookup(configMap, object.Path{{Key: "metadata"}, {Key: "labels"}, {Key: "reconcile.fluxcd.io/watch"}})
-	_, hashed := render.Stem(inGit.Name)
-	isRenamed := inGit.Generated && hashed
-	return label == "Enabled" || isRenamed
-}
-
-// isOwnText reports whether a folder has the document of a ConfigMap in the clear. A patch of one in a base would copy all its
-// values, and hide later pushes to them.
-func isOwnText(inGit *render.Object, folder string) bool {
-	return !inGit.Source.Sealed && render.Within(folder, inGit.File)
 }

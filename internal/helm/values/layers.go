@@ -39,6 +39,7 @@ const (
 type layer struct {
 	origin origin
 	values map[string]any
+	added  []string // the names of those values that it has only because of live edits
 
 	document object.Identity // zero if it has none
 	content  map[string]any  // of the document
@@ -64,7 +65,7 @@ func (l layer) withValues(values map[string]any) (layer, error) {
 	change := object.Change{Path: l.at, Value: values, Remove: l.origin == specValues && len(values) == 0}
 	held, _ := object.Lookup(l.content, l.at)
 	if text, isText := held.(string); isText {
-		rewritten, err := yamledit.Rewrite([]byte(text), 0, values)
+		rewritten, err := writeback.RewriteValues([]byte(text), values)
 		if err != nil {
 			return l, writeback.NoPlace.In(l.file, "the values in %s cannot be rewritten; change them in Git", l.document)
 		}
@@ -108,6 +109,7 @@ func (all Layers) WithEarlier(earlier []*writeback.Values) Layers {
 			if object.Make(content, v.Changes...) == nil {
 				all[i] = l.withContent(content)
 			}
+			all[i].added = slices.Concat(l.added, v.Added.Names)
 		}
 	}
 	return all

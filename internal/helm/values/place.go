@@ -29,7 +29,7 @@ type applier interface {
 // place returns the change of a document that gives an edit. It is zero if the values give the edit already.
 func place(a applier, release search.Release, edit search.Edit) (*writeback.Values, error) {
 	found := &writeback.Values{}
-	answer, err := search.Find(release, edit)
+	edit, answer, err := findBesideStandIns(release, edit)
 	if err != nil || len(answer.Writes) == 0 {
 		return found, err
 	}
@@ -51,6 +51,7 @@ func place(a applier, release search.Release, edit search.Edit) (*writeback.Valu
 		return nil, err
 	}
 	found.Document, found.Changes = after.document, object.Diff(before.content, after.content)
+	found.Added = additionOf(edit, before, after)
 	if !found.InFile() {
 		found.Whole = after.content
 	}
@@ -62,7 +63,7 @@ func place(a applier, release search.Release, edit search.Edit) (*writeback.Valu
 func firstProven(a applier, chosen Layers, edit search.Edit, writes []search.Write) (_, after layer, err error) {
 	isSame := func(a, b map[string]any) bool { return object.SameValue(a, b) }
 	for _, before := range chosen {
-		for _, values := range slices.CompactFunc(a.ways(before, writes), isSame) {
+		for _, values := range slices.CompactFunc(slices.Concat(before.withoutAdded(writes), a.ways(before, writes)), isSame) {
 			after, err = before.withValues(values)
 			if err == nil {
 				err = a.prove(edit, writes, before, after)

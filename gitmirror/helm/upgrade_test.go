@@ -1,0 +1,105 @@
+package helm
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
+	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
+)
+
+// editRow is an edit of the spec of a site's object, and a part of the written files or of the refusal.
+type editRow struct {
+	rule                string
+	site                site
+	before, after, want string
+}
+
+func commitEach(t *testing.T, rows []editRow) {
+	t.Helper()
+	for _, row := range rows {
+		got := row.site.commit(t, row.before, row.after)
+		if !strings.Contains(got, row.want) || strings.Contains(got, "hunter2") || strings.Contains(got, chart.StandIn) {
+			t.Errorf("%s: want %q, got %s", row.rule, row.want, got)
+		}
+	}
+}
+
+const (
+	sized      = "size: {{ .Values.size }}"
+	withSecret = "{kind: Secret, name: keys}"
+)
+
+func TestTheProofRendersTheNextUpgrade(t *testing.T) {
+	hooked := func(condition, events, spec string) site {
+		hook := "{{ if " + condition + " }}\n{apiVersion: v1, kind: Pod, metadata: {name: job, annotations: {helm.sh/hook: '" + events + "'}}, " +
+			"spec: {size: {{ .Values.size }} }}\n{{ end }}"
+		return site{template: sized, own: "size: 1", spec: spec, chart: rendertest.Files{"templates/hook.yaml": hook}}
+	}
+	const noHooks, preserves = "upgrade: {disableHooks: true}", "upgrade: {preserveValues: true}"
+	const optional = "size: 1{{ with .Values.extra }}, extra: {{ . }}{{ end }}"
+	commitEach(t, []editRow{
+		{"a hook that the install lacks", hooked(".Release.IsUpgrade", "pre-upgrade", ""), "size: 1", "size: 2", "the hook Pod job"},
+		{"one that only the install has", hooked(".Release.IsInstall", "pre-install", ""), "size: 1", "size: 2", "size: 2"},
+		{"the live object is from the install", site{template: sized + ", at: {{ .Release.Revision }}{{ if .Release.IsUpgrade }}, b: c{{ end }}", own: "size: 1"},
+			"size: 1, at: 1", "size: 2, at: 1", "size: 2"},
+		{"a disabled hook does not run", hooked("true", "pre-install, pre-upgrade", noHooks), "size: 1", "size: 2", "size: 2"},
+		{"unless it has another event", hooked("true", "pre-upgrade,pre-delete", noHooks), "size: 1", "size: 2", "the hook Pod job"},
+		{"a preserved value may change", site{template: optional, own: "extra: p", spec: preserves}, "size: 1, extra: p", "size: 1, extra: q", "extra: q"},
+		{"but not go", site{template: optional, own: "extra: p", spec: preserves}, "size: 1, extra: p", "size: 1", "preserveValues"},
+	})
+}
+
+func TestAnEditOfAnEarlierRevisionIsMadeInTheNextUpgrade(t *testing.T) {
+	const (
+		rolledBack = "{type: Ready, status: 'False'}, {type: Released, status: 'False'}, {type: Remediated, status: 'True'}"
+		bumped     = "chart: two, added: 1, " + sized
+		env        = "env: {{ toJson .Values.env }}"
+		deployed   = "env: [{name: PW, value: hunter2}"
+	)
+	failed := func(s site) site {
+		s.conditions = rolledBack
+		return s
+	}
+	commitEach(t, []editRow{
+		{"a bump was rolled back", failed(site{template: bumped, own: "size: 1"}), "chart: one, size: 1", "chart: one, size: 2", "size: 2"},
+		{"and the release suspended", failed(site{template: bumped, own: "size: 1", spec: "suspend: true"}), "chart: one, size: 1", "chart: one, size: 2", "size: 2"},
+		{"not if it is deployed", site{template: bumped, own: "size: 1"}, "chart: one, size: 1", "chart: one, size: 2", "differently"},
+		{"the edit corrects the failed value", failed(site{template: "image: 'shop/web:{{ .Values.tag }}'", own: "tag: bad"}), "image: shop/web:v1", "image: shop/web:v2", "tag: v2"},
+		{"a failed argument stays", failed(site{template: "args: {{ toJson .Values.args }}", own: "args: [p, bad]"}), "args: [p]", "args: [q, p]", "q, p, bad"},
+		{"no word of the deployed object is copied", failed(site{template: "url: {{ .Values.url }}", own: "url: none@a"}), "url: hunter2@a", "url: hunter2@b", "differently"},
+		{"no list of a Secret is replaced", failed(site{template: env, defaults: "env: []", valuesFrom: withSecret}), deployed + "]", deployed + ", {name: A, value: b}]", "differently"},
+		{"Flux has not noticed a ConfigMap yet", site{template: "a: {{ .Values.a }}, " + sized, own: "size: 1", configMap: "a: 2",
+			status: "lastAttemptedConfigDigest: 'sha256:" + strings.Repeat("0", 64) + "'"}, "a: 1, size: 1", "a: 1, size: 2", "size: 2"},
+	})
+}
+
+func TestAChartMayNeedTheValuesOfASecret(t *testing.T) {
+	const (
+		required = `{{ required "set a password" .Values.auth.password }}`
+		targeted = "{kind: Secret, name: keys, valuesKey: password, targetPath: auth.password}"
+		schema   = `{"properties": {"size": {"maximum": 5}, "auth": {"required": ["password"]}}}`
+	)
+	needing := func(valuesFrom, template, other string) site {
+		login := "{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {password: '" + other + "'}}"
+		return site{template: sized + template, defaults: "auth: {}", own: "size: 1", valuesFrom: valuesFrom, chart: rendertest.Files{"templates/login.yaml": login}}
+	}
+	withSchema := needing(withSecret, "", "")
+	withSchema.chart["values.schema.json"] = schema
+	const inURL = ", url: '" + required + "@{{ .Values.host | default `a` }}'"
+	commitEach(t, []editRow{
+		{"a required value", needing(withSecret, "", required), "size: 1", "size: 2", "size: 2"},
+		{"with a targetPath", needing(targeted, "", "{{ .Values.auth.password | b64enc }}"), "size: 1", "size: 2", "size: 2"},
+		{"a call of fail", needing(withSecret, "", `{{ if not .Values.auth.password }}{{ fail "no" }}{{ end }}`), "size: 1", "size: 2", "size: 2"},
+		{"a schema", withSchema, "size: 1", "size: 2", "size: 2"},
+		{"which still judges the edit", withSchema, "size: 1", "size: 6", "forbids values.size"},
+		{"as fail does", needing(withSecret, "", required+`{{ if gt (int .Values.size) 5 }}{{ fail "big" }}{{ end }}`), "size: 1", "size: 6", "rejects the change"},
+		{"a value in the edited object", needing(withSecret, inURL, ""), "size: 1, url: hunter2@a", "size: 2, url: hunter2@a", "size: 2"},
+		{"also one that is not required", needing(targeted, ", pw: {{ .Values.auth.password }}", ""), "size: 1, pw: hunter2", "size: 2, pw: hunter2", "size: 2"},
+		{"not in the edited text", needing(withSecret, inURL, ""), "size: 1, url: hunter2@a", "size: 1, url: hunter2@b", "from a Secret"},
+		{"no stand-in is written with a preset", needing(withSecret, ", env: {{ with .Values.env }}{{ toJson . }}{{ else }}[{name: PW, value: "+required+" }]{{ end }}", ""),
+			"size: 1, env: [{name: PW, value: hunter2}]", "size: 1, env: [{name: PW, value: hunter2}, {name: A, value: b}]", "refused"},
+		{"a failure names the Secret", needing(withSecret, "", "{{ .Values.tls.key }}"), "size: 1", "size: 2", "without the values of Secret keys"},
+		{"without a Secret, a missing value counts", needing("", "", required), "size: 1", "size: 2", "login.yaml:1 fails;"},
+	})
+}
