@@ -1,0 +1,71 @@
+package values
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+func TestAValueThatAnEditAddsToAnApplication(t *testing.T) {
+	s := site{spec: pulled("valueFiles: [$git/a.yaml, $git/own/b.yaml]"), folder: "own", files: files{"a.yaml": "x: 1\n", "own/b.yaml": "x: 2\n"}}
+	var added []writeback.AddedValue
+	open := func() opened {
+		o, err := s.open(t)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.MarkAdded(added)
+		return o
+	}
+	setLevel := func(level string) {
+		o := open()
+		found, err := o.trace(object.Change{Path: debug.Path, Value: level})
+		if err != nil {
+			t.Fatal(err)
+		}
+		plan, err := planner.Plan("own", writeback.Reading{Settings: o.snapshot.Settings}, o.files.In("own"), nil, []writeback.Intent{{Object: web, Values: found}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.files = s.files.Commit(plan.Files)
+		for _, n := range plan.Notes {
+			added = append(added, *n.Added)
+		}
+	}
+
+	setLevel("debug")
+	before := open().snapshot
+	if file := added[0].FileOverDefault(before); file != "own/b.yaml" {
+		t.Errorf("it hides the chart's default in %q", file)
+	}
+	s.files["a.yaml"] = "level: warn\n"
+	if got := fmt.Sprint(writeback.HiddenValues(before, open().snapshot, added)); got != "[values.level in own/b.yaml overrides a.yaml]" {
+		t.Errorf("after a push to the weaker file: %s", got)
+	}
+	setLevel("warn")
+	if got := s.files["own/b.yaml"]; got != "x: 2\n" {
+		t.Errorf("after an edit back: %q", got)
+	}
+}
+
+func TestAChartMayRequireAValueOfAFileThatIsNotRead(t *testing.T) {
+	const login = "{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {password: %s }}"
+	for template, want := range map[string]string{
+		`{{ required "x" .Values.password }}`: "level",
+		`{{ .Values.auth.password }}`:         "without the values of a secrets:// file",
+	} {
+		s := site{spec: inGit("valueFiles: [prod.yaml, 'secrets://keys.yaml']")}
+		s.files = files{"web/prod.yaml": "x: 1\n", "web/templates/login.yaml": fmt.Sprintf(login, template)}
+		o, err := s.open(t)
+		found := &writeback.Values{}
+		if err == nil {
+			found, err = o.trace(debug)
+		}
+		if got := fmt.Sprint(found, err); !strings.Contains(got, want) {
+			t.Errorf("%s: %s", template, got)
+		}
+	}
+}
