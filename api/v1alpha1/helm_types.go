@@ -9,6 +9,12 @@ type GitTargetHelm struct {
 	// +optional
 	WriteValues bool `json:"writeValues,omitempty"`
 
+	// AllowNearSideEffects also writes a value that changes other fields of the edited object, its autoscaler, or the same field
+	// of a hook. The author of the edit must be known, and be allowed to patch those objects and to create the hook. No object
+	// may come or go, and no port, selector, account or security context may follow. Default: such an edit is refused.
+	// +optional
+	AllowNearSideEffects bool `json:"allowNearSideEffects,omitempty"`
+
 	// AllowSideEffects also writes a value that changes other fields, objects or hooks of the same release. An editor of one
 	// object can then change those too. Default: such an edit is refused.
 	// +optional
@@ -35,6 +41,12 @@ type HelmEdit struct {
 	// +optional
 	Followers []ObjectReference `json:"followers,omitempty"`
 
+	// SideEffects are the objects in which the values change more than the edit did. An undo needs the rights for them too.
+	// Absent with allowSideEffects.
+	// +listType=atomic
+	// +optional
+	SideEffects []AffectedObject `json:"sideEffects,omitempty"`
+
 	// Values are the first ten values that the commit changes for the object, such as resources.limits.memory.
 	// +listType=atomic
 	// +optional
@@ -60,6 +72,18 @@ type HelmEdit struct {
 	// +optional
 	Remedy string `json:"remedy,omitempty"`
 }
+
+// AffectedObject is an object that changes with the values of an edit.
+type AffectedObject struct {
+	ObjectReference `json:",inline"`
+
+	// Hook is true for a hook of the chart, which Helm or Argo CD creates anew each time.
+	// +optional
+	Hook bool `json:"hook,omitempty"`
+}
+
+// HasSideEffects reports whether only a deploy can take the values back. e may be nil.
+func (e *HelmEdit) HasSideEffects() bool { return e != nil && len(e.SideEffects) > 0 }
 
 // ValuesFileKind is the kind by which a status names a values file of an Application.
 const ValuesFileKind = "ValuesFile"

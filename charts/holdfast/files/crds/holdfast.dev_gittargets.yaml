@@ -300,6 +300,12 @@ spec:
                 description: Helm says what becomes of edits of the objects that a
                   HelmRelease of Flux has installed.
                 properties:
+                  allowNearSideEffects:
+                    description: |-
+                      AllowNearSideEffects also writes a value that changes other fields of the edited object, its autoscaler, or the same field
+                      of a hook. The author of the edit must be known, and be allowed to patch those objects and to create the hook. No object
+                      may come or go, and no port, selector, account or security context may follow. Default: such an edit is refused.
+                    type: boolean
                   allowSideEffects:
                     description: |-
                       AllowSideEffects also writes a value that changes other fields, objects or hooks of the same release. An editor of one
@@ -732,6 +738,37 @@ spec:
                             Remedy says what ends the failure.
                             Absent unless the cause is known, and an undo would fail too.
                           type: string
+                        sideEffects:
+                          description: |-
+                            SideEffects are the objects in which the values change more than the edit did. An undo needs the rights for them too.
+                            Absent with allowSideEffects.
+                          items:
+                            description: AffectedObject is an object that changes
+                              with the values of an edit.
+                            properties:
+                              group:
+                                description: Group of the object. Optional.
+                                type: string
+                              hook:
+                                description: Hook is true for a hook of the chart,
+                                  which Helm or Argo CD creates anew each time.
+                                type: boolean
+                              kind:
+                                description: Kind of the object.
+                                type: string
+                              name:
+                                description: Name of the object.
+                                type: string
+                              namespace:
+                                description: Namespace of the object. Absent if it
+                                  has none.
+                                type: string
+                            required:
+                            - kind
+                            - name
+                            type: object
+                          type: array
+                          x-kubernetes-list-type: atomic
                         undo:
                           description: |-
                             Undo is what changes in the cluster if the commit's change of the document is taken back. Absent if that is more than
