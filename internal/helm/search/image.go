@@ -95,16 +95,43 @@ func (p *proposer) nameChanges(tag node, old, new image) [][]object.Change {
 	return append(ways, []object.Change{{Path: repository.path, Value: new.name}})
 }
 
-// versionChanges returns the ways to write the tag and the digest of the new image.
-func (p *proposer) versionChanges(tag node, old, new image) [][]object.Change {
-	var newTag []object.Change
-	if text := parseImage(":" + textOf(tag.value)).tag; old.tag != new.tag || text != textOf(tag.value) {
-		value, ok := changeOf(old.tag, new.tag).replacement(text) // the chart may add a prefix or a suffix
-		if !ok {
-			value = new.tag
-		}
-		newTag = []object.Change{{Path: tag.path, Value: value}}
+// tagsFor returns the values that may give the new tag, in place of a value with this text. The chart may add a prefix or a
+// suffix. An empty value does not show which, so it is tried without each that both tags have.
+func tagsFor(text string, old, new image) []string {
+	if value, ok := changeOf(old.tag, new.tag).replacement(text); ok {
+		return []string{value}
 	}
+	tags := []string{new.tag}
+	if text != "" {
+		return tags
+	}
+	for i := len(new.tag) - 1; i > 0; i-- {
+		if new.tag[i] == '-' && strings.HasSuffix(old.tag, new.tag[i:]) {
+			tags = append(tags, new.tag[:i])
+		}
+	}
+	if digit := strings.IndexAny(new.tag, "0123456789"); digit > 0 && strings.HasPrefix(old.tag, new.tag[:digit]) {
+		for _, tag := range tags {
+			tags = append(tags, tag[min(digit, len(tag)):])
+		}
+	}
+	return tags
+}
+
+// versionChanges returns the ways to write the tag and the digest of the new image.
+func (p *proposer) versionChanges(tag node, old, new image) (ways [][]object.Change) {
+	text := parseImage(":" + textOf(tag.value)).tag
+	if old.tag == new.tag && text == textOf(tag.value) {
+		return p.digestChanges(tag, nil, old, new)
+	}
+	for _, value := range tagsFor(text, old, new) {
+		ways = append(ways, p.digestChanges(tag, []object.Change{{Path: tag.path, Value: value}}, old, new)...)
+	}
+	return ways
+}
+
+// digestChanges returns the ways to write the digest of the new image, together with a change of the tag.
+func (p *proposer) digestChanges(tag node, newTag []object.Change, old, new image) [][]object.Change {
 	if old.digest == "" && new.digest == "" {
 		return [][]object.Change{newTag}
 	}

@@ -30,7 +30,7 @@ func (p *proposer) items() {
 			p.set(n.score, n.path, elements)
 			p.add(n.score-1, entriesOf(n.path, elements)...)
 		case []any:
-			p.set(n.score, n.path, slices.Concat(value, elements))
+			p.set(n.score, n.path, withElements(value, elements))
 			if flag := textOf(elements[0]); len(elements) == 1 && strings.HasPrefix(flag, "--") {
 				p.set(n.score+2*forOtherForm, n.path, append(slices.Clip(value), flag[2:]))
 			}
@@ -51,6 +51,42 @@ func (p *proposer) items() {
 			text, err := yaml.Marshal(elements)
 			if err == nil && (value == "" || strings.HasSuffix(value, "\n")) {
 				p.set(n.score+forOtherForm, n.path, value+string(text))
+			}
+		}
+	}
+}
+
+// withElements returns a list with more elements. One with the name of another takes its place.
+func withElements(list, elements []any) []any {
+	list = slices.Clone(list)
+	for _, element := range elements {
+		name := object.NameOf(element)
+		i := slices.IndexFunc(list, func(other any) bool { return name != "" && object.NameOf(other) == name })
+		if i >= 0 && object.MapOf(element)["mountPath"] == nil { // a volume may have several mounts
+			list[i] = element
+		} else {
+			list = append(list, element)
+		}
+	}
+	return list
+}
+
+// elements makes the step's change in a value that is the list element around it, such as a sidecar or a toleration that the
+// chart passes through toYaml.
+func (p *proposer) elements() {
+	for i, s := range p.Path[:len(p.Path)-1] {
+		if !s.InList() {
+			continue
+		}
+		live, _ := object.Lookup(p.result, p.Path[:i+1])
+		before, _ := object.Apply(object.Copy(live), object.Change{Path: p.Path[i+1:], Value: p.Old, Remove: p.Old == nil})
+		for _, n := range p.nodes {
+			if object.MapOf(n.value) == nil || !n.path[len(n.path)-1].InList() {
+				continue
+			}
+			hasName := s.Name != "" && object.NameOf(n.value) == s.Name
+			if hasName || object.SameValue(n.value, before) {
+				p.add(p.score(n, wordsOf(lastKey(p.Path[:i]))), object.Change{Path: slices.Concat(n.path, p.Path[i+1:]), Value: p.Value, Remove: p.Remove})
 			}
 		}
 	}
@@ -101,9 +137,11 @@ func (p *proposer) removeItems() {
 	name := wordsOf(lastKey(p.Path))
 	for _, n := range p.nodes {
 		var changes []object.Change
+		score := 0
 		for _, element := range p.removed {
 			if _, has := object.MapOf(n.value)[itemName(element)]; has {
 				changes = append(changes, object.Change{Path: n.path.With(object.Step{Key: itemName(element)}), Remove: true})
+				score = forName // the key is better gone than empty
 			}
 		}
 		rest := slices.DeleteFunc(slices.Clone(listOf(n.value)), func(held any) bool {
@@ -115,7 +153,7 @@ func (p *proposer) removeItems() {
 			changes = []object.Change{{Path: n.path, Value: rest}}
 		}
 		if len(changes) > 0 {
-			p.add(p.score(n, name), changes...)
+			p.add(p.score(n, name)+score, changes...)
 		}
 	}
 	if len(p.removed) == 1 { // a variable or a flag that the chart renders only if its own value is set

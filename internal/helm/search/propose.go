@@ -16,6 +16,7 @@ var rules = []struct {
 	{(*proposer).images, 10},
 	{(*proposer).equalValues, 8},
 	{(*proposer).removals, 8},
+	{(*proposer).elements, 8},
 	{(*proposer).texts, 6},
 	{(*proposer).namedValues, 0},
 	{(*proposer).items, 0},
@@ -91,8 +92,14 @@ func (p *proposer) add(score int, changes ...object.Change) {
 			writes = append(writes, p.writeFor(c, writes))
 		}
 	}
-	if len(writes) > 0 {
-		p.found = append(p.found, candidate{writes: writes, score: score})
+	if len(writes) == 0 {
+		return
+	}
+	p.found = append(p.found, candidate{writes: writes, score: score})
+	only := changes[0].Path
+	removesParent := len(changes) == 1 && writes[0].Remove && len(writes[0].Path) < len(only)
+	if removesParent && !slices.ContainsFunc(only, object.Step.InList) { // the chart may fail without the emptied map
+		p.found = append(p.found, candidate{writes: []Write{{Path: only, Remove: true}}, score: score - 1})
 	}
 }
 
@@ -177,6 +184,30 @@ func (p *proposer) named(name string) []node {
 	return found
 }
 
+// components returns the nodes below those that are named like a key of a field, as podAnnotations.web. They are named after the
+// object or its container, or else the chart has them as empty maps or lists.
+func (p *proposer) components(name string, field object.Path) []node {
+	words := wordsOf(name)
+	var found []node
+	for _, n := range p.nodes {
+		last := len(n.path) - 1
+		if last == 0 || n.path[last].InList() || n.path[last-1].InList() {
+			continue
+		}
+		if parent := (node{words: n.words[:len(n.words)-1]}); parent.likeness(words) < 1 {
+			continue
+		}
+		isOwn := len(n.key()) > 0 && len(without(n.key(), p.subject.words)) == 0
+		isEmpty := textOf(n.value) == "" && len(object.MapOf(n.value))+len(listOf(n.value)) == 0
+		fits := isOwn || isEmpty
+		if fits && !slices.Contains(field, n.path[last]) {
+			n.score = p.score(n, nil) + forName + forOtherForm
+			found = append(found, n)
+		}
+	}
+	return found
+}
+
 // structural are the keys of objects that charts do not name values after.
 var structural = []string{"spec", "template", "metadata", "jobTemplate"}
 
@@ -188,7 +219,7 @@ func (p *proposer) placesFor(field object.Path) []node {
 		if slices.Contains(structural, field[i].Key) {
 			continue
 		}
-		for _, n := range p.named(field[i].Key) {
+		for _, n := range slices.Concat(p.named(field[i].Key), p.components(field[i].Key, field)) {
 			places = append(places, descend(n, field[i+1:])...)
 		}
 	}

@@ -64,7 +64,7 @@ const (
 func stepsBetween(base, final map[string]any) ([]step, error) {
 	var steps []step
 	bareBase, bareFinal := canonical(base), canonical(final)
-	for _, c := range differences(nil, base, final) {
+	for _, c := range withWholeVariables(differences(nil, base, final), base, final) {
 		if object.Same(bareBase, bareFinal, c.Path) {
 			continue
 		}
@@ -84,6 +84,26 @@ func stepsBetween(base, final map[string]any) ([]step, error) {
 		steps[i].result = result
 	}
 	return steps, nil
+}
+
+// withWholeVariables returns changes with a single one for each variable that gains or loses valueFrom. Half of that is no
+// variable that a chart would render.
+func withWholeVariables(changes []object.Change, base, final map[string]any) (joined []object.Change) {
+	for _, c := range changes {
+		i := slices.IndexFunc(c.Path, func(s object.Step) bool { return s.Key == "env" })
+		if i >= 0 && len(c.Path) > i+2 && c.Path[i+1].Name != "" {
+			variable := c.Path[:i+2]
+			if source := variable.With(object.Step{Key: "valueFrom"}); object.Has(base, source) != object.Has(final, source) {
+				c = object.Change{Path: variable}
+				c.Old, _ = object.Lookup(base, variable)
+				c.Value, _ = object.Lookup(final, variable)
+			}
+		}
+		if len(joined) == 0 || !slices.Equal(joined[len(joined)-1].Path, c.Path) {
+			joined = append(joined, c)
+		}
+	}
+	return joined
 }
 
 // split returns the steps of one difference.
