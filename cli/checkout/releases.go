@@ -37,7 +37,7 @@ func (c Checkout) releasesOf(s *render.Snapshot, one instance, a *Applier) (all 
 			a.Omitted = append(a.Omitted, notRendered(s, source, err))
 			continue
 		}
-		rules := values.ArgoRules{Readers: one.readers, Declared: func() string { return one.file }}
+		rules := values.ArgoRules{AllowSideEffects: asAdopted, Readers: one.readers, Declared: func() string { return one.file }}
 		all = append(all, release{Checkout: c, snapshot: s, source: source, rules: rules, objects: objects})
 		synced := one.app.DeepCopy()
 		for _, content := range objects {

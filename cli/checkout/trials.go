@@ -7,10 +7,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
+
+// asAdopted allows the side effects that holdfast adopt does, for an author with all rights.
+var asAdopted = search.Allowance{Near: search.AnyAuthor}
 
 // trialEdit is an edit of one field.
 type trialEdit struct {

@@ -26,7 +26,10 @@ spec:
     # true: an edit of an object that a HelmRelease of this folder has installed changes its values. The upgrade that
     # deploys them runs the chart's hooks. Default: false.
     writeValues: true
-    # true: also if the value changes other fields of the release. Default: false.
+    # true: also if the value changes more of the edited object, its autoscaler, or the same field of a hook. The author
+    # needs the rights for those objects. Default: false.
+    allowNearSideEffects: true
+    # true: also if the value changes any other field of the release, whatever the author's rights are. Default: false.
     allowSideEffects: false
     # For private charts of an Application. The Secret has the keys url, username and password. Default: anonymous pulls.
     #pull:

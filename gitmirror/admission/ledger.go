@@ -244,7 +244,7 @@ func (l *ledger) saw(old, next *unstructured.Unstructured, now time.Time) (reque
 		return l.only(fact.DeletionOf(old.GetUID()), time.Time{}, now, anyRequest)
 	case beginsDeletion(old, next):
 		if r, known := l.only(fact.DeletionOf(old.GetUID()), timeOfDeletion(next), now, anyRequest); known {
-			r.subject = "" // only that of a creation is used
+			r.subject = "" // no deletion needs a review
 			l.noteDeletion(old.GetUID(), r)
 		}
 		return request{}, false

@@ -177,7 +177,7 @@ func read(call *admissionv1.AdmissionRequest) (from state, made request, ok bool
 	err, id := json.Unmarshal(known, &subject), &subject.Metadata
 	made.user, from = call.UserInfo.Username, state{UID: id.UID, ResourceVersion: id.ResourceVersion}
 	made.namespace = call.Namespace
-	made.subject = fact.SubjectOf(call.Resource.Group, call.Resource.Resource, call.UserInfo)
+	made.subject = fact.SubjectOf(call.UserInfo)
 	switch call.Operation {
 	case admissionv1.Create:
 		from = fact.CreationOf(id.UID)

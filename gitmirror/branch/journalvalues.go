@@ -19,6 +19,8 @@ type storedValues struct {
 
 	Followers   []v1alpha1.ObjectReference `json:"Followers,omitempty"`
 	SideEffects bool                       `json:"SideEffects,omitempty"`
+	Affected    []v1alpha1.AffectedObject  `json:"Affected,omitempty"`
+	Remarks     []string                   `json:"Remarks,omitempty"`
 }
 
 type storedRefusal struct {
@@ -35,7 +37,7 @@ func storeValues(in writeback.Intent) *storedValues {
 	out := &storedValues{
 		Release:  types.NamespacedName{Namespace: v.Release.Namespace, Name: v.Release.Name},
 		Document: writeback.Intent{Object: v.Document, Changes: v.Changes, Whole: v.Whole},
-		Names:    v.Names, Found: v.Found, SideEffects: v.SideEffects,
+		Names:    v.Names, Found: v.Found, SideEffects: v.SideEffects, Affected: v.Affected, Remarks: v.Remarks,
 	}
 	for _, id := range v.Followers {
 		out.Followers = append(out.Followers, id.Reference())
@@ -57,6 +59,7 @@ func loadValues(v *storedValues) *writeback.Values {
 	out := &writeback.Values{
 		Release:  v1alpha1.NamespacedReference{Namespace: v.Release.Namespace, Name: v.Release.Name},
 		Document: document.Object, Changes: document.Changes, Whole: document.Whole, Names: v.Names, Found: v.Found, SideEffects: v.SideEffects,
+		Affected: v.Affected, Remarks: v.Remarks,
 	}
 	for _, ref := range v.Followers {
 		out.Followers = append(out.Followers, object.Referred(ref))

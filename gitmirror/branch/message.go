@@ -24,7 +24,7 @@ const (
 // message returns the commit message of a write.
 func message(w Write, author Author, plan writeback.Result) string {
 	text := messageText(w, author, plan)
-	return withTrailers(withNotes(text, plan.Notes), overrideTrailers(plan.Notes)+objectTrailers(w, plan)+trailers(w, plan))
+	return withTrailers(withNotes(text, notesOf(plan)), overrideTrailers(plan.Notes)+objectTrailers(w, plan)+trailers(w, plan))
 }
 
 // messageText returns a message without notes and trailers.

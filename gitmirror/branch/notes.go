@@ -10,14 +10,23 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// withNotes returns the text of a message with a paragraph of notes. The text's own trailers stay last.
-func withNotes(text string, notes []writeback.Note) string {
-	if len(notes) == 0 {
-		return text
+// notesOf returns a line for each note of a plan, and for each remark on the values of Helm.
+func notesOf(plan writeback.Result) (lines []string) {
+	for _, v := range plan.Values {
+		for _, remark := range v.Remarks {
+			lines = append(lines, oneLine(fmt.Sprintf("%s: %s.", short(v.Object), remark)))
+		}
 	}
-	var lines []string
-	for _, n := range notes[:min(len(notes), maxBodyLines)] {
+	for _, n := range plan.Notes {
 		lines = append(lines, oneLine(fmt.Sprintf("%s: %s.", short(n.Object), n)))
+	}
+	return lines[:min(len(lines), maxBodyLines)]
+}
+
+// withNotes returns the text of a message with a paragraph of notes. The text's own trailers stay last.
+func withNotes(text string, lines []string) string {
+	if len(lines) == 0 {
+		return text
 	}
 	text = strings.TrimRight(trailer.WithoutControls(text), "\n")
 	end := len(text)

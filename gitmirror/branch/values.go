@@ -36,7 +36,7 @@ func helmEdit(id object.Identity, plan writeback.Result, intents []writeback.Int
 	if v == nil {
 		return nil
 	}
-	edit := &v1alpha1.HelmEdit{Release: v.Release, Document: v.Document.Reference(), Undo: undoOfValues(v.Document, plan, intents)}
+	edit := &v1alpha1.HelmEdit{Release: v.Release, Document: v.Document.Reference(), SideEffects: v.Affected, Undo: undoOfValues(v.Document, plan, intents)}
 	for _, name := range v.Names[:min(len(v.Names), v1alpha1.MaxFields)] {
 		edit.Values = append(edit.Values, fmt.Sprintf("%.*s", object.MaxFieldRunes, name))
 	}

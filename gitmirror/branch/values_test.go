@@ -17,6 +17,7 @@ func TestTheJournalKeepsValues(t *testing.T) {
 		Release: v1alpha1.NamespacedReference{Namespace: "shop", Name: "web"}, Document: object.Identity{Kind: "HelmRelease", Name: "web"},
 		Changes: []object.Change{{Path: at, Old: "1", Value: "2"}}, Whole: map[string]any{"kind": "HelmRelease"}, Names: []string{"tag"}, Found: true,
 		Refusal: &render.Problem{Code: render.Chart, Path: at, Message: "no value decides"}, Followers: []object.Identity{{Kind: "Pod", Name: "web"}},
+		Affected: []v1alpha1.AffectedObject{{ObjectReference: v1alpha1.ObjectReference{Kind: "Pod", Name: "migrate"}, Hook: true}}, Remarks: []string{"more changes"},
 	}
 	if diff := cmp.Diff(want, loadValues(storeValues(writeback.Intent{Values: want}))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -23,6 +23,9 @@ type Edit struct {
 	// Impersonator is the user who made the request as Username. It is empty without impersonation.
 	Impersonator string
 
+	// Subject is Username with the groups. It may be empty.
+	Subject fact.Subject
+
 	// Made is when the API server answered the request, in UTC. It is zero if Username is empty.
 	Made time.Time
 
@@ -49,7 +52,7 @@ func Decide(c Candidate, f *fact.Fact) (Edit, Skip) {
 	case f == nil || c.mixed(f):
 		return Edit{Intent: c.intent}, ""
 	}
-	return Edit{Intent: c.intent, Username: f.Username, Impersonator: f.Impersonator, Made: f.At, Evidence: f.Evidence()}, ""
+	return Edit{Intent: c.intent, Username: f.Username, Subject: f.Subject, Impersonator: f.Impersonator, Made: f.At, Evidence: f.Evidence()}, ""
 }
 
 // Deletion returns the edit that a deletion is. The document stays unless a user asked for the deletion: controllers and the garbage

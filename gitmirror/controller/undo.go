@@ -141,6 +141,9 @@ func (r *CommitRequestReconciler) beginUndo(ctx context.Context, key requestKey,
 	if refusal := reviewUndo(ctx, cluster, user, plan.Objects); refusal != "" {
 		return refusal // before the obstacle, which names fields
 	}
+	if refusal := reviewSideEffects(ctx, cluster, user, plan.Values); refusal != "" {
+		return refusal
+	}
 	if len(plan.Writes) > 0 && mayRestore(ctx, cluster, user, plan.Objects) {
 		sealed, err := seal.For(asked.PublicKey, c.UID, plan.Writes) // the spec cannot change, so the key is the creator's
 		if err != nil {

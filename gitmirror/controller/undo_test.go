@@ -143,7 +143,7 @@ func TestANewLeaderUndoesOnlyWhatTheUserMeant(t *testing.T) {
 			{Type: string(v1alpha1.ConditionReady), Status: metav1.ConditionUnknown, LastTransitionTime: metav1.NewTime(row.claimed)},
 		}}
 		r := &CommitRequestReconciler{Undoer: planned{edit: ledger.Edit{Resumed: true, At: row.edited}}, Start: func() time.Time { return elected }}
-		subject := fact.SubjectOf(v1alpha1.GroupVersion.Group, "commitrequests", authenticationv1.UserInfo{Username: "alice"})
+		subject := fact.SubjectOf(authenticationv1.UserInfo{Username: "alice"})
 		r.keepProof(requestKey{}, request, &fact.Fact{Username: "alice", Subject: subject, At: noon})
 		seen := conditions.RequestSeen{Now: elected, Request: request, Target: target("web", "repo")}
 		r.undo(t.Context(), requestKey{}, granting(), &seen)

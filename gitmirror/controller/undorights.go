@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/rights"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -19,8 +20,6 @@ import (
 const noRBAC = "an edit of a role or a binding is not taken back, because the applier could grant more than you may; change it back with kubectl"
 
 func isRBAC(ref v1alpha1.ObjectReference) bool { return ref.Group == rbacv1.GroupName }
-
-// +kubebuilder:rbac:groups=authorization.k8s.io,resources=subjectaccessreviews,verbs=create
 
 // reviewUndo asks the API server whether a user may make the changes of an undo by hand. It returns why not, or "".
 func reviewUndo(ctx context.Context, c client.Client, user authenticationv1.UserInfo, objects []v1alpha1.UndoneObject) string {
@@ -33,12 +32,26 @@ func reviewUndo(ctx context.Context, c client.Client, user authenticationv1.User
 			return fmt.Sprintf("your rights cannot be reviewed: look up the kind %s: %v", o.Object.Kind, err)
 		}
 		ways := waysByHand(o, mapping)
-		allowed, err := mayOneOf(ctx, c, user, ways)
+		allowed, err := rights.AllowsOneOf(ctx, c, user, ways)
 		if err != nil {
 			return fmt.Sprintf("your rights cannot be reviewed; gitmirror needs the right to create subjectaccessreviews in this cluster: %v", err)
 		}
 		if !allowed {
 			return fmt.Sprintf("%s may not %s %s, and an undo needs the rights to make its change by hand", user.Username, ways[0].Verb, object.Referred(o.Object))
+		}
+	}
+	return ""
+}
+
+// reviewSideEffects is reviewUndo for the objects that change with the Helm values of some edits.
+func reviewSideEffects(ctx context.Context, c client.Client, user authenticationv1.UserInfo, edits []v1alpha1.CommittedEdit) string {
+	for _, e := range edits {
+		denial, err := rights.ReviewSideEffects(ctx, c, user, e.Helm.SideEffects)
+		if err != nil {
+			return fmt.Sprintf("your rights cannot be reviewed: %v", err)
+		}
+		if denial != "" {
+			return "the values of the edit have side effects, and " + denial
 		}
 	}
 	return ""
@@ -55,7 +68,7 @@ func mayRestore(ctx context.Context, c client.Client, user authenticationv1.User
 		read := write
 		read.Verb, read.Name = "get", o.Object.Name
 		for _, needed := range []authorizationv1.ResourceAttributes{read, write} {
-			if allowed, _ := mayOneOf(ctx, c, user, []authorizationv1.ResourceAttributes{needed}); !allowed {
+			if allowed, _ := rights.AllowsOneOf(ctx, c, user, []authorizationv1.ResourceAttributes{needed}); !allowed {
 				return false
 			}
 		}
@@ -85,21 +98,4 @@ func waysByHand(o v1alpha1.UndoneObject, mapping *meta.RESTMapping) []authorizat
 		ways = append(ways, way("patch", "scale", o.Object.Name), way("update", "scale", o.Object.Name))
 	}
 	return ways
-}
-
-// mayOneOf reports whether the API server allows a user one of the requests.
-func mayOneOf(ctx context.Context, c client.Client, user authenticationv1.UserInfo, ways []authorizationv1.ResourceAttributes) (bool, error) {
-	extra := map[string]authorizationv1.ExtraValue{}
-	for key, values := range user.Extra {
-		extra[key] = authorizationv1.ExtraValue(values)
-	}
-	for _, way := range ways {
-		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
-			User: user.Username, UID: user.UID, Groups: user.Groups, Extra: extra, ResourceAttributes: &way,
-		}}
-		if err := c.Create(ctx, review); err != nil || review.Status.Allowed {
-			return err == nil, err
-		}
-	}
-	return false, nil
 }

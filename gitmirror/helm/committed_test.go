@@ -50,7 +50,7 @@ func TestARefusedFieldPreventsNoOtherEdit(t *testing.T) {
 func TestValuesSayWhetherTheyHaveSideEffects(t *testing.T) {
 	for other, want := range map[string]bool{"1": false, "{{ .Values.size }}": true} {
 		releases := site{template: "size: {{ .Values.size }}, other: " + other, own: "size: 1"}.releases(t)
-		releases.AllowSideEffects = true
+		releases.AllowSideEffects.Any = true
 		got, err := releases.Trace(t.Context(), editOfThing(t, "size: 1, other: 1", "size: 2, other: 1"))
 		if err != nil || got.SideEffects != want {
 			t.Errorf("%s: %+v, %v", other, got, err)

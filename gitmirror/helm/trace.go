@@ -34,7 +34,7 @@ type Releases struct {
 	Folder  *render.Snapshot // of the GitTarget, at the newest commit
 	Team    string           // its charts run one at a time
 
-	AllowSideEffects bool
+	AllowSideEffects search.Allowance
 
 	// Own is the folder at gitmirror's newest commit, or at the applied one if that is newer. It may be nil.
 	Own *render.Snapshot

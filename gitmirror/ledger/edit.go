@@ -50,7 +50,8 @@ type Edit struct {
 type Untraced struct {
 	Release       v1alpha1.NamespacedReference `json:"Release"` // the HelmRelease or the Application
 	OfApplication bool                         `json:"OfApplication,omitempty"`
-	Before        *unstructured.Unstructured   `json:"Before"` // the live object before the edit
+	Before        *unstructured.Unstructured   `json:"Before"`            // the live object before the edit
+	Subject       fact.Subject                 `json:"Subject,omitempty"` // the author, for a review of side effects; empty if unknown
 
 	Failure           error     `json:"-"` // of the last search; nil if none has failed
 	FailedAt, AgainAt time.Time `json:"-"` // of the first failure, and of the next search

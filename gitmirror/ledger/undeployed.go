@@ -63,7 +63,7 @@ func (r *Record) undeployed() Undeployed {
 	case v1alpha1.EditInReview:
 		u.Pending = *cmp.Or(r.pending, &Pending{Fields: u.Fields})
 	case v1alpha1.EditUndone:
-		if r.Restored && !r.debt.given {
+		if r.Restored && !r.debt.given && !r.Commit.Helm.HasSideEffects() {
 			u.State = v1alpha1.EditApplied
 		}
 	case v1alpha1.EditUpgrading, v1alpha1.EditUpgradeFailed, v1alpha1.EditOverridden, v1alpha1.EditObsolete:

@@ -17,7 +17,7 @@ import (
 
 // releases returns the releases of the target's cluster, as the folder has them at the tip.
 func (r *running) releases(ctx context.Context, t *setup) (helm.Releases, error) {
-	all := helm.Releases{Charts: r.mirror.opts.Charts, Cluster: r.cluster, Team: r.name.Namespace, AllowSideEffects: t.Helm.AllowSideEffects}
+	all := helm.Releases{Charts: r.mirror.opts.Charts, Cluster: r.cluster, Team: r.name.Namespace}
 	if err := await(ctx, func() bool { return r.branchState().TipKnown }); err != nil {
 		return all, err
 	}
@@ -53,6 +53,7 @@ func (r *running) trace(t *setup, q target.Trace) {
 	defer cancel()
 	var answer target.Traced
 	all, err := r.releases(ctx, t)
+	all.AllowSideEffects = helm.Allowance(ctx, t.Helm, r.cluster.Client, q.Author, target.World{Live: t.live}.Lookup())
 	switch {
 	case err != nil:
 		answer.Err = err

@@ -141,6 +141,10 @@ func (s *State) submit(edit ledger.Edit, decided capture.Edit, skip capture.Skip
 	if decided.Resync {
 		edit.Author = s.spec.Committer
 	}
+	if edit.Untraced != nil {
+		edit.Untraced = new(*edit.Untraced)
+		edit.Untraced.Subject = decided.Subject
+	}
 	edit.Intent = s.spec.KeepingDeleted(decided.Intent)
 	edit.Intent.Withheld = s.Ledger.Withholds(edit.Intent)
 	edit, changes := s.rebaseWatched(edit)

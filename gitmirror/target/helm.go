@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/editstate"
@@ -37,6 +38,7 @@ type Trace struct {
 	OfApplication bool
 	Found         bool                       // the edit is from before the start
 	Before        *unstructured.Unstructured // the live object before the edit
+	Author        fact.Subject               // empty if unknown
 	// Earlier are the values of edits that the branch may not have yet, oldest first.
 	Earlier []*writeback.Values
 	// Proposed are the changes that are in review. Before has them, unless an upgrade has undone them.
@@ -143,7 +145,8 @@ func (s *State) beginTrace() {
 	}
 	e, u := *ready[i], ready[i].Untraced
 	s.tracing = &e
-	s.out.Trace = &Trace{Intent: e.Intent, Release: u.Release, OfApplication: u.OfApplication, Found: e.Found, Before: u.Before, Proposed: s.proposed.values()}
+	s.out.Trace = &Trace{Intent: e.Intent, Release: u.Release, OfApplication: u.OfApplication, Found: e.Found, Before: u.Before,
+		Author: u.Subject, Proposed: s.proposed.values()}
 	if !s.spec.Watches {
 		s.out.Trace.Earlier = s.unpushedValues(e.Intent.Object, u.Release)
 	}

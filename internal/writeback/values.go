@@ -30,6 +30,10 @@ type Values struct {
 	Followers []object.Identity
 	// SideEffects reports whether the values change more than the edit did, so that only a deploy completes them.
 	SideEffects bool
+	// Affected are the objects in which they do, or would if those did not have the change already.
+	Affected []v1alpha1.AffectedObject
+	// Remarks are sentences for the commit, about what the values do beside the edit. They have no value.
+	Remarks []string
 
 	// Found reports whether the edit was made while gitmirror did not run. Then each push counts as newer.
 	Found bool
@@ -45,6 +49,8 @@ type WrittenValues struct {
 	Document  object.Identity
 	Names     []string
 	Followers []object.Identity
+	Affected  []v1alpha1.AffectedObject
+	Remarks   []string
 
 	// Private reports whether the name of an edited field may come from a Secret.
 	Private bool
@@ -190,21 +196,28 @@ func (p *plan) addValues(result *Result, in Intent) Intent {
 	}
 	written := result.ValuesOf(edited.Object)
 	for _, name := range v.Names {
-		name = postbuild.Redact(name, p.variables.Secrets)
-		if !slices.Contains(written.Names, name) {
-			written.Names = append(written.Names, name)
-		}
+		written.Names = appendNew(written.Names, postbuild.Redact(name, p.variables.Secrets))
+	}
+	for _, remark := range v.Remarks {
+		written.Remarks = appendNew(written.Remarks, postbuild.Redact(remark, p.variables.Secrets))
 	}
 	written.Private = written.Private || slices.ContainsFunc(edited.Changes, func(c object.Change) bool {
 		texts := fmt.Sprint(c.Path, object.KeysOf(c.Path, c.Old))
 		return postbuild.Redact(texts, p.variables.Secrets) != texts
 	})
-	for _, id := range v.Followers {
-		if !slices.Contains(written.Followers, id) {
-			written.Followers = append(written.Followers, id)
-		}
-	}
+	written.Followers = appendNew(written.Followers, v.Followers...)
+	written.Affected = appendNew(written.Affected, v.Affected...)
 	result.Rehashed = result.Rehashed || v.OfHelmRelease()
 	result.NeedsRun = result.NeedsRun || v.SideEffects
 	return edited
+}
+
+// appendNew appends the elements that a list lacks.
+func appendNew[E comparable](list []E, elements ...E) []E {
+	for _, element := range elements {
+		if !slices.Contains(list, element) {
+			list = append(list, element)
+		}
+	}
+	return list
 }

@@ -36,7 +36,7 @@ type Options struct {
 	Editors *v1alpha1.Editors        // of the target
 	Drift   v1alpha1.DriftCorrection // of the trigger
 	Prompt  bool                     // the trigger has pushDelay and onPush as holdfast adopt sets them
-	Gentle  bool                     // the trigger has onEdit, onTakeBack and pendingEdits as holdfast adopt sets them
+	Gentle  bool                     // the trigger has onEdit, onTakeBack and pendingEdits as holdfast adopt sets them, and the target its side effects
 	Wait    bool                     // the Kustomization waits up to five minutes for its objects; see PlayPods
 	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
 	Spoke   *Spoke                   // nil: the team's objects are in the cluster of Holdfast
@@ -169,7 +169,7 @@ func (t *Team) Holdfast() []client.Object {
 	in := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: t.Name, Name: name} }
 	target := &v1alpha1.GitTarget{ObjectMeta: in("web"), Spec: v1alpha1.GitTargetSpec{
 		GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: t.Path, Editors: t.Editors,
-		Helm:   v1alpha1.GitTargetHelm{WriteValues: t.Helm},
+		Helm:   v1alpha1.GitTargetHelm{WriteValues: t.Helm, AllowNearSideEffects: t.Helm && t.Gentle},
 		Commit: v1alpha1.GitTargetCommit{IdleTimeout: &metav1.Duration{Duration: t.Idle}},
 	}}
 	common := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{Duration: t.Quiet}, DriftCorrection: t.Drift}

@@ -237,9 +237,7 @@ func (i *item) fact() Fact {
 	if i.ImpersonatedUser != nil {
 		f.Username, f.Impersonator = i.ImpersonatedUser.Username, i.User.Username
 	}
-	if i.ObjectRef != nil {
-		f.Subject = SubjectOf(i.ObjectRef.Group, i.ObjectRef.Resource, *cmp.Or(i.ImpersonatedUser, &i.User))
-	}
+	f.Subject = SubjectOf(*cmp.Or(i.ImpersonatedUser, &i.User))
 	for _, s := range []*string{&f.Username, &f.Impersonator, &f.UserAgent, &f.Verb} {
 		*s = unique.Make(*s).Value()
 	}

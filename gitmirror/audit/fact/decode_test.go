@@ -45,7 +45,7 @@ func TestAWriteProvesItsAuthorForTheVersionItResultedIn(t *testing.T) {
 	}
 	at := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
 	want := []Reading{{Outcome: Proves, Key: Key{UID: "u1", ResourceVersion: "41"}, Fact: Fact{
-		Username: "alice", UserAgent: "kubectl/v1.36.3", Verb: "patch", AuditID: "a1",
+		Username: "alice", Subject: `{"username":"alice","groups":["dev"]}`, UserAgent: "kubectl/v1.36.3", Verb: "patch", AuditID: "a1",
 		Received: at.Add(time.Microsecond), At: at.Add(20 * time.Millisecond),
 	}, Patch: []byte(`[{"op":"replace","path":"/spec/replicas","value":3}]`), Namespace: "shop"}}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -29,7 +29,7 @@ type Fact struct {
 	// Impersonator is the user who impersonated Username. Empty if there was no impersonation.
 	Impersonator string
 
-	// Subject is Username with the groups. Only the fact of a CommitRequest has it.
+	// Subject is Username with the groups. It is empty for the control plane.
 	Subject Subject
 
 	// UserAgent is what the client calls itself, cut to maxUserAgent bytes. It proves nothing.

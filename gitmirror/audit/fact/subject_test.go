@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestTheFactOfACommitRequestHasTheGroupsOfItsUser(t *testing.T) {
+func TestAFactHasTheGroupsOfItsUser(t *testing.T) {
 	const alice = `"user":{"username":"alice","groups":["dev"]}`
 	request := []string{`"resource":"deployments"`, `"apiGroup":"holdfast.dev","resource":"commitrequests"`}
 	for _, row := range []struct {
@@ -18,7 +18,8 @@ func TestTheFactOfACommitRequestHasTheGroupsOfItsUser(t *testing.T) {
 		{"an impersonated user has none of the impersonator's groups",
 			append([]string{alice, alice + `,"impersonatedUser":{"username":"bob","groups":["ops"]}`}, request...),
 			user{Username: "bob", Groups: []string{"ops"}}},
-		{"another resource", nil, user{}},
+		{"an edit", nil, user{Username: "alice", Groups: []string{"dev"}}},
+		{"the control plane", []string{`"username":"alice"`, `"username":"system:kube-scheduler"`}, user{}},
 	} {
 		readings, err := decode(list(but(t, row.but...)))
 		if err != nil {

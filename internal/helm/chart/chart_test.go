@@ -133,7 +133,7 @@ func TestTwoRendersAreEqual(t *testing.T) {
 var umbrella = files{
 	"Chart.yaml":                 chartYAML + "dependencies: [{name: db, version: 1.0.0, alias: store, condition: store.enabled}]",
 	"values.yaml":                "replicas: null",
-	"templates/a.yaml":           `{{/* (.Values.pod).labels */}}`,
+	"templates/a.yaml":           `{{ with (.Values.pod).labels }}{{ end }}`,
 	"values.schema.json":         `{"properties": {"apps": {"additionalProperties": {"$ref": "app.json"}}}}`,
 	"app.json":                   `{"allOf": [{"properties": {"pod": {"properties": {"dns": {"properties": {"deep": {}}}}}}}]}`,
 	"charts/db/Chart.yaml":       "apiVersion: v2\nname: db\nversion: 1.0.0",

@@ -2,9 +2,7 @@ package chart
 
 import (
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	valuesutil "helm.sh/helm/v4/pkg/chart/common/util"
@@ -36,7 +34,7 @@ func (l *loaded) outline(values map[string]any) (search.Outline, *search.Refusal
 	}
 	found := paths{}
 	found.addChart(l.schemas, chart, nil, merged)
-	outline := search.Outline{Defaults: defaults}
+	outline := search.Outline{Defaults: defaults, Namespace: l.release.Namespace}
 	for _, name := range slices.Sorted(maps.Keys(found)) {
 		outline.Paths = append(outline.Paths, found[name])
 	}
@@ -52,34 +50,20 @@ func (found paths) add(p object.Path) {
 	}
 }
 
-// reference finds a value in the text of a template.
-var reference = regexp.MustCompile(`\.Values((?:\)?\.\w+){1,12})`)
-
 // addChart adds what a chart and its subcharts name. values are the chart's own, which are at root.
 func (found paths) addChart(compiled schemas, chart *helmchart.Chart, root object.Path, values map[string]any) {
-	found.addTemplates(chart, root)
 	if schema, refusal := compiled.of(chart); refusal == nil { // a render reports the refusal
 		found.addSchema(schema, root, values, levelsBelowValues)
 	}
+	var libraries []*helmchart.Chart // their templates get the values of the chart that includes them
 	for _, subchart := range chart.Dependencies() {
-		if subchart.Metadata.Type == "library" { // its templates get the values of the chart that includes them
-			found.addTemplates(subchart, root)
+		if subchart.Metadata.Type == "library" {
+			libraries = append(libraries, subchart)
 			continue
 		}
 		found.addChart(compiled, subchart, root.With(object.Step{Key: subchart.Name()}), object.MapOf(values[subchart.Name()]))
 	}
-}
-
-func (found paths) addTemplates(chart *helmchart.Chart, root object.Path) {
-	for _, template := range chart.Templates {
-		for _, match := range reference.FindAllSubmatch(template.Data, -1) {
-			p := root
-			for key := range strings.FieldsFuncSeq(string(match[1]), func(r rune) bool { return r == '.' || r == ')' }) {
-				p = p.With(object.Step{Key: key})
-				found.add(p)
-			}
-		}
-	}
+	found.addTemplates(append(libraries, chart), root, values)
 }
 
 // addSchema adds the properties of the value at p. It follows the keys that the value has, and other properties for

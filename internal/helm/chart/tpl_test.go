@@ -42,7 +42,7 @@ func TestAnEditGivesTplNoNewAction(t *testing.T) {
 			}
 			edit := search.Edit{Before: objects[0], After: object.MapOf(object.Copy(objects[0]))}
 			edit.After["data"] = values{"text": row.edited}
-			answer, err := search.Find(search.Release{Outline: outline, Render: c.Render, AllowSideEffects: true}, edit)
+			answer, err := search.Find(search.Release{Outline: outline, Render: c.Render, AllowSideEffects: search.Allowance{Any: true}}, edit)
 			refusal, refused := errors.AsType[*search.Refusal](err)
 			if (err != nil) != row.refused || err != nil && (!refused || refusal.Code != search.AddsTemplate) {
 				t.Errorf("got %v, %v", answer.Writes, err)

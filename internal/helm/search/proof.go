@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -37,6 +39,7 @@ func render(release Release, values map[string]any) (manifest, error) {
 // goal is what a release must render to have an edit.
 type goal struct {
 	release Release
+	live    map[string]any // the edited object after the edit
 	first   manifest       // with the values from before the edit
 	edited  manifestKey    // of the edited object
 	base    map[string]any // the edited object in first
@@ -50,7 +53,7 @@ func newGoal(release Release, edit Edit) (*goal, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &goal{release: release, first: first, edited: manifestKey{id: object.IdentityOf(edit.Before)}}
+	g := &goal{release: release, live: edit.After, first: first, edited: manifestKey{id: object.IdentityOf(edit.Before)}}
 	if first[g.edited] == nil {
 		g.edited.id.Namespace = ""
 	}
@@ -68,6 +71,9 @@ func newGoal(release Release, edit Edit) (*goal, error) {
 		if err := object.Make(final, c); err != nil {
 			return nil, &Refusal{Code: NoValue, Field: c.Path}
 		}
+	}
+	if field := addedRepeat(nil, g.base, final); field != nil {
+		return nil, &Refusal{Code: Repeats, Field: field}
 	}
 	g.steps, err = stepsBetween(g.base, tidy(final))
 	if err != nil {
@@ -106,17 +112,13 @@ func (g *goal) sideEffects(m manifest, i int) []SideEffect {
 	maps.Copy(all, m)
 	var effects []SideEffect
 	for key := range all {
-		var fields []object.Path
 		switch was, is := g.first[key], m[key]; {
 		case was == nil || is == nil:
-			fields = []object.Path{nil}
+			effects = append(effects, SideEffect{Object: key.id, Hook: key.hook, Reach: Far})
 		case key == g.edited:
-			fields = g.unwanted(is, i)
+			effects = append(effects, g.effectsIn(key, is, g.unwanted(is, i))...)
 		case !reflect.DeepEqual(was, is):
-			fields = g.significant(differences(nil, canonical(was), canonical(is)))
-		}
-		for _, field := range fields {
-			effects = append(effects, SideEffect{Object: key.id, Field: field, Hook: key.hook})
+			effects = append(effects, g.effectsIn(key, is, g.significant(differences(nil, canonical(was), canonical(is))))...)
 		}
 	}
 	slices.SortFunc(effects, func(a, b SideEffect) int {
@@ -126,7 +128,7 @@ func (g *goal) sideEffects(m manifest, i int) []SideEffect {
 }
 
 // unwanted returns the side effects in the edited object.
-func (g *goal) unwanted(rendered map[string]any, i int) []object.Path {
+func (g *goal) unwanted(rendered map[string]any, i int) []object.Change {
 	ordered := func(obj map[string]any) map[string]any {
 		return object.MapOf(addedLast("", canonical(g.base), canonical(obj)))
 	}
@@ -141,17 +143,13 @@ func (g *goal) unwanted(rendered map[string]any, i int) []object.Path {
 	return g.significant(slices.DeleteFunc(changes, func(c object.Change) bool { return object.Same(got, final, c.Path) }))
 }
 
-// significant returns the fields of the changes, without those that only follow the edit: a checksum that restarts the
+// significant returns the changes without those that only follow the edit: a checksum that restarts the
 // pods, and the label with the version of a new image.
-func (g *goal) significant(changes []object.Change) []object.Path {
-	var fields []object.Path
-	for _, c := range changes {
+func (g *goal) significant(changes []object.Change) []object.Change {
+	return slices.DeleteFunc(changes, func(c object.Change) bool {
 		isChecksum := inMetadata(c.Path, "annotations") && isHash(c.Old) && isHash(c.Value)
-		if !isChecksum && !g.followsImage(c) {
-			fields = append(fields, c.Path)
-		}
-	}
-	return fields
+		return isChecksum || g.followsImage(c)
+	})
 }
 
 func (g *goal) followsImage(c object.Change) bool {
@@ -159,10 +157,15 @@ func (g *goal) followsImage(c object.Change) bool {
 		return false
 	}
 	version, isText := c.Value.(string)
-	return isText && slices.ContainsFunc(g.steps, func(s step) bool {
+	return isText && !isInvalidLabel(c) && slices.ContainsFunc(g.steps, func(s step) bool {
 		tag := parseImage(textOf(s.Value)).tag
 		return lastKey(s.Path) == "image" && tag != "" && (strings.Contains(version, tag) || strings.Contains(tag, version))
 	})
+}
+
+// isInvalidLabel reports whether the API server would reject a change of a label, as it does a tag with a digest.
+func isInvalidLabel(c object.Change) bool {
+	return inMetadata(c.Path, "labels") && len(validation.IsValidLabelValue(textOf(c.Value))) > 0
 }
 
 // inMetadata reports whether p leads to a label or an annotation, of an object or of a template in it.

@@ -18,8 +18,11 @@ const (
 	// Derived means that the chart computes Field, as it does a checksum or the label with its version.
 	Derived Code = "Derived"
 
-	// Wider means that Values give the edit, but have SideEffects.
+	// Wider means that Values give the edit, but have SideEffects. Detail is set if the author lacks the rights for them.
 	Wider Code = "Wider"
+
+	// Repeats means that the list at Field would have a name twice. A server-side apply rejects that.
+	Repeats Code = "Repeats"
 
 	// Differs means that the chart and the known values do not give the live object as it was before the edit. Field
 	// is the first difference. It is empty if they give no such object.
@@ -52,6 +55,7 @@ type SideEffect struct {
 	Object object.Identity // its namespace is empty if the chart names none
 	Field  object.Path     // empty: the whole object comes or goes
 	Hook   bool
+	Reach  Reach
 }
 
 // String returns the side effect as in "spec.replicas of Deployment web".
@@ -77,7 +81,13 @@ func (r *Refusal) Error() string {
 	case Derived:
 		return fmt.Sprintf("the edit changes %s, which the chart derives from its version or from other values", r.Field)
 	case Wider:
-		return fmt.Sprintf("a change of %s also changes %s", r.valueNames(), enumerate(r.SideEffects))
+		cause := fmt.Sprintf("a change of %s also changes %s", r.valueNames(), enumerate(r.SideEffects))
+		if r.Detail != "" {
+			return cause + ", and " + r.Detail
+		}
+		return cause
+	case Repeats:
+		return fmt.Sprintf("%s would have two elements with the same name, and the upgrade would fail", r.Field)
 	case Differs:
 		if len(r.Field) == 0 {
 			return "the chart does not render this object from the known values"

@@ -3,6 +3,7 @@ package search
 import (
 	"slices"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -19,8 +20,8 @@ type Release struct {
 	// it does not run for Values, which are rendered first. Any other error ends the search.
 	Render func(values map[string]any) ([]map[string]any, error)
 
-	// AllowSideEffects accepts values that also change other fields of the release, if no value is exact.
-	AllowSideEffects bool
+	// AllowSideEffects says which other fields of the release a value may change, if no value is exact.
+	AllowSideEffects Allowance
 }
 
 // Outline is what a chart shows of its values without a render.
@@ -30,6 +31,9 @@ type Outline struct {
 
 	// Paths are the values that the templates and schemas name. They need not have a default.
 	Paths []object.Path `json:"paths"`
+
+	// Namespace is that of the release, and so of each object that names none. Default: that of the edited object.
+	Namespace string `json:"namespace"`
 }
 
 // Edit is a change of one object of a release.
@@ -51,6 +55,12 @@ type Answer struct {
 
 	// SideEffects is empty unless the release allows them.
 	SideEffects []SideEffect
+
+	// Affected are the objects of SideEffects. It is empty if the release allows any side effect, because then no rights count.
+	Affected []v1alpha1.AffectedObject
+
+	// Copied are the writes that take a text or a list out of the chart's defaults.
+	Copied []CopiedDefault
 }
 
 // Write sets or removes one of the user's values.

@@ -51,17 +51,17 @@ type attempt struct {
 	rendered manifest
 }
 
-// solve returns values that give the steps up to i. It takes the first exact candidate, or else the one with the fewest
-// side effects.
+// solve returns values that give the steps up to i. It takes the first exact candidate, or else the one whose side effects
+// cost least.
 func (g *goal) solve(from attempt, i int) (attempt, error) {
 	step := g.steps[i]
 	refusal := &Refusal{Code: NoValue, Field: step.field()}
 	if step.isDerived() {
 		refusal.Code = Derived
 	}
-	inherited := len(g.sideEffects(from.rendered, i-1))
+	inherited := costOf(g.sideEffects(from.rendered, i-1))
 	var best *attempt
-	var fewest int
+	var least cost
 	for n, c := range candidates(g.release.Outline, from.values, step) {
 		values := Apply(from.values, c.writes)
 		if g.refuseTemplates(values) != nil || step.pins(from.values, c.writes) {
@@ -84,11 +84,15 @@ func (g *goal) solve(from attempt, i int) (attempt, error) {
 		if g.missed(rendered, i) != nil {
 			continue
 		}
-		effects := len(g.sideEffects(rendered, i))
-		if best == nil || effects < fewest {
-			best, fewest = &attempt{values: values, rendered: rendered}, effects
+		if repeats := g.refuseRepeats(rendered); repeats != nil {
+			refusal = repeats
+			continue
 		}
-		if effects <= inherited {
+		effects := costOf(g.sideEffects(rendered, i))
+		if best == nil || effects.isBelow(least) {
+			best, least = &attempt{values: values, rendered: rendered}, effects
+		}
+		if !inherited.isBelow(effects) {
 			break
 		}
 	}
@@ -144,14 +148,18 @@ func (g *goal) answer(a attempt) (Answer, error) {
 	if field := g.missed(a.rendered, last); field != nil {
 		return Answer{}, &Refusal{Code: NoValue, Field: field}
 	}
+	if refusal := g.refuseRepeats(a.rendered); refusal != nil {
+		return Answer{}, refusal
+	}
 	old := object.MapOf(object.Copy(g.release.Values))
 	answer := Answer{Writes: writesBetween(nil, old, a.values), SideEffects: g.sideEffects(a.rendered, last)}
-	if len(answer.SideEffects) == 0 || g.release.AllowSideEffects {
+	answer.Copied = g.copiedDefaults(answer.Writes)
+	if g.release.AllowSideEffects.Any {
 		return answer, nil
 	}
-	refusal := &Refusal{Code: Wider, Values: pathsOf(answer.Writes), SideEffects: answer.SideEffects}
-	if last >= 0 {
-		refusal.Field = g.steps[0].field()
+	if err := g.allow(answer); err != nil {
+		return Answer{}, err
 	}
-	return Answer{}, refusal
+	answer.Affected = g.affected(answer.SideEffects)
+	return answer, nil
 }

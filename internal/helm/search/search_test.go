@@ -137,6 +137,12 @@ func TestAScalarGoesToItsValue(t *testing.T) {
 			"apps: {ui: {image: ui}}", container("image: ui, resources: {limits: {cpu: 1m}}"), "apps.ui.resources.limits.cpu='1m'"},
 		{"a pod's annotation", "spec: {template: {metadata: {annotations: <json .podAnnotations>}}}", "annotations: {}, podAnnotations: {}", "",
 			"spec: {template: {metadata: {annotations: {a.example/b: c}}}}", `podAnnotations["a.example/b"]='c'`},
+		{"a pod's annotation below its component", "spec: {template: {metadata: {annotations: <json .podAnnotations.web>}}}", "podAnnotations: {web: {}, worker: {}}", "",
+			"spec: {template: {metadata: {annotations: {a: b}}}}", "podAnnotations.web.a='b'"},
+		{"a component with another name than the object", container("resources: <json .resources.server>"), "resources: {agent: {}, server: {}}", "",
+			container("resources: {limits: {cpu: 1m}}"), "resources.server.limits.cpu='1m'"},
+		{"a new field of an element", pod("containers: <json .sidecars>"), "sidecars: []", "sidecars: [{name: web}]",
+			container("resources: {limits: {cpu: 1m}}"), "sidecars=[{'name':'web','resources':{'limits':{'cpu':'1m'}}}]"},
 		{"the workload's own value before a global one", pod("nodeSelector: <json (or .web.nodeSelector .global.nodeSelector)>"),
 			"global: {nodeSelector: {}}, web: {nodeSelector: {}}", "", pod("nodeSelector: {disk: ssd}"), "web.nodeSelector.disk='ssd'"},
 		{"a preset is replaced whole", container("resources: <with .resources><json .><else>{limits: {cpu: 1m}}<end>"), "resources: {}", "",
@@ -165,6 +171,10 @@ func TestAnImageGoesToItsParts(t *testing.T) {
 	const parts = "image: {registry: r.example, repository: web, tag: v1, sha: aa}"
 	run(t, []example{
 		{"an empty tag", tagged, "image: {repository: web, tag: ''}", "", container("image: 'web:2'"), "image.tag='2'"},
+		{"an empty tag with a suffix", container(`image: "web:<or .image.tag "v1.2.3">-slim"`), "image: {tag: ''}", "", container("image: 'web:v1.2.4-slim'"), "image.tag='v1.2.4'"},
+		{"an empty tag with a prefix", container(`image: "web:v<or .image.tag "1.2.3">"`), "image: {tag: ''}", "", container("image: 'web:v1.2.4'"), "image.tag='1.2.4'"},
+		{"no digest in a label", `metadata: {labels: {app.kubernetes.io/version: "<.tag>"}}, ` + container(`image: "web:<.tag>"`), "tag: v1", "",
+			"metadata: {labels: {app.kubernetes.io/version: v1}}, " + container("image: 'web:v2@sha256:bb'"), "Wider…"},
 		{"a tag that no default names", tagged, "image: {repository: web}", "", container("image: 'web:2'"), "image.tag='2'"},
 		{"a digest in the tag", tagged, "image: {repository: web, tag: ''}", "", container("image: 'web:2@sha256:bb'"), "image.tag='2@sha256:bb'"},
 		{"a digest beside the tag", digested, parts, "", container("image: 'r.example/web:v2@sha256:bb'"), "image.sha='bb' image.tag='v2'"},
@@ -191,6 +201,13 @@ func TestElementsGoToAListOrAMap(t *testing.T) {
 			container("env: [{name: C, value: d}, {name: B, value: '1'}]"), "-env.A env.B='1' env.C='d'"},
 		{"a map of variables by sort", strings.Replace(envMap, ".env", ".env.plain", 1), "env: {plain: null, hidden: null}", "",
 			container("env: [{name: A, value: a}]"), "env.plain.A='a'"},
+		{"a removed variable leaves no empty value", container("env: [<range $k, $v := .env.open><if $v>{name: <$k>, value: <$v>}, <end><end>]"), "env: {open: null}",
+			"env: {open: {A: a, B: b}}", container("env: [{name: A, value: a}]"), "-env.open.B"},
+		{"from value to valueFrom", envList, "extraEnvVars: []", "extraEnvVars: [{name: B, value: b}]",
+			container("env: [{name: B, valueFrom: {secretKeyRef: {name: s, key: k}}}, {name: OWN, value: a}]"),
+			"extraEnvVars=[{'name':'B','valueFrom':{'secretKeyRef':{'key':'k','name':'s'}}}]"},
+		{"and back", envList, "extraEnvVars: []", "extraEnvVars: [{name: B, valueFrom: {secretKeyRef: {name: s, key: k}}}]",
+			container("env: [{name: B, value: b}, {name: OWN, value: a}]"), "extraEnvVars=[{'name':'B','value':'b'}]"},
 		{"a flag and its value in another place", argList, "extraArgs: []", "", container("args: [serve, --own=1, --port, '80']"), "extraArgs=['--port','80']"},
 		{"not before a flag that it overrides", argList, "extraArgs: []", "", container("args: [serve, --own=1, --own=2]"), "NoValue…"},
 		{"a flag that the chart sets itself", argList, "extraArgs: []", "", container("args: [serve, --own=2]"), "NoValue…"},
@@ -256,7 +273,7 @@ var scaled = example{chart: "spec: {replicas: <.size>, a: <.a>}\n---\nmetadata: 
 
 func TestSideEffectsMayBeAllowed(t *testing.T) {
 	release := scaled.release(t)
-	release.AllowSideEffects = true
+	release.AllowSideEffects.Any = true
 	expect(t, outcome(Find(release, scaled.edit(t))), "size=2 and size of Deployment b")
 }
 

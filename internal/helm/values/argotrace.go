@@ -12,7 +12,7 @@ import (
 
 // ArgoRules say what an edit may write, within the folder of the snapshot.
 type ArgoRules struct {
-	AllowSideEffects bool
+	AllowSideEffects search.Allowance
 
 	// Heals says that drift correction replaces the objects that differ from their render. IgnoresSecret has its exceptions.
 	Heals         bool

@@ -74,7 +74,7 @@ func TestNoSideEffectSteersArgoCD(t *testing.T) {
 		{"name: db-1" + hook, "name: db-2" + hook, false},
 	} {
 		o := withTemplate(t, fmt.Sprintf(template, row.before, row.after))
-		o.rules.AllowSideEffects = true
+		o.rules.AllowSideEffects.Any = true
 		_, err := o.trace(debug)
 		problem, refused := errors.AsType[*render.Problem](err)
 		named := refused && problem.Code == writeback.Steering && strings.Contains(problem.Message, "Pod db")

@@ -33,7 +33,7 @@ func place(a applier, release search.Release, edit search.Edit) (*writeback.Valu
 	if err != nil || len(answer.Writes) == 0 {
 		return found, err
 	}
-	found.SideEffects = len(answer.SideEffects) > 0
+	found.SideEffects, found.Affected, found.Remarks = answer.NeedsDeploy(), answer.Affected, answer.Remarks()
 	var paths []object.Path
 	for _, w := range answer.Writes {
 		paths = append(paths, w.Path)

@@ -16,6 +16,7 @@ import (
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -72,6 +73,19 @@ func objections(r release, after map[string]any, rendered []map[string]any) []st
 		isVersion := strings.HasSuffix(field, "/labels/app.kubernetes.io/version") && label != "" && strings.Contains(image, label)
 		isDefault := strings.HasSuffix(field, "/spec/externalTrafficPolicy") && want[field] == "" && got[field] == `"Cluster"`
 		return r.unstable[field] || isChecksum || isVersion || isDefault
+	})
+}
+
+// unexplained returns the fields that are edited ones, or that are in none of the objects which an answer names.
+func unexplained(r release, after map[string]any, fields []string, named []v1alpha1.AffectedObject) []string {
+	before := find(r.objects, object.IdentityOf(after))
+	edited := changedFields(flatten([]map[string]any{before}), flatten([]map[string]any{after}))
+	return slices.DeleteFunc(fields, func(field string) bool {
+		return !slices.Contains(edited, field) && slices.ContainsFunc(named, func(o v1alpha1.AffectedObject) bool {
+			id := object.Referred(o.ObjectReference)
+			withoutNamespace := object.Identity{Group: id.Group, Kind: id.Kind, Name: id.Name}
+			return strings.HasPrefix(field, id.String()+"/") || strings.HasPrefix(field, withoutNamespace.String()+"/")
+		})
 	})
 }
 

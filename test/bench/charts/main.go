@@ -5,7 +5,9 @@
 //	go -C test run ./bench/charts -helm "$(command -v helm)" /charts/podinfo /charts/podinfo:/values/prod.yaml
 //
 // `helm template` gives the objects that are edited, and judges each answer (judge.go). An answer is exact if the judge
-// agrees, and wrong if not. The exit code is 1 if one is wrong. The time of an answer includes the start of its process.
+// agrees, and wrong if not. It is near if it has only the side effects that holdfast adopt allows, and the judge finds the edit,
+// and no change in an object that the answer does not name. The exit code is 1 if one is wrong.
+// The time of an answer includes the start of its process.
 package main
 
 import (
@@ -39,6 +41,7 @@ type outcome string
 
 const (
 	exact outcome = "exact"
+	near  outcome = "near"
 	wider outcome = "wider"
 	none  outcome = "none"
 	wrong outcome = "wrong"
@@ -81,11 +84,11 @@ func (m *measurement) run(releases []string) (err error) {
 			return fmt.Errorf("%s: %w", argument, err)
 		}
 	}
-	fmt.Printf("\n%-40s %6s %6s %6s %6s\n", "", exact, wider, none, wrong)
+	fmt.Printf("\n%-40s %6s %6s %6s %6s %6s\n", "", exact, near, wider, none, wrong)
 	for _, name := range slices.Sorted(maps.Keys(m.counts)) {
 		c := m.counts[name]
-		share := 100 * float64(c[exact]) / float64(c[exact]+c[wider]+c[none]+c[wrong])
-		fmt.Printf("%-40s %6d %6d %6d %6d %5.1f %%\n", name, c[exact], c[wider], c[none], c[wrong], share)
+		share := 100 * float64(c[exact]) / float64(c[exact]+c[near]+c[wider]+c[none]+c[wrong])
+		fmt.Printf("%-40s %6d %6d %6d %6d %6d %5.1f %%\n", name, c[exact], c[near], c[wider], c[none], c[wrong], share)
 	}
 	fmt.Printf("\nan answer: %s (p95 %s), helm template: %s (p95 %s), ratio of the medians: %.2f\n",
 		m.answers.Median(), m.answers.P95(), m.templates.Median(), m.templates.P95(), stats.Ratio(m.answers, m.templates))
@@ -184,9 +187,13 @@ func (m *measurement) try(r release, name string, after map[string]any) (outcome
 		report(wrong, err)
 		return wrong, r, nil
 	}
-	if fields := objections(r, after, next.objects); len(fields) > 0 {
+	if fields := unexplained(r, after, objections(r, after, next.objects), answer.Affected); len(fields) > 0 {
 		report(wrong, fmt.Sprint(answer.Writes, fields))
 		return wrong, r, nil
+	}
+	if len(answer.SideEffects) > 0 {
+		report(near, fmt.Sprint(answer.Writes, answer.SideEffects))
+		return near, r, nil
 	}
 	report(exact, answer.Writes)
 	return exact, next, nil
@@ -206,5 +213,6 @@ func (m *measurement) search(r release, edit search.Edit) (search.Answer, error)
 	if err != nil {
 		return search.Answer{}, err
 	}
-	return search.Find(search.Release{Values: r.values, Outline: outline, Render: c.Render}, edit)
+	asAdopted := search.Allowance{Near: search.AnyAuthor}
+	return search.Find(search.Release{Values: r.values, Outline: outline, Render: c.Render, AllowSideEffects: asAdopted}, edit)
 }

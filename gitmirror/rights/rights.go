@@ -1,0 +1,75 @@
+// Package rights asks the API server what a user may do. The applier writes with its own rights, so gitmirror asks before it commits
+// a change that the user has not made by hand: an undo, or a side effect in a chart.
+package rights
+
+import (
+	"context"
+	"fmt"
+
+	authenticationv1 "k8s.io/api/authentication/v1"
+	authorizationv1 "k8s.io/api/authorization/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// +kubebuilder:rbac:groups=authorization.k8s.io,resources=subjectaccessreviews,verbs=create
+
+// AllowsOneOf reports whether the API server allows a user one of the requests.
+func AllowsOneOf(ctx context.Context, c client.Client, user authenticationv1.UserInfo, requests []authorizationv1.ResourceAttributes) (bool, error) {
+	extra := map[string]authorizationv1.ExtraValue{}
+	for key, values := range user.Extra {
+		extra[key] = authorizationv1.ExtraValue(values)
+	}
+	for _, request := range requests {
+		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+			User: user.Username, UID: user.UID, Groups: user.Groups, Extra: extra, ResourceAttributes: &request,
+		}}
+		if err := c.Create(ctx, review); err != nil || review.Status.Allowed {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// ReviewSideEffects returns why a user may not change some objects of a release by hand, or "". After an error, another try may succeed.
+func ReviewSideEffects(ctx context.Context, c client.Client, user authenticationv1.UserInfo, objects []v1alpha1.AffectedObject) (denial string, _ error) {
+	for _, o := range objects {
+		mapping, err := c.RESTMapper().RESTMapping(schema.GroupKind{Group: o.Group, Kind: o.Kind})
+		if meta.IsNoMatchError(err) {
+			return fmt.Sprintf("the cluster does not have the kind %s", o.Kind), nil
+		}
+		if err != nil {
+			return "", fmt.Errorf("look up the kind %s: %w", o.Kind, err)
+		}
+		requests := requestsFor(o, mapping)
+		switch allowed, err := AllowsOneOf(ctx, c, user, requests); {
+		case apierrors.IsForbidden(err):
+			return "gitmirror lacks the right to create subjectaccessreviews in this cluster", nil
+		case err != nil:
+			return "", fmt.Errorf("review the rights of %s: %w", user.Username, err)
+		case !allowed:
+			return fmt.Sprintf("%s may not %s %s", user.Username, requests[0].Verb, object.Referred(o.ObjectReference)), nil
+		}
+	}
+	return "", nil
+}
+
+// requestsFor returns the requests with which a user could change an object, or run a hook. Each of them is enough.
+func requestsFor(o v1alpha1.AffectedObject, mapping *meta.RESTMapping) []authorizationv1.ResourceAttributes {
+	create := authorizationv1.ResourceAttributes{Verb: "create", Group: o.Group, Resource: mapping.Resource.Resource}
+	if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
+		create.Namespace = o.Namespace
+	}
+	if o.Hook {
+		return []authorizationv1.ResourceAttributes{create}
+	}
+	patch, update := create, create
+	patch.Verb, patch.Name = "patch", o.Name
+	update.Verb, update.Name = "update", o.Name
+	return []authorizationv1.ResourceAttributes{patch, update}
+}

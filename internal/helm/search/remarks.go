@@ -1,0 +1,71 @@
+package search
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// CopiedDefault is a text or a list of the chart that the user's values get whole, because the edit changes a part of it.
+type CopiedDefault struct {
+	Path  object.Path
+	Parts int // the lines or elements that stay as the chart has them
+	Text  bool
+}
+
+// copiedDefaults returns the writes that copy more of a default than they change.
+func (g *goal) copiedDefaults(writes []Write) (all []CopiedDefault) {
+	for _, w := range writes {
+		if object.Has(g.release.Values, w.Path) {
+			continue
+		}
+		byDefault, _ := object.Lookup(g.release.Outline.Defaults, w.Path)
+		parts := map[string]bool{}
+		for _, part := range partsOf(byDefault) {
+			parts[part] = true
+		}
+		kept := slices.DeleteFunc(partsOf(w.Value), func(part string) bool { return !parts[part] })
+		if len(kept) > 0 {
+			all = append(all, CopiedDefault{Path: w.Path, Parts: len(kept), Text: listOf(w.Value) == nil})
+		}
+	}
+	return all
+}
+
+// partsOf returns the elements of a list, or the lines of a text.
+func partsOf(value any) (parts []string) {
+	for _, element := range listOf(value) {
+		parts = append(parts, fmt.Sprint(element))
+	}
+	return slices.AppendSeq(parts, strings.Lines(textOf(value)))
+}
+
+// String returns a sentence without the value.
+func (c CopiedDefault) String() string {
+	parts := "elements"
+	if c.Text {
+		parts = "lines"
+	}
+	return fmt.Sprintf("values.%s copies the chart's default with %d of its %s, so a later version of the chart does not change them", c.Path, c.Parts, parts)
+}
+
+// undeployed returns the side effects that the cluster lacks.
+func (a Answer) undeployed() []SideEffect {
+	return slices.DeleteFunc(slices.Clone(a.SideEffects), func(effect SideEffect) bool { return effect.Reach == LiveAlready })
+}
+
+// NeedsDeploy reports whether the values change more than is live.
+func (a Answer) NeedsDeploy() bool { return len(a.undeployed()) > 0 }
+
+// Remarks returns sentences about what the writes do beside the edit. They name paths and objects, and never their values.
+func (a Answer) Remarks() (sentences []string) {
+	if len(a.SideEffects) > 0 {
+		sentences = append(sentences, "the values also change "+enumerate(a.SideEffects))
+	}
+	for _, copied := range a.Copied {
+		sentences = append(sentences, copied.String())
+	}
+	return sentences
+}
