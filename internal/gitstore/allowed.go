@@ -2,6 +2,7 @@ package gitstore
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -58,6 +59,19 @@ func (h Hosts) check(scheme, host string, port int) error {
 	}
 	return &remoteError{kind: ErrHostNotAllowed, text: net.JoinHostPort(name, strconv.Itoa(port))}
 }
+
+// RefusedHost returns the host of an ErrHostNotAllowed, with its port unless that is the one of HTTPS or HTTP. It returns "" for
+// another error.
+func RefusedHost(err error) string {
+	refused, ok := errors.AsType[*remoteError](err)
+	if !ok || !errors.Is(refused, ErrHostNotAllowed) {
+		return ""
+	}
+	return strings.TrimSuffix(strings.TrimSuffix(refused.text, ":443"), ":80")
+}
+
+// IsHost reports whether a text is one entry of a list, and no wildcard.
+func IsHost(text string) bool { return hostEntry.MatchString(text) && !strings.HasPrefix(text, "*") }
 
 // Allows reports whether the list allows the host of a URL.
 func (h Hosts) Allows(u *url.URL) bool { return h.checkURL(u) == nil }

@@ -9,7 +9,7 @@
 //     the new commits made, and the verdict is what the remote branch says afterwards, never the server's report: servers
 //     word a lost race in different ways, and some report a push that a rule took back.
 //   - Nothing escapes. Paths with "..", ".git" or a symlink on the way are refused for reading and writing, redirects to
-//     other hosts are not followed, only Options.Hosts are contacted, answers are bounded, and no error text carries a
+//     other hosts are followed only on request, only Options.Hosts are contacted, answers are bounded, and no error text carries a
 //     credential or the body of an HTTP error.
 //
 // The store on disk is a cache of the remote. It may be deleted while the process is stopped. The branch worker then

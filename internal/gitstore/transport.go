@@ -55,7 +55,7 @@ func (r *Repository) newClient(settings tlsSettings) (*http.Client, error) {
 	return &http.Client{
 		Transport: bounded{t, &r.pause, r.opts.Hosts},
 		CheckRedirect: func(req *http.Request, via []*http.Request) error {
-			if len(via) > 0 && !sameHost(via[0].URL, req.URL) {
+			if len(via) > 0 && !r.opts.RedirectsToHosts && !sameHost(via[0].URL, req.URL) {
 				return errRedirect
 			}
 			return nil

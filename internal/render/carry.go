@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 )
 
 // maxCarried is how many changes Follow takes. With more, a new snapshot is faster.
@@ -55,7 +56,7 @@ func (c *Carried) Size() int { return max(len(c.files), len(c.Objects)) }
 //
 // Earlier answers of the snapshot do not count any more, and neither do the snapshots that With has returned.
 func (c *Carried) Follow(differences []Difference) bool {
-	if c.err != nil || !c.complete || len(differences) > maxCarried {
+	if c.err != nil || !c.complete || len(differences) > maxCarried || c.CheckRemotes(time.Time{}) != nil {
 		return false
 	}
 	for _, d := range differences {

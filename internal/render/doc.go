@@ -7,6 +7,7 @@
 //
 // What is planned or applied comes from Renderer.Whole, for which kustomize reads the files as the repository has them.
 //
-// It reads no cluster, disk or URL, and runs no chart or plugin. What it leaves out is a Problem of the snapshot. For the
-// charts of an Application, it finds the values and the settings, and internal/helm/values runs them.
+// It reads no cluster, disk or URL, and runs no chart or plugin. Remotes gives it the remote bases, whose files are read-only
+// paths of the snapshot. What it leaves out is a Problem of the snapshot. For the charts of an Application, it finds the
+// values and the settings, and internal/helm/values runs them.
 package render

@@ -62,7 +62,7 @@ func (s *Snapshot) SameFile(other *Snapshot, file string) bool {
 
 // stat returns the file at a path of the repository.
 func (s *Snapshot) stat(file string) (File, bool) {
-	if f, known := s.files[file]; known || !fs.ValidPath(file) {
+	if f, known := s.files[file]; known || !fs.ValidPath(file) || IsRemote(file) {
 		return f, known
 	}
 	for at := file; at != "."; {
@@ -76,13 +76,16 @@ func (s *Snapshot) stat(file string) (File, bool) {
 	return f, known
 }
 
-// Read returns the content of a file of the repository, or fs.ErrNotExist.
+// Read returns the content of a file of the repository or of a remote base, or fs.ErrNotExist.
 func (s *Snapshot) Read(file string) ([]byte, error) {
 	switch f, exists := s.stat(file); {
 	case !exists:
 		return nil, fs.ErrNotExist
 	case f.Other:
 		return nil, errLink
+	}
+	if _, text, isRemote := s.mountWith(file); isRemote {
+		return text, nil
 	}
 	text, err := s.tree.Read(file)
 	if err != nil && !errors.Is(err, ErrUnreadable) {

@@ -19,6 +19,7 @@ type Layer struct {
 	Spec    *types.Kustomization
 	Patches []Patch
 
+	entry      string               // by which Parent lists it, if it is a component
 	built      *types.Kustomization // Spec, with what the applier overrides
 	members    []member
 	components []*Layer

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -45,6 +44,30 @@ func (o *Object) WasNamed(name string) bool {
 	return name == o.Source.Name || name == o.Name || strings.Contains(o.Name, name) && strings.Contains(name, o.Source.Name)
 }
 
+// mayBeNamed reports whether an object has a name at some step of a build, by its source and the affixes of its layers.
+func (o *Object) mayBeNamed(name string) bool {
+	current := o.Source.Name
+	for _, l := range o.Layer.Chain() {
+		if current == name {
+			return true
+		}
+		current = l.built.NamePrefix + current + l.built.NameSuffix
+	}
+	return current == name
+}
+
+// merges reports whether o stands for a generator that changes an object of a base.
+func (o *Object) merges() bool {
+	i, spec := slices.Index(o.Layer.generated, o), o.Layer.Spec
+	switch {
+	case i < 0:
+		return false
+	case i < len(spec.ConfigMapGenerator):
+		return needsBase(spec.ConfigMapGenerator[i].GeneratorArgs)
+	}
+	return needsBase(spec.SecretGenerator[i-len(spec.ConfigMapGenerator)].GeneratorArgs)
+}
+
 // PassesThrough reports whether a folder has the document of an object, or a kustomization that applies it.
 func (o *Object) PassesThrough(folder string) bool {
 	return Within(folder, o.File) || slices.ContainsFunc(o.Layer.Chain(), func(l *Layer) bool { return l.File != "" && Within(folder, l.File) })
@@ -53,8 +76,7 @@ func (o *Object) PassesThrough(folder string) bool {
 // OfApplier reports whether an object comes from a component that only the applier's settings name.
 func (o *Object) OfApplier() bool {
 	for l := o.Layer; l.Parent != nil; l = l.Parent {
-		listed := func(entry string) bool { return path.Join(l.Parent.Folder, entry) == l.Folder }
-		if slices.Contains(l.Parent.components, l) && !slices.ContainsFunc(l.Parent.Spec.Components, listed) {
+		if slices.Contains(l.Parent.components, l) && !slices.Contains(l.Parent.Spec.Components, l.entry) {
 			return true
 		}
 	}

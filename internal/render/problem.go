@@ -27,6 +27,9 @@ type Problem struct {
 	Path    object.Path // the field, if it concerns one
 	Message string
 	Brief   string // optional: the cause without a remedy, to follow the name of the field, such as "a kustomization sets it"
+
+	// Hosts are those that remote bases need and that are not listed, sorted. A snapshot has one such Problem in Omitted, at most.
+	Hosts []string
 }
 
 func (p *Problem) Error() string { return p.Message }

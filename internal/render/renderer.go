@@ -24,6 +24,7 @@ type Build func(folder string, files map[string][]byte) ([]json.RawMessage, erro
 // Renderer makes snapshots. It remembers files and builds by their hashes, and is safe for use by several goroutines.
 type Renderer struct {
 	build     Build
+	remotes   Remotes // nil: no URL is fetched
 	scans     *cache[scanKey, *scanned]
 	builds    *cache[string, *outcome]
 	manifests *cache[manifestKey, *outcome] // what kustomize reads in files that need no build
@@ -42,6 +43,13 @@ func New(maxFiles int, build Build) *Renderer {
 func (r *Renderer) With(build Build) *Renderer {
 	other := *r
 	other.build = build
+	return &other
+}
+
+// WithRemotes returns a Renderer that shares what r remembers, and reads remote bases.
+func (r *Renderer) WithRemotes(remotes Remotes) *Renderer {
+	other := *r
+	other.remotes = remotes
 	return &other
 }
 

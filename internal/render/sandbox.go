@@ -78,12 +78,16 @@ func (b *sandbox) addLayer(l *Layer, objects []*Object) (string, []*Object) {
 			}
 		}
 	}
+	inBases := objects
 	objects = append(objects, l.generated...)
 	for i := range k.ConfigMapGenerator {
 		b.mark(&k.ConfigMapGenerator[i].GeneratorArgs, l.generated[i])
 	}
 	for i := range k.SecretGenerator {
 		b.mark(&k.SecretGenerator[i].GeneratorArgs, l.generated[len(l.Spec.ConfigMapGenerator)+i])
+	}
+	if b.remote.lacking != nil {
+		dropUnmergeable(&k, inBases)
 	}
 	for _, c := range l.components {
 		var below string
@@ -97,6 +101,20 @@ func (b *sandbox) addLayer(l *Layer, objects []*Object) (string, []*Object) {
 	b.entries[number].layer = l
 	return reference, objects
 }
+
+// dropUnmergeable removes the generators that merge into or replace none of the objects. Theirs may be in a remote base that is left out.
+func dropUnmergeable(k *types.Kustomization, objects []*Object) {
+	lacksObject := func(kind string, g types.GeneratorArgs) bool {
+		return needsBase(g) && !slices.ContainsFunc(objects, func(o *Object) bool {
+			return o.Kind == kind && !o.merges() && o.mayBeNamed(g.Name)
+		})
+	}
+	k.ConfigMapGenerator = slices.DeleteFunc(k.ConfigMapGenerator, func(g types.ConfigMapArgs) bool { return lacksObject("ConfigMap", g.GeneratorArgs) })
+	k.SecretGenerator = slices.DeleteFunc(k.SecretGenerator, func(g types.SecretArgs) bool { return lacksObject("Secret", g.GeneratorArgs) })
+}
+
+// needsBase reports whether a generator changes an object of a base, and makes none.
+func needsBase(g types.GeneratorArgs) bool { return g.Behavior == "merge" || g.Behavior == "replace" }
 
 // addChanges adds the patches, replicas and transformers of a layer to k. If objects are left out of the build, so are
 // the entries that name only them, on which kustomize would fail.
@@ -137,7 +155,7 @@ const originAnnotation = "internal.config.kubernetes.io/holdfast-origin"
 
 // mark gives the object of a generator its origin, unless it has one from a base.
 func (b *sandbox) mark(g *types.GeneratorArgs, o *Object) {
-	if g.Behavior == "merge" || g.Behavior == "replace" {
+	if needsBase(*g) {
 		return
 	}
 	var options types.GeneratorOptions
@@ -220,5 +238,8 @@ func (b *sandbox) explain(err error) *Problem {
 func (s *Snapshot) buildFailed(text string) *Problem {
 	text = nothingToMerge.ReplaceAllString(text, "the generator of $1 $2 merges or replaces it, but no base has it")
 	at := cmp.Or(s.root.File, s.root.Folder)
+	if lacking := s.remote.lacking; lacking != nil {
+		return BuildFailed.In(at, "%s. Without that, kustomize cannot build %s: %.200s", lacking.Message, at, text)
+	}
 	return BuildFailed.In(at, "kustomize cannot build %s: %.500s", at, text)
 }

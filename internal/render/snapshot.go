@@ -51,6 +51,8 @@ type Snapshot struct {
 	omitted    map[string]bool     // by message
 	shaping    map[string]bool     // the files whose whole content Render has used: all but manifests, and those that it has built
 
+	remote remoteBases
+
 	root       *Layer
 	layers     []*Layer
 	sources    []*Object // the documents that layers list
@@ -63,12 +65,16 @@ type Snapshot struct {
 }
 
 // Render returns the snapshot of the applier that applies folder, "." for the repository's root. It fails on a folder
-// outside the repository, when the Tree does, and when a build is interrupted.
+// outside the repository, when the Tree does, when a build is interrupted, and while a remote base is being fetched.
 func (r *Renderer) Render(folder string, settings Settings, t Tree) (*Snapshot, error) {
 	s, err := r.newSnapshot(folder, settings, t)
 	if err != nil {
 		return nil, err
 	}
+	return s.render()
+}
+
+func (s *Snapshot) render() (*Snapshot, error) {
 	s.walk()
 	s.identify()
 	if s.err != nil {
@@ -85,6 +91,7 @@ func (r *Renderer) newSnapshot(folder string, settings Settings, t Tree) (*Snaps
 	s := &Snapshot{Folder: folder, Settings: settings, renderer: r, tree: t, given: settings,
 		listed: map[string][]File{}, files: map[string]File{}, inputs: map[string]*scanned{}, ignores: map[string][]gitignore.Pattern{},
 		charts: map[string]*Problem{}, omitted: map[string]bool{}, byStem: index{}, patchUses: map[string]int{}, shaping: map[string]bool{},
+		remote:     remoteBases{answers: map[Address]answer{}},
 		specIgnore: sourceignore.ReadPatterns(strings.NewReader(settings.Artifact.Ignore), nil)}
 	if settings.From == "" || !Within(settings.From, folder) {
 		s.Settings.From = folder
@@ -101,7 +108,12 @@ func (s *Snapshot) With(files map[string][]byte) (*Snapshot, error) {
 		maps.Copy(next.files, earlier.files)
 	}
 	maps.Copy(next.files, files)
-	return s.renderer.Render(s.Folder, s.given, next)
+	after, err := s.renderer.newSnapshot(s.Folder, s.given, next)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(after.remote.answers, s.remote.answers)
+	return after.render()
 }
 
 // Err returns an error if the tree has failed or a build was interrupted. Then no answer of the snapshot counts.

@@ -35,10 +35,13 @@ type Tree interface {
 	Read(path string) ([]byte, error)
 }
 
-// Within reports whether file is folder or below it.
+// Within reports whether file is folder or below it. A file of a remote base is in no folder of the repository.
 func Within(folder, file string) bool {
 	rest, below := strings.CutPrefix(file, folder)
-	return folder == "." && !strings.HasPrefix(file, "../") || below && (rest == "" || rest[0] == '/')
+	if folder == "." {
+		return !strings.HasPrefix(file, "../") && !IsRemote(file)
+	}
+	return below && (rest == "" || rest[0] == '/')
 }
 
 // changed is a Tree with other content for some files of its folder. nil removes a file.

@@ -25,11 +25,19 @@ func IsKustomization(file string) bool {
 // kustomizationIn returns the kustomization file of a folder, or "".
 func (s *Snapshot) kustomizationIn(folder string) string {
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
-		if f, exists := s.stat(path.Join(folder, name)); exists && s.notInArtifact(f.Path) == nil {
+		if f, exists := s.stat(path.Join(folder, name)); exists && s.hidden(f.Path) == nil {
 			return f.Path
 		}
 	}
 	return ""
+}
+
+// hidden returns why the applier does not get a file as the snapshot has it, or nil. A remote base is in no artifact.
+func (s *Snapshot) hidden(file string) *Problem {
+	if IsRemote(file) {
+		return nil
+	}
+	return s.notInArtifact(file)
 }
 
 // nameOf returns the name of a layer for messages.
@@ -88,12 +96,13 @@ func (s *Snapshot) newLayer(parent *Layer, folder, file string) *Layer {
 func (s *Snapshot) fill(l *Layer, depth int) {
 	k := l.built
 	for _, entry := range k.Resources {
-		if below := s.resource(l, entry, depth); below != nil {
+		if below := s.resource(l, entry, false, depth); below != nil {
 			l.members = append(l.members, member{layer: below})
 		}
 	}
 	for _, entry := range k.Components {
-		if below := s.resource(l, entry, depth); below != nil {
+		if below := s.resource(l, entry, true, depth); below != nil {
+			below.entry = entry
 			l.components = append(l.components, below)
 		}
 	}
@@ -112,25 +121,40 @@ func (s *Snapshot) fill(l *Layer, depth int) {
 }
 
 // remote matches a reference to another host, with or without a scheme.
-var remote = regexp.MustCompile(`://|^git@|^git::|^[\w-]+(\.[\w-]+)+(:\d+)?/[^/]+/`)
+var remote = regexp.MustCompile(`://|^[\w-]+@[\w.-]+[:/]|^git::|^github\.com:|^[\w-]+(\.[\w-]+)+(:\d+)?/[^/]+/|^github\.com/`)
 
 // resource reads an entry of resources or components. It returns a layer for a folder.
-func (s *Snapshot) resource(l *Layer, entry string, depth int) *Layer {
+func (s *Snapshot) resource(l *Layer, entry string, isComponent bool, depth int) *Layer {
 	at := path.Join(l.Folder, entry)
-	hidden := s.notInArtifact(at)
-	_, isFile := s.stat(at)
-	if isFile && hidden == nil {
-		s.addDocuments(l, at)
-		return nil
+	if overHTTP.MatchString(entry) {
+		return s.remoteResource(l, entry, isComponent, depth)
 	}
-	switch file := s.kustomizationIn(at); {
+	hidden := s.hidden(at)
+	_, isFile := s.stat(at)
+	switch {
+	case s.leavesItsRepository(l, at):
+		l.problem = errLeaves(l)
+	case isFile && hidden == nil:
+		s.addDocuments(l, at)
 	case hidden != nil && hidden.Code == Remote:
 		s.omit(hidden)
 	case isFile:
 		l.problem = hidden
-	case file == "" && remote.MatchString(entry):
-		// The URL may have a password.
-		s.omit(Remote.In(l.File, "%s lists a URL, which Holdfast never fetches; add a patch there", s.nameOf(l)))
+	case s.kustomizationIn(at) == "" && remote.MatchString(entry):
+		return s.remoteResource(l, entry, isComponent, depth)
+	default:
+		return s.folderResource(l, at, depth)
+	}
+	return nil
+}
+
+func errLeaves(l *Layer) *Problem {
+	return Unreadable.In(l.File, "%s lists a path outside its repository; mend it first", l.File)
+}
+
+// folderResource returns the layer of a folder that a layer lists, or nil if that has a problem.
+func (s *Snapshot) folderResource(l *Layer, at string, depth int) *Layer {
+	switch file := s.kustomizationIn(at); {
 	case file == "":
 		l.problem = Unreadable.In(l.File, "%s lists %s, which does not exist or has no kustomization.yaml; mend it first", s.nameOf(l), at)
 	case l.inside(file):
@@ -152,10 +176,14 @@ func (l *Layer) inside(file string) bool {
 // referred reads a file that a layer names. If that fails, the layer has a problem.
 func (s *Snapshot) referred(l *Layer, entry string, as role) (string, *scanned) {
 	file := path.Join(l.Folder, entry)
+	if s.leavesItsRepository(l, file) {
+		l.problem = errLeaves(l)
+		return file, &scanned{err: l.problem}
+	}
 	found := s.input(file, as)
-	switch hidden := s.notInArtifact(file); {
+	switch hidden := s.hidden(file); {
 	case found.err != nil && remote.MatchString(entry):
-		l.problem = Remote.In(l.File, "%s needs a file from a URL, which Holdfast never fetches; edit the object in Git", s.nameOf(l))
+		l.problem = Remote.In(l.File, "%s needs a file from a URL, and Holdfast fetches only resources and components; edit the object in Git", s.nameOf(l))
 	case hidden != nil:
 		l.problem = hidden
 	case found.err != nil:

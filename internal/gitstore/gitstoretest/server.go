@@ -35,6 +35,8 @@ type Server struct {
 	Dir string
 	// Requests counts what reached the server, refused or not.
 	Requests atomic.Int64
+	// Public makes the server ask for no credentials.
+	Public atomic.Bool
 
 	t    testing.TB
 	home string
@@ -72,7 +74,8 @@ func (s *Server) serve(w http.ResponseWriter, req *http.Request, backend http.Ha
 	password, before, intercept := s.password, s.beforePush, s.intercept
 	s.mu.Unlock()
 	user, given, _ := req.BasicAuth()
-	if (user != Username || given != password) && req.Header.Get("Authorization") != "Bearer "+Token {
+	known := user == Username && given == password || req.Header.Get("Authorization") == "Bearer "+Token
+	if !known && !s.Public.Load() {
 		w.Header().Set("WWW-Authenticate", `Basic realm="git"`)
 		// A careless server repeats what it was given.
 		http.Error(w, "bad credentials "+given+" "+req.Header.Get("Authorization"), http.StatusUnauthorized)

@@ -1,0 +1,155 @@
+package bases
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
+)
+
+const (
+	connectWithin = 10 * time.Second
+	maxRedirects  = 10
+)
+
+var errFileTooLarge = refusef("it has more than %d MiB", gitstore.MaxFileBytes>>20)
+
+// refusef returns an error that is final.
+func refusef(format string, args ...any) error { return render.Remote.In("", format, args...) }
+
+// client talks to the hosts of remote bases.
+type client struct {
+	hosts   gitstore.Hosts
+	setting string
+	tempDir string
+	http    *http.Client
+}
+
+// newClient returns a client that uses the proxy of the environment.
+func newClient(hosts gitstore.Hosts, setting, tempDir string) client {
+	c := client{hosts: hosts, setting: setting, tempDir: tempDir}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.DialContext = (&net.Dialer{Timeout: connectWithin}).DialContext
+	c.http = &http.Client{Transport: transport, CheckRedirect: func(next *http.Request, via []*http.Request) error {
+		if len(via) > maxRedirects {
+			return refusef("it redirects more than %d times", maxRedirects)
+		}
+		next.Header.Del("Referer") // it has the query
+		return c.checkHost(next.URL)
+	}}
+	return c
+}
+
+// checkAddress returns a final error unless the host of an address is listed.
+func (c client) checkAddress(a render.Address) error {
+	u, err := url.Parse(cmp.Or(a.File, a.Repository))
+	if err != nil {
+		return refusef("its URL is not valid")
+	}
+	return c.checkHost(u)
+}
+
+func (c client) checkHost(u *url.URL) error {
+	if len(c.hosts) > 0 && c.hosts.Allows(u) {
+		return nil
+	}
+	return c.unlisted(u.Host)
+}
+
+// unlisted returns the error for a host that the list lacks. A remedy repeats the host, so it must be one entry of a list.
+func (c client) unlisted(host string) error {
+	if !gitstore.IsHost(host) {
+		return refusef("the name of its host is not valid")
+	}
+	return &render.UnlistedError{Host: host, Setting: c.setting}
+}
+
+// fetch returns the base at an address. previous is what the same address has given before, or nil.
+func (c client) fetch(ctx context.Context, a render.Address, previous *render.Base) (*render.Base, error) {
+	wasFolder := previous != nil && previous.Commit != ""
+	if a.File == "" || wasFolder {
+		return c.fetchFolder(ctx, a, previous)
+	}
+	text, errFile := c.download(ctx, a.File)
+	mustBeFile := a.Repository == ""
+	if errFile == nil && (mustBeFile || hasObjects(text)) {
+		return &render.Base{Version: fmt.Sprintf("%x", sha256.Sum256(text)), Files: map[string][]byte{".": text}}, nil
+	}
+	if mustBeFile {
+		return nil, errFile
+	}
+	base, errFolder := c.fetchFolder(ctx, a, nil)
+	// If there is no such repository, the URL may be that of a file after all.
+	fileMayCome := errFile != nil && !errors.Is(errFile, errNotFound)
+	if errors.Is(errFolder, errNotFound) && fileMayCome {
+		return nil, errFile
+	}
+	return base, errFolder
+}
+
+func hasObjects(text []byte) bool {
+	documents, err := yamledit.Scan(text)
+	return err == nil && len(documents) > 0
+}
+
+// download returns the content at a URL.
+func (c client) download(ctx context.Context, address string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
+	if err != nil {
+		return nil, refusef("its URL is not valid")
+	}
+	response, err := c.http.Do(request)
+	if err != nil {
+		return nil, causeOf(err)
+	}
+	defer response.Body.Close()
+	if err := checkStatus(response.StatusCode); err != nil {
+		return nil, err
+	}
+	if response.ContentLength > gitstore.MaxFileBytes {
+		return nil, errFileTooLarge
+	}
+	text, err := io.ReadAll(io.LimitReader(response.Body, gitstore.MaxFileBytes+1))
+	switch {
+	case err != nil:
+		return nil, errors.New("its host has broken off the answer")
+	case len(text) > gitstore.MaxFileBytes:
+		return nil, errFileTooLarge
+	}
+	return text, nil
+}
+
+// causeOf words a request without an answer. The error of net/http quotes the URL.
+func causeOf(err error) error {
+	if render.IsFinal(err) { // of a redirect
+		return errors.Unwrap(err)
+	}
+	if errors.As(err, new(*tls.CertificateVerificationError)) {
+		return errors.New("the certificate of its host is not trusted")
+	}
+	return errors.New("its host does not answer")
+}
+
+var errNotFound = refusef("its host does not have it, or asks for credentials, which Holdfast does not send for a remote base")
+
+func checkStatus(code int) error {
+	mayPass := code >= http.StatusInternalServerError || code == http.StatusTooManyRequests || code == http.StatusRequestTimeout
+	switch {
+	case mayPass:
+		return fmt.Errorf("its host answers with status %d", code)
+	case code >= http.StatusMultipleChoices:
+		return errNotFound
+	}
+	return nil
+}

@@ -1,0 +1,144 @@
+package bases
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+const (
+	maxKept    = 64 << 20 // bytes of all bases in memory
+	maxEntries = 4096
+
+	fetchWithin = time.Minute
+	staleAfter  = time.Minute     // a later use of a base that can move fetches it again, in the background
+	minPause    = time.Second     // between two fetches of one base
+	outagePause = 3 * time.Second // the same, after a failure
+)
+
+// Fetcher fetches remote bases in the background. It implements render.Remotes, and is safe for concurrent use.
+type Fetcher struct {
+	ctx    context.Context
+	client client
+	now    func() time.Time
+	within time.Duration
+
+	mu      sync.Mutex
+	entries *simplelru.LRU[render.Address, *entry]
+	free    int // bytes
+}
+
+// entry is what is known of one address.
+type entry struct {
+	// The last answer of the host, and when its fetch began. It stays in use while the host is down.
+	base     *render.Base
+	refusal  error
+	answered time.Time
+
+	outage      error // why the last fetch has given no answer; nil if it has
+	pausesUntil time.Time
+	running     chan struct{} // is closed when the fetch ends; nil if none runs
+}
+
+// New returns a Fetcher that contacts only these hosts, and none if the list is empty. setting tells users where to add a host.
+// Each fetch of a repository has a folder in tempDir while it runs. The end of ctx ends all fetches.
+func New(ctx context.Context, hosts gitstore.Hosts, setting, tempDir string) *Fetcher {
+	f := &Fetcher{ctx: ctx, client: newClient(hosts, setting, tempDir), now: time.Now, within: fetchWithin, free: maxKept}
+	f.entries, _ = simplelru.NewLRU(maxEntries, func(_ render.Address, e *entry) { f.free += e.size() }) // only a size below 1 fails
+	return f
+}
+
+// Get returns at once, with what is in memory. It starts a fetch if that is missing or too old.
+func (f *Fetcher) Get(a render.Address, notBefore time.Time) (*render.Base, error) {
+	base, _, err := f.get(a, notBefore)
+	return base, err
+}
+
+// get is Get. With render.ErrFetching, it also returns a channel that tells when to ask again; nil while fetches pause.
+func (f *Fetcher) get(a render.Address, notBefore time.Time) (*render.Base, <-chan struct{}, error) {
+	if err := f.client.checkAddress(a); err != nil {
+		return nil, nil, err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	e, known := f.entries.Get(a)
+	if !known {
+		e = &entry{}
+		f.entries.Add(a, e)
+	}
+	if e.base != nil && e.base.PinnedBy(a) {
+		return e.base, nil, nil
+	}
+	now := f.now()
+	usable := !e.answered.IsZero() && !e.answered.Before(notBefore)
+	due := !usable || now.Sub(e.answered) > staleAfter
+	if due && e.running == nil && !now.Before(e.pausesUntil) {
+		e.running = make(chan struct{})
+		go f.fetch(a, *e, now)
+	}
+	switch {
+	case usable:
+		return e.base, nil, e.refusal
+	case e.outage != nil:
+		return nil, nil, e.outage
+	}
+	return nil, e.running, render.ErrFetching
+}
+
+// fetch asks the host, and replaces the entry.
+func (f *Fetcher) fetch(a render.Address, e entry, began time.Time) {
+	defer close(e.running)
+	ctx, cancel := context.WithTimeout(f.ctx, f.within)
+	defer cancel()
+	base, err := f.client.fetch(ctx, a, e.base)
+	next := &entry{base: base, refusal: err, answered: began, pausesUntil: f.now().Add(minPause)}
+	if err != nil && !render.IsFinal(err) {
+		if ctx.Err() != nil {
+			err = errors.New("its host takes more than " + f.within.String())
+		}
+		next = &entry{base: e.base, refusal: e.refusal, answered: e.answered, outage: err, pausesUntil: f.now().Add(outagePause)}
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.entries.Remove(a)
+	f.entries.Add(a, next)
+	f.free -= next.size()
+	for f.free < 0 {
+		f.entries.RemoveOldest()
+	}
+}
+
+func (e *entry) size() int {
+	if e.base == nil {
+		return 0
+	}
+	return e.base.Size()
+}
+
+// Waiting returns Remotes that wait for a fetch until ctx ends. They are for a goroutine that serves only one team.
+func (f *Fetcher) Waiting(ctx context.Context) render.Remotes { return waiting{f, ctx} }
+
+type waiting struct {
+	fetcher *Fetcher
+	ctx     context.Context
+}
+
+func (w waiting) Get(a render.Address, notBefore time.Time) (*render.Base, error) {
+	for {
+		base, ended, err := w.fetcher.get(a, notBefore)
+		if ended == nil {
+			return base, err
+		}
+		select {
+		case <-ended:
+		case <-w.ctx.Done():
+			return nil, w.ctx.Err()
+		}
+	}
+}
