@@ -25,6 +25,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/notice"
 	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
@@ -32,6 +33,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
+
+// hostsSetting is where users list the hosts of charts and of remote bases.
+const hostsSetting = "helm.chartHosts of Holdfast's chart"
 
 // wire creates the parts and connects them.
 func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, ports *authors.Ports, log logr.Logger) error {
@@ -98,7 +102,10 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 		EndWatches: func() { clusters.EndWatches() },
 		Metrics:    counts,
 	}
-	puller := pull.New(s.charts, "helm.chartHosts of Holdfast's chart")
+	if options.Bases, err = newBases(s); err != nil {
+		return err
+	}
+	puller := pull.New(s.charts, hostsSetting)
 	options.Charts = helm.NewCharts(&chart.Renderer{Pool: pool}, options.Build, s.artifacts, puller, mgr.GetAPIReader())
 	secret := types.NamespacedName{Namespace: s.namespace, Name: s.backup}
 	keeper := newKeeper(mgr, options, secret)
@@ -176,6 +183,15 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 		}).SetupWithManager(mgr, sourcesMoved),
 		holders.SetupWithManager(mgr),
 	)
+}
+
+// newBases returns the fetcher of remote bases. Its fetches outlast a stop, because the last push may need them.
+func newBases(s settings) (*bases.Fetcher, error) {
+	dir := filepath.Join(s.dataDir, "bases")
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
+		return nil, fmt.Errorf("make the folder for remote bases: %w", err)
+	}
+	return bases.New(context.Background(), s.charts, hostsSetting, dir), nil
 }
 
 // shareEvidence connects the ports with the other replicas and the next process, if there is a Secret for that.

@@ -1,9 +1,12 @@
 package branch
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 func (s State) synced(e Synced) State {
@@ -99,7 +102,7 @@ func (s State) committed(e Committed) State {
 		}
 		t.err = d.Err
 		if d.Err != nil {
-			t.retryAt = e.Now.Add(folderRetry)
+			t.retryAt = e.Now.Add(retryAfter(d.Err))
 			continue
 		}
 		w.done = d
@@ -119,6 +122,17 @@ func (s State) committed(e Committed) State {
 	}
 	s = s.settle(func(w *pending) bool { return nothing[w.ID] })
 	return s.endFailure(committing)
+}
+
+// baseRetry is when to try a folder again that waits for a remote base. The fetch runs elsewhere, so a try only looks into memory.
+const baseRetry = time.Second
+
+// retryAfter returns how long the writes of a folder wait after their plan has failed.
+func retryAfter(err error) time.Duration {
+	if errors.As(err, new(*render.UnavailableError)) {
+		return baseRetry
+	}
+	return folderRetry
 }
 
 // endWithoutCommit reports the refusals of a write that needs no commit, and ends its save.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -47,7 +48,17 @@ func (p *performer) plan(w Write, now, since *gitstore.Tree, intents []writeback
 			return writeback.Result{}, err
 		}
 	}
-	return folder.Plan(w.Reading, then, intents)
+	result, err := folder.Plan(w.Reading, then, intents)
+	if err == nil && slices.ContainsFunc(result.Refused, mayBeOfOldBase) {
+		err = folder.CheckRemotes(w.Made)
+	}
+	return result, err
+}
+
+// mayBeOfOldBase reports whether a newer version of a remote base could avert a refusal. A refusal is final, so it counts only for
+// bases that were fetched after the edit.
+func mayBeOfOldBase(r writeback.Refusal) bool {
+	return r.Code == render.Remote || r.Code == writeback.NoDocument
 }
 
 // open returns the folder of a write at the commit of a tree. It carries the folder of an earlier plan on if it can.

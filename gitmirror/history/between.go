@@ -54,7 +54,8 @@ func (r Reader) version(commit string) (v version, err error) {
 	if v.Snapshot, err = r.Render(commit); err != nil {
 		return v, err
 	}
-	v.broken = slices.ContainsFunc(v.Omitted, func(p *render.Problem) bool { return p.Code == render.Unreadable || p.Code == render.BuildFailed })
+	isFault := func(p *render.Problem) bool { return p.Code == render.Unreadable || p.Code == render.BuildFailed }
+	v.broken = v.Unavailable() != nil || slices.ContainsFunc(v.Omitted, isFault)
 	return v, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -30,6 +31,10 @@ type Reader struct {
 	Folder     string // of the target
 	Reading    writeback.Reading
 	Closed     bool // the applier reads nothing from other folders but what kustomizations and sources name
+
+	// Tips are the newest commits. Render fails for them while the host of a remote base is down. An older commit is rendered
+	// without that base, so that a push which removes a dead URL takes effect.
+	Tips []string
 
 	assumed string // stands for the folder of an unknown applier
 }
@@ -65,7 +70,11 @@ func (r Reader) Render(commit string) (*render.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.Renderer.Render(r.Folder, r.Reading.Settings, files)
+	s, err := r.Renderer.Render(r.Folder, r.Reading.Settings, files)
+	if err == nil && s.Unavailable() != nil && slices.Contains(r.Tips, commit) {
+		return nil, s.Unavailable()
+	}
+	return s, err
 }
 
 // Hashes returns the hash of each file in the folder. It fails if no edit can be written there, as when the folder is a file.
@@ -139,6 +148,10 @@ func (r Reader) SyncOptions(commit string) *v1alpha1.DocumentSyncOptions {
 		return nil
 	}
 	snapshot, err := r.Render(commit)
+	if errors.As(err, new(*render.UnavailableError)) { // the documents of the repository still count
+		r.Renderer = r.Renderer.WithRemotes(nil)
+		snapshot, err = r.Render(commit)
+	}
 	if err != nil || snapshot.Prepare(snapshot.Objects...) != nil {
 		return nil
 	}

@@ -11,8 +11,15 @@ import (
 // compare runs a Search, and waits for the authors of what it finds. If the mirror stops before, the next start finds the edits again.
 func (r *running) compare(t *setup, q target.Search) {
 	began := time.Now()
-	q.Origins = r.commits(t)
-	findings, err := q.Run(r.commits(t), r.snapshot.Load().Editors, began)
+	commits := r.patientCommits(t)
+	commits.Tips = append(commits.Tips, q.Tip)
+	q.Origins = commits
+	findings, err := q.Run(commits, r.snapshot.Load().Editors, began)
+	if err == nil && len(findings.Found) > 0 {
+		if tip, errTip := commits.Render(q.Tip); errTip == nil { // else the folder is unfit, and has no remote base
+			findings = findings.WithoutMovedBases(tip)
+		}
+	}
 	if err == nil {
 		findings.Found = append(findings.Found, r.findInReleases(t, q, began)...)
 	}

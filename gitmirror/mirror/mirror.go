@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/forge"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -39,8 +40,9 @@ const (
 type Options struct {
 	Build   func(team string) render.Build // a team gets one build at a time
 	Charts  *helm.Charts
-	DataDir string        // for repositories; created if missing
-	Poll    time.Duration // how often to check the tip of each branch
+	Bases   *bases.Fetcher // may be nil; then no remote base is read
+	DataDir string         // for repositories; created if missing
+	Poll    time.Duration  // how often to check the tip of each branch
 
 	Pace          time.Duration // the least time between two pushes of a branch; may be 0
 	MaxFetchBytes int64         // 0: the default of gitstore
@@ -101,7 +103,7 @@ var errStopping = fmt.Errorf("gitmirror is stopping: %w", context.Canceled)
 func New(o Options) *Mirror {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Mirror{
-		opts: o, index: render.New(indexedFiles, nil), news: workqueue.NewTyped[news](), ctx: ctx, cancel: cancel,
+		opts: o, index: newIndex(o), news: workqueue.NewTyped[news](), ctx: ctx, cancel: cancel,
 		history:  history.NewCache(),
 		forges:   forge.NewPool(),
 		targets:  map[types.NamespacedName]*running{},

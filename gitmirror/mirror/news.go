@@ -2,12 +2,14 @@ package mirror
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // news says what may have changed. At most one field is set. The zero news is about the branches.
@@ -75,6 +77,9 @@ func (r *running) look(ctx context.Context) {
 	r.markApplied()
 }
 
+// fetchPoll is how often a folder is read again while its remote bases are being fetched.
+const fetchPoll = 500 * time.Millisecond
+
 // readFolder lists the files of the target's folder when the branch has a new commit.
 func (r *running) readFolder() {
 	t, snap, due := r.target.Load(), r.branchState(), false
@@ -86,6 +91,10 @@ func (r *running) readFolder() {
 	_, read.Unfit = r.commits(t).Hashes(snap.Tip)
 	if read.Unfit == nil && read.Listed {
 		read.Objects, read.Unfit = r.commits(t).Objects(snap.Tip)
+	}
+	if errors.Is(read.Unfit, render.ErrFetching) {
+		time.AfterFunc(fetchPoll, func() { r.mirror.news.Add(news{target: r.name}) })
+		return
 	}
 	r.own(func() {
 		if resources := r.step(read).Watch; resources != nil {

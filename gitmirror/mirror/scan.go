@@ -3,11 +3,13 @@ package mirror
 import (
 	"cmp"
 	"context"
+	"errors"
 	"reflect"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -39,6 +41,10 @@ func (r *running) scan(ctx context.Context) {
 		return
 	}
 	found, err := r.commits(t).Scan(ctx, old, now.tip, t.MirrorsRendered, time.Now())
+	if errors.As(err, new(*render.UnavailableError)) {
+		r.scanned.next = time.Now().Add(scanEvery)
+		return
+	}
 	if err != nil {
 		r.scanned.next = time.Now().Add(scanRetry)
 		r.logUnlessEnded(ctx, err, "cannot read what the commits of the branch have changed")
@@ -80,6 +86,9 @@ func (r *running) replanRefused(t *setup) {
 	files, err := t.repo.Files(head, t.Folder)
 	if err == nil {
 		plan, err = r.mirror.planner(r.name).Plan(t.Folder, r.settings(t).Reading, files, nil, intents)
+	}
+	if errors.As(err, new(*render.UnavailableError)) {
+		return
 	}
 	r.own(func() { r.state.Ledger.Replanned(refused, head, plan, err, time.Now()) })
 	r.mirror.news.Add(news{target: r.name})

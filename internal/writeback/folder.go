@@ -1,6 +1,10 @@
 package writeback
 
-import "github.com/holdfast-gitops/holdfast/internal/render"
+import (
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
 
 // Folder is the rendered folder of a GitTarget. It can follow its Tree from commit to commit, so that a plan costs what it
 // changes and not what the folder has. It is for one goroutine.
@@ -24,6 +28,9 @@ func (f *Folder) Follow(differences []render.Difference) bool { return f.carried
 
 // Size returns how many files or objects the Folder knows, whichever is more.
 func (f *Folder) Size() int { return f.carried.Size() }
+
+// CheckRemotes is that of the snapshot.
+func (f *Folder) CheckRemotes(notBefore time.Time) error { return f.carried.CheckRemotes(notBefore) }
 
 // indexed returns a view with the indexes that each edit needs. They have only names, which Follow never changes.
 func (f *Folder) indexed() view {

@@ -55,6 +55,9 @@ func (t heldTree) Read(file string) ([]byte, error) {
 func (pl Planner) Forecast(folder string, r Reading, t render.Tree, editable func(object.Identity) bool) (*Forecast, error) {
 	held := heldTree{t, map[string][]byte{}}
 	s, err := pl.Render(folder, r.Settings, held)
+	if err == nil {
+		err = s.Unavailable()
+	}
 	if err != nil {
 		return nil, err
 	}

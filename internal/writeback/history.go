@@ -15,6 +15,9 @@ type History interface {
 
 	// RenamedBy returns the commit that has given a generated object another name than that in id, or "" if it is not known.
 	RenamedBy(id object.Identity) string
+
+	// EditedFields names the fields of an object that earlier edits have changed, also refused ones and those in review.
+	EditedFields(id object.Identity) []string
 }
 
 // Deletion is what was known of an object when it was deleted in the cluster.
@@ -29,6 +32,7 @@ type noHistory struct{}
 func (noHistory) LastApplied() *render.Snapshot         { return nil }
 func (noHistory) LastDeletion(object.Identity) Deletion { return Deletion{} }
 func (noHistory) RenamedBy(object.Identity) string      { return "" }
+func (noHistory) EditedFields(object.Identity) []string { return nil }
 
 func (p *plan) history() History {
 	if p.History == nil {

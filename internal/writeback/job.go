@@ -100,6 +100,9 @@ func (p *plan) jobFor(in *Intent) (j *job, err error) {
 	if j.have, err = p.now.Content(o); err != nil {
 		return nil, err
 	}
+	if err := p.checkBase(j); err != nil {
+		return nil, err
+	}
 	switch {
 	case in.Gone && p.since != nil && !object.SameValue(p.then(o), j.have) && !object.Contains(nil, in.Whole, j.have):
 		return nil, Overtaken.In(o.File, "%s was changed in Git at the same time as this deletion or later, and Git counts", o.File)

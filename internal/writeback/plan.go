@@ -57,7 +57,7 @@ type Planner struct{ *render.Renderer }
 // is neither written nor refused. One that cannot be written whole is refused, and the others go on.
 //
 // since is the folder as it was when the edits were made; nil: only these edits have changed it. A field that a later
-// push has set is refused. Plan fails as Render does; then no refusal counts.
+// push has set is refused. Plan fails as Render does, and while the host of a remote base is down; then no refusal counts.
 func (pl Planner) Plan(folder string, r Reading, t, since render.Tree, intents []Intent) (Result, error) {
 	now, err := pl.Open(folder, r.Settings, t)
 	if err != nil {
@@ -74,8 +74,11 @@ func (pl Planner) Plan(folder string, r Reading, t, since render.Tree, intents [
 
 // Plan is Planner.Plan on folders that are open already. Both were opened with the settings of r. since may be nil.
 func (f *Folder) Plan(r Reading, since *Folder, intents []Intent) (_ Result, err error) {
+	if err := f.carried.Unavailable(); err != nil {
+		return Result{}, err
+	}
 	p := newPlan(r, f.carried.Snapshot)
-	p.view = f.indexed()
+	p.view, p.editsAreLive = f.indexed(), true
 	if since != nil {
 		p.since = since.carried.Snapshot
 	}
@@ -101,6 +104,8 @@ type plan struct {
 	variables postbuild.Variables
 	habits    map[object.Identity]string  // by kind and namespace, as wayOf has them
 	affixes   map[object.Identity]affixes // by kind and namespace
+
+	editsAreLive bool // they are no trials and no forecast
 
 	files      map[string][]byte // accepted so far
 	unrendered map[string][]byte // those that the view does not have yet

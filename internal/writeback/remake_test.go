@@ -17,6 +17,7 @@ import (
 
 // past is a History that gives the same answers for each object.
 type past struct {
+	edited    []string
 	applied   *render.Snapshot
 	deletion  Deletion
 	renamedBy map[string]string // by name
@@ -25,6 +26,7 @@ type past struct {
 func (p past) LastApplied() *render.Snapshot         { return p.applied }
 func (p past) LastDeletion(object.Identity) Deletion { return p.deletion }
 func (p past) RenamedBy(id object.Identity) string   { return p.renamedBy[id.Name] }
+func (p past) EditedFields(object.Identity) []string { return p.edited }
 
 // creation is the intent of a user who has created an object.
 func creation(whole map[string]any) Intent {

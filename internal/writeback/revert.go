@@ -38,7 +38,7 @@ type Reverted struct {
 func (pl Planner) Revert(folder string, r Reading, now render.Tree, rev Reversal) (Reverted, error) {
 	before, errBefore := pl.renderAll(folder, r, rev.Before)
 	after, errAfter := pl.renderAll(folder, r, rev.After)
-	tip, errTip := pl.renderAll(folder, r, now)
+	tip, errTip := pl.renderTip(folder, r, now)
 	if err := cmp.Or(errBefore, errAfter, errTip); err != nil {
 		return Reverted{}, err
 	}
@@ -85,6 +85,15 @@ func (pl Planner) renderAll(folder string, r Reading, t render.Tree) (renderedFo
 	}
 	all, err := outputOf(s)
 	return renderedFolder{s, all}, err
+}
+
+// renderTip is renderAll for the commit that gets a change. It fails while the host of a remote base is down.
+func (pl Planner) renderTip(folder string, r Reading, t render.Tree) (renderedFolder, error) {
+	tip, err := pl.renderAll(folder, r, t)
+	if err != nil {
+		return tip, err
+	}
+	return tip, tip.Unavailable()
 }
 
 // with returns the folder with other content for some files.

@@ -133,7 +133,7 @@ func (t Transition) In(content map[string]any) bool {
 
 // Contents renders all objects of a folder.
 func (pl Planner) Contents(folder string, r Reading, t render.Tree) (Contents, error) {
-	rendered, err := pl.renderAll(folder, r, t)
+	rendered, err := pl.renderTip(folder, r, t)
 	if err != nil {
 		return Contents{}, err
 	}
@@ -165,7 +165,7 @@ func (pl Planner) Transitions(folder string, r Reading, commit Reversal) ([]Tran
 // render proves that nothing else changes. The error may wrap ErrNoPlace.
 func (pl Planner) Replay(folder string, r Reading, now render.Tree, commit Reversal, parts []Transition) (map[string][]byte, error) {
 	after, errAfter := pl.renderAll(folder, r, commit.After)
-	tip, errTip := pl.renderAll(folder, r, now)
+	tip, errTip := pl.renderTip(folder, r, now)
 	if err := cmp.Or(errAfter, errTip); err != nil {
 		return nil, err
 	}

@@ -1,0 +1,48 @@
+package target
+
+import (
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// EditedFields returns the names of the fields that the settled edits among records have changed.
+func EditedFields(records []ledger.Record) (names []string) {
+	for _, r := range records {
+		if !r.Unpushed() {
+			names = append(names, fieldsOf(r)...)
+		}
+	}
+	return names
+}
+
+// WithoutMovedBases returns the findings without the removals of fields that a remote base gives, if that can move. The base
+// may have gained them since the last apply. folder is the snapshot of the tip.
+func (f Findings) WithoutMovedBases(folder *render.Snapshot) Findings {
+	out := Findings{Notices: f.Notices, Unread: f.Unread}
+	for _, found := range f.Found {
+		id := found.Intent.Object
+		o := folder.Find(id)
+		if o == nil || !folder.MayMove(o) {
+			out.Found = append(out.Found, found)
+			continue
+		}
+		i := slices.IndexFunc(found.Intent.Changes, isRemoval)
+		if i < 0 {
+			out.Found = append(out.Found, found)
+			continue
+		}
+		out.Notices = append(out.Notices, notice(id, v1alpha1.ReasonFieldLeft,
+			"%s lacks %s of its remote base. That is not committed, because the base may have gained it since the last apply", id, found.Intent.Changes[i].Path))
+		found.Intent.Changes = slices.DeleteFunc(slices.Clone(found.Intent.Changes), isRemoval)
+		if len(found.Intent.Changes) > 0 {
+			out.Found = append(out.Found, found)
+		}
+	}
+	return out
+}
+
+func isRemoval(c object.Change) bool { return c.Remove }
