@@ -28,13 +28,17 @@ func ChartHostsOf(gitmirror *install.Workload) ChartHosts {
 	return h
 }
 
-// Lacking is UnlistedHosts for this list.
-func (h ChartHosts) Lacking(repositories []string) []string {
-	var allowed gitstore.Hosts
+// Allowed returns the list.
+func (h ChartHosts) Allowed() (allowed gitstore.Hosts) {
 	for _, entry := range h.listed {
 		_ = allowed.Add(entry) // gitmirror does not start with a wrong entry
 	}
-	return UnlistedHosts(allowed, repositories)
+	return allowed
+}
+
+// Lacking is UnlistedHosts for this list.
+func (h ChartHosts) Lacking(repositories []string) []string {
+	return UnlistedHosts(h.Allowed(), repositories)
 }
 
 // UnlistedHosts returns the hosts of Helm repositories and registries that a list lacks, sorted. It skips an address that no list can allow.
@@ -69,9 +73,13 @@ func (h ChartHosts) CannotPull(repositories []string) *install.Problem {
 	if len(lacking) == 0 {
 		return nil
 	}
-	remedy := "add to helm.chartHosts"
+	return install.Problemf("edits of its charts are refused unless gitmirror may pull from %s", strings.Join(lacking, ", ")).Mend(h.Remedy(), h.Allow(lacking))
+}
+
+// Remedy returns the words before the command of Allow.
+func (h ChartHosts) Remedy() string {
 	if !h.known {
-		remedy = "check helm.chartHosts, and keep its present entries in this command"
+		return "check helm.chartHosts, and keep its present entries in this command"
 	}
-	return install.Problemf("edits of its charts are refused unless gitmirror may pull from %s", strings.Join(lacking, ", ")).Mend(remedy, h.Allow(lacking))
+	return "add to helm.chartHosts"
 }

@@ -61,7 +61,7 @@ func (a *Adoption) ReadDependencies(repositoriesOf func(folder string) ([]string
 		if !source.InGit() {
 			continue
 		}
-		if repositories, err := repositoriesOf(chartName(&source)); err == nil { // else NoteChartHosts says that they are not known
+		if repositories, err := repositoriesOf(chartName(&source)); err == nil { // else NoteHosts says that they are not known
 			a.dependencies[source.Path] = repositories
 		}
 	}
@@ -70,6 +70,9 @@ func (a *Adoption) ReadDependencies(repositoriesOf func(folder string) ([]string
 // pulls returns the repositories from which gitmirror must pull for an adoption, and reports whether these are all.
 func (a *Adoption) pulls() (repositories []string, complete bool) {
 	complete = true
+	if len(a.ValuesFiles) == 0 { // no edit of a chart is written
+		return nil, complete
+	}
 	for _, source := range a.applier.layout.charts {
 		if !source.InGit() {
 			repositories = append(repositories, source.RepoURL)
@@ -81,28 +84,25 @@ func (a *Adoption) pulls() (repositories []string, complete bool) {
 	return repositories, complete
 }
 
-// NoteChartHosts warns of the charts that gitmirror may not pull, with the command that allows it.
-func (r Adopter) NoteChartHosts(ctx context.Context, all []*Adoption) {
-	all = slices.DeleteFunc(planned(all), func(a *Adoption) bool { return len(a.ValuesFiles) == 0 })
-	if len(all) == 0 {
-		return
-	}
-	var hosts access.ChartHosts
+// ListedHosts returns the hosts from which gitmirror may fetch. Without exactly one gitmirror, the list is not known.
+func (r Adopter) ListedHosts(ctx context.Context) access.ChartHosts {
 	found := access.Gitmirrors(ctx, r.Client)
-	if len(found) == 1 { // else the warning says that the list is not known
-		hosts = access.ChartHostsOf(&found[0])
+	if len(found) != 1 {
+		return access.ChartHosts{}
 	}
-	noteChartHosts(all, hosts)
+	return access.ChartHostsOf(&found[0])
 }
 
-// noteChartHosts gives all adoptions the same command, because it replaces the list.
-func noteChartHosts(all []*Adoption, hosts access.ChartHosts) {
+// NoteHosts warns of the charts and remote bases that gitmirror may not fetch. All adoptions get the same command, because it
+// replaces the list.
+func NoteHosts(all []*Adoption, hosts access.ChartHosts) {
 	var needed []string
-	for _, a := range all {
+	for _, a := range planned(all) {
 		repositories, _ := a.pulls()
-		needed = append(needed, hosts.Lacking(repositories)...)
+		needed = slices.Concat(needed, hosts.Lacking(repositories), a.baseHosts)
 	}
-	for _, a := range all {
+	for _, a := range planned(all) {
+		a.noteBaseHosts(hosts, needed)
 		switch repositories, complete := a.pulls(); {
 		case !complete:
 			a.Warnings = append(a.Warnings, "if its chart has dependencies that are not in Git, gitmirror must pull them; list each HOST: "+

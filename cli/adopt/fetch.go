@@ -5,6 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
@@ -21,18 +23,23 @@ func (a *Adoption) Source() binding.Source { return a.applier.Source }
 // Fetch brings the commit that an applier would apply into dir. It uses the applier's own credential and URL, so the user's credential
 // goes nowhere before the user has agreed.
 func (r Adopter) Fetch(ctx context.Context, a *Adoption, dir string) (*gitstore.Tree, error) {
-	data, err := credentialOf(ctx, r.Client, a.applier)
+	return a.applier.Fetch(ctx, r.Client, dir)
+}
+
+// Fetch is Adopter.Fetch for an applier that is not adopted.
+func (a Applier) Fetch(ctx context.Context, c client.Client, dir string) (*gitstore.Tree, error) {
+	data, err := credentialOf(ctx, c, a)
 	if err != nil && !errors.Is(err, errNoOwnCredential) {
 		return nil, err
 	}
-	repository, err := gitstore.Open(dir, a.Source().URL, gitstore.Options{
+	repository, err := gitstore.Open(dir, a.Source.URL, gitstore.Options{
 		Depth: 1, Timeout: connectWithin, FetchTimeout: fetchWithin,
 		Credentials: func(context.Context) (gitstore.Credentials, error) { return gitstore.CredentialsIn(data), nil },
 	})
 	if err != nil {
 		return nil, err
 	}
-	branch := a.Source().Branch
+	branch := a.Source.Branch
 	if branch == binding.Head {
 		branch = ""
 	}

@@ -110,7 +110,7 @@ func TestTheCommandForChartHosts(t *testing.T) {
 	} {
 		all := standard().planSources(t, row.sources)
 		all[0].ReadDependencies(func(string) ([]string, error) { return strings.Fields(row.dependencies), row.unread })
-		noteChartHosts(all, access.ChartHostsOf(&gitmirror))
+		NoteHosts(all, access.ChartHostsOf(&gitmirror))
 		if got := fmt.Sprint(all[0].Warnings); !strings.Contains(got, row.want) {
 			t.Errorf("%s: %s, want %s", row.rule, got, row.want)
 		}

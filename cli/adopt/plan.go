@@ -128,6 +128,7 @@ type Adoption struct {
 	watchers     []v1alpha1.GitTarget   // of this package, which a hold replaces
 	beganAsWatch bool                   // its hold replaces a watch, or did so in an earlier run
 
+	baseHosts    []string            // that its remote bases need, and that are not listed
 	dependencies map[string][]string // the repositories of each chart in Git that was read, by its path
 }
 

@@ -29,7 +29,7 @@ func (a *Applier) addObjects(s *render.Snapshot, releases []release) error {
 		if p.Code == render.Chart && slices.ContainsFunc(s.Releases, func(r *render.ChartSource) bool { return r.OwnFile() == p.File }) {
 			continue
 		}
-		a.Omitted = append(a.Omitted, Cause{Code: p.Code, File: cmp.Or(p.File, s.Folder), Message: p.Message})
+		a.Omitted = append(a.Omitted, Cause{Code: p.Code, File: cmp.Or(p.File, s.Folder), Message: p.Message, Hosts: p.Hosts})
 	}
 	return s.Err()
 }

@@ -77,7 +77,7 @@ type Cause struct {
 	File    string      `json:"file,omitempty"`
 	Field   string      `json:"field,omitempty"`
 	Message string      `json:"message"`
-	Hosts   []string    `json:"hosts,omitempty"` // for NotPulled
+	Hosts   []string    `json:"hosts,omitempty"` // that --pull lacks
 	Brief   string      `json:"-"`               // a shorter Message, to follow Field; may be empty
 }
 

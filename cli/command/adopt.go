@@ -190,8 +190,9 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 	if err != nil {
 		return err
 	}
-	findSharedFolders(cmd.Context(), adopter, withOutcome(all, adopt.Planned))
-	adopter.NoteChartHosts(cmd.Context(), all)
+	hosts := adopter.ListedHosts(cmd.Context())
+	findSharedFolders(cmd.Context(), adopter, withOutcome(all, adopt.Planned), hosts.Allowed())
+	adopt.NoteHosts(all, hosts)
 	words := cmd.OutOrStdout()
 	if f.Export || f.output != "" {
 		words = cmd.ErrOrStderr()

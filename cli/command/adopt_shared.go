@@ -2,23 +2,24 @@ package command
 
 import (
 	"context"
-	"os"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
 
 // findSharedFolders names the other appliers of each planned folder, also those of other clusters. Only the repository knows them,
-// and the dependencies of charts. If it cannot be read from here, the first adoption of that repository gets a warning.
-func findSharedFolders(ctx context.Context, adopter adopt.Adopter, planned []*adopt.Adoption) {
-	type remoteBranch struct{ url, name string }
+// the dependencies of charts, and the remote bases. If it cannot be read from here, the first adoption of that repository gets a warning.
+// Remote bases are fetched only from listed hosts.
+func findSharedFolders(ctx context.Context, adopter adopt.Adopter, planned []*adopt.Adoption, listed gitstore.Hosts) {
 	byBranch := map[remoteBranch][]*adopt.Adoption{}
 	for _, a := range planned {
 		branch := remoteBranch{a.Source().URL, a.Source().Branch}
 		byBranch[branch] = append(byBranch[branch], a)
 	}
 	for _, adoptions := range byBranch {
-		if err := findSharedIn(ctx, adopter, adoptions); err != nil {
+		err := inTempDir(func(dir string) error { return findSharedIn(ctx, adopter, adoptions, listed, dir) })
+		if err != nil {
 			adoptions[0].Warnings = append(adoptions[0].Warnings,
 				"it is not known whether other clusters apply its folder too; run holdfast check in a checkout ("+err.Error()+")")
 		}
@@ -26,12 +27,7 @@ func findSharedFolders(ctx context.Context, adopter adopt.Adopter, planned []*ad
 }
 
 // findSharedIn does that for the adoptions of one branch.
-func findSharedIn(ctx context.Context, adopter adopt.Adopter, adoptions []*adopt.Adoption) error {
-	dir, err := os.MkdirTemp("", "holdfast-adopt-")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(dir) }() // the system removes what stays
+func findSharedIn(ctx context.Context, adopter adopt.Adopter, adoptions []*adopt.Adoption, listed gitstore.Hosts, dir string) error {
 	commit, err := adopter.Fetch(ctx, adoptions[0], dir)
 	if err != nil {
 		return err
@@ -41,6 +37,12 @@ func findSharedIn(ctx context.Context, adopter adopt.Adopter, adoptions []*adopt
 		return err
 	}
 	files := checkout.Of(ctx, commit, adoptions[0].Source().URL)
+	fetching, cancel := context.WithTimeout(ctx, searchBasesWithin)
+	defer cancel()
+	withListed := withBases(fetching, renderer, listed, "", dir)
+	for _, a := range adoptions {
+		a.ReadBases(func(folder string) []string { return files.MissingHosts(withListed, folder) })
+	}
 	sharedWith, err := files.SharedWith(renderer)
 	if err != nil {
 		return err

@@ -33,15 +33,15 @@ On Linux, that includes the charts of Applications. It changes nothing, needs no
 		Example: "  holdfast check\n  holdfast check clusters/production/team-a\n  holdfast check --pull=charts.example.org",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return failed(check(cmd, cmp.Or(append(args, ".")...), hosts, output))
+			return failed(inTempDir(func(tempDir string) error { return check(cmd, cmp.Or(append(args, ".")...), hosts, output, tempDir) }))
 		},
 	}
-	cmd.Flags().Func("pull", "pull the charts that are not in Git from these `HOSTS`, such as charts.example.org,*.example.com (default: none)", hosts.Add)
+	cmd.Flags().Func("pull", "pull the charts that are not in Git, and remote bases, from these `HOSTS`, such as charts.example.org,*.example.com (default: none)", hosts.Add)
 	output.addTo(cmd)
 	return cmd
 }
 
-func check(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output format) error {
+func check(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output format, tempDir string) error {
 	d, err := checkout.Open(cmd.Context(), folder)
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func check(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output forma
 		return err
 	}
 	run := &checkRun{cmd: cmd, typed: folder, folder: d.Folder, output: output}
-	switch err := d.WithCharts(self, hosts).Check(renderer, run); {
+	switch err := d.WithCharts(self, hosts).Check(withBases(cmd.Context(), renderer, hosts, "--pull", tempDir), run); {
 	case err != nil:
 		return cmp.Or(cmd.Context().Err(), err)
 	case output != "":
@@ -66,17 +66,21 @@ func check(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output forma
 	return nil
 }
 
-// printMissingHosts prints the flag that all charts need which were not pulled.
+// printMissingHosts prints the flag that all charts and remote bases need which were not pulled.
 func printMissingHosts(out io.Writer, report checkout.Report) {
 	var hosts []string
+	missing := "the charts that are not in Git"
 	for _, a := range report.Appliers {
 		for _, c := range a.Omitted {
 			hosts = append(hosts, c.Hosts...)
+			if c.Code == render.Remote && len(c.Hosts) > 0 {
+				missing = "what is not in this repository"
+			}
 		}
 	}
 	slices.Sort(hosts)
 	if len(hosts) > 0 {
-		printLine(out, "to check the charts that are not in Git, add --pull="+strings.Join(slices.Compact(hosts), ","))
+		printLine(out, "to check "+missing+", add --pull="+strings.Join(slices.Compact(hosts), ","))
 	}
 }
 
@@ -113,6 +117,9 @@ func (r *checkRun) Done(a checkout.Applier) {
 		printLine(out, "overlay "+a.Folder)
 	}
 	printApplier(out, a, func(file string) string {
+		if render.IsRemote(file) {
+			return file
+		}
 		relative, _ := filepath.Rel(r.folder, file) // both are from the root
 		return filepath.Join(r.typed, relative)
 	})
@@ -150,7 +157,7 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 	}
 	for _, c := range a.Omitted {
 		verdict := ": no: "
-		if c.Code == checkout.NotPulled || c.Code == checkout.NotTried {
+		if len(c.Hosts) > 0 || c.Code == checkout.NotTried {
 			verdict = ": "
 		}
 		printLine(out, indent+shown(c.File)+verdict+c.Message)

@@ -78,6 +78,11 @@ Exit codes: 0 done, 1 a step or a check has failed, 2 wrong arguments.`,
 			if err != nil {
 				return err
 			}
+			reach, err := c.client()
+			if err != nil {
+				return err
+			}
+			request.BaseHosts = func() []string { return baseHostsOfAppliers(cmd.Context(), reach) }
 			if f.export {
 				return failed(f.runExport(cmd, target, request))
 			}

@@ -24,6 +24,9 @@ const policyKey = "policy.yaml"
 
 // Request is what the user asks of an install. All fields are optional.
 type Request struct {
+	// BaseHosts returns the hosts of the remote bases that the appliers name. It is called only if an applier is added. Optional.
+	BaseHosts func() []string
+
 	Image       Image
 	Applier     Applier
 	Values      releases.Values

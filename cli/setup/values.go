@@ -81,6 +81,12 @@ func (s survey) chooseValues(r Request) (chosen releases.Values, _ error) {
 			chosen = chosen.With(loansPath, loans)
 		}
 	}
+	if len(added) > 0 && r.BaseHosts != nil {
+		for _, host := range r.BaseHosts() {
+			hosts, _ := s.kept().Merge(chosen).At("helm.chartHosts").([]any)
+			chosen = chosen.With("helm.chartHosts", appendNew(hosts, host))
+		}
+	}
 	return chosen, nil
 }
 
