@@ -90,7 +90,7 @@ func (t *team) render(ctx context.Context, commit string) ([]*unstructured.Unstr
 func (t *team) manifests(ctx context.Context, checkout string) (string, error) {
 	apps := filepath.Join(checkout, "apps")
 	switch {
-	case t.history.Layout == history.Overlay:
+	case t.history.Layout.HasOverlay():
 		return t.World.Kubectl(ctx, cluster.Admin, "kustomize", apps)
 	case t.history.Layout == history.Helm && t.ArgoCD:
 		return t.template(ctx, checkout, filepath.Join(apps, "values.yaml"))

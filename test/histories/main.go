@@ -1,7 +1,7 @@
 // Command histories plays random histories of edits, pushes and faults against the running product, and checks its promises from
 // outside. docs/develop/histories.md explains it.
 //
-//	histories [flags] [SEED | FIRST-LAST | direct-COUNT | reviewed-COUNT | faulty-COUNT | paused-COUNT | LINE]...
+//	histories [flags] [SEED | FIRST-LAST | direct-COUNT | reviewed-COUNT | faulty-COUNT | paused-COUNT | remote-COUNT | LINE]...
 package main
 
 import (
@@ -19,6 +19,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/histories/history"
+	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
 var (
@@ -52,7 +53,7 @@ func run(ctx context.Context, args []string, authors string, comeback cluster.Co
 	if err != nil {
 		return err
 	}
-	world, err := cluster.Start(ctx, cluster.Options{WithoutAudit: authors != "audit"})
+	world, err := cluster.Start(ctx, cluster.Options{WithoutAudit: authors != "audit", Args: scene.RemoteBasesAllowed})
 	if err != nil {
 		return err
 	}
@@ -61,6 +62,7 @@ func run(ctx context.Context, args []string, authors string, comeback cluster.Co
 	if err != nil {
 		return err
 	}
+	defer site.bases.Close()
 
 	results := site.runAll(ctx, histories, comebacks)
 	if ctx.Err() != nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/histories/history"
+	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
 const (
@@ -27,7 +29,8 @@ type site struct {
 	world      *cluster.World
 	gitmirrors *cluster.Gitmirrors
 	watches    client.WithWatch
-	token      string // the path of the file with the bot's password
+	bases      *httptest.Server // the host of remote bases
+	token      string           // the path of the file with the bot's password
 	teams      atomic.Int32
 }
 
@@ -51,7 +54,7 @@ rules: [{apiGroups: [helm.toolkit.fluxcd.io], resources: ["*"], verbs: [create, 
 
 // install starts the appliers and Holdfast in a world.
 func install(ctx context.Context, world *cluster.World, authors string) (*site, error) {
-	s := &site{world: world, token: filepath.Join(world.Dir, "token")}
+	s := &site{world: world, bases: scene.ServeBases(world), token: filepath.Join(world.Dir, "token")}
 	values, err := world.ReadmeValues()
 	if err != nil {
 		return nil, err
@@ -81,7 +84,7 @@ func install(ctx context.Context, world *cluster.World, authors string) (*site, 
 
 // startGitmirrors starts the leader and the standby. They poll often, because the Git server sends no webhook.
 func (s *site) startGitmirrors(ctx context.Context) (err error) {
-	s.gitmirrors, err = s.world.StartChartsGitmirrors(ctx, "--poll-interval=2s")
+	s.gitmirrors, err = s.world.StartChartsGitmirrors(ctx, "--poll-interval=2s", "--chart-hosts=127.0.0.1")
 	return err
 }
 

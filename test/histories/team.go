@@ -41,7 +41,13 @@ type team struct {
 // newTeam returns a team whose first commit is applied, and that holdfast adopt has held.
 func (s *site) newTeam(ctx context.Context, h history.History) (*team, error) {
 	name := fmt.Sprintf("team-%04d", s.teams.Add(1))
-	applied, err := scene.New(ctx, s.world, teamOptions(name, h))
+	options := teamOptions(name, h)
+	if h.Layout == history.Remote {
+		if err := s.addRemoteBase(ctx, name, options.Files); err != nil {
+			return nil, err
+		}
+	}
+	applied, err := scene.New(ctx, s.world, options)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 
 var seeds = regexp.MustCompile(`^(\d{1,5})(?:-(\d{1,5}))?$`)
 
-var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused)-(\d{1,4})$`)
+var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused|remote)-(\d{1,4})$`)
 
 // countedKinds say which seeds count for an argument such as direct-200.
 var countedKinds = map[string]func(History) bool{
@@ -19,10 +19,12 @@ var countedKinds = map[string]func(History) bool{
 	"reviewed": func(h History) bool { return h.Route == Review && len(h.Faults()) == 0 },
 	"faulty":   func(h History) bool { return len(h.Faults()) > 0 },
 	"paused":   func(h History) bool { return slices.Contains(h.Faults(), KillGitmirror) },
+	"remote":   func(h History) bool { return h.Layout == Overlay },
 }
 
 // Choose returns the histories that arguments name. Each is a seed, a range such as 1-100, a line, or a count of the first seeds of
-// a kind, such as direct-200. The kind "paused" pauses the leader where the seed kills it.
+// a kind, such as direct-200. The kind "paused" pauses the leader where the seed kills it. The kind "remote" moves the
+// base of a seed's overlay to a URL.
 func Choose(args []string) ([]History, error) {
 	var chosen []History
 	for _, arg := range args {
@@ -35,7 +37,7 @@ func Choose(args []string) ([]History, error) {
 		}
 	}
 	if len(chosen) == 0 {
-		return nil, errors.New("name a seed below 100000, a range such as 1-100, a count such as direct-200, reviewed-200, faulty-200 or paused-16, or a line")
+		return nil, errors.New("name a seed below 100000, a range such as 1-100, a count such as direct-200, reviewed-200, faulty-200, paused-16 or remote-8, or a line")
 	}
 	return chosen, nil
 }
@@ -51,6 +53,9 @@ func linesOf(arg string) []string {
 			h := Generate(seed)
 			if !countedKinds[counted[1]](h) {
 				continue
+			}
+			if counted[1] == "remote" {
+				h.Layout = Remote
 			}
 			line := h.String()
 			if counted[1] == "paused" {

@@ -25,7 +25,11 @@ const (
 	Plain   Layout = "plain"
 	Overlay Layout = "overlay" // with a generator
 	Helm    Layout = "helm"
+	Remote  Layout = "remote" // as Overlay, with a base at a URL
 )
+
+// HasOverlay reports whether kustomize builds the layout.
+func (l Layout) HasOverlay() bool { return l == Overlay || l == Remote }
 
 // Route is how an edit reaches the branch.
 type Route string
@@ -57,7 +61,7 @@ const (
 
 var (
 	appliers = []Applier{Flux, ArgoCD}
-	layouts  = []Layout{Plain, Overlay, Helm}
+	layouts  = []Layout{Plain, Overlay, Helm, Remote} // seeds have the first three
 	routes   = []Route{Direct, Review}
 	paces    = []Pace{Calm, Quick}
 )

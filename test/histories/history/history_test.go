@@ -108,6 +108,18 @@ func TestPausedHistoriesHaveNoOtherFault(t *testing.T) {
 	}
 }
 
+func TestRemoteHistoriesAreTheSeedsWithAnOverlay(t *testing.T) {
+	chosen, err := Choose([]string{"remote-4"})
+	if err != nil || len(chosen) != 4 {
+		t.Fatalf("got %d histories, %v", len(chosen), err)
+	}
+	for i, h := range chosen {
+		if want := strings.Replace(Generate(uint64(3*i+1)).String(), "overlay", "remote", 1); h.String() != want {
+			t.Errorf("got %s, want %s", h, want)
+		}
+	}
+}
+
 func TestAHistoryWithAFaultGathersOnce(t *testing.T) {
 	for line, want := range map[string]int{
 		"flux plain direct calm: revert, revert, stop-git":  2,

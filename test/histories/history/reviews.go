@@ -44,7 +44,7 @@ func (m Moment) MayWait(layout Layout) bool {
 	})
 }
 
-func (l Layout) generates(object string) bool { return l == Overlay && object == "settings" }
+func (l Layout) generates(object string) bool { return l.HasOverlay() && object == "settings" }
 
 // CheckMoment judges the moment after the newest deed. The cluster must equal the tip with all requests, except for objects with
 // a refused or overtaken edit. In a calm history, a push or an undo must also have had its effect on what is proposed.
