@@ -261,8 +261,8 @@ helm:
   # -- The only hosts from which gitmirror takes the charts of HelmReleases, such as
   # `source-controller.flux-system.svc.cluster.local`. Set it if teams may write the status of Flux's sources. Default: all.
   artifactHosts: []
-  # -- The only hosts from which gitmirror pulls the charts of Applications, with the hosts that they redirect to, such as
-  # `[ghcr.io, "*.githubusercontent.com"]`. Default: none, so gitmirror pulls no chart.
+  # -- The only hosts from which gitmirror fetches the charts of Applications and the remote bases of kustomizations, with the hosts
+  # that they redirect to, such as `[github.com, ghcr.io, "*.githubusercontent.com"]`. Default: none, so gitmirror fetches neither.
   chartHosts: []
   # -- Let gitmirror change who owns a field in the objects of HelmReleases. A ValidatingAdmissionPolicy keeps it from changing
   # anything else. Only a trigger without `onTakeBack: Remove` needs that, or `git revert` leaves a field that a live edit has added.
