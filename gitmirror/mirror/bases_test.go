@@ -13,6 +13,7 @@ import (
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/marks"
 )
 
 // withBases lets the mirror fetch from loopback.
@@ -29,6 +30,14 @@ func (s *stage) pushRemoteBase(folder string, host http.HandlerFunc) {
 	server := httptest.NewServer(host)
 	s.Cleanup(server.Close)
 	s.server.Push("main", "bob", "a remote base", map[string]string{folder + "/kustomization.yaml": "resources: ['" + server.URL + "/base.yaml']\n"})
+}
+
+// putApplied is put for a ConfigMap of the Kustomization with the same name. Its value is its version.
+func (s *stage) putApplied(name, version string) {
+	s.Helper()
+	obj := configMapOf("kubectl", name, version, version)
+	obj.SetLabels(map[string]string{marks.KustomizationName: name, marks.KustomizationNamespace: "flux-system"})
+	s.store(obj)
 }
 
 // patchIn returns the patch that an edit of a ConfigMap has put into a folder, or "".
@@ -56,11 +65,12 @@ func TestAHostThatHangsOrAnswersWithoutEndDelaysNoOtherTeam(t *testing.T) {
 		}
 	})
 	for _, name := range []string{"hanging", "endless", "web"} {
-		s.put(name, "1", "1")
+		s.putApplied(name, "1")
 	}
 	for _, folder := range []string{"hanging", "endless"} { // on the same branch, so one goroutine plans for all three
 		team := s.target()
-		team.Name.Namespace, team.Folder, team.Applier.Name = folder, folder, folder
+		team.Name.Namespace, team.Folder = folder, folder
+		team.Applier.Kind, team.Applier.Namespace, team.Applier.Name = "Kustomization", "flux-system", folder
 		s.set(team)
 	}
 	s.set(s.target())
@@ -69,17 +79,17 @@ func TestAHostThatHangsOrAnswersWithoutEndDelaysNoOtherTeam(t *testing.T) {
 	hanging.Namespace = "hanging"
 	s.eventually("the watch of the team whose host hangs", func() bool { st, _ := s.mirror.State(hanging); return !st.Blind })
 	s.facts.say("hanging", "2", "carol")
-	s.put("hanging", "2", "2")
+	s.putApplied("hanging", "2")
 	s.eventually("the cause in its state", func() bool {
 		st, _ := s.mirror.State(hanging)
 		return strings.Contains(st.PathErr, "wait for the remote base 127.0.0.1")
 	})
 
 	s.facts.say("web", "2", "alice")
-	s.put("web", "2", "2")
+	s.putApplied("web", "2")
 	s.until("the other team's commit", func(st core.Report) bool { return st.Pushed != "" && !st.Busy }) // a fetch may take twice that bound
 	s.facts.say("endless", "2", "dave")
-	s.put("endless", "2", "2")
+	s.putApplied("endless", "2")
 	s.eventually("the refusal", func() bool {
 		return slices.ContainsFunc(s.refusals(), func(told string) bool { return strings.Contains(told, "it has more than 8 MiB") })
 	})

@@ -270,12 +270,21 @@ func (s *stage) put(name, version, value string) {
 // write is put by a field manager.
 func (s *stage) write(manager, name, version, value string) {
 	s.Helper()
-	obj := &unstructured.Unstructured{Object: map[string]any{
+	s.store(configMapOf(manager, name, version, value))
+}
+
+func configMapOf(manager, name, version, value string) *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "ConfigMap", "data": map[string]any{"value": value},
 		"metadata": map[string]any{"namespace": "shop", "name": name, "uid": name, "resourceVersion": version, "creationTimestamp": version,
 			"managedFields": []any{map[string]any{"manager": manager, "operation": "Update", "apiVersion": "v1", "time": version,
 				"fieldsV1": map[string]any{"f:data": map[string]any{"f:value": map[string]any{}}}}}},
 	}}
+}
+
+// store creates or replaces a ConfigMap.
+func (s *stage) store(obj *unstructured.Unstructured) {
+	s.Helper()
 	tracker := s.client.Tracker()
 	err := tracker.Create(configMaps.GroupVersionResource, obj, "shop")
 	if apierrors.IsAlreadyExists(err) {

@@ -139,7 +139,7 @@ func (s *Snapshot) ask(a Address) (*Base, error) {
 		return nil, Remote.In("", "the applier has more than %d remote bases", maxRemotes)
 	case s.remote.bytes > maxInputBytes:
 		return nil, Remote.In("", "the remote bases of the applier have more than %d MiB", maxInputBytes>>20)
-	case s.remote.fetching == maxFetching:
+	case s.remote.fetching >= maxFetching:
 		return nil, ErrFetching
 	default:
 		known.base, known.err = s.renderer.remotes.Get(a, time.Time{})
