@@ -132,6 +132,16 @@ func entriesOf(path object.Path, elements []any) []object.Change {
 	return entries
 }
 
+// withoutInText returns the change of a text of YAML that removes elements, if it has them as items writes them.
+func withoutInText(path object.Path, text string, elements []any) []object.Change {
+	lines, err := yaml.Marshal(elements)
+	rest := strings.Replace(text, string(lines), "", 1)
+	if err != nil || rest == text {
+		return nil
+	}
+	return []object.Change{{Path: path, Value: rest}}
+}
+
 // removeItems takes the removed elements out of each list or map that has them.
 func (p *proposer) removeItems() {
 	name := wordsOf(lastKey(p.Path))
@@ -151,6 +161,9 @@ func (p *proposer) removeItems() {
 		})
 		if len(rest) < len(listOf(n.value)) {
 			changes = []object.Change{{Path: n.path, Value: rest}}
+		}
+		if text, isText := n.value.(string); isText && strings.Contains(text, "\n") {
+			changes = withoutInText(n.path, text, p.removed)
 		}
 		if len(changes) > 0 {
 			p.add(p.score(n, name)+score, changes...)

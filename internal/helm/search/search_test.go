@@ -203,6 +203,8 @@ func TestElementsGoToAListOrAMap(t *testing.T) {
 			container("env: [{name: A, value: a}]"), "env.plain.A='a'"},
 		{"a removed variable leaves no empty value", container("env: [<range $k, $v := .env.open><if $v>{name: <$k>, value: <$v>}, <end><end>]"), "env: {open: null}",
 			"env: {open: {A: a, B: b}}", container("env: [{name: A, value: a}]"), "-env.open.B"},
+		{"a variable in a text of YAML", container("env: [<if .extraEnv>{name: B, value: b}<end>]"), "extraEnv: ''", `extraEnv: "- name: B\n  value: b\n"`,
+			container(""), "extraEnv=''"},
 		{"from value to valueFrom", envList, "extraEnvVars: []", "extraEnvVars: [{name: B, value: b}]",
 			container("env: [{name: B, valueFrom: {secretKeyRef: {name: s, key: k}}}, {name: OWN, value: a}]"),
 			"extraEnvVars=[{'name':'B','valueFrom':{'secretKeyRef':{'key':'k','name':'s'}}}]"},
