@@ -63,6 +63,31 @@ func hasTwinKeys(value any) bool {
 	return len(names) < len(fields) || slices.ContainsFunc(list, hasTwinKeys)
 }
 
+// checkUniqueKeys returns an error if a mapping has a key twice, as kustomize's reader does. That one compares each pair of keys,
+// which takes seconds for a large file of values. A key may override a merged one. node may be nil.
+func checkUniqueKeys(node *yamlv3.Node) error {
+	if node == nil {
+		return nil
+	}
+	type key struct {
+		kind yamlv3.Kind
+		text string
+	}
+	lines := map[key]int{}
+	for i, below := range node.Content {
+		if node.Kind == yamlv3.MappingNode && i%2 == 0 {
+			if line, known := lines[key{below.Kind, below.Value}]; known {
+				return fmt.Errorf("line %d: mapping key %q already defined at line %d", below.Line, below.Value, line)
+			}
+			lines[key{below.Kind, below.Value}] = below.Line
+		}
+		if err := checkUniqueKeys(below); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // maxExpanded bounds the bytes of a document with each alias replaced by what it stands for.
 const maxExpanded = 4 << 20
 

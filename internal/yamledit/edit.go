@@ -44,8 +44,11 @@ func rewrite(text []byte, want map[string]any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the edited document back: %w", err)
 	}
-	// This reader, kustomize's, takes a key that overrides a merged one and refuses one that is there twice.
-	if err := yaml.Unmarshal(text, &map[string]any{}); err != nil {
+	root, err := parseNode(text)
+	if err == nil {
+		err = checkUniqueKeys(root)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("read the edited document back: %w", err)
 	}
 	if !object.SameValue(got, want) {
