@@ -22,6 +22,7 @@ type Pool struct {
 	share   int64
 	memory  *semaphore.Weighted // of the processes that work
 	slots   sync.Map            // of a slotKey to its *semaphore.Weighted
+	guests  guests
 
 	mu      sync.Mutex
 	resting []*process
@@ -36,7 +37,7 @@ func NewPool(program string, limit int64) *Pool {
 
 // Open waits until the team may have a process. The end of ctx stops the process.
 func (p *Pool) Open(ctx context.Context, task Task, team string) (*Session, error) {
-	free, err := p.reserve(ctx, task, team)
+	ctx, free, err := p.reserve(ctx, task, team)
 	if err != nil {
 		return nil, fmt.Errorf("wait for a process of %s: %w", task.argument, err)
 	}
@@ -61,35 +62,60 @@ func (p *Pool) Open(ctx context.Context, task Task, team string) (*Session, erro
 	})}, nil
 }
 
-// reserve takes the slot of the team, then one of the task, and then the memory. free may be called twice.
-func (p *Pool) reserve(ctx context.Context, task Task, team string) (free func(), _ error) {
-	type claim struct {
-		of     *semaphore.Weighted
-		amount int64
-	}
-	slot := func(team string, all int64) claim {
-		stored, _ := p.slots.LoadOrStore(slotKey{task.argument, team}, semaphore.NewWeighted(all))
-		return claim{stored.(*semaphore.Weighted), 1}
-	}
-	var wanted, held []claim
-	if team != SoleUser {
-		wanted = append(wanted, slot(team, 1))
-	}
-	fitting := (p.share - task.leaves) / task.Memory
-	wanted = append(wanted, slot(SoleUser, min(fitting, atOnce)), claim{p.memory, task.Memory})
+// reserve takes the slot of the team, then one of the task, and then the memory. It returns the context of the Session. free may be
+// called twice.
+func (p *Pool) reserve(ctx context.Context, task Task, team string) (_ context.Context, free func(), _ error) {
+	var releases []func()
 	free = sync.OnceFunc(func() {
-		for _, c := range held {
-			c.of.Release(c.amount)
+		for _, release := range slices.Backward(releases) {
+			release()
 		}
 	})
-	for _, c := range wanted {
-		if err := c.of.Acquire(ctx, c.amount); err != nil {
-			free()
-			return nil, err
+	if team != SoleUser {
+		own := p.slot(task, team, 1)
+		if err := own.of.Acquire(ctx, own.amount); err != nil {
+			return nil, nil, err
 		}
-		held = append(held, c)
+		releases = append(releases, own.release)
 	}
-	return free, nil
+	if team == Background {
+		var leave func()
+		ctx, leave = p.guests.admit(ctx)
+		releases = append(releases, leave)
+	}
+	fitting := (p.share - task.leaves) / task.Memory
+	for _, shared := range []claim{p.slot(task, SoleUser, min(fitting, atOnce)), {p.memory, task.Memory}} {
+		if err := p.acquire(ctx, shared, team); err != nil {
+			free()
+			return nil, nil, err
+		}
+		releases = append(releases, shared.release)
+	}
+	return ctx, free, nil
+}
+
+// claim is a part of the slots or of the memory.
+type claim struct {
+	of     *semaphore.Weighted
+	amount int64
+}
+
+func (c claim) release() { c.of.Release(c.amount) }
+
+func (p *Pool) slot(task Task, team string, all int64) claim {
+	stored, _ := p.slots.LoadOrStore(slotKey{task.argument, team}, semaphore.NewWeighted(all))
+	return claim{stored.(*semaphore.Weighted), 1}
+}
+
+// acquire waits for something that all teams share. No team waits for Background.
+func (p *Pool) acquire(ctx context.Context, shared claim, team string) error {
+	if ctx.Err() == nil && shared.of.TryAcquire(shared.amount) {
+		return nil
+	}
+	if team != Background {
+		defer p.guests.keepOut()()
+	}
+	return shared.of.Acquire(ctx, shared.amount)
 }
 
 // take returns the process of the task that has worked last, or starts one. Resting processes end unless they fit beside it.
