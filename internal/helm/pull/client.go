@@ -50,14 +50,35 @@ func (f fetch) archive(sum digest.Digest, open func() (io.ReadCloser, error)) ([
 	return archive, nil
 }
 
+// indexed returns the archive of an entry of an index. As in Helm, the entry's digest may be wrong, because publishers replace
+// archives. Only a digest that the user has written must match.
+func (f fetch) indexed(chosen entry, wanted version, open func() (io.ReadCloser, error)) ([]byte, error) {
+	if f.previous != nil && hasDigest(f.previous, chosen.digest()) {
+		return f.previous, nil
+	}
+	archive, err := f.archive(wanted.digest(), open)
+	if errors.Is(err, errDigest) {
+		return nil, errOtherDigest
+	}
+	return archive, err
+}
+
+var errOtherDigest = refusef("its archive does not have the digest that its version names")
+
 func hasDigest(content []byte, sum digest.Digest) bool {
 	return sum.Validate() == nil && sum.Algorithm().FromBytes(content) == sum
 }
 
-// newClient returns the client of one pull. It uses the proxy of the environment.
-func (p *Puller) newClient(authorities string) (*http.Client, error) {
+// newTransport returns the transport of one pull. It uses the proxy of the environment.
+func newTransport() *http.Transport {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.DialContext = (&net.Dialer{Timeout: connectWithin}).DialContext
+	return transport
+}
+
+// newClient returns the client of one pull.
+func (p *Puller) newClient(authorities string) (*http.Client, error) {
+	transport := newTransport()
 	if authorities != "" {
 		trusted, err := x509.SystemCertPool()
 		if err != nil {
@@ -92,7 +113,9 @@ type guard struct {
 func (g guard) RoundTrip(request *http.Request) (*http.Response, error) {
 	host := request.URL.Host
 	if len(g.hosts) == 0 || !g.hosts.Allows(request.URL) {
-		return nil, refusef("the host %.260s is not allowed for %.10s; add it to %s", host, request.URL.Scheme, g.setting)
+		refusal := refusef("the host %.260s is not allowed for %.10s; add it to %s", host, request.URL.Scheme, g.setting)
+		refusal.unlisted = host
+		return nil, refusal
 	}
 	response, err := g.Transport.RoundTrip(request)
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {

@@ -14,8 +14,9 @@ import (
 
 // cause is an error in this package's own words. The errors of libraries quote URLs and answers, so users never see those.
 type cause struct {
-	text  string
-	final bool
+	text     string
+	final    bool
+	unlisted string // the host that the list lacks, if that is the cause
 }
 
 func (c *cause) Error() string { return c.text }
@@ -38,7 +39,7 @@ var (
 func explain(step string, err error) error {
 	c := causeOf(err)
 	if c.final {
-		return &search.Refusal{Code: search.Unusable, Detail: step + ": " + c.text}
+		return c.withHost(&search.Refusal{Code: search.Unusable, Detail: step + ": " + c.text})
 	}
 	return fmt.Errorf("%s: %w", step, c)
 }

@@ -92,7 +92,7 @@ func TestWhatAnAnswerMeans(t *testing.T) {
 		{"http", indexPath, indexWith("file:" + hidden), "final: no valid URL"},
 		{"http", indexPath, withHeader("Content-Length", "9", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})), "retry: broken off"},
 		{"http", archivePath, withHeader("Content-Encoding", "gzip", text(archive)), "1.0.0"},
-		{"http", archivePath, text(packed("6.6.6")), "retry: digest"},
+		{"http", archivePath, text(packed("6.6.6")), "6.6.6"},
 		{"http", archivePath, text(large), "final: more than 8 MiB"},
 		{"oci", manifestPath, status(429), "retry: status 429"},
 		{"oci", manifestPath, text(`{"layers":[{"mediaType":"image"}]}`), "final: not a Helm chart"},

@@ -35,7 +35,7 @@ func (f fetch) fromIndex(ctx context.Context, at location, wanted version) ([]by
 	case "http", "https":
 		// Some servers call a .tgz "Content-Encoding: gzip". Without this header, net/http would unpack it.
 		asStored := http.Header{"Accept-Encoding": {"identity"}, "Accept": {"application/gzip,application/octet-stream,*/*"}}
-		return f.archive(chosen.digest(), func() (io.ReadCloser, error) { return f.get(ctx, address, asStored) })
+		return f.indexed(chosen, wanted, func() (io.ReadCloser, error) { return f.get(ctx, address, asStored) })
 	case registry.OCIScheme: // as in Bitnami's index
 		path, tag := address.Path, chosen.Version
 		if i := strings.IndexAny(path, ":@"); i >= 0 {
@@ -47,7 +47,7 @@ func (f fetch) fromIndex(ctx context.Context, at location, wanted version) ([]by
 		}
 		archive, err := f.fromRegistry(ctx, moved, version(tag))
 		if err == nil && wanted.digest() != "" && !hasDigest(archive, wanted.digest()) {
-			return nil, errDigest
+			return nil, errOtherDigest
 		}
 		return archive, err
 	}
