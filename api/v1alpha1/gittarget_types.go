@@ -239,6 +239,10 @@ type GitTargetStatus struct {
 	// +optional
 	Refused []RefusedEdit `json:"refused,omitempty"`
 
+	// Uneditable lists the releases, objects and parts of the folder whose edits would not reach Git. Absent if none is known.
+	// +optional
+	Uneditable Uneditable `json:"uneditable,omitzero"`
+
 	EditTrail `json:",inline"`
 
 	// PullRequest is the oldest open request with edits that are in review. Absent if there is none.
@@ -317,6 +321,8 @@ type RefusedEdit struct {
 // +kubebuilder:printcolumn:name="Trigger",type=string,priority=1,JSONPath=`.spec.applyTriggerRef.name`
 // +kubebuilder:printcolumn:name="Waiting",type=integer,priority=1,JSONPath=`.status.waitingCount`
 // +kubebuilder:printcolumn:name="Refused",type=integer,priority=1,JSONPath=`.status.refusedCount`
+// +kubebuilder:printcolumn:name="Uneditable",type=integer,priority=1,JSONPath=`.status.uneditable.count`
+// +kubebuilder:printcolumn:name="Unchecked",type=integer,priority=1,JSONPath=`.status.uneditable.unchecked`
 // +kubebuilder:printcolumn:name="Mode",type=string,priority=1,JSONPath=`.spec.mode`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`

@@ -48,6 +48,14 @@ spec:
       name: Refused
       priority: 1
       type: integer
+    - jsonPath: .status.uneditable.count
+      name: Uneditable
+      priority: 1
+      type: integer
+    - jsonPath: .status.uneditable.unchecked
+      name: Unchecked
+      priority: 1
+      type: integer
     - jsonPath: .spec.mode
       name: Mode
       priority: 1
@@ -1902,6 +1910,105 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              uneditable:
+                description: Uneditable lists the releases, objects and parts of the
+                  folder whose edits would not reach Git. Absent if none is known.
+                properties:
+                  count:
+                    description: Count is how many releases, objects and parts of
+                      the folder cannot be edited.
+                    format: int32
+                    type: integer
+                  missingHosts:
+                    description: MissingHosts are the first 50 hosts that gitmirror
+                      needs and may not contact.
+                    items:
+                      description: MissingHost is a host that is not in helm.chartHosts
+                        of Holdfast's chart.
+                      properties:
+                        chart:
+                          description: Chart needs the host, and may need further
+                            ones behind it. Absent if the host has a base of kustomize.
+                          properties:
+                            name:
+                              description: Name of the chart. Absent if Repository
+                                is the chart's whole address.
+                              type: string
+                            repository:
+                              description: Repository is the URL of the repository
+                                or registry. It has no credentials.
+                              type: string
+                            version:
+                              description: Version of the chart, or a range.
+                              type: string
+                          required:
+                          - repository
+                          type: object
+                        host:
+                          description: Host is a name or an address, with the port
+                            if its URL has one.
+                          type: string
+                      required:
+                      - host
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  parts:
+                    description: Parts are the first 30 of these.
+                    items:
+                      description: UneditablePart is a release, an object or a part
+                        of the folder whose edits would not reach Git.
+                      properties:
+                        cause:
+                          description: Cause is HostNotListed, ChartUnavailable, NotRendered,
+                            Differs, ValuesOff or Folder.
+                          type: string
+                        code:
+                          description: Code is that of the refusal that an edit would
+                            get. Absent if the edit would wait.
+                          type: string
+                        file:
+                          description: File is where to look, as a path from the root
+                            of the repository. Absent if no file is at fault.
+                          type: string
+                        object:
+                          description: |-
+                            Object is a live object, or the HelmRelease or Application if all objects of a chart are concerned. Absent for a part of
+                            the folder.
+                          properties:
+                            group:
+                              description: Group of the object. Optional.
+                              type: string
+                            kind:
+                              description: Kind of the object.
+                              type: string
+                            name:
+                              description: Name of the object.
+                              type: string
+                            namespace:
+                              description: Namespace of the object. Absent if it has
+                                none.
+                              type: string
+                          required:
+                          - kind
+                          - name
+                          type: object
+                        reason:
+                          description: Reason is the cause in words, and says what
+                            to do.
+                          type: string
+                      required:
+                      - cause
+                      - reason
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  unchecked:
+                    description: Unchecked is how many releases gitmirror has not
+                      compared yet since its start. It waits for an upgrade that runs.
+                    format: int32
+                    type: integer
+                type: object
               waiting:
                 description: Waiting are the first 20 objects of these edits, oldest
                   first.
