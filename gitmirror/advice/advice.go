@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/editable"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -31,6 +32,9 @@ type Write struct {
 type Target struct {
 	target.Spec
 	target.Snapshot
+
+	// Uneditable has what the renders of the releases have found. It may be nil.
+	Uneditable *editable.List
 
 	// Look returns the state of the branch, and the outlook for the present Spec, which may be nil.
 	Look func() (target.Branch, *Outlook)
@@ -123,6 +127,7 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 	if o != nil && !known {
 		verdict, known = o.Forecast.Judge(in, t.InHand || slices.ContainsFunc(records, o.lacks))
 	}
+	ofRelease := t.adviseOfRelease(in)
 	switch {
 	case known && !verdict.Concerned, takesBackRefused(in, records):
 		return advice{}
@@ -132,6 +137,8 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 			applier = t.Applier.String()
 		}
 		return advice{lost, warnRefused(verdict, in, applier)}
+	case ofRelease.fate != unconcerned:
+		return ofRelease
 	case !known && in.Foreign:
 		return advice{fate: maybeKept}
 	}

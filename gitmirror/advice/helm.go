@@ -3,6 +3,7 @@ package advice
 import (
 	"slices"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
@@ -12,6 +13,24 @@ import (
 
 // template is the code for an edit that adds or changes {{ in an object of a release.
 const template render.Code = "Template"
+
+// adviseOfRelease returns the advice for an edit of an object whose chart has failed or differed in the background.
+func (t Target) adviseOfRelease(in writeback.Intent) advice {
+	if !t.Helm.WriteValues || len(in.Changes) == 0 {
+		return advice{}
+	}
+	switch t.Uneditable.CauseOf(in.Object.Reference()) {
+	case v1alpha1.UneditableHostNotListed:
+		return advice{lost, notInGit("gitmirror may not pull the chart of this object", false) + seeStatus}
+	case v1alpha1.UneditableNotRendered:
+		return advice{lost, notInGit("the chart of this object cannot be rendered", false) + seeStatus}
+	case v1alpha1.UneditableDiffers:
+		return advice{lost, notInGit("this object differs from what its chart renders", false) + seeStatus}
+	case v1alpha1.UneditableChartUnavailable:
+		return advice{delayed, "gitmirror could not get the chart of this object; your edit may wait" + seeStatus}
+	}
+	return advice{}
+}
 
 // verdictOnValues returns the verdict on an edit that becomes values, and reports whether it does. Only the chart knows whether a
 // value decides, and there is no time to render it.

@@ -19,6 +19,7 @@ import (
 const (
 	warnExcluded = "the GitTarget leaves out your user; Git does not get your change"
 	editWaits    = "; your edit waits and is not in Git yet"
+	seeStatus    = " (see holdfast status)"
 )
 
 // causes words the codes of refusals.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"golang.org/x/sync/semaphore"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -85,7 +86,9 @@ type Mirror struct {
 	ctx     context.Context // of the lines and the workers
 	cancel  context.CancelFunc
 	lines   sync.WaitGroup // one for each target, from its streams to its branch worker
-	workers sync.WaitGroup
+	workers sync.WaitGroup // of the branches, and of the inspections
+
+	inspecting *semaphore.Weighted // the targets that inspect releases
 
 	mu       sync.RWMutex // of the lists of parts; the state of a part is its own
 	stopping bool
@@ -110,7 +113,8 @@ func New(o Options) *Mirror {
 		branches: map[branchKey]*owned{},
 		repos:    map[repoKey]*gitstore.Repository{},
 
-		workersIn: map[string]int{},
+		workersIn:  map[string]int{},
+		inspecting: semaphore.NewWeighted(inspectAtOnce),
 	}
 }
 

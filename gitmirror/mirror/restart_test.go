@@ -212,6 +212,7 @@ func (r *restart) furnish() {
 	}
 	r.applied = r.server.Push("main", "bob", "start", files)
 	if r.object == charted {
+		r.chartDown.Store(r.state == v1alpha1.EditFindingValues) // else gitmirror has the chart before the edit
 		r.serveChart()
 		r.upgrade()
 	}
@@ -285,7 +286,6 @@ func (r *restart) editWithoutAudit() {
 
 // editWithoutChart lets the Kustomization run after the edit, so that no comparison looks for it.
 func (r *restart) editWithoutChart() {
-	r.chartDown.Store(true)
 	r.makeEdit()
 	r.until("applies to be free", func(st core.Report) bool { return st.ChartErr != "" && !st.Busy })
 	r.server.Push("main", "bob", "explain", map[string]string{"README.md": "The shop\n"})

@@ -41,6 +41,8 @@ type running struct {
 	carriers sync.WaitGroup // the goroutines of carry
 	finished sync.Once      // a removal and a stop may both call finish
 
+	inspection inspection
+
 	following atomic.Bool // tick is reading
 	fields    helm.Fields
 	checking  atomic.Bool // checkRefusals is reading, or pauses
@@ -93,6 +95,7 @@ func (m *Mirror) newRunning(t Target, b *owned, marks mark.Set) *running {
 		}
 	}()
 	r.carry(func() { r.queue.Run(r.ctx, r.attributed) })
+	m.workers.Go(r.inspect)
 	return r
 }
 
@@ -128,6 +131,9 @@ func (r *running) send(e target.Event) (out target.Effects) {
 func (r *running) step(e target.Event) target.Effects {
 	out := r.state.Step(time.Now(), e)
 	r.snapshot.Store(new(r.state.Snapshot()))
+	if _, isChange := e.(target.Changed); isChange {
+		r.inspection.changes.Add(1)
+	}
 	t := r.target.Load()
 	for _, edit := range out.Park { // before the Trace, which submits the same edit
 		r.branch.worker.Park(edit)

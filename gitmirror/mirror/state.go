@@ -32,6 +32,9 @@ func (r *running) report() target.Report {
 		s.Stuck = append(s.Stuck, r.state.AheadOfGit()...)
 	}
 	s.Trail.Changes, s.Trail.Files, s.Trail.FileCount = r.listed.Changes, r.listed.Files, r.listed.FileCount
+	if list := r.inspection.list.Load(); list != nil {
+		s.Uneditable = &list.Status
+	}
 	if len(s.Undeployed) > 0 {
 		target.WithoutSecrets(s.Undeployed, r.memory.substitutes.Values(r.target.Load().applier()))
 		s.Trail.Undeployed = deploy.Listed(s.Undeployed)

@@ -44,13 +44,14 @@ func (l *lookout) isIn(in *admission.Receiver) bool {
 // advised returns the target as package advice needs it.
 func (l *lookout) advised() advice.Target {
 	t := l.target.Load()
-	return advice.Target{Spec: t.Spec, Snapshot: *l.snapshot.Load(), Live: t.object, Records: l.records, Look: func() (target.Branch, *advice.Outlook) {
+	look := func() (target.Branch, *advice.Outlook) {
 		b := l.branchOf(l.branchState())
 		if o := l.outlook.Load(); o != nil && o.isFor(t) {
 			return b, &o.Outlook
 		}
 		return b, nil
-	}}
+	}
+	return advice.Target{Spec: t.Spec, Snapshot: *l.snapshot.Load(), Uneditable: l.inspection.list.Load(), Live: t.object, Records: l.records, Look: look}
 }
 
 // records returns the edits of an object. The owner waits for no other part, so it answers at once.

@@ -103,6 +103,8 @@ type Report struct {
 	Withheld   []string               // new objects that get no file, because they had a secret
 	LeftOut    []v1alpha1.LeftOutAccount
 
+	Uneditable *v1alpha1.Uneditable // the shell sets it; nil: it has not looked yet
+
 	Resuming bool     // edits from before the start are about to reach the branch worker
 	Marks    mark.Set // to store after the status
 }

@@ -90,6 +90,7 @@ var Holdfast = Rules{
 		"gitmirror/conditions",
 		"gitmirror/credit",
 		"gitmirror/deploy",
+		"gitmirror/editable",
 		"gitmirror/ledger",
 		"gitmirror/mark",
 		"gitmirror/peer/record.go",

@@ -1,0 +1,39 @@
+package advice
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/editable"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+func TestAnObjectThatCannotBeEditedIsWarnedOfInFixedWords(t *testing.T) {
+	web := object.Identity{Kind: "Service", Name: "web"}
+	for _, row := range []struct {
+		cause v1alpha1.UneditableCause
+		name  string
+		fate  fate
+		want  string
+	}{
+		{v1alpha1.UneditableHostNotListed, "web", lost, "gitmirror may not pull the chart of this object; Git does not get your edit"},
+		{v1alpha1.UneditableNotRendered, "web", lost, "the chart of this object cannot be rendered"},
+		{v1alpha1.UneditableDiffers, "web", lost, "this object differs"},
+		{v1alpha1.UneditableChartUnavailable, "web", delayed, "your edit may wait"},
+		{v1alpha1.UneditableDiffers, "other", unconcerned, ""},
+	} {
+		var book editable.Book
+		found := editable.Finding{Concerned: []v1alpha1.ObjectReference{web.Reference()}}
+		found.Cause, found.Reason = row.cause, "only for the GitTarget's readers"
+		book.TakeFolder(time.Time{}, editable.Folder{Findings: []editable.Finding{found}})
+		own := Target{Uneditable: book.List()}
+		own.Helm.WriteValues = true
+		got := own.adviseOfRelease(writeback.Intent{Object: object.Identity{Kind: web.Kind, Name: row.name}, Changes: make([]object.Change, 1)})
+		if got.fate != row.fate || !strings.Contains(got.text, row.want) || strings.Contains(got.text, found.Reason) {
+			t.Errorf("%s of %s: %+v, want %q", row.cause, row.name, got, row.want)
+		}
+	}
+}
