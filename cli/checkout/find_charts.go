@@ -19,17 +19,22 @@ func ofChart(folder string) applier {
 	return ofApplication(place{}, app)
 }
 
-// unnamedCharts returns an instance for each chart in the folder of c that no applier and no other chart uses. With Flux alone
-// there is none, because HelmReleases have the values then.
+// unnamedCharts returns an instance for each chart in the folder of c that no applier, kustomization or other chart uses.
+// With Flux alone there is none, because HelmReleases have the values then.
 func (c Checkout) unnamedCharts(r *render.Renderer, found []instance) ([]instance, error) {
 	hasApplications := slices.ContainsFunc(found, func(one instance) bool { return one.app != nil })
 	if c.charts == nil || len(found) > 0 && !hasApplications {
 		return nil, nil
 	}
 	folders, err := c.chartFolders()
+	if err != nil || len(folders) == 0 {
+		return nil, err
+	}
+	isInflated, err := c.inflatedCharts()
 	if err != nil {
 		return nil, err
 	}
+	folders = slices.DeleteFunc(folders, func(folder string) bool { return isInflated[folder] })
 	var all []instance
 	isDependency := map[string]bool{}
 	for _, folder := range folders {

@@ -8,6 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
 // oldestMinor is that of the oldest Kubernetes that Holdfast supports.
@@ -27,10 +29,46 @@ var builtInKinds = sync.OnceValue(func() (all []string) {
 	return all
 })
 
-// typoIn returns why Kubernetes would reject a kind of one of its groups, or "". Without a cluster, other groups are not known.
-func typoIn(kind schema.GroupVersionKind) string {
-	if !scheme.Scheme.IsGroupRegistered(kind.Group) || strings.Contains(kind.String(), "$") {
+// otherKinds are well-known kinds of the groups that this program has no types of. A newer version of a group may have more.
+var otherKinds = map[string][]string{
+	"apiextensions.k8s.io":           {"CustomResourceDefinition"},
+	"apiregistration.k8s.io":         {"APIService"},
+	"argoproj.io":                    {"Application", "ApplicationSet", "AppProject", "Rollout"},
+	"helm.toolkit.fluxcd.io":         {"HelmRelease"},
+	"image.toolkit.fluxcd.io":        {"ImagePolicy", "ImageRepository", "ImageUpdateAutomation"},
+	"kustomize.toolkit.fluxcd.io":    {"Kustomization"},
+	"notification.toolkit.fluxcd.io": {"Alert", "Provider", "Receiver"},
+	"source.extensions.fluxcd.io":    {"ArtifactGenerator"},
+	"source.toolkit.fluxcd.io":       {"Bucket", "ExternalArtifact", "GitRepository", "HelmChart", "HelmRepository", "OCIRepository"},
+
+	v1alpha1.GroupVersion.Group: {"ArgoCDTrigger", "CommitRequest", "FluxTrigger", "GitOpsSource", "GitProvider", "GitTarget", "KubeProvider", "WatchRule"},
+}
+
+// soleKinds are the groups that have only the kinds of otherKinds.
+var soleKinds = []string{"helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io"}
+
+// typoInOther is typoIn for a group that Kubernetes' client has no types of.
+func typoInOther(kind schema.GroupKind) string {
+	known := otherKinds[kind.Group]
+	if slices.Contains(known, kind.Kind) {
 		return ""
+	}
+	for _, meant := range known {
+		if strings.EqualFold(meant, kind.Kind) || slices.Contains(soleKinds, kind.Group) {
+			return fmt.Sprintf("%s has no kind %s; write %s", kind.Group, kind.Kind, meant)
+		}
+	}
+	return ""
+}
+
+// typoIn returns why Kubernetes would reject a kind, or "". Without a cluster, only the groups of Kubernetes, Flux, Argo CD and
+// Holdfast are known.
+func typoIn(kind schema.GroupVersionKind) string {
+	if strings.Contains(kind.String(), "$") {
+		return ""
+	}
+	if !scheme.Scheme.IsGroupRegistered(kind.Group) {
+		return typoInOther(kind.GroupKind())
 	}
 	if empty, err := scheme.Scheme.New(kind); err == nil {
 		if old, isRemovable := empty.(removable); isRemovable {

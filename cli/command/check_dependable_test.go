@@ -24,6 +24,10 @@ func TestCheckSaysYesOnlyIfAnEditWouldReachGit(t *testing.T) {
 	for _, row := range []struct{ name, file, verdict, totals string }{
 		{"a good object", manifest("apps/v1", "Deployment"), "web: yes\n", "2 of 2 objects can be written (100 %)\n"},
 		{"a kind in capitals", manifest("apps/v1", "DEPLOYMENT"), "no: Kubernetes has no kind DEPLOYMENT; write Deployment", "1 of 2 "},
+		{"a kind of Flux in capitals", manifest("helm.toolkit.fluxcd.io/v2", "HELMRELEASE"), "no: helm.toolkit.fluxcd.io has no kind HELMRELEASE; write HelmRelease", "1 of 2 "},
+		{"one with a missing letter", manifest("helm.toolkit.fluxcd.io/v2", "HelmRelase"), "has no kind HelmRelase; write HelmRelease", "1 of 2 "},
+		{"a kind of Argo CD in small letters", manifest("argoproj.io/v1alpha1", "Appproject"), "has no kind Appproject; write AppProject", "1 of 2 "},
+		{"a kind that this program does not know", manifest("argoproj.io/v1alpha1", "Sensor"), "web: yes\n", "2 of 2 "},
 		{"a kind of another group", manifest("v1", "Deployment"), "no: Kubernetes has no kind Deployment in v1", "1 of 2 "},
 		{"a removed version", manifest("batch/v1beta1", "CronJob"), "no: Kubernetes 1.25 has removed the kind CronJob from batch/v1beta1", "1 of 2 "},
 		{"a kind with a full stop", manifest("apps/v1", "Deployment."), `"Deployment." is not the name of a kind`, "1 of 1 objects can be written\n"},
