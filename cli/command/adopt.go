@@ -222,6 +222,7 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 		err = adopter.Hold(ctx, all)
 		printHeld(words, planned)
 		printAdoptionProblems(words, planned)
+		printWhereToLook(cmd.ErrOrStderr(), planned)
 	}
 	adopter.AskHosts(cmd.Context(), all)
 	printWarnings(cmd.ErrOrStderr(), all)

@@ -126,6 +126,13 @@ func printHeld(out io.Writer, all []*adopt.Adoption) {
 	}
 }
 
+// printWhereToLook points to what gitmirror finds out after an adoption.
+func printWhereToLook(out io.Writer, adopted []*adopt.Adoption) {
+	if len(withOutcome(adopted, adopt.Held))+len(withOutcome(adopted, adopt.Watched)) > 0 {
+		printLine(out, "In a minute, holdfast status -A lists the releases, objects and files that cannot be edited.")
+	}
+}
+
 // summarizeAdoptions counts the outcomes. It names the appliers that are left out, because their lines may have scrolled away.
 func summarizeAdoptions(all []*adopt.Adoption) string {
 	var parts []string

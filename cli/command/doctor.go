@@ -25,6 +25,7 @@ func doctorCommand(c *cluster) *cobra.Command {
 		Short: "Check the install, and print the remedy for each failure",
 		Long: `Checks versions, kinds, programs, the label for injection, holders, rights, clusters, the source of authors, and access to Git.
 It asks the Git hosts for the rules of branches, with the credentials of the GitProviders, if you may read them.
+It lists what cannot be edited. If gitmirror lacks a host for a chart, it follows that chart from your machine, without credentials.
 It warns if gitmirror has refused a WatchRule, or if a team could reach further than it was granted.
 It changes nothing without --trial-request. Run it as an administrator, and follow the first remedy first.
 

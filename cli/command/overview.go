@@ -48,6 +48,8 @@ type overviewRow struct {
 	Notes      []string          `json:"notes,omitempty"` // need no action
 	LeftOut    []leftOutEdit     `json:"leftOut,omitempty"`
 
+	Uneditable []overviewUneditable `json:"uneditable,omitempty"`
+
 	// Watches is true for a GitTarget in the mode Watch, and Watched are its newest edits.
 	Watches bool                   `json:"watches,omitempty"`
 	Watched []v1alpha1.WatchedEdit `json:"watched,omitempty"`
@@ -58,6 +60,12 @@ type overviewProblem struct {
 	GitTarget string          `json:"gitTarget,omitempty"` // empty for the trigger's own
 	Reason    v1alpha1.Reason `json:"reason"`
 	Message   string          `json:"message"`
+}
+
+// overviewUneditable is what one GitTarget says that cannot be edited. Its columns have only the counts.
+type overviewUneditable struct {
+	GitTarget string `json:"gitTarget"`
+	v1alpha1.Uneditable
 }
 
 // title returns the problem without its message.
@@ -118,6 +126,10 @@ func (r *overviewRow) addTarget(t columns) {
 	r.Waiting += int(cell[float64](t, "Waiting"))
 	r.Refused += int(cell[float64](t, "Refused"))
 	r.Watches = cell[string](t, "Mode") == string(v1alpha1.GitTargetWatch)
+	counted := v1alpha1.Uneditable{Count: int32(cell[float64](t, "Uneditable")), Unchecked: int32(cell[float64](t, "Unchecked"))}
+	if counted.Count+counted.Unchecked > 0 {
+		r.Uneditable = append(r.Uneditable, overviewUneditable{GitTarget: t.name.Name, Uneditable: counted})
+	}
 	p := readyOf(t)
 	if p.Reason == v1alpha1.ReasonWatching {
 		return

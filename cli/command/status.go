@@ -35,6 +35,9 @@ that wait or are refused, the verdict of the gate, and what is wrong. The messag
 A warning names live edits of kinds that holdfast adopt has left out. For a GitTarget that only watches, it lists the edits and
 what would become of them. The rows of a namespace include the GitTargets that mirror it from another one.
 
+It also lists the releases, objects and files whose edits would not reach Git. If gitmirror lacks a host for a chart and you may
+read its Deployment, the command follows that chart from your machine, without credentials, and prints one remedy for all hosts.
+
 Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 wrong arguments.`,
 		Example:           "  holdfast status -A\n  holdfast status -n team-a -o json",
 		Args:              cobra.MaximumNArgs(1),
@@ -59,6 +62,9 @@ Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 
 			if err := addWatched(cmd.Context(), c, rows); err != nil {
 				printLine(cmd.ErrOrStderr(), "warning: watched edits may be missing: "+err.Error())
 			}
+			if err := addUneditable(cmd.Context(), c, rows); err != nil {
+				printLine(cmd.ErrOrStderr(), "warning: the list of what cannot be edited may be missing: "+err.Error())
+			}
 			if err := addLeftOut(cmd.Context(), c, rows); err != nil {
 				printLine(cmd.ErrOrStderr(), "warning: edits of kinds that are not mirrored may be missing: "+err.Error())
 			}
@@ -67,6 +73,7 @@ Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 
 				case len(rows) > 0:
 					elsewhere := slices.ContainsFunc(rows, func(r overviewRow) bool { return r.Namespace != only.Namespace })
 					printOverview(cmd.OutOrStdout(), rows, elsewhere)
+					printRemedyForHosts(cmd.Context(), c, cmd.OutOrStdout(), rows)
 					printLeftOut(cmd.ErrOrStderr(), rows)
 				case c.allNamespaces:
 					printLine(cmd.ErrOrStderr(), "There is no trigger and no GitTarget; holdfast adopt creates them.")
@@ -273,6 +280,7 @@ func printOverview(out io.Writer, rows []overviewRow, withNamespace bool) {
 	table.Flush()
 	printMessages(out, rows)
 	printWatched(out, rows)
+	printUneditable(out, rows)
 }
 
 // printMessages prints the message of each problem, review and note below the table. Rows with the same problem share it.

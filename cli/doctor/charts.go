@@ -1,36 +1,57 @@
 package doctor
 
 import (
-	"context"
 	"fmt"
-	"maps"
 	"slices"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/install"
-	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// charts checks that gitmirror may pull the charts that Applications have as sources. The dependencies of a chart in Git are not seen.
+// charts checks that gitmirror may contact each host that a chart or a remote base needs.
 func (f Facts) charts() Check {
 	if f.Gitmirror == nil {
 		return skipped("gitmirror is not installed")
 	}
-	c := Check{Summary: "helm.chartHosts has the host of each chart that is a source of an Application"}
-	hosts := access.ChartHostsOf(&f.Gitmirror.Workload)
-	ofAll := hosts.CannotPull(slices.Concat(slices.Collect(maps.Values(f.ChartSources))...))
-	for _, name := range slices.Sorted(maps.Keys(f.ChartSources)) {
-		if p := hosts.CannotPull(f.ChartSources[name]); p != nil {
-			c.add(install.Problemf("%s: %s", name, p.Message).Mend(ofAll.Remedy, ofAll.Lines...))
+	if problem := access.ChartHostsOf(&f.Gitmirror.Workload).Problem(f.MissingHosts); problem != nil {
+		return Check{Problems: []install.Problem{*problem}}
+	}
+	return f.unlessUnchecked("helm.chartHosts has each host that gitmirror needs")
+}
+
+// editable lists what gitmirror has found that cannot be edited.
+func (f Facts) editable() Check {
+	c := f.unlessUnchecked("gitmirror has found no release or object that cannot be edited")
+	for _, t := range f.Targets {
+		for _, line := range status.Uneditable(t.Status.Uneditable) {
+			c.warn(install.Problemf("GitTarget %s/%s: %s", t.Namespace, t.Name, line))
 		}
 	}
 	return c
+}
+
+// unlessUnchecked returns a check that has passed, or a skipped one while gitmirror has releases to render.
+func (f Facts) unlessUnchecked(summary string) Check {
+	var unchecked int32
+	for _, t := range f.Targets {
+		unchecked += t.Status.Uneditable.Unchecked
+	}
+	if unchecked > 0 {
+		return skipped(fmt.Sprintf("gitmirror has still to render %d of the releases; ask again in a minute", unchecked))
+	}
+	return Check{Summary: summary}
+}
+
+// needsHosts reports whether gitmirror may have to pull something.
+func (f Facts) needsHosts() bool {
+	return len(f.MissingHosts.Hosts) > 0 || slices.ContainsFunc(f.Targets, writesValuesFiles)
+}
+
+// mayHaveUneditable reports whether gitmirror renders releases, or has found something in a folder.
+func (f Facts) mayHaveUneditable() bool {
+	return slices.ContainsFunc(f.Targets, func(t v1alpha1.GitTarget) bool { return t.Spec.Helm.WriteValues || t.Status.Uneditable.Count > 0 })
 }
 
 func writesValuesFiles(t v1alpha1.GitTarget) bool {
@@ -39,44 +60,4 @@ func writesValuesFiles(t v1alpha1.GitTarget) bool {
 	}
 	ref := t.Spec.ApplyTriggerRef
 	return t.Spec.Helm.WriteValues && ref != nil && ref.Kind == v1alpha1.KindOf(&v1alpha1.ArgoCDTrigger{})
-}
-
-// readChartSources fills in ChartSources.
-func (g gatherer) readChartSources(ctx context.Context) error {
-	if !slices.ContainsFunc(g.Targets, writesValuesFiles) {
-		return nil
-	}
-	var triggers v1alpha1.ArgoCDTriggerList
-	var applications argocd.ApplicationList
-	for _, into := range []client.ObjectList{&triggers, &applications} {
-		if err := g.client.List(ctx, into); err != nil && !meta.IsNoMatchError(err) && !apierrors.IsForbidden(err) {
-			return fmt.Errorf("look for the charts of Applications: %w", err)
-		}
-	}
-	sources := map[client.ObjectKey][]argocd.Source{}
-	for _, app := range applications.Items {
-		sources[client.ObjectKeyFromObject(&app)] = app.Spec.AllSources()
-	}
-	var appliers []v1alpha1.ApplierReference
-	for _, t := range g.Targets {
-		if t.Watches() && writesValuesFiles(t) && inHomeCluster(t) {
-			appliers = append(appliers, t.Spec.ApplierRef.Applier())
-		}
-	}
-	for _, trigger := range triggers.Triggers() {
-		writesValues := slices.ContainsFunc(g.Targets, func(t v1alpha1.GitTarget) bool { return writesValuesFiles(t) && binding.Names(&t, trigger) })
-		if !writesValues || trigger.Common().Cluster() != v1alpha1.DefaultKubeProvider {
-			continue
-		}
-		appliers = append(appliers, trigger.Applier())
-	}
-	g.ChartSources = map[string][]string{}
-	for _, app := range appliers {
-		for _, source := range sources[client.ObjectKey(app.NamespacedReference)] {
-			if !source.InGit() {
-				g.ChartSources[app.String()] = append(g.ChartSources[app.String()], source.RepoURL)
-			}
-		}
-	}
-	return nil
 }

@@ -46,6 +46,16 @@ func skipped(why string) Check { return Check{Verdict: Skipped, Summary: why} }
 
 // Examine returns all checks. Each rests on those before it, so the first remedy is the one to follow first.
 func Examine(f Facts) []Check {
+	concerns := map[string]bool{ // the other checks concern each install
+		"replicas":  len(f.Gitmirror.witnesses()) > 0,
+		"branches":  len(f.Branches) > 0,
+		"artifacts": slices.ContainsFunc(f.ArtifactServers, asksForCertificates),
+		"helm":      f.Helm != nil,
+		"charts":    f.needsHosts(),
+		"editable":  f.mayHaveUneditable(),
+		"keeping":   len(f.Keeping) > 0,
+		"trial":     f.Trial != nil,
+	}
 	var all []Check
 	for _, one := range []struct {
 		name  string
@@ -53,18 +63,10 @@ func Examine(f Facts) []Check {
 	}{
 		{"versions", f.versions}, {"kinds", f.kinds}, {"programs", f.programs}, {"replicas", f.replicas}, {"label", f.label}, {"holder", f.holder},
 		{"rights", f.rights}, {"clusters", f.clusters}, {"authors", f.authors}, {"git", f.git}, {"branches", f.branches},
-		{"rules", f.rules}, {"helm", f.helm}, {"charts", f.charts}, {"keeping", f.keeping}, {"teams", f.teams}, {"trial", f.trial},
+		{"rules", f.rules}, {"artifacts", f.artifacts}, {"helm", f.helm}, {"charts", f.charts}, {"editable", f.editable},
+		{"keeping", f.keeping}, {"teams", f.teams}, {"trial", f.trial},
 	} {
-		if one.name == "helm" && f.Helm == nil || one.name == "charts" && len(f.ChartSources) == 0 || one.name == "branches" && len(f.Branches) == 0 {
-			continue
-		}
-		if one.name == "keeping" && len(f.Keeping) == 0 {
-			continue
-		}
-		if one.name == "replicas" && len(f.Gitmirror.witnesses()) == 0 {
-			continue
-		}
-		if one.name == "trial" && f.Trial == nil {
+		if concerned, optional := concerns[one.name]; optional && !concerned {
 			continue
 		}
 		c := one.check()

@@ -31,8 +31,8 @@ type Facts struct {
 	Access     *Access         // nil if the user may not read it
 	Helm       *Helm           // nil unless edits of HelmReleases become values
 
-	// ChartSources has the repositories of the charts that are sources, by Application. Only those whose edits become values count.
-	ChartSources map[string][]string
+	ArtifactServers []install.Workload // source-controller and source-watcher
+	MissingHosts    install.MissingHosts
 
 	Branches []install.BranchAnswer // one for each GitTarget
 	Trial    *install.Trial         // nil unless the user has asked for one

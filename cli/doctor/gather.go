@@ -38,12 +38,15 @@ type gatherer struct {
 // Gather adds to f all but the versions of the command and of Kubernetes. It needs the rights of an administrator.
 func Gather(ctx context.Context, c client.Client, f *Facts) error {
 	g := gatherer{c, f}
-	for _, step := range []func(context.Context) error{g.readKinds, g.readObjects, g.readWorkloads, g.readServices, g.readInjection, g.readAuditSecret, g.reviewRights, g.readAccess, g.readHelm, g.readChartSources} {
+	for _, step := range []func(context.Context) error{g.readKinds, g.readObjects, g.readWorkloads, g.readServices, g.readInjection, g.readAuditSecret, g.reviewRights, g.readAccess, g.readHelm} {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
 	g.probeAdmission(ctx)
+	if g.Gitmirror != nil {
+		g.MissingHosts = access.ChartHostsOf(&g.Gitmirror.Workload).Missing(ctx, access.ReportedHosts(g.Targets))
+	}
 	pushing := slices.DeleteFunc(slices.Clone(g.Targets), func(t v1alpha1.GitTarget) bool { return t.Watches() })
 	g.Branches = githost.Ask(ctx, c, pushing)
 	return nil
@@ -104,6 +107,9 @@ func (g gatherer) readWorkloads(ctx context.Context) error {
 		return fmt.Errorf("list the workloads: %w", err)
 	}
 	for _, w := range workloads {
+		if servesArtifacts(w) {
+			g.ArtifactServers = append(g.ArtifactServers, w)
+		}
 		err := g.addController(ctx, w.Namespace, w.Ref(), w.Template, w.Selector)
 		program := map[string]**Program{"holdfast-gitmirror": &g.Gitmirror, "holdfast-injector": &g.Injector}[w.Name]
 		if err == nil && program != nil && w.Labels["app.kubernetes.io/name"] == "holdfast" {

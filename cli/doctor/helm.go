@@ -14,16 +14,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
-// chartsPolicy is the chart's NetworkPolicy that admits gitmirror to source-controller.
+// chartsPolicy is the chart's NetworkPolicy that admits gitmirror to the servers of artifacts.
 const chartsPolicy = "holdfast-charts"
 
-// artifactPorts are the number and the name of the port on which source-controller serves artifacts.
+// artifactPorts are the number and the name of the port on which they listen.
 var artifactPorts = []intstr.IntOrString{intstr.FromInt32(9090), intstr.FromString("http")}
 
 // Helm is what decides whether edits of Helm releases can become values.
 type Helm struct {
-	Source     metav1.ObjectMeta            // of the pods of source-controller; zero if none is found
-	Policies   []networkingv1.NetworkPolicy // in their namespace
+	Policies   []networkingv1.NetworkPolicy // in the namespaces of the servers of artifacts
 	Namespaces []string                     // into which HelmReleases install
 }
 
@@ -32,17 +31,11 @@ func (f Facts) helm() Check {
 	if f.Gitmirror == nil {
 		return skipped("gitmirror is not installed")
 	}
-	c := Check{Summary: "no NetworkPolicy keeps gitmirror from source-controller, and it may leave fields to helm-controller"}
-	isolating := slices.DeleteFunc(slices.Clone(f.Helm.Policies), func(p networkingv1.NetworkPolicy) bool {
-		return !slices.Contains(p.Spec.PolicyTypes, networkingv1.PolicyTypeIngress) || !selects(&p.Spec.PodSelector, f.Helm.Source.Labels)
-	})
-	switch {
-	case len(isolating) == 1 && isolating[0].Name == chartsPolicy:
-		c.add(install.Problemf("the NetworkPolicy %s is the only one for source-controller, so Flux cannot reach its own sources", chartsPolicy).
-			Mend("remove it", f.release().Upgrade("networkPolicy.charts=false")))
-	case len(isolating) > 0 && !slices.ContainsFunc(isolating, f.admitsGitmirror):
-		c.add(install.Problemf("the NetworkPolicy %s/%s keeps gitmirror from the charts of source-controller, so edits of Helm releases do not reach Git",
-			isolating[0].Namespace, isolating[0].Name).Mend("admit gitmirror", f.release().Upgrade("networkPolicy.charts=true")))
+	c := Check{Summary: "no NetworkPolicy keeps gitmirror from Flux's charts, and it may leave fields to helm-controller"}
+	for _, server := range f.ArtifactServers {
+		if problem := f.unreachable(server); problem != nil {
+			c.add(problem)
+		}
 	}
 	if len(c.Problems) > 0 || f.Access == nil {
 		return c
@@ -51,6 +44,28 @@ func (f Facts) helm() Check {
 		c.warn(problem)
 	}
 	return c
+}
+
+// unreachable returns the problem that NetworkPolicies keep gitmirror or Flux itself from a server of artifacts, or nil.
+func (f Facts) unreachable(server install.Workload) *install.Problem {
+	isolating := slices.DeleteFunc(slices.Clone(f.Helm.Policies), func(p networkingv1.NetworkPolicy) bool {
+		limitsClients := slices.Contains(p.Spec.PolicyTypes, networkingv1.PolicyTypeIngress)
+		return p.Namespace != server.Namespace || !limitsClients || !selects(&p.Spec.PodSelector, server.Template.Labels)
+	})
+	hasChartsPolicy := slices.ContainsFunc(f.Helm.Policies, func(p networkingv1.NetworkPolicy) bool { return p.Name == chartsPolicy })
+	switch {
+	case len(isolating) == 1 && isolating[0].Name == chartsPolicy:
+		return install.Problemf("the NetworkPolicy %s is the only one for %s, so Flux cannot reach its own sources", chartsPolicy, server.Name).
+			Mend("remove it", f.release().Upgrade("networkPolicy.charts=false"))
+	case len(isolating) == 0, slices.ContainsFunc(isolating, f.admitsGitmirror):
+		return nil
+	}
+	problem := install.Problemf("the NetworkPolicy %s/%s keeps gitmirror from the charts of %s, so edits of Helm releases do not reach Git",
+		isolating[0].Namespace, isolating[0].Name, server.Name)
+	if hasChartsPolicy {
+		return problem.Mend("let networkPolicy.artifactServers of the chart select its pods, as the default does")
+	}
+	return problem.Mend("admit gitmirror", f.release().Upgrade("networkPolicy.charts=true"))
 }
 
 // releasedNamespaces returns the namespaces with releases that a GitTarget which writes values mirrors, unless the holder hands

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	appsv1 "k8s.io/api/apps/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -30,26 +29,25 @@ func (g gatherer) readHelm(ctx context.Context) error {
 	if meta.IsNoMatchError(err) || apierrors.IsForbidden(err) || err == nil && len(releases.Items) == 0 {
 		return nil
 	}
-	var deployments appsv1.DeploymentList
-	if err == nil {
-		err = g.client.List(ctx, &deployments)
-	}
 	if err != nil {
-		return fmt.Errorf("look for HelmReleases and source-controller: %w", err)
+		return fmt.Errorf("look for HelmReleases: %w", err)
 	}
 	g.Helm = &Helm{}
 	for _, release := range releases.Items {
 		namespace, _, _ := unstructured.NestedString(release.Object, "spec", "targetNamespace")
 		g.Helm.Namespaces = append(g.Helm.Namespaces, cmp.Or(namespace, release.GetNamespace()))
 	}
-	i := slices.IndexFunc(deployments.Items, func(d appsv1.Deployment) bool { return d.Spec.Template.Labels["app"] == "source-controller" })
-	if i < 0 {
-		return nil
+	listed := map[string]bool{}
+	for _, server := range g.ArtifactServers {
+		if listed[server.Namespace] {
+			continue
+		}
+		listed[server.Namespace] = true
+		var policies networkingv1.NetworkPolicyList
+		if err := g.client.List(ctx, &policies, client.InNamespace(server.Namespace)); err != nil {
+			return fmt.Errorf("list the NetworkPolicies of Flux: %w", err)
+		}
+		g.Helm.Policies = append(g.Helm.Policies, policies.Items...)
 	}
-	var policies networkingv1.NetworkPolicyList
-	if err := g.client.List(ctx, &policies, client.InNamespace(deployments.Items[i].Namespace)); err != nil {
-		return fmt.Errorf("list the NetworkPolicies of Flux: %w", err)
-	}
-	g.Helm.Source, g.Helm.Policies = deployments.Items[i].Spec.Template.ObjectMeta, policies.Items
 	return nil
 }

@@ -128,6 +128,8 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		}})
 		before := head(ctx, t)
 		down.Store(true)
+		restartGitmirrorWith(ctx, pullingFlags) // it has pulled the chart at the adoption
+		awaitExactly(ctx, t, "gittarget/web", "{.status.uneditable.parts[*].cause}", "ChartUnavailable")
 		badEdit(ctx, t, "set image deployment/web web=registry.example/web:2.0")
 		awaitExactly(ctx, t, "gittarget/web", `{.status.conditions[?(@.type=="Pushed")].reason}`, "ChartUnavailable")
 		patched(ctx, t.Name, "gittarget", "web", `{"spec":{"commit":{"idleTimeout":"5s","maxDuration":"30s"}}}`)

@@ -1,0 +1,90 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// addUneditable reads the lists of the GitTargets that have counted something.
+func addUneditable(ctx context.Context, c *cluster, rows []overviewRow) error {
+	reach, err := c.client()
+	if err != nil {
+		return err
+	}
+	var reading errgroup.Group
+	reading.SetLimit(listsAtOnce)
+	for _, r := range rows {
+		for i, counted := range r.Uneditable {
+			if counted.Count == 0 {
+				continue
+			}
+			reading.Go(func() error {
+				var target v1alpha1.GitTarget
+				if err := reach.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: counted.GitTarget}, &target); err != nil {
+					return access.Advise("get", gitTargets, r.Namespace, err)
+				}
+				r.Uneditable[i].Uneditable = target.Status.Uneditable
+				return nil
+			})
+		}
+	}
+	return reading.Wait()
+}
+
+// printUneditable prints below the table what cannot be edited.
+func printUneditable(out io.Writer, rows []overviewRow) {
+	for _, r := range rows {
+		for _, u := range r.Uneditable {
+			name := "GitTarget " + r.Namespace + "/" + u.GitTarget
+			if u.Count > 0 {
+				printLine(out, "")
+				printLine(out, name+": edits of these would not reach Git")
+			}
+			for _, line := range status.Uneditable(u.Uneditable) {
+				printLine(out, "  "+line)
+			}
+			if u.Unchecked > 0 {
+				printLine(out, "")
+				printLine(out, fmt.Sprintf("%s: gitmirror has still to render %d of its releases", name, u.Unchecked))
+			}
+		}
+	}
+}
+
+// printRemedyForHosts prints the one remedy for the missing hosts of all rows. The command replaces the list, so it needs the present one.
+func printRemedyForHosts(ctx context.Context, c *cluster, out io.Writer, rows []overviewRow) {
+	var reported []v1alpha1.MissingHost
+	var names []string
+	for _, r := range rows {
+		for _, u := range r.Uneditable {
+			reported = append(reported, u.MissingHosts...)
+		}
+	}
+	for _, missing := range reported {
+		names = append(names, missing.Host)
+	}
+	reach, err := c.client()
+	if len(reported) == 0 || err != nil { // addUneditable has had the same error
+		return
+	}
+	problem := install.Problemf("gitmirror may not pull from %s", strings.Join(access.UnlistedHosts(nil, names), ", ")).
+		Mend("ask an administrator to run holdfast doctor, which prints the command for all missing hosts")
+	if found := access.Gitmirrors(ctx, reach); len(found) > 0 {
+		hosts := access.ChartHostsOf(&found[0])
+		problem = hosts.Problem(hosts.Missing(ctx, reported))
+	}
+	if problem != nil { // else gitmirror has yet to start with the new list
+		printLine(out, "")
+		printProblems(out, "", []install.Problem{*problem})
+	}
+}
