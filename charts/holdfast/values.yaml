@@ -324,9 +324,12 @@ networkPolicy:
   # namespaces already have policies for all pods, as flux install and Argo CD's own manifests create them, but not the chart argo-cd. Otherwise this
   # first policy blocks all other connections.
   holder: false
-  # -- Allow connections from gitmirror to source-controller, for the charts of HelmReleases. Turn it on only if Flux's namespace
+  # -- Allow connections from gitmirror to `artifactServers`, for the charts of HelmReleases. Turn it on only if Flux's namespace
   # already has a policy for all pods, as flux install creates it. Otherwise this first policy cuts Flux off from its sources.
   charts: false
+  # -- The pods in Flux's namespace that serve artifacts, as a label selector. Default: those whose label `app` is `source-controller`
+  # or `source-watcher`.
+  artifactServers: {}
   # -- Clients that may read metrics, as a list of NetworkPolicyPeers. Default: all.
   metricsFrom: []
   apiServer:

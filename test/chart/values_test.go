@@ -110,6 +110,7 @@ var others = map[string]any{
 	"monitoring.podMonitor.interval":          "99s",
 	"monitoring.alerts.overrides":             values{"HoldfastBehind": values{"for": "2h"}},
 	"networkPolicy.apiServer.ports":           []any{4711},
+	"networkPolicy.artifactServers":           values{"matchLabels": values{"app": "other"}},
 	"networkPolicy.chartHosts.ports":          []any{4711},
 	"networkPolicy.git.ports":                 []any{4711},
 	"uninstall.timeout":                       "99s",

@@ -5,7 +5,7 @@ metadata:
   {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-charts" "namespace" (include "holdfast.flux.namespace" .) "component" "gitmirror") | nindent 2 }}
 spec:
   podSelector:
-    matchLabels: {app: source-controller}
+    {{- include "holdfast.artifactServers" . | nindent 4 }}
   policyTypes: [Ingress]
   ingress:
     - {{ include "holdfast.ports" (list 9090) | nindent 6 | trim }}

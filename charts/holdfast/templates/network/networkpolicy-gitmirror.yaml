@@ -61,7 +61,7 @@ spec:
         - namespaceSelector:
             matchLabels: {kubernetes.io/metadata.name: {{ include "holdfast.flux.namespace" $ | quote }}}
           podSelector:
-            matchLabels: {app: source-controller}
+            {{- include "holdfast.artifactServers" $ | nindent 12 }}
     {{- end }}
 {{- end }}
 {{- end }}

@@ -1658,7 +1658,8 @@ spec:
         - namespaceSelector:
             matchLabels: {kubernetes.io/metadata.name: "flux-system"}
           podSelector:
-            matchLabels: {app: source-controller}
+            matchExpressions:
+              - {key: app, operator: In, values: [source-controller, source-watcher]}
 # ==== network/networkpolicy-injector.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

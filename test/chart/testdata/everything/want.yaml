@@ -2160,7 +2160,8 @@ metadata:
     contact: platform@example.org
 spec:
   podSelector:
-    matchLabels: {app: source-controller}
+    matchExpressions:
+      - {key: app, operator: In, values: [source-controller, source-watcher]}
   policyTypes: [Ingress]
   ingress:
     - ports:
@@ -2257,7 +2258,8 @@ spec:
         - namespaceSelector:
             matchLabels: {kubernetes.io/metadata.name: "flux-system"}
           podSelector:
-            matchLabels: {app: source-controller}
+            matchExpressions:
+              - {key: app, operator: In, values: [source-controller, source-watcher]}
 # ==== network/networkpolicy-holder.yaml
 ---
 apiVersion: networking.k8s.io/v1
