@@ -155,6 +155,16 @@ func TestWhichObjectDiffersFromItsRender(t *testing.T) {
 	}
 }
 
+func TestTheHostsOfRemoteBasesAreMissingHosts(t *testing.T) {
+	var b Book
+	omitted := []*render.Problem{{Code: render.Remote, Hosts: []string{"a.example", "b.example"}}}
+	b.TakeFolder(begin, OfFolder(target.Spec{}, &render.Snapshot{Omitted: omitted}, nil))
+	got := b.List().Status
+	if len(got.MissingHosts) != 2 || got.Parts[0].Cause != v1alpha1.UneditableHostNotListed || b.FolderDue(begin.Add(time.Hour)) {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestWhatAFolderRefusesAlready(t *testing.T) {
 	const configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {name: web, namespace: shop}}"
 	spec := target.Spec{Folder: "apps/web", Resources: []target.Resource{{Kind: "ConfigMap"}}}

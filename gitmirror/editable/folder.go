@@ -47,7 +47,11 @@ func OfFolder(spec target.Spec, s *render.Snapshot, others []string) Folder {
 }
 
 func inFolder(name *v1alpha1.ObjectReference, problem *render.Problem) Finding {
-	return Finding{UneditablePart: partOf(name, v1alpha1.UneditableFolder, problem)}
+	found := Finding{UneditablePart: partOf(name, v1alpha1.UneditableFolder, problem)}
+	for _, host := range problem.Hosts {
+		found.Cause, found.Hosts = v1alpha1.UneditableHostNotListed, append(found.Hosts, v1alpha1.MissingHost{Host: host})
+	}
+	return found
 }
 
 // documentKey leaves out the namespace and the hash of a generator, because those of a live object may differ from Git's.

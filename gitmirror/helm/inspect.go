@@ -32,6 +32,9 @@ func (r Releases) Inspect(ctx context.Context, release editable.Release) editabl
 		deployed, _ := o.chart.Live.MergedByFlux() // without values, the render fails or differs
 		err = all.withValues(o.chart, deployed)
 	}
+	if err == nil && o.isBehind(digestOf(o.helmRelease, o.chart.Live)) { // only the edit itself shows whether it fits the next upgrade
+		return editable.Result{}
+	}
 	return all.result(editable.Failure{Err: worded(o.chart, err)})
 }
 
@@ -92,6 +95,9 @@ func (c *comparison) isRendered(live *unstructured.Unstructured) bool {
 // withValues compares the open objects with one render of the chart of a HelmRelease.
 func (c *comparison) withValues(chart values.FluxChart, given map[string]any) error {
 	chart.Render = once(chart.Render, given)
+	if chart.RenderInstall != nil {
+		chart.RenderInstall = once(chart.RenderInstall, given)
+	}
 	return c.with(func(live *unstructured.Unstructured) ([]map[string]any, error) {
 		rendered, err := chart.Find(capture.IdentityOf(live))
 		return []map[string]any{rendered}, err

@@ -65,7 +65,7 @@ var _ = Describe("Before any edit, status, doctor and kubectl", Ordered, Continu
 		installedWith(ctx, "other.example")
 	}, NodeTimeout(4*time.Minute))
 
-	It("name all hosts that a chart needs, in one remedy", Label("argocd"), NodeTimeout(30*time.Minute), func(ctx SpecContext) { // a cold build is most of it
+	It("name all hosts that a chart needs, in one remedy", Label("argocd", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) { // a cold build is most of it
 		prerequisite.Command(GinkgoT(), "the stories with Argo CD", cluster.Redis)
 		startArgoCD(ctx, world)
 		storage := servedChart(scene.Chart(""))
