@@ -11,6 +11,11 @@ type ArgoCDTriggerSpec struct {
 	// ApplicationRef names the Application to hold.
 	ApplicationRef NamespacedReference `json:"applicationRef"`
 
+	// ParentRef names the held Application that applies the manifest of this one. Edits then become helm.values or
+	// helm.valuesObject in that manifest, and the GitTarget writes the parent's folder. Default: only values files get edits.
+	// +optional
+	ParentRef *NamespacedReference `json:"parentRef,omitempty"`
+
 	// AutomatedSync says what to do if the Application has automated sync. Refuse (default) holds nothing until a user
 	// turns it off. TurnOff turns it off while the trigger holds the Application, and then puts back what was there.
 	// +kubebuilder:default=Refuse

@@ -469,10 +469,15 @@ type TriggerSource struct {
 	Paths []string `json:"paths,omitempty"`
 
 	// ValueFiles are the Application's own values files: for each chart, the last of its valueFiles that is in the repository.
-	// Each is a path from the root, or a pattern. A GitTarget may write a folder that contains one.
+	// Each is a path from the root, or a pattern. A GitTarget may write a folder that contains one. With spec.parentRef, patterns
+	// for the parent's folders follow.
 	// +listType=atomic
 	// +optional
 	ValueFiles []string `json:"valueFiles,omitempty"`
+
+	// HasChildren is true if the Application applies other Applications. Its GitTarget then needs no WatchRule.
+	// +optional
+	HasChildren bool `json:"hasChildren,omitempty"`
 
 	// Destination is the address or name of the cluster that the applier applies to. Absent if that is the applier's own cluster.
 	// +optional
@@ -628,6 +633,10 @@ type TriggerStatus struct {
 	// is held, an apply ran that the holder did not begin.
 	// +optional
 	AtRest *Rest `json:"atRest,omitempty"`
+
+	// Parent says what the Application of spec.parentRef has given to the held one. Absent without that field.
+	// +optional
+	Parent *ParentSync `json:"parent,omitempty"`
 
 	// ReleasingSince is when the holder began to hand the Kustomization back, UTC. After ten minutes the holder leaves
 	// it as it is.

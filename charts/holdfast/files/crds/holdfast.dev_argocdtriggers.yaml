@@ -170,6 +170,27 @@ spec:
                 - Report
                 - Remove
                 type: string
+              parentRef:
+                description: |-
+                  ParentRef names the held Application that applies the manifest of this one. Edits then become helm.values or
+                  helm.valuesObject in that manifest, and the GitTarget writes the parent's folder. Default: only values files get edits.
+                properties:
+                  name:
+                    description: Name of the object.
+                    maxLength: 253
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                    type: string
+                  namespace:
+                    description: Namespace of the object.
+                    maxLength: 63
+                    minLength: 1
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    type: string
+                required:
+                - name
+                - namespace
+                type: object
               pendingEdits:
                 description: |-
                   PendingEdits set to KeepFields lets a run change all of an object but the fields of edits that cannot be pushed, and of Helm
@@ -2076,6 +2097,25 @@ spec:
                 - requestedAt
                 - token
                 type: object
+              parent:
+                description: Parent says what the Application of spec.parentRef has
+                  given to the held one. Absent without that field.
+                properties:
+                  commit:
+                    description: Commit is the newest commit whose manifest of the
+                      Application the parent is known to have applied.
+                    type: string
+                  sync:
+                    description: Sync identifies the parent's last successful sync
+                      of the Application.
+                    type: string
+                  valuesDigest:
+                    description: ValuesDigest identifies the inline values that the
+                      Application had then. Other values count as a changed spec.
+                    type: string
+                required:
+                - commit
+                type: object
               prefetch:
                 description: Prefetch is a pushed commit that gitmirror will ask for
                   after the quiet period.
@@ -2390,6 +2430,10 @@ spec:
                       HandsOver is true if the holder can write edited objects as the applier does. Otherwise gitmirror asks for no handOver and
                       for no keep.
                     type: boolean
+                  hasChildren:
+                    description: HasChildren is true if the Application applies other
+                      Applications. Its GitTarget then needs no WatchRule.
+                    type: boolean
                   ignored:
                     description: |-
                       Ignored are the fields that the Application does not compare with Git (spec.ignoreDifferences). A change of such a
@@ -2496,7 +2540,8 @@ spec:
                   valueFiles:
                     description: |-
                       ValueFiles are the Application's own values files: for each chart, the last of its valueFiles that is in the repository.
-                      Each is a path from the root, or a pattern. A GitTarget may write a folder that contains one.
+                      Each is a path from the root, or a pattern. A GitTarget may write a folder that contains one. With spec.parentRef, patterns
+                      for the parent's folders follow.
                     items:
                       type: string
                     type: array
