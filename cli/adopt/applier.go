@@ -44,6 +44,8 @@ type Applier struct {
 	SignedOnly    bool             // its source takes only signed commits
 
 	layout              Layout
+	alone               *withoutParent // nil unless it is a child
+	hasChild            bool
 	releases            []v1alpha1.NamespacedReference // the HelmReleases of a Kustomization
 	writesValues        bool                           // a new GitTarget gets spec.helm.writeValues
 	controllerNamespace string                         // of Argo CD
@@ -172,5 +174,6 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 	default:
 		a.ParentDecides = app.Automates() && a.Parent.Name != ""
 	}
-	return a
+	a.hasChild = known.hasChild(app)
+	return a.asChild(app, known)
 }

@@ -28,10 +28,10 @@ func (p *planner) planValues(a *Adoption) {
 		problem := l.noOwnFile()
 		a.Warnings = append(a.Warnings, problem.Message+"; "+problem.Remedy)
 	}
-	if len(l.ValuesFiles) == 0 {
+	if !l.takesValues() {
 		return
 	}
-	a.ValuesFiles, a.WritesValues = l.ValuesFiles, true
+	a.ValuesFiles, a.Parent, a.WritesValues = l.ValuesFiles, l.Parent, true
 	for _, t := range p.Targets {
 		if t.Namespace != a.Namespace || t.Name != a.Name || !binding.Contains(t.Spec.Path, a.Folder) || !a.applier.Source.Binds(t.Spec.Path) {
 			continue
@@ -46,7 +46,7 @@ func (p *planner) planValues(a *Adoption) {
 
 // writesOtherValues reports whether a GitTarget is for another Application, and so can share a folder of values files with an adoption.
 func (c Cluster) writesOtherValues(t v1alpha1.GitTarget, a *Adoption) bool {
-	return len(a.ValuesFiles) > 0 && slices.ContainsFunc(c.Triggers, func(trigger v1alpha1.Trigger) bool {
+	return a.Layout().takesValues() && slices.ContainsFunc(c.Triggers, func(trigger v1alpha1.Trigger) bool {
 		return binding.Names(&t, trigger) && trigger.Applier().Kind == Application && !a.applier.namedBy(trigger)
 	})
 }
@@ -70,7 +70,7 @@ func (a *Adoption) ReadDependencies(repositoriesOf func(folder string) ([]string
 // pulls returns the repositories from which gitmirror must pull for an adoption, and reports whether these are all.
 func (a *Adoption) pulls() (repositories []string, complete bool) {
 	complete = true
-	if len(a.ValuesFiles) == 0 { // no edit of a chart is written
+	if !a.Layout().takesValues() { // no edit of a chart is written
 		return nil, complete
 	}
 	for _, source := range a.applier.layout.charts {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/helm/values"
@@ -21,6 +22,9 @@ type Layout struct {
 	ValuesFiles []string // in Folder, one for each chart that has a file of its own. Each may be a pattern
 	OnlyValues  bool     // Folder has no source with manifests
 
+	// Parent is nil unless edits become inline values. Folder is then that of the parent.
+	Parent *v1alpha1.NamespacedReference
+
 	charts   []argocd.Source
 	fileless []string // the charts without a values file of their own
 	outside  []string // own values files and further sources that Folder lacks
@@ -32,8 +36,11 @@ type Applications struct {
 	readers map[argocd.Origin]values.Readers
 }
 
-// ReadersBeside is values.ReadersBeside, computed once for each branch.
+// ReadersBeside is values.ReadersBeside, computed once for each branch. own may be nil.
 func (known *Applications) ReadersBeside(own *argocd.Source) values.Readers {
+	if own == nil {
+		return nil
+	}
 	branch := argocd.Origin{RepoURL: own.RepoURL, TargetRevision: own.TargetRevision}
 	if known.readers == nil {
 		known.readers = map[argocd.Origin]values.Readers{}
@@ -43,6 +50,9 @@ func (known *Applications) ReadersBeside(own *argocd.Source) values.Readers {
 	}
 	return known.readers[branch]
 }
+
+// takesValues reports whether the edits of an Application's charts have a place.
+func (l Layout) takesValues() bool { return len(l.ValuesFiles) > 0 || l.Parent != nil }
 
 // LayoutOf returns the narrowest folder that has the own values file of one of the Applications, and that its trigger accepts.
 // The folder also covers further sources that are close, unless another Application applies them too.

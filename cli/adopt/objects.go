@@ -46,7 +46,9 @@ func (a *Adoption) trigger() v1alpha1.Trigger {
 	}
 	if a.applier.Kind == Application {
 		return &v1alpha1.ArgoCDTrigger{ObjectMeta: marked(a.Namespace, a.Name),
-			Spec: v1alpha1.ArgoCDTriggerSpec{TriggerSpec: common, ApplicationRef: ref, AutomatedSync: v1alpha1.AutomatedSyncTurnOff, SelfManaged: selfManaged}}
+			Spec: v1alpha1.ArgoCDTriggerSpec{
+				TriggerSpec: common, ApplicationRef: ref, ParentRef: a.Parent, AutomatedSync: v1alpha1.AutomatedSyncTurnOff, SelfManaged: selfManaged,
+			}}
 	}
 	return &v1alpha1.FluxTrigger{ObjectMeta: marked(a.Namespace, a.Name),
 		Spec: v1alpha1.FluxTriggerSpec{TriggerSpec: common, KustomizationRef: ref, OnPush: v1alpha1.OnPushRunIfTouched, SelfManaged: selfManaged}}

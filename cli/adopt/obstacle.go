@@ -40,9 +40,9 @@ func (o Options) holdObstacle(a *Adoption) *install.Problem {
 	return nil
 }
 
-// nothingMirrored returns a problem if all kinds of the applier are left out, or nil.
+// nothingMirrored returns a problem if all kinds of the applier are left out, or nil. The parent of a child is held all the same.
 func (a *Adoption) nothingMirrored() *install.Problem {
-	if len(a.Mirrored) > 0 {
+	if len(a.Mirrored) > 0 || a.SyncsChildren {
 		return nil
 	}
 	problem := install.Problemf("none of its objects would be mirrored: %s", strings.Join(a.LeftOut, ", "))

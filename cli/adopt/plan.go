@@ -101,6 +101,12 @@ type Adoption struct {
 	// ValuesFiles are the own files of an Application's charts.
 	ValuesFiles []string `json:"valuesFiles,omitempty"`
 
+	// Parent is the Application that applies the manifest of this one, if edits become inline values there.
+	Parent *v1alpha1.NamespacedReference `json:"parent,omitempty"`
+
+	// SyncsChildren reports whether the applier is held as such a parent.
+	SyncsChildren bool `json:"syncsChildren,omitempty"`
+
 	// PullRequest is spec.pullRequest of the GitTarget. It is nil if edits are pushed to the branch.
 	PullRequest *v1alpha1.GitTargetPullRequest `json:"pullRequest,omitempty"`
 
@@ -152,14 +158,15 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 		}
 	}
 	p := &planner{Cluster: c, Options: o}
-	for _, applier := range appliers {
-		a := &Adoption{Applier: applier.String(), Outcome: Planned, applier: applier}
+	all := make([]*Adoption, len(appliers))
+	for _, i := range parentsFirst(appliers) {
+		a := &Adoption{Applier: appliers[i].String(), Outcome: Planned, applier: appliers[i]}
 		p.plan(a)
 		p.planPullRequests(a)
-		p.adoptions = append(p.adoptions, a)
+		all[i], p.adoptions = a, append(p.adoptions, a)
 	}
 	p.mendLoans()
-	return p.adoptions, p.checkReach()
+	return all, p.checkReach()
 }
 
 func (p *planner) plan(a *Adoption) {
@@ -200,6 +207,8 @@ func (p *planner) plan(a *Adoption) {
 			a.oldGate = &p.Gates[i]
 		}
 	}
+	p.chooseParent(a)
+	applier, a.SyncsChildren = a.applier, applier.hasChild && !p.Watch
 	a.Repository, _ = repourl.Key(applier.Source.URL)
 	a.Branch, a.Folder = applier.Source.Branch, applier.layout.Folder
 	if a.Branch == binding.Head {

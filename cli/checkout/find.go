@@ -19,6 +19,8 @@ type instance struct {
 	here  bool            // it applies a folder of this checkout
 	files map[string]bool // the documents of its objects, the kustomizations that list them, and its values files
 
+	parent *applier // nil for a root
+
 	values  []string // the values files among them
 	layout  adopt.Layout
 	readers values.Readers
@@ -71,8 +73,8 @@ func (f *finder) follow(roots []applier) error {
 		if f.applied[root.place] {
 			continue
 		}
-		for queue := []applier{root}; len(queue) > 0; queue = queue[1:] {
-			one := instance{applier: queue[0], root: root.place}
+		for queue := []instance{{applier: root, root: root.place}}; len(queue) > 0; queue = queue[1:] {
+			one := queue[0]
 			if f.seen[sighting{one.key(), one.root}] {
 				continue
 			}
@@ -88,7 +90,7 @@ func (f *finder) follow(roots []applier) error {
 			for _, child := range children {
 				if child.place != root.place {
 					f.applied[child.place] = true
-					queue = append(queue, child)
+					queue = append(queue, instance{applier: child, root: root.place, parent: &one.applier})
 				}
 			}
 		}

@@ -153,5 +153,6 @@ func layOut(all []instance) {
 		if one.here && one.app != nil {
 			all[i].layout, all[i].readers = known.LayoutOf(one.app), known.ReadersBeside(one.app.GitSource())
 		}
+		all[i].asChild(&known)
 	}
 }

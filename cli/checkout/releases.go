@@ -13,7 +13,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
-	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 )
 
 // othersBudget bounds the trials of objects that are no workloads, because each renders the whole chart many times. A chart with
@@ -43,7 +42,7 @@ func (c Checkout) releasesOf(s *render.Snapshot, one instance, a *Applier) (all 
 		for _, content := range objects {
 			synced.Status.Resources = append(synced.Status.Resources, argocd.ResourceStatus{Resource: argocd.Resource(identityIn(source, content).Reference())})
 		}
-		if why := holdargocd.Unsupported(synced); why != "" {
+		if why := one.unsupported(synced); why != "" {
 			a.Obstacle = "it " + why
 		}
 	}

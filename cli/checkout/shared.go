@@ -42,10 +42,12 @@ func sharers(one instance, all []instance) (names []string) {
 		}
 	}
 	for _, other := range all {
-		if !other.here || other.root == one.root && other.key() == one.key() {
+		isItself := other.root == one.root && other.key() == one.key()
+		if !other.here || isItself {
 			continue
 		}
-		if sharesFolder && other.settings.From == one.layout.Folder || slices.ContainsFunc(own, func(file string) bool { return other.files[file] }) {
+		hasFolder := sharesFolder && other.settings.From == one.layout.Folder && other.layout.Parent == nil
+		if hasFolder || one.isTwinOf(other) || slices.ContainsFunc(own, func(file string) bool { return other.files[file] }) {
 			names = append(names, other.String())
 		}
 	}

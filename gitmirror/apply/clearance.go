@@ -25,6 +25,9 @@ func Clear(s Seen, asked *v1alpha1.ClearanceRequest, before *v1alpha1.Clearance)
 		answer.Spare, answer.Commit, s.Branch.Busy = s.Sparing.Objects, s.Branch.Tip, false
 		answer.Keep = s.kept()
 	}
+	if s.Parent.Name != "" && !inReview { // the holder knows no commit of an Application that has only charts
+		answer.Commit = s.Branch.Tip
+	}
 	switch waited := s.Now.Sub(asked.Since.Time); {
 	case s.Branch.Suspended && (s.Branch.Busy || s.Branch.Stuck):
 		answer.Obstacle = "a suspended GitTarget has edits that are not in Git; resume the GitTarget"
@@ -32,6 +35,8 @@ func Clear(s Seen, asked *v1alpha1.ClearanceRequest, before *v1alpha1.Clearance)
 		answer.Obstacle = "edits are not in Git yet; the status of their GitTarget says if they cannot be pushed"
 	case s.Branch.Blind && waited < pushWithin:
 		answer.Obstacle = "gitmirror does not see all edits yet"
+	case s.Parent.Behind && waited < max(s.MaxWait, pushWithin):
+		answer.Obstacle = s.Parent.Name + " has not synced the newest manifest of this Application"
 	case inReview && answer.Commit == "":
 		answer.Reason, answer.Token = v1alpha1.ReasonWaitingForReview, asked.ID
 		answer.Obstacle = status.Message("the apply would undo edits in review; merge or close %s first: %s",

@@ -54,6 +54,13 @@ type TakeBack struct {
 	At    time.Time
 }
 
+// Parent is the state of the Application that applies the manifest of a child, and so brings its inline values.
+type Parent struct {
+	Name   string // with its kind
+	Behind bool   // the child lacks the manifest of the tip
+	Outrun bool   // a run of the child has come before its values
+}
+
 // Seen is the input of Decide.
 type Seen struct {
 	Now         time.Time // UTC
@@ -79,6 +86,8 @@ type Seen struct {
 	PushDelay    *metav1.Duration // nil: QuietPeriod counts
 	ArgoCD       bool             // the applier is an Application
 	RunIfTouched bool             // the applier does not run for a push if the request has SameAs
+
+	Parent Parent // zero unless the trigger has spec.parentRef
 
 	LiveSince string // the commit of the last run, if the cluster has the tip already
 	Owed      bool   // the newest request has left edits undeployed that need a run now
@@ -117,7 +126,7 @@ type Decision struct {
 //	the quiet period or the push delay is not over, and no user waits          the same
 //	else                                                                       ask
 //
-// It never asks for an apply that would undo an edit in review.
+// It never asks for an apply that would undo an edit in review, or for one of a child that lacks its values.
 func Decide(s Seen) Decision {
 	s.Branch.Busy = s.Branch.Busy && !s.keepsEdits()
 	if d, overtaken := s.takeBack(); overtaken {
@@ -304,10 +313,11 @@ func TakesCommits(st v1alpha1.TriggerStatus) bool {
 		held.Reason != string(v1alpha1.ReasonTriggerSuspended) && held.Reason != string(v1alpha1.ReasonSourceSuspended)
 }
 
-// ask returns a request for the tip, unless a review is in its way.
+// ask returns a request for the tip, unless a review or a parent is in its way.
 func (s Seen) ask(reason v1alpha1.ApplyReason) Decision {
 	noRun := s.needsNoRun()
-	if !noRun && s.undoesReview(reason) {
+	hindered := s.Parent.Behind || s.undoesReview(reason)
+	if !noRun && hindered {
 		return Decision{}
 	}
 	spare, sameAs := s.spared(), s.SameAs

@@ -10,6 +10,9 @@ import (
 // blindFor is how long a commit may wait for the watches before the trigger says so. After each start, it waits for a moment.
 const blindFor = 30 * time.Second
 
+// parentWithin is the same for the sync of a parent.
+const parentWithin = 15 * time.Second
+
 // Unfetched is the state of a branch that gitmirror cannot fetch.
 type Unfetched struct {
 	Err     string    // why it cannot
@@ -48,7 +51,7 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 		o := obstacle(v1alpha1.ReasonWaitingForReview, "the apply of commit %s waits until %s is merged or closed: %s", b.Tip, b.Review.Request, s.inTheWay())
 		o.ReviewBranch = b.Review.Branch
 		return o, 0
-	case !waits:
+	case !waits && !s.Parent.Behind:
 	case b.Suspended:
 		return obstacle(v1alpha1.ReasonTargetSuspended, "commit %s waits, because a GitTarget of this trigger writes nothing to Git; see its status, or set its spec.suspend to false", b.Tip), 0
 	case b.Blind:
@@ -56,6 +59,11 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 			return nil, left
 		}
 		return obstacle(v1alpha1.ReasonEditsUnseen, "commit %s waits, because gitmirror does not see all edits; the status of the trigger's GitTargets says why", b.Tip), 0
+	case s.Parent.Behind:
+		if left := s.Memory.touchedAt.Add(parentWithin).Sub(s.Now); left > 0 {
+			return nil, left
+		}
+		return obstacle(v1alpha1.ReasonWaitingForParent, "commit %s waits until %s has synced the manifest of this Application; see the status of that parent and its trigger", b.Tip, s.Parent.Name), 0
 	case b.Busy && s.Sparing != nil && !s.keepsEdits() && (s.SameAs == "" || specChanged):
 		return obstacle(v1alpha1.ReasonWaitingForEdits,
 			"commit %s waits for edits that cannot be pushed: %s. The status of their GitTarget says why. After spec.maxWait (%s), it is applied and may undo them",

@@ -182,11 +182,16 @@ func providerFault(s TargetSeen) Fault {
 		"%s; gitmirror keeps the edits until GitProvider %q is ready (%s)", ready.Message, s.Provider.Name, ready.Reason)}
 }
 
+// holdsParent reports whether a trigger's applier has children, for whose values it may be held. t may be nil.
+func holdsParent(t v1alpha1.Trigger) bool {
+	return t != nil && t.Reported().Source != nil && t.Reported().Source.HasChildren
+}
+
 func streamFault(s TargetSeen) Fault {
 	if s.Unreachable != nil {
 		return clusterFault(s)
 	}
-	if s.Rules == 0 {
+	if s.Rules == 0 && !holdsParent(s.Trigger) {
 		return Fault{Reason: v1alpha1.ReasonNoWatchRule, Message: fmt.Sprintf(
 			"no valid WatchRule in this namespace names GitTarget %q; create one, or see the status of the one that does", s.Target.Name)}
 	}

@@ -35,7 +35,7 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 	ref := types.NamespacedName(t.Applier().NamespacedReference)
 	if _, ofArgoCD := t.(*v1alpha1.ArgoCDTrigger); ofArgoCD {
 		a, err := get(ctx, c, ref.Namespace, ref.Name, &argocd.Application{})
-		if err != nil || a == nil || a.GitSource() == nil {
+		if err != nil || a == nil || a.GitSource() == nil && parentRef(t) == nil {
 			return err
 		}
 		target.CorrectsDrift = a.MayHaveCharts() && t.Common().DriftCorrection == v1alpha1.DriftCorrectionEnabled
@@ -43,8 +43,14 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 			// The hold began without a sync. The next one would undo edits that Argo CD has left alone.
 			last := a.Status.History[n-1]
 			target.Compare, target.Applied, target.AppliedAt = true, a.CommitOf(last), last.DeployStartedAt.Time
+			if rest := t.Reported().AtRest; a.GitSource() == nil && rest != nil {
+				target.Applied = rest.Commit
+			}
 		}
-		return readAsArgoCD(c, a, t.Reported().Operation, target)
+		if err := readAsArgoCD(c, a, t.Reported().Operation, target); err != nil {
+			return err
+		}
+		return readAsChild(ctx, c, a, parentRef(t), target)
 	}
 	k, err := get(ctx, c, ref.Namespace, ref.Name, &kustomizev1.Kustomization{})
 	if err != nil || k == nil {

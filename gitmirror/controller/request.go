@@ -128,6 +128,8 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if !branch.Blind && !branch.Busy && wasRun(st, branch.Tip) {
 		mem.repairOwed = false
 	}
+	parent := parentOf(t, targets, branch.Tip)
+	mem.repairOwed = mem.repairOwed || parent.Outrun
 	if mem.repairOwed {
 		targets.repairPending, targets.repairSince = true, cmp.Or(targets.repairSince, branch.MovedAt)
 	}
@@ -152,7 +154,8 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		Handled:         st.LastHandledRequest,
 		Memory:          mem.Memory,
 		RepairSince:     targets.repairSince,
-		Hurry:           targets.hurry,
+		Hurry:           targets.hurry || bringsValues(st, targets, branch.Tip),
+		Parent:          parent,
 		Saving:          targets.saving,
 		NewID:           r.NewID(),
 		NotSpared:       notSpared(st.LastHandledRequest) && !wasNotKept(st),

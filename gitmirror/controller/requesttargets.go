@@ -206,7 +206,7 @@ func (r *RequestReconciler) warn(ctx context.Context, kind string, obj client.Ob
 // never accepted does not count, because otherwise any team could delay the applies of all others.
 func overlaps(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, provider *v1alpha1.GitProvider) bool {
 	source := trigger.Reported().Source
-	if !sharesFolder(trigger, target) || writesOnlyValues(target) {
+	if !sharesFolder(trigger, target) || writesOnlyValues(target) || isOfChild(ctx, c, target) {
 		return false
 	}
 	if provider == nil || !binding.Accepted(provider) || !repourl.Same(provider.Spec.URL, source.URL) {

@@ -64,8 +64,8 @@ func (a Application) read(ctx context.Context) (*synced, error) {
 		return nil, fmt.Errorf("read the Application: %w", err)
 	}
 	inGit := slices.IndexFunc(s.live.Spec.AllSources(), func(source argocd.Source) bool { return source.InGit() })
-	var now render.Settings
-	if inGit < 0 || now.SetArgoCD(s.live) != nil || !now.SameSources(a.Folder.Settings) {
+	now := render.Settings{Parent: a.Folder.Settings.Parent}
+	if now.SetArgoCD(s.live) != nil || !now.SameSources(a.Folder.Settings) {
 		return nil, errors.New("the sources of the Application have just changed")
 	}
 	addPast := func(commit string, revisions []string) {
@@ -82,7 +82,9 @@ func (a Application) read(ctx context.Context) (*synced, error) {
 	}
 	addPast(a.Applied, s.tip.revisions)
 	for _, revisions := range all {
-		addPast(revisions[inGit], revisions)
+		if inGit >= 0 {
+			addPast(revisions[inGit], revisions)
+		}
 	}
 	version, apis, err := Capabilities(a.Cluster.Served)
 	if err != nil {
@@ -179,7 +181,24 @@ func (a Application) traceOfChart(ctx context.Context, q target.Trace) (*writeba
 		AllowSideEffects: a.AllowSideEffects, Heals: a.CorrectsDrift && s.live.Automation().SelfHeal, IgnoresSecret: s.live.IgnoresSecret,
 		Readers: values.ReadersBeside(s.live.GitSource(), all.Items), Declared: s.declared,
 	}
-	return s.trace(ctx, q, rules)
+	found, err := s.trace(ctx, q, rules)
+	if err != nil {
+		return nil, err
+	}
+	return found, s.checkParent(found.Document, all.Items)
+}
+
+// checkParent returns a problem if a document has inline values, and their parent is not held. That parent would answer the commit
+// with a full sync.
+func (s *synced) checkParent(document object.Identity, all []argocd.Application) error {
+	o, parent := s.Folder.Find(document), s.Folder.Settings.Parent
+	isHeldParent := func(a argocd.Application) bool {
+		return a.Namespace == parent.Namespace && a.Name == parent.Name && a.IsHeld()
+	}
+	if o == nil || o.Inline == nil || slices.ContainsFunc(all, isHeldParent) {
+		return nil
+	}
+	return render.Chart.In(o.File, "its values are in %s, and no held parent applies that file; adopt %s, or change the values in Git", o.File, parent.Settings.Applier)
 }
 
 // trace needs a commit whose render is the live object. If a push waits for its apply, that is an older one. The values are

@@ -115,7 +115,11 @@ func (r Reader) Edited(targets []types.NamespacedName, from, to string) (objects
 		if edited, ok := r.Cache.editsIn(to, targets); ok {
 			objects = append(objects, edited...)
 		} else if !r.Same(parent, to) {
-			break
+			children := r.ChildrenIn(to)
+			if len(children) == 0 {
+				break
+			}
+			objects = append(objects, children...)
 		}
 		to = parent
 	}
@@ -203,10 +207,15 @@ func (r Reader) hashInputs(commit string) (string, error) {
 	if !known {
 		return commit, nil
 	}
-	if len(named) == 0 {
+	if len(named) == 0 && r.Reading.Parent == nil {
 		named = append([]string{path.Clean(r.root())}, r.Reading.Components()...)
 	}
 	sum, seen := sha256.New(), map[string]bool{}
+	manifest, err := r.manifestAt(commit)
+	if err != nil {
+		return "", err
+	}
+	sum.Write([]byte(manifest))
 	for todo := named; len(todo) > 0; todo = todo[1:] {
 		at := todo[0]
 		if seen[at] {

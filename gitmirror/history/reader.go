@@ -45,6 +45,8 @@ type Commits interface {
 	HasPush(from, to string) bool
 	Includes(applied, pushed string) bool
 	HasOpenRange(commit string) bool
+	SameManifest(a, b string) bool
+	ChildrenIn(commit string) []object.Identity
 	Edited(writers []types.NamespacedName, from, to string) (objects []object.Identity, only bool)
 	Changed(Comparison) ([]object.Identity, error)
 	deploy.Git

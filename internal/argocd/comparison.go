@@ -25,14 +25,14 @@ func (a *Application) TipAt(commit string) Tip {
 	return Tip{RepoURL: source.RepoURL, TargetRevision: source.TargetRevision, Commit: commit}
 }
 
-// Compared returns the revisions of Argo CD's last comparison. It returns nil if that comparison failed, if it had no single
+// Compared returns the revisions of Argo CD's last comparison. It returns nil if that comparison failed, if its sources in Git had no single
 // commit, or if the Application followed other repositories, branches or versions then.
 func (a *Application) Compared() Resolution {
 	sync, origins := a.Status.Sync, a.Status.Sync.ComparedTo.origins()
 	if !sync.Status.Known() || len(sync.ComparedTo.Sources) != len(a.Spec.Sources) || !slices.Equal(origins, a.origins()) {
 		return nil
 	}
-	if compared := a.resolve(Origin{}, sync.Revision, origins, sync.Revisions); compared.Commit() != "" {
+	if compared := a.resolve(Origin{}, sync.Revision, origins, sync.Revisions); compared.Commit() != "" || !compared.InGit() {
 		return compared
 	}
 	return nil

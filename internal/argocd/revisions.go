@@ -116,6 +116,9 @@ func (r Resolution) revisionOf(selects func(Origin) bool) string {
 // Commit returns the revision of the sources in Git, or "" if they differ.
 func (r Resolution) Commit() string { return r.revisionOf(Origin.InGit) }
 
+// InGit reports whether a source is in Git.
+func (r Resolution) InGit() bool { return slices.ContainsFunc(r, Resolved.InGit) }
+
 // Charts returns the versions of the other sources.
 func (r Resolution) Charts() (all v1alpha1.ChartVersions) {
 	for _, source := range r {

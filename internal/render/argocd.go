@@ -62,6 +62,9 @@ const skipMark = "+argocd:skip-file-rendering"
 func (s *Settings) SetArgoCD(a *argocd.Application) error {
 	s.Tool, s.Decrypts, s.Sources = ArgoCD, a.Status.SourceType == "Plugin", nil
 	for _, source := range a.Spec.AllSources() {
+		if s.Parent != nil {
+			source, _ = source.SplitValues()
+		}
 		one := Application{Environment: a.EnvironmentOf(&source), OnlyRef: len(a.Spec.Sources) > 0 && source.InGit() && source.Path == ""}
 		text, err := json.Marshal(source)
 		if err == nil {

@@ -22,7 +22,7 @@ type Difference struct {
 type Carried struct {
 	*Snapshot
 	rendered []buildState // of each of Objects, as Render has left it
-	complete bool         // each input could be read
+	complete bool         // each input could be read, and none is in the snapshot of a parent
 }
 
 // buildState is what a later build changes in an Object.
@@ -37,7 +37,7 @@ func (r *Renderer) Carry(folder string, settings Settings, t Tree) (*Carried, er
 	if err != nil {
 		return nil, err
 	}
-	c := &Carried{Snapshot: s, rendered: make([]buildState, len(s.Objects)), complete: true}
+	c := &Carried{Snapshot: s, rendered: make([]buildState, len(s.Objects)), complete: settings.Parent == nil}
 	for i, o := range s.Objects {
 		c.rendered[i] = buildState{o.Problem, o.built}
 	}

@@ -20,6 +20,9 @@ type Object struct {
 	Generated bool
 	Layer     *Layer // lists the file, or has the generator
 
+	// Inline is nil unless it stands for the inline values of an Application.
+	Inline *Inline
+
 	// Problem is why its content is not known. Nil: it is, or a build has not failed yet.
 	Problem *Problem
 

@@ -19,7 +19,7 @@ type ChartSource struct {
 	Folder string // of a chart in Git; "": the chart is pulled
 
 	Defaults []*Object // the documents in the values.yaml of a chart in Git
-	Values   []Values  // from valueFiles, the weakest first. Files at a URL are left out
+	Values   []Values  // from valueFiles and then from the manifest of a child, the weakest first. Files at a URL are left out
 
 	Problem *Problem // why Argo CD cannot render it, or Holdfast cannot read its values
 }
@@ -82,6 +82,7 @@ func (s *Snapshot) readRelease(index int, source Application, folder string) boo
 		r.Helm = *source.Helm
 	}
 	s.readValueFiles(r)
+	s.readInline(r)
 	s.Releases = append(s.Releases, r)
 	switch own := r.OwnFile(); {
 	case r.Folder != "":

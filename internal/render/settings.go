@@ -54,6 +54,9 @@ type Settings struct {
 	// Sources are those of an Application. In a snapshot, Application is the one whose manifests are in From.
 	Sources     []Application
 	Application Application
+
+	// Parent is nil unless the inline values of the Application are read from Git. Sources lack them then.
+	Parent *Parent
 }
 
 // Key is the same for equal settings.

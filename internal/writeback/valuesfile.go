@@ -43,21 +43,30 @@ func (d *draft) editValuesFile(j *job) error {
 			return err
 		}
 	}
-	text, values := d.read(o.File), object.MapOf(j.want[render.ValuesKey])
-	var err error
-	switch {
-	case o.Unwritten():
+	if o.Inline != nil {
+		return d.editInline(j)
+	}
+	text, err := d.withValues(d.read(o.File), o.Source.Index, j)
+	if err == nil {
+		d.texts[o.File] = text
+	}
+	return err
+}
+
+// withValues returns a text in which one document has the values that a job wants. The index is negative if it has no document.
+func (d *draft) withValues(text []byte, index int, j *job) (_ []byte, err error) {
+	switch values := object.MapOf(j.want[render.ValuesKey]); {
+	case index < 0:
 		text, err = withFirstValues(text, values)
 	case len(values) == 0, len(object.MapOf(j.have[render.ValuesKey])) == 0:
-		text, err = withOnlyValues(text, o.Source.Index, values)
+		text, err = withOnlyValues(text, index, values)
 	default:
-		text, err = d.rewrite(text, o.Source.Index, values)
+		text, err = d.rewrite(text, index, values)
 	}
 	if err != nil {
-		return NoPlace.In(o.File, "%s: %v", o.File, err)
+		return nil, NoPlace.In(j.object.File, "%s: %v", j.object.File, err)
 	}
-	d.texts[o.File] = text
-	return nil
+	return text, nil
 }
 
 // withOnlyValues returns a file in which one document has its outermost comments, and then values. Rewrite cannot fill or

@@ -13,7 +13,7 @@ import (
 // isOfBranch reports whether op is known to sync a commit of the Application's branch. Without a commit, Argo CD resolves
 // the branch itself.
 func (s State) isOfBranch(op v1alpha1.Operation) bool {
-	return op.Commit == "" || op.Commit == s.Seen.Application.ComparedCommit() || s.Seen.ComparedBefore
+	return op.Commit == "" || op.Commit == s.comparedCommit() || s.Seen.ComparedBefore
 }
 
 // takeTip returns what to do if Argo CD has found another commit at the tip than that of op. Usually op takes that commit,

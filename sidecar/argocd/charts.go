@@ -22,7 +22,7 @@ func (s *State) observeCharts(a *argocd.Application) {
 	if to.Owned { // automated sync would have synced a version that came just before the hold
 		to.FirstInputsDigest = cmp.Or(synced, to.InputsDigest)
 	}
-	if compared == nil && len(a.Spec.Sources) > 0 { // a repository that is down is no new version
+	if compared == nil && s.needsComparison() { // a repository that is down is no new version
 		_, to.InputsDigest = s.handledDigests()
 	}
 }
@@ -92,11 +92,16 @@ func (s State) sourcesFor(op v1alpha1.Operation) argocd.Resolution {
 	return s.Seen.Application.Compared()
 }
 
-// lacksRevisions reports whether op needs a comparison before it can name a revision for each of spec.sources.
+// needsComparison reports whether only Argo CD's comparison has the revisions for a sync.
+func (s State) needsComparison() bool {
+	return len(s.Seen.Application.Spec.Sources) > 0 || s.hasOnlyCharts()
+}
+
+// lacksRevisions reports whether op needs a comparison before it can name a revision for each source.
 func (s State) lacksRevisions(op v1alpha1.Operation) bool {
 	a := s.Seen.Application
 	_, refreshing := a.Annotations[refreshAnnotation]
-	return len(a.Spec.Sources) > 0 && (refreshing || op.Commit == "" || a.Compared() == nil)
+	return s.needsComparison() && (refreshing || op.Commit == "" || a.Compared() == nil)
 }
 
 // pinCharts reports whether op has recorded the versions that it syncs. If not, it returns what to do.

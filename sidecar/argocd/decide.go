@@ -1,6 +1,7 @@
 package argocd
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -21,7 +22,11 @@ func Decide(seen Seen) hold.Action {
 	if s.Applier.Blocked != "" {
 		act.RecheckWithin(recheckWindows)
 	}
-	return s.Write(act)
+	act = s.Write(act)
+	if act.Status != nil {
+		act.Status.Parent = s.Parent
+	}
+	return act
 }
 
 func (s State) decide() hold.Action {
@@ -80,6 +85,9 @@ func (s State) recordOther() hold.Action {
 	by, synced := initiator(state.Operation), s.Seen.Application.LastSync()
 	op := s.NewOperation(v1alpha1.OriginExternal)
 	op.By, op.SpecDigest, op.Commit = fmt.Sprintf("%.256s", by), s.Applier.SpecDigest, synced.Commit()
+	if s.hasOnlyCharts() {
+		op.Commit = s.Applier.Tip
+	}
 	_, op.InputsDigest = s.handledDigests() // a new version stays due, because this sync may have left it out
 	if len(state.Operation.Sync.Resources) == 0 && state.Phase == argocd.Succeeded {
 		op.Charts = synced.Charts()
@@ -92,7 +100,7 @@ func (s State) recordOther() hold.Action {
 	if state.Phase != argocd.Succeeded {
 		v = hold.Failed(v1alpha1.ReasonSyncFailed, "%s", state.Message)
 	}
-	act := s.RecordVerdict(op, v)
+	act := s.recordSynced(op, v)
 	act.Event = &hold.Event{Reason: v1alpha1.ReasonSyncedElsewhere, Message: fmt.Sprintf("%s was synced by %s, without a request: %s", s.Applier.Name, by, v.Message)}
 	return act
 }
@@ -132,6 +140,9 @@ func (s State) serve() hold.Action {
 	op := s.OperationFor(ask, ask.Commit)
 	if ask.Tip && len(ask.Keep) > 0 {
 		op.Commit = ask.Judged
+	}
+	if ask.Tip && s.hasOnlyCharts() {
+		op.Commit = cmp.Or(ask.Judged, s.Applier.Tip)
 	}
 	op.Message = "recorded; to be synced"
 	op.Objects = s.editedObjects(ask)

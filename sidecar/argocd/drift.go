@@ -41,7 +41,7 @@ func DriftCandidates(seen Seen, edits []v1alpha1.UndeployedObject) []v1alpha1.Ob
 		return nil
 	}
 	syncing := s.InFlight() && s.Run != Recorded
-	if syncing || a.ComparedCommit() == a.LastFullSync().Commit() {
+	if syncing || !s.mayBeRenderedAnew(edits) {
 		return nil
 	}
 	var all []v1alpha1.ObjectReference
@@ -53,6 +53,17 @@ func DriftCandidates(seen Seen, edits []v1alpha1.UndeployedObject) []v1alpha1.Ob
 		}
 	}
 	return all
+}
+
+// mayBeRenderedAnew reports whether Argo CD may compare another render than that of the last full sync. New inline values cause one
+// without a new commit.
+func (s State) mayBeRenderedAnew(edits []v1alpha1.UndeployedObject) bool {
+	a, last := s.Seen.Application, s.Last()
+	skippedFullSync := len(edits) > 0 || last != nil && last.Before.HistoryTotal == s.Applier.Baseline.HistoryTotal
+	if s.isChild() && skippedFullSync {
+		return true
+	}
+	return a.ComparedCommit() != a.LastFullSync().Commit()
 }
 
 // wasCreated reports whether an edit that is not deployed has created the object. It then lacks Argo CD's tracking annotation.

@@ -98,11 +98,11 @@ func (s State) start(op v1alpha1.Operation) hold.Action {
 		if !hasRevisions(op, synced) {
 			return s.RecordVerdict(op, mismatched(op, synced))
 		}
-		op.Commit = synced.Commit()
+		op.Commit = cmp.Or(synced.Commit(), op.Commit)
 		if s.MustSweep(op) {
 			return s.Sweep(op)
 		}
-		return s.RecordVerdict(op, applied(op))
+		return s.recordSynced(op, applied(op))
 	case s.Since(op.RequestedAt) >= hold.ResolveDeadline:
 		return s.RecordVerdict(op, hold.Failed(v1alpha1.ReasonNothingRan, "the sync could not be started within %s of its record", hold.ResolveDeadline))
 	}
@@ -162,13 +162,15 @@ func judge(op *v1alpha1.Operation, a *argocd.Application) hold.Verdict {
 	case len(state.Operation.Sync.Resources) > 0, entryOf(op, a) == nil:
 		return hold.Failed(v1alpha1.ReasonPartialSync, "Argo CD reports success, but it has synced only some of the objects")
 	}
-	op.Commit, op.Abandoned = synced.Commit(), ""
+	op.Commit, op.Abandoned = cmp.Or(synced.Commit(), op.Commit), ""
 	return applied(*op)
 }
 
 // hasRevisions reports whether each source was synced with the revision that op names.
 func hasRevisions(op v1alpha1.Operation, synced argocd.Resolution) bool {
-	return (op.Commit == "" || synced.Commit() == op.Commit) && slices.Equal(synced.Charts(), op.Charts)
+	onlyCharts := synced != nil && !synced.InGit()
+	hasCommit := op.Commit == "" || synced.Commit() == op.Commit || onlyCharts
+	return hasCommit && slices.Equal(synced.Charts(), op.Charts)
 }
 
 func mismatched(op v1alpha1.Operation, synced argocd.Resolution) hold.Verdict {

@@ -99,6 +99,9 @@ func pinnedSources(seen Seen) object {
 	if len(a.Spec.Sources) > 0 { // the revisions would not fit a later change of spec.sources
 		return object{"sources": compared.Sources, "revisions": Observe(seen).sourcesFor(*op).Revisions(op.Commit)}
 	}
+	if a.GitSource() == nil {
+		return object{"source": compared.Source, "revision": cmp.Or(Observe(seen).sourcesFor(*op).Revisions("")...)}
+	}
 	sync := object{"revision": cmp.Or(op.Commit, a.Spec.Source.TargetRevision)}
 	if compared.Source != nil && (op.Plan != nil || a.RefusesEmpty() && len(op.Objects) == 0) {
 		sync["source"] = compared.Source // a later change of spec.source was not checked

@@ -16,7 +16,7 @@ import (
 // for the comparison when it recorded op. Argo CD compares only the tip of the branch.
 func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed bool) {
 	a := s.Seen.Application
-	tip := a.ComparedCommit()
+	tip := s.comparedCommit()
 	atTip := tip != "" && tip == op.Commit
 	needsTip := s.Gated() || a.RefusesEmpty() || op.Reason == v1alpha1.ApplyDrift || op.Reason == v1alpha1.ApplySpecChanged || s.lacksRevisions(op)
 	_, refreshing := a.Annotations[refreshAnnotation]

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
@@ -24,8 +22,8 @@ func (s State) unfit() *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
 			"spec.applicationRef names %s, which does not exist or is being deleted; create it, or create a new ArgoCDTrigger that names another one", s.Applier.Name)
 	}
-	if why := unsupportedSource(a, hold.OrDeleteTrigger); why != "" {
-		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, "%s %s", s.Applier.Name, why)
+	if refusal := s.refuseSource(); refusal != nil {
+		return refusal
 	}
 	if why := rejection(a); why != "" {
 		return hold.Refuse(v1alpha1.ReasonNotPermitted, "%s %s", s.Applier.Name, why)
@@ -39,12 +37,31 @@ func (s State) unfit() *hold.Refusal {
 	return hold.RefuseBinding(s.Binding)
 }
 
+func (s State) refuseSource() *hold.Refusal {
+	if s.isChild() {
+		return s.refuseChild()
+	}
+	if why := unsupportedSource(s.Seen.Application, hold.OrDeleteTrigger); why != "" {
+		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, "%s %s", s.Applier.Name, why)
+	}
+	return nil
+}
+
 // Unsupported returns why a trigger with the default settings cannot hold a, or "". The text has no subject.
 func Unsupported(a *argocd.Application) string {
+	return cmp.Or(managesSystem(a), unsupportedSource(a, ""), rejection(a))
+}
+
+// UnsupportedChild is Unsupported for a trigger with spec.parentRef.
+func UnsupportedChild(a, parent *argocd.Application) string {
+	return cmp.Or(managesSystem(a), unsupportedChild(a, parent), rejection(a))
+}
+
+func managesSystem(a *argocd.Application) string {
 	if part := managedPart(a); part != "" {
 		return "manages " + part + ", which Holdfast, Flux or Argo CD needs to apply anything; leave it to Argo CD, so that Git can always repair that"
 	}
-	return cmp.Or(unsupportedSource(a, ""), rejection(a))
+	return ""
 }
 
 // managedPart is hold.ManagedPart for the objects that a has in Git, if it applies them to the cluster of Argo CD.
@@ -67,10 +84,14 @@ func unsupportedSource(a *argocd.Application, orElse string) string {
 	switch {
 	case a.Spec.SourceHydrator != nil:
 		return "has a source hydrator (spec.sourceHydrator), which Holdfast does not support yet; use spec.source"
-	case a.Spec.RevisionHistoryLimit != nil && *a.Spec.RevisionHistoryLimit == 0:
-		return "keeps no history, which shows whether a sync was complete; set spec.revisionHistoryLimit to 1 or more"
+	case keepsNoHistory(a):
+		return noHistory
+	case a.GitSource() == nil && a.ApplicationSet() != "":
+		return fmt.Sprintf("applies no Git repository, and ApplicationSet %s would overwrite its inline values; "+
+			"give the template a values file in Git, such as $values/values.yaml%s", a.ApplicationSet(), orElse)
 	case a.GitSource() == nil:
-		return "applies no Git repository; name one in spec.source" + orElse
+		return "applies no Git repository, and no held parent Application is known to apply its manifest; " +
+			"let one apply it and adopt both, or give it a values file in Git" + orElse
 	case !followsOneBranch(a):
 		return "has several sources in different Git repositories or branches; give all Git sources of spec.sources the same repoURL and targetRevision" + orElse
 	case BoundSource(a) == nil:
@@ -79,20 +100,26 @@ func unsupportedSource(a *argocd.Application, orElse string) string {
 	return ""
 }
 
+const noHistory = "keeps no history, which shows whether a sync was complete; set spec.revisionHistoryLimit to 1 or more"
+
+func keepsNoHistory(a *argocd.Application) bool {
+	return a.Spec.RevisionHistoryLimit != nil && *a.Spec.RevisionHistoryLimit == 0
+}
+
 const off = `spec.syncPolicy.automated.enabled to false`
 
 // automates returns how to turn automated sync off, if it is on and the holder does not do that; else "". What another object
 // writes to the Application comes back, so it must be changed there.
 func (s State) automates(a *argocd.Application) string {
 	ref := s.Seen.Trigger.Spec.ApplicationRef
-	owner := metav1.GetControllerOf(a)
 	parent := marks.Of(a).Application
+	parentLeavesIt := s.isChild() && !a.EnablesAutomation()
 	switch {
 	case !a.Automates():
 		return ""
-	case owner != nil && owner.Kind == "ApplicationSet":
-		return fmt.Sprintf("ApplicationSet %s writes it. Set this in the ApplicationSet: spec: {template: {spec: {syncPolicy: {automated: {enabled: false}}}}}", owner.Name)
-	case parent != "":
+	case a.ApplicationSet() != "":
+		return fmt.Sprintf("ApplicationSet %s writes it. Set this in the ApplicationSet: spec: {template: {spec: {syncPolicy: {automated: {enabled: false}}}}}", a.ApplicationSet())
+	case parent != "" && !parentLeavesIt:
 		return fmt.Sprintf("Application %s applies it from Git. In that repository, set %s", parent, off)
 	case s.Seen.Trigger.Spec.AutomatedSync != v1alpha1.AutomatedSyncTurnOff:
 		return fmt.Sprintf("set spec.automatedSync of this trigger to TurnOff, or run: kubectl -n %s patch application.argoproj.io %s --type=merge -p '%s'",

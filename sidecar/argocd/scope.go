@@ -101,7 +101,7 @@ func (s State) endWithoutSync(op v1alpha1.Operation) hold.Action {
 // agreesWith reports whether Argo CD has found all objects in sync with a commit.
 func (s State) agreesWith(commit string) bool {
 	a := s.Seen.Application
-	return a.ComparedCommit() == commit && a.Status.Sync.Status == argocd.Synced
+	return s.comparedCommit() == commit && a.Status.Sync.Status == argocd.Synced
 }
 
 // keepObjects reports whether op may sync the objects that it names. If not, it returns what to do. A new version of a
@@ -114,7 +114,7 @@ func (s State) keepObjects(op v1alpha1.Operation) (act hold.Action, kept bool) {
 		return act, false
 	}
 	a := s.Seen.Application
-	if a.ComparedCommit() == op.Commit && len(outOfSync(a)) == 0 {
+	if s.comparedCommit() == op.Commit && len(outOfSync(a)) == 0 {
 		return act, true
 	}
 	op.Objects, op.Plan = nil, nil

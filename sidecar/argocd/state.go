@@ -13,7 +13,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -27,6 +26,7 @@ type Seen struct {
 	KubeProvider *v1alpha1.KubeProvider  // nil: there is none of that name
 	Admitted     bool                    // the KubeProvider admits the trigger's namespace
 	Application  *argocd.Application     // nil: there is none
+	Parent       *argocd.Application     // of spec.parentRef; nil: there is none. It was read before Application
 	Project      *argocd.AppProject      // nil: it is not needed (see NeedsProject), or cannot be read
 	Binding      binding.Verdict
 	Gate         hold.Gate
@@ -59,6 +59,9 @@ type State struct {
 
 	// Other is a sync of another client that has not ended. Nil: there is none.
 	Other *argocd.OperationState
+
+	// Parent is what status.parent must say.
+	Parent *v1alpha1.ParentSync
 }
 
 // Run says how far an operation is.
@@ -140,11 +143,12 @@ func Observe(seen Seen) State {
 // observe adds what the Application says.
 func (s *State) observe(a *argocd.Application) {
 	to := &s.Applier
-	to.UID, to.Suspend, to.SpecDigest = string(a.UID), !a.Automates(), specDigest(a)
+	s.Parent = s.parentSync()
+	to.UID, to.Suspend, to.SpecDigest = string(a.UID), !a.Automates(), specDigest(s.withoutParentsValues(a))
 	to.Owned = turnedOff(a)
 	to.Fenced = a.Annotations[v1alpha1.GatedAnnotation] == s.Trigger.Namespace+"/"+s.Trigger.Name
 	to.Marked = to.Owned && s.Adopted() // a trigger that waits in line has turned nothing off
-	to.Source, to.Tip = sourceOf(a, s.Binding.Branch), a.SeenRevision()
+	to.Source, to.Tip = s.Seen.published(), a.SeenRevision()
 	to.HandsOver = s.Seen.HandsOver
 	if to.Source != nil {
 		to.Source.HandsOver = to.HandsOver
@@ -177,6 +181,7 @@ func (s *State) observe(a *argocd.Application) {
 	if last := s.Last(); last != nil && last.Before.HistoryTotal == to.Baseline.HistoryTotal { // no full sync came since
 		to.Applied = last.AppliedRevision
 	}
+	s.observeCommits()
 	s.observeSync(a)
 	s.observeCharts(a)
 	to.Hold, to.DriftAfter = s.holdOf(a), s.healAfter(a)
@@ -276,15 +281,23 @@ func turnedOff(a *argocd.Application) bool {
 	return ok
 }
 
-// sourceOf returns what a applies, for the trigger's status; nil if that is no folder of a branch. branch is the one
-// that its GitTargets write, because a may only say HEAD.
-func sourceOf(a *argocd.Application, branch string) *v1alpha1.TriggerSource {
-	source := BoundSource(a)
+// Source returns the folder and branch that a GitTarget of the trigger must write, or nil if there are none.
+func (s Seen) Source() *binding.Source {
+	if s.Trigger != nil && s.Trigger.Spec.ParentRef != nil {
+		return ChildSource(s.Application, s.Parent)
+	}
+	return BoundSource(s.Application)
+}
+
+// published returns Source for the trigger's status. Its branch is the one that the GitTargets write, because the Application
+// may only say HEAD.
+func (s Seen) published() *v1alpha1.TriggerSource {
+	a, source, branch := s.Application, s.Source(), s.Binding.Branch
 	if source == nil {
 		return nil
 	}
 	published := &v1alpha1.TriggerSource{URL: status.Redact(source.URL), Branch: branch, Path: source.Path, Destination: source.Destination, Namespace: a.Spec.Destination.Namespace}
-	published.Paths, published.ValueFiles = source.Paths, source.ValueFiles
+	published.Paths, published.ValueFiles, published.HasChildren = source.Paths, source.ValueFiles, a.HasChildren()
 	for _, i := range a.Spec.IgnoreDifferences[:min(len(a.Spec.IgnoreDifferences), maxIgnored)] {
 		published.Ignored = append(published.Ignored, v1alpha1.IgnoredFields{
 			Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name, JSONPointers: i.JSONPointers, ManagedFieldsManagers: i.ManagedFieldsManagers,
@@ -299,7 +312,7 @@ func BoundSource(a *argocd.Application) *binding.Source {
 		return nil
 	}
 	from := a.GitSource()
-	source := &binding.Source{URL: from.RepoURL, Branch: branchOf(from)}
+	source := &binding.Source{URL: from.RepoURL, Branch: branchOf(from), Destination: destinationOf(a)}
 	for _, files := range a.ValueFiles() {
 		source.ValueFiles = append(source.ValueFiles, files[len(files)-1])
 	}
@@ -313,21 +326,26 @@ func BoundSource(a *argocd.Application) *binding.Source {
 	default:
 		return nil
 	}
+	return source
+}
+
+// destinationOf returns binding.Source.Destination.
+func destinationOf(a *argocd.Application) string {
 	switch to := a.Spec.Destination; {
 	case to.InCluster():
+		return ""
 	case to.Server != "":
-		source.Destination = binding.Address(to.Server)
+		return binding.Address(to.Server)
 	default:
-		source.Destination = cmp.Or(to.Name, "no cluster")
+		return cmp.Or(to.Name, "no cluster")
 	}
-	return source
 }
 
 // followsOneBranch reports whether a has sources in Git, and all of them name one repository and branch.
 func followsOneBranch(a *argocd.Application) bool {
 	first := a.GitSource()
 	return first != nil && !slices.ContainsFunc(a.Spec.Sources, func(s argocd.Source) bool {
-		return s.InGit() && (!repourl.Same(s.RepoURL, first.RepoURL) || branchOf(&s) != branchOf(first))
+		return s.InGit() && !isSameBranch(&s, first)
 	})
 }
 

@@ -31,10 +31,30 @@ type ArgoCD struct {
 func (ArgoCD) empty() v1alpha1.Trigger    { return &v1alpha1.ArgoCDTrigger{} }
 func (ArgoCD) List() v1alpha1.TriggerList { return &v1alpha1.ArgoCDTriggerList{} }
 
-// watch watches Applications.
-func (ArgoCD) watch(_ context.Context, r *Reconciler, _ ctrl.Manager, appliers cluster.Cluster, b *builder.Builder) error {
-	b.WatchesRawSource(in(appliers, &application.Application{}, handler.EnqueueRequestsFromMapFunc(r.ofApplier)))
-	return nil
+// triggersByParent is the index of spec.parentRef, as namespace/name.
+const triggersByParent = "spec.parentRef"
+
+// watch watches Applications, for their own triggers and for those of their children.
+func (ArgoCD) watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, appliers cluster.Cluster, b *builder.Builder) error {
+	b.WatchesRawSource(in(appliers, &application.Application{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []ctrl.Request {
+		return append(r.ofApplier(ctx, o), r.triggers(ctx, client.MatchingFields{triggersByParent: client.ObjectKeyFromObject(o).String()})...)
+	})))
+	return mgr.GetFieldIndexer().IndexField(ctx, &v1alpha1.ArgoCDTrigger{}, triggersByParent, func(o client.Object) []string {
+		if ref := o.(*v1alpha1.ArgoCDTrigger).Spec.ParentRef; ref != nil {
+			return []string{types.NamespacedName(*ref).String()}
+		}
+		return nil
+	})
+}
+
+// parentOf returns the Application of a trigger's spec.parentRef, or nil. It reads the cache, because each child follows each change
+// of its parent.
+func (k ArgoCD) parentOf(ctx context.Context, r *Reconciler, t *v1alpha1.ArgoCDTrigger) (*application.Application, error) {
+	ref := t.Spec.ParentRef
+	if ref == nil || !k.Namespaces.Contains(ref.Namespace) {
+		return nil, nil
+	}
+	return get(ctx, r.Client, types.NamespacedName(*ref), &application.Application{})
 }
 
 // objects reaches nothing in another cluster, where the holder lacks the account of Argo CD.
@@ -59,6 +79,9 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 	s.Trigger = trigger
 	s.GitmirrorAbsent = r.gitmirror.absent(trigger)
 	if s.Gate, err = r.gate(ctx, trigger); err != nil {
+		return s, err
+	}
+	if s.Parent, err = k.parentOf(ctx, r, trigger); err != nil {
 		return s, err
 	}
 	var named *application.Application
@@ -89,6 +112,9 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 	for _, t := range others {
 		o := s.Seen
 		o.Trigger, o.Others = t.(*v1alpha1.ArgoCDTrigger), nil
+		if o.Parent, err = k.parentOf(ctx, r, o.Trigger); err != nil {
+			return s, err
+		}
 		if o, err = mayHoldApplication(ctx, r, o, named); err != nil {
 			return s, err
 		}
@@ -109,7 +135,10 @@ func mayHoldApplication(ctx context.Context, r *Reconciler, s argocd.Seen, named
 	if s.Application = named; !argocd.Observe(s).Visible() {
 		s.Application = nil
 	}
-	s.Binding = binding.Judge(s.Trigger, argocd.BoundSource(s.Application), candidates)
+	if s.Parent != nil && !hold.Grants(s.Trigger, s.KubeProvider, s.Admitted, s.Parent.Namespace) {
+		s.Parent = nil
+	}
+	s.Binding = binding.Judge(s.Trigger, s.Source(), candidates)
 	return s, nil
 }
 
@@ -136,7 +165,7 @@ func (s argocdSeen) denied(a hold.Action, why string, forbidden bool) hold.Actio
 	return argocd.Denied(s.Seen, a, why, forbidden)
 }
 
-func (s argocdSeen) source() *binding.Source { return argocd.BoundSource(s.Application) }
+func (s argocdSeen) source() *binding.Source { return s.Source() }
 
 func (s argocdSeen) reach() reach.Applier { return s.objects.For(s.Application) }
 

@@ -70,11 +70,11 @@ func (t *argoTracer) inTheWay(l layer, value object.Path) *render.Problem {
 
 // setByApplication returns the refusal for a value that the Application's own manifest decides, or a file that overrides that.
 func (t *argoTracer) setByApplication(from origin, name object.Path) *render.Problem {
-	by := "a parameter"
+	by, writes := "a parameter", "never writes"
 	if from == inline {
-		by = "the inline values"
+		by, writes = "the inline values", "writes only for a trigger with spec.parentRef"
 	}
 	places := slices.DeleteFunc(append([]string{t.Declared()}, t.source.SourceFiles...), func(place string) bool { return place == "" })
-	return writeback.Overridden.In(cmp.Or(places...), "%s is set by %s of %s, which Holdfast never writes; change it in %s, or move it to a values file",
-		name, by, t.snapshot.Settings.Applier, cmp.Or(strings.Join(places, " or "), "the Application")).Briefly("%s is set by %s", name, by)
+	return writeback.Overridden.In(cmp.Or(places...), "%s is set by %s of %s, which Holdfast %s; change it in %s, or move it to a values file",
+		name, by, t.snapshot.Settings.Applier, writes, cmp.Or(strings.Join(places, " or "), "the Application")).Briefly("%s is set by %s", name, by)
 }

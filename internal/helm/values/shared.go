@@ -19,7 +19,11 @@ type reader struct {
 }
 
 // ReadersBeside returns the Readers in the branch of own. all are the known Applications, with that of own.
+// There are none if own is nil.
 func ReadersBeside(own *argocd.Source, all []argocd.Application) (readers Readers) {
+	if own == nil {
+		return nil
+	}
 	for i := range all {
 		a := &all[i]
 		sources := a.Spec.AllSources()

@@ -1,0 +1,144 @@
+package adopt
+
+import (
+	"path"
+	"regexp"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
+)
+
+// A child is an Application whose edits become inline values in its manifest. It is held together with the parent that applies that.
+
+// WantsInlineValues reports whether the edits of an Application belong in its manifest. They do if it has only charts, and one of
+// them has no values file of its own. A chart's values.yaml counts only while the chart has no inline values.
+func (known *Applications) WantsInlineValues(app *argocd.Application) (wants bool) {
+	for i, source := range app.Spec.AllSources() {
+		if !isChart(app, i) {
+			if source.Path != "" || len(app.Spec.Sources) == 0 {
+				return false
+			}
+			continue
+		}
+		own := known.ownFile(app, &source)
+		_, inline := source.SplitValues()
+		isDefaults := source.InGit() && own == path.Join(".", source.Path, "values.yaml")
+		wants = wants || own == "" || isDefaults && inline != ""
+	}
+	return wants
+}
+
+// ChildLayout is LayoutOf for a child. The parent must have a folder. If it has several, the first one counts.
+func ChildLayout(app, parent *argocd.Application) Layout {
+	l := Layout{Folder: path.Join(".", parent.Paths()[0]), OnlyValues: true, Parent: &v1alpha1.NamespacedReference{Namespace: parent.Namespace, Name: parent.Name}}
+	for i, source := range app.Spec.AllSources() {
+		if isChart(app, i) {
+			l.charts = append(l.charts, source)
+		}
+	}
+	return l
+}
+
+// parentOf returns the other Application that applies app, or nil.
+func (known *Applications) parentOf(app *argocd.Application) *argocd.Application {
+	for i := range known.All {
+		if parent := &known.All[i]; parent.AsResource() != app.AsResource() && parent.StatusOf(app) != "" {
+			return parent
+		}
+	}
+	return nil
+}
+
+// hasChild reports whether an Application applies a child.
+func (known *Applications) hasChild(parent *argocd.Application) bool {
+	return parent.HasChildren() && slices.ContainsFunc(known.All, func(app argocd.Application) bool {
+		return parent.StatusOf(&app) != "" && holdargocd.ChildSource(&app, parent) != nil && known.WantsInlineValues(&app)
+	})
+}
+
+// withoutParent has the fields of a child's Applier that differ if it is held or watched alone.
+type withoutParent struct {
+	source                 binding.Source
+	layout                 Layout
+	obstacle, holdObstacle *install.Problem
+}
+
+// asChild returns the applier of an Application as a child, if its edits belong in its manifest and can go there.
+func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
+	parent := known.parentOf(app)
+	if parent == nil || !app.Spec.Destination.InCluster() || !known.WantsInlineValues(app) {
+		return a
+	}
+	withoutObjects := *app // the user may allow what it manages
+	withoutObjects.Status.Resources = nil
+	if why := holdargocd.UnsupportedChild(&withoutObjects, parent); why != "" {
+		if app.GitSource() == nil {
+			a.Obstacle = install.Problemf("it %s", why)
+		}
+		return a
+	}
+	a.Parent = reference(Application, parent.Namespace, parent.Name)
+	a.alone = &withoutParent{source: a.Source, layout: a.layout, obstacle: a.Obstacle}
+	if a.ParentDecides {
+		a.alone.holdObstacle = parentProblem(a, regexp.QuoteMeta(a.Name))
+	}
+	a.Source, a.layout, a.writesValues = *holdargocd.ChildSource(app, parent), ChildLayout(app, parent), true
+	a.Obstacle, a.ParentDecides = nil, app.EnablesAutomation()
+	if len(a.Applied) == 0 {
+		a.Obstacle = notAppliedYet()
+	}
+	return a
+}
+
+// parentsFirst returns the places of the appliers in the order in which they are planned.
+func parentsFirst(appliers []Applier) (order []int) {
+	for _, isChild := range []bool{false, true} {
+		for i, a := range appliers {
+			if (a.alone != nil) == isChild {
+				order = append(order, i)
+			}
+		}
+	}
+	return order
+}
+
+// chooseParent lets a child go on alone if it is only watched, is held alone already, or has no held parent.
+func (p *planner) chooseParent(a *Adoption) {
+	applier := &a.applier
+	alone := applier.alone
+	if alone == nil {
+		return
+	}
+	old, hasTrigger := a.oldTrigger.(*v1alpha1.ArgoCDTrigger)
+	isHeldAlone := hasTrigger && old.Spec.ParentRef == nil
+	if !p.Watch && !isHeldAlone && p.holds(applier.Parent) {
+		return
+	}
+	applier.Source, applier.layout, applier.Obstacle, applier.HoldObstacle = alone.source, alone.layout, alone.obstacle, alone.holdObstacle
+	if alone.obstacle == nil {
+		return
+	}
+	parent := applier.Parent
+	switch both := "holdfast adopt -n " + parent.Namespace + " application/" + parent.Name + " application/" + applier.Name; {
+	case p.Watch:
+		applier.Obstacle = install.Problemf("its values are in its own manifest, and only a hold writes those").Mend("hold it with its parent", both)
+	case isHeldAlone:
+		applier.Obstacle = install.Problemf("its values are in its own manifest, and its trigger has no spec.parentRef").
+			Mend("delete that trigger and its GitTarget, and run this again")
+	default:
+		applier.Obstacle = install.Problemf("its values are in its own manifest, and no held parent applies that").Mend("adopt "+parent.String()+" too", both)
+	}
+}
+
+// holds reports whether an applier is held, or will be after this run.
+func (p *planner) holds(applier v1alpha1.ApplierReference) bool {
+	isPlanned := func(a *Adoption) bool { return a.applier.ApplierReference == applier && a.Outcome == Planned }
+	return slices.ContainsFunc(p.adoptions, isPlanned) || slices.ContainsFunc(p.Triggers, func(t v1alpha1.Trigger) bool {
+		return Applier{ApplierReference: applier}.namedBy(t) && status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld)
+	})
+}
