@@ -194,7 +194,7 @@ func TestWhichSourcesAreHeld(t *testing.T) {
 	} {
 		a := seen(fields("spec: {%s}", row.spec)).Application
 		got := Unsupported(a)
-		if source := sourceOf(a, "main"); source != nil {
+		if source := (Seen{Application: a}).published(); source != nil {
 			got += fmt.Sprintf("%s %v %v", source.Path, source.Paths, source.ValueFiles)
 		}
 		if !strings.HasPrefix(got, row.want) {

@@ -16,7 +16,6 @@ import (
 
 // A trigger with spec.parentRef holds a child, whose inline values are a part of the parent's commits. So new values from the parent
 // are no changed spec: gitmirror knows whether they need a sync, and asks when status.parent says that they have arrived.
-// docs/adr/0022-inline-values.md has the reasons.
 
 // ChildSource is BoundSource for a child. It returns nil unless UnsupportedChild would allow the sources of both. Both may be nil.
 func ChildSource(a, parent *argocd.Application) *binding.Source {

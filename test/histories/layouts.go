@@ -92,6 +92,8 @@ func (t *team) manifests(ctx context.Context, checkout string) (string, error) {
 	switch {
 	case t.history.Layout.HasOverlay():
 		return t.World.Kubectl(ctx, cluster.Admin, "kustomize", apps)
+	case t.history.Layout == history.Inline:
+		return t.templateChild(ctx, checkout)
 	case t.history.Layout == history.Helm && t.ArgoCD:
 		return t.template(ctx, checkout, filepath.Join(apps, "values.yaml"))
 	}

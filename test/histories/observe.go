@@ -121,7 +121,7 @@ func (t *team) watch(ctx context.Context) error {
 			return err
 		}
 	}
-	return t.follow(ctx, &corev1.EventList{}, client.InNamespace(t.home().Namespace), client.MatchingFields{"involvedObject.name": t.Name})
+	return t.follow(ctx, &corev1.EventList{}, client.InNamespace(t.home().Namespace), client.MatchingFields{"involvedObject.name": t.home().Name})
 }
 
 // follow starts one watch. It begins at a listed version, because an old etcd may fail other watches.

@@ -47,6 +47,11 @@ func (s *site) newTeam(ctx context.Context, h history.History) (*team, error) {
 			return nil, err
 		}
 	}
+	if h.Layout == history.Inline {
+		if err := addChild(ctx, &options); err != nil {
+			return nil, err
+		}
+	}
 	applied, err := scene.New(ctx, s.world, options)
 	if err != nil {
 		return nil, err
@@ -63,6 +68,9 @@ func (s *site) newTeam(ctx context.Context, h history.History) (*team, error) {
 		return nil, err
 	}
 	if err := s.world.Apply(ctx, fmt.Sprintf(thirdUsersRights, name, thirdUser)); err != nil {
+		return nil, err
+	}
+	if err := t.adoptParent(ctx); err != nil {
 		return nil, err
 	}
 	if err := t.adopt(ctx); err != nil {
@@ -101,6 +109,9 @@ func (t *team) adopt(ctx context.Context) error {
 
 // home names the applier, and the GitTarget and the trigger beside it.
 func (t *team) home() types.NamespacedName {
+	if t.history.Layout == history.Inline {
+		return types.NamespacedName{Namespace: cluster.ArgoCDNamespace, Name: childOf(t.Name)}
+	}
 	if t.ArgoCD {
 		return types.NamespacedName{Namespace: cluster.ArgoCDNamespace, Name: t.Name}
 	}
@@ -109,13 +120,13 @@ func (t *team) home() types.NamespacedName {
 
 func (t *team) applier() string {
 	if t.ArgoCD {
-		return "application/" + t.Name
+		return "application/" + t.home().Name
 	}
 	return "kustomization/" + t.Name
 }
 
 func (t *team) target() *v1alpha1.GitTarget {
-	return &v1alpha1.GitTarget{ObjectMeta: metav1.ObjectMeta{Namespace: t.home().Namespace, Name: t.Name}}
+	return &v1alpha1.GitTarget{ObjectMeta: metav1.ObjectMeta{Namespace: t.home().Namespace, Name: t.home().Name}}
 }
 
 func (t *team) trigger() v1alpha1.Trigger {
@@ -148,7 +159,7 @@ func (t *team) leave(ctx context.Context) error {
 		return err
 	}
 	_, err := t.World.Kubectl(ctx, cluster.Admin, "-n", t.home().Namespace, "delete", "--wait=false", "--ignore-not-found",
-		"watchrule/"+t.Name+"."+t.Name, "gittarget/"+t.Name, "gitprovider/"+target.Spec.GitProviderRef.Name,
-		fmt.Sprint(v1alpha1.KindOf(t.trigger()), "/", t.Name), t.applier())
-	return err
+		"watchrule/"+target.Name+"."+t.Name, "gittarget/"+target.Name, "gitprovider/"+target.Spec.GitProviderRef.Name,
+		fmt.Sprint(v1alpha1.KindOf(t.trigger()), "/", target.Name), t.applier())
+	return errors.Join(err, t.leaveParent(ctx))
 }

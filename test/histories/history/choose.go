@@ -11,12 +11,13 @@ import (
 
 var seeds = regexp.MustCompile(`^(\d{1,5})(?:-(\d{1,5}))?$`)
 
-var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused|remote)-(\d{1,4})$`)
+var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused|remote|inline)-(\d{1,4})$`)
 
 // countedKinds say which seeds count for an argument such as direct-200.
 var countedKinds = map[string]func(History) bool{
 	"direct":   func(h History) bool { return h.Route == Direct && len(h.Faults()) == 0 },
 	"reviewed": func(h History) bool { return h.Route == Review && len(h.Faults()) == 0 },
+	"inline":   func(h History) bool { return h.Applier == ArgoCD && h.Layout == Helm },
 	"faulty":   func(h History) bool { return len(h.Faults()) > 0 },
 	"paused":   func(h History) bool { return slices.Contains(h.Faults(), KillGitmirror) },
 	"remote":   func(h History) bool { return h.Layout == Overlay },
@@ -58,6 +59,9 @@ func linesOf(arg string) []string {
 				h.Layout = Remote
 			}
 			line := h.String()
+			if counted[1] == "inline" {
+				line = strings.Replace(line, string(Helm), string(Inline), 1)
+			}
 			if counted[1] == "paused" {
 				line = strings.ReplaceAll(line, string(KillGitmirror), string(PauseGitmirror))
 			}

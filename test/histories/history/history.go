@@ -26,6 +26,7 @@ const (
 	Overlay Layout = "overlay" // with a generator
 	Helm    Layout = "helm"
 	Remote  Layout = "remote" // as Overlay, with a base at a URL
+	Inline  Layout = "inline" // a pulled chart with its values in the manifest of a child Application
 )
 
 // HasOverlay reports whether kustomize builds the layout.
@@ -61,7 +62,7 @@ const (
 
 var (
 	appliers = []Applier{Flux, ArgoCD}
-	layouts  = []Layout{Plain, Overlay, Helm, Remote} // seeds have the first three
+	layouts  = []Layout{Plain, Overlay, Helm, Remote, Inline} // seeds have the first three
 	routes   = []Route{Direct, Review}
 	paces    = []Pace{Calm, Quick}
 )
@@ -111,6 +112,9 @@ func Parse(line string) (History, error) {
 		slices.Contains(routes, h.Route) && slices.Contains(paces, h.Pace)
 	if !known {
 		return History{}, malformed
+	}
+	if h.Layout == Inline && h.Applier != ArgoCD {
+		return History{}, fmt.Errorf("%q has the layout %s, which needs %s", line, Inline, ArgoCD)
 	}
 	if strings.TrimSpace(steps) == "" {
 		return h, nil

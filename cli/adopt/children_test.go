@@ -1,0 +1,48 @@
+package adopt
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+)
+
+// family returns a child with only a chart, and its parent.
+func (s *setting) family() (child, parent Applier) {
+	web, root := s.argo(), s.argo()
+	web.Spec.Source = &argocd.Source{RepoURL: "https://charts.example", Chart: "web", TargetRevision: "1.0.0"}
+	root.Name, root.Spec.Source.Path = "root", "children"
+	root.Status.Resources = []argocd.ResourceStatus{{Resource: web.AsResource(), Status: argocd.Synced}}
+	known := &Applications{All: []argocd.Application{*web, *root}}
+	return OfApplication(web, known), OfApplication(root, known)
+}
+
+func TestAChildIsAdoptedWithItsParent(t *testing.T) {
+	s := standard()
+	child, parent := s.family()
+	all, err := Plan([]Applier{child, parent}, s.Cluster, s.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, a := range all {
+		if a.Outcome != Planned || a.Folder != "children" {
+			t.Fatalf("%s: %s in %s, %v", a.Applier, a.Outcome, a.Folder, a.Problem)
+		}
+	}
+	if ref := all[0].trigger().(*v1alpha1.ArgoCDTrigger).Spec.ParentRef; ref == nil || ref.Name != "root" || !all[0].target(s.Options).Spec.Helm.WriteValues {
+		t.Errorf("the child has the parent %v, or writes no values", ref)
+	}
+}
+
+func TestAChildWithoutAHeldParentIsSkipped(t *testing.T) {
+	s := standard()
+	child, _ := s.family()
+	all, err := Plan([]Applier{child}, s.Cluster, s.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a := all[0]; a.Outcome != Skipped || !strings.Contains(a.Problem.Message, "no held parent") {
+		t.Errorf("%s: %v", a.Outcome, a.Problem)
+	}
+}
