@@ -91,7 +91,7 @@ var _ = Describe("An edit of a chart whose values are in its Application", Label
 		DeferCleanup(func(ctx SpecContext) { restartGitmirrorWith(ctx, quick) }, NodeTimeout(time.Minute))
 	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("is a line of that manifest, starts no hook, outlives a new version, and is taken back", NodeTimeout(10*time.Minute), func(ctx SpecContext) {
+	It("is a line of that manifest, starts no hook, outlives a new version, and is taken back", Label("soak"), NodeTimeout(10*time.Minute), func(ctx SpecContext) {
 		shop := scene.Chart("")
 		shop["templates/login.yaml"] = "{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {word: {{ randAlpha 9 | b64enc | quote }} }}\n"
 		charts := servedChart(shop)
