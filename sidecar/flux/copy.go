@@ -18,8 +18,13 @@ import (
 // A Kustomization may apply an ExternalArtifact that source-watcher copies from a GitRepository. The holder then fetches and freezes that
 // GitRepository, and starts a run only when the copy has its revision. In this file, copied is nil for each other kind of source.
 
-// recheckCopy is the shortest time between two reads of a copy that lags. No watch reports it.
-const recheckCopy = 200 * time.Millisecond
+const (
+	// recheckCopy is the shortest time between two reads of a copy that lags. No watch reports it.
+	recheckCopy = 200 * time.Millisecond
+
+	// copyWithin is how long a request may wait for a copy before the trigger is not Ready.
+	copyWithin = 15 * time.Second
+)
 
 // RepositoryOf returns the GitRepository whose commits k applies, and reports whether there is one.
 func RepositoryOf(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) (types.NamespacedName, bool) {
@@ -108,19 +113,25 @@ func (s State) runsOnlyForOwnFiles() bool {
 
 // copyFailure returns why source-watcher has not copied the revision of the GitRepository, or "".
 func (s State) copyFailure() string {
-	if !s.copyLags() {
+	switch {
+	case !s.copyLags():
 		return ""
+	case s.Seen.Copy.Failure != "":
+		return s.Seen.Copy.Failure
+	case s.Pending() != nil && s.waitedForCopy() >= copyWithin:
+		return fmt.Sprintf("source-watcher has not copied %s into ExternalArtifact %s; see whether it runs", s.Applier.Tip, s.Seen.Copy.Name)
 	}
-	return s.Seen.Copy.Failure
+	return ""
+}
+
+// waitedForCopy returns how long a request has waited since the GitRepository got its artifact, which must exist.
+func (s State) waitedForCopy() time.Duration {
+	return min(s.Now.Sub(cmp.Or(s.Seen.Turn.Since, s.Now)), s.Since(s.Seen.GitRepository.Status.Artifact.LastUpdateTime))
 }
 
 // awaitCopy waits until source-watcher has copied the revision of the GitRepository. It reads less often the longer that takes.
 func (s State) awaitCopy() hold.Action {
 	r := s.Report()
 	r.Progress = fmt.Sprintf("waiting for source-watcher to copy %s into ExternalArtifact %s", s.Applier.Tip, s.Seen.Copy.Name)
-	if failure := s.copyFailure(); failure != "" {
-		r.Progress += "; " + failure
-	}
-	waited := s.Now.Sub(cmp.Or(s.Seen.Turn.Since, s.Now))
-	return hold.Action{Reason: v1alpha1.ReasonProgressing, Report: r, Recheck: min(max(recheckCopy, waited/10), recheckLine)}
+	return hold.Action{Reason: v1alpha1.ReasonProgressing, Report: r, Recheck: min(max(recheckCopy, s.waitedForCopy()/10), recheckLine)}
 }

@@ -33,11 +33,14 @@ func TestARunOfACopyStartsWhenThatHasTheCommit(t *testing.T) {
 	if op, source := act.Status.Operation, act.Status.Source; op == nil || op.Commit != c2 || op.SourceRef != "team/repo" || source.Path != "apps/prod" {
 		t.Errorf("with the copy: %+v of %+v", op, source)
 	}
+	lagging := all(held, copyOf(c1), artifact(c2), request("r1", c2))
 	fails := func(s *Seen) { s.Copy.Failure = "no files match" }
-	act = Decide(seen(held, copyOf(c1), fails, artifact(c2), request("r1", c2)))
-	if act.Status.Operation != nil || act.Recheck != recheckCopy || !strings.HasSuffix(act.Report.Progress, "into ExternalArtifact team/apps; no files match") {
-		t.Errorf("without it: %s: %s", brief(act), act.Report.Progress)
-	}
+	overdue := func(s *Seen) { s.Turn.Since = s.Now.Add(-copyWithin) }
+	check(t, []row{
+		{"a copy that lags is read again soon", seen(lagging), "Wait 200ms | Ready=True/Succeeded Held=True/Suspended"},
+		{"a failed copy is reported at once", seen(lagging, fails), "Wait 200ms | Ready=False/SourceFailed Held=True/Suspended"},
+		{"a copy that does not come is reported", seen(lagging, overdue), "Wait 1.5s | Ready=False/SourceFailed Held=True/Suspended"},
+	})
 }
 
 func TestTheStatusOfACopyNamesCommits(t *testing.T) {

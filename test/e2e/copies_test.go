@@ -16,7 +16,7 @@ import (
 // copiedCluster has two Kustomizations that apply copies of one repository. TEAM stands for the team's name.
 const copiedCluster = `apiVersion: source.extensions.fluxcd.io/v1beta1
 kind: ArtifactGenerator
-metadata: {name: all}
+metadata: {name: all, namespace: TEAM}
 spec:
   sources: [{alias: git, kind: GitRepository, name: TEAM, namespace: flux-system}]
   artifacts:
@@ -31,12 +31,12 @@ spec:
 ---
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
-metadata: {name: TEAM-infra}
+metadata: {name: TEAM-infra, namespace: TEAM}
 spec: {interval: 1h, prune: true, sourceRef: {kind: ExternalArtifact, name: infra}}
 ---
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
-metadata: {name: TEAM-apps}
+metadata: {name: TEAM-apps, namespace: TEAM}
 spec: {interval: 1h, prune: true, path: ./prod, sourceRef: {kind: ExternalArtifact, name: apps}}
 `
 
@@ -82,7 +82,7 @@ var _ = Describe("A Kustomization with an ExternalArtifact", Label("copies", "al
 		thaw := freeze(cluster.SourceWatcher)
 		release := push(ctx, t, "apps/base/web.yaml", strings.Replace(web, "web:1.0", "web:1.1", 1))
 		Eventually(ctx, func() string { return holdfast(ctx, cluster.Admin, "status", "-A").out }).WithTimeout(time.Minute).WithPolling(time.Second).
-			Should(ContainSubstring("waiting for source-watcher to copy main@sha1:" + release))
+			Should(ContainSubstring("source-watcher has not copied main@sha1:" + release))
 		Expect(fieldOf(ctx, t.Name, "deployment/web", image)).To(Equal("registry.example/web:1.0 5"))
 		thaw()
 		awaitExactly(ctx, t, "deployment/web", image, "registry.example/web:1.1 5")
