@@ -99,16 +99,19 @@ var _ = Describe("An edit of an object of a remote base", Label("bases", "ownwor
 
 	It("becomes a patch in the overlay, outlives an upgrade of the base, and is undone", releaseBound, func(ctx SpecContext) {
 		u, options := published(ctx, "remote-flux")
-		editsRemoteBase(ctx, heldWithoutRun(ctx, options), u)
+		t := heldWithoutRun(ctx, options)
+		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
+		editsRemoteBase(ctx, t, u)
 	})
 
 	It("is refused if the base has moved since the apply, and a restart takes the base's new field for no edit", Label("soak"), releaseBound, func(ctx SpecContext) {
 		u, options := published(ctx, "remote-moved")
 		t := heldWithoutRun(ctx, options)
+		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
 		tip := head(ctx, t)
 		u.release(ctx, "v1", "web:1.0\n          workingDir: /srv")
 		restartGitmirrorWith(ctx, pullingFlags)
-		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonFieldLeft, "p-web")).To(ContainSubstring("workingDir of its remote base"))
+		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonFieldLeft, "web")).To(ContainSubstring("workingDir of its remote base"))
 		refusedEdit(ctx, t, "scale deployment/p-web --replicas=3", "workingDir differently from the live object")
 		Expect(head(ctx, t)).To(Equal(tip))
 
