@@ -66,7 +66,7 @@ func TestCheckGivesNoAdviceAboutATrigger(t *testing.T) {
 	})
 	var out, errs bytes.Buffer
 	Run(t.Context(), []string{"check", dir}, nil, &out, &errs)
-	for _, end := range []string{"name a GitRepository there\n", "name one in spec.source\n"} {
+	for _, end := range []string{"name a GitRepository there\n", "or give it a values file in Git\n"} {
 		if !strings.Contains(out.String(), end) {
 			t.Errorf("no line ends in %q:\n%s%s", end, &out, &errs)
 		}
