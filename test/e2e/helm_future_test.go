@@ -25,6 +25,17 @@ func chartVersionTwo(tag string) map[string]string {
 // fromVersionOne is scene.FromHelmRepository with a version, which a story bumps.
 const fromVersionOne = "  chart:\n    spec: {chart: shop, version: 1.0.0, sourceRef: {kind: HelmRepository, name: charts}}\n"
 
+// adoptedRelease is releasedTeam with the settings of holdfast adopt.
+func adoptedRelease(ctx context.Context, name string, files map[string]string) *scene.Team {
+	GinkgoHelper()
+	t := team(ctx, scene.Options{Name: name, Files: files, Helm: true, Gentle: true, Prompt: true})
+	Expect(world.Apply(ctx, scene.HolderAsControllerIn(name))).To(Succeed())
+	Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
+	Expect(t.AwaitInstalled(ctx)).To(Succeed())
+	seen(ctx, t)
+	return t
+}
+
 // pushReplacing pushes a file with one text replaced.
 func pushReplacing(ctx context.Context, t *scene.Team, file, old, text string) {
 	GinkgoHelper()
@@ -45,16 +56,14 @@ var _ = Describe("The value of a Helm edit", Label("helm", "future"), func() {
 		server := servedChart(scene.Chart(""))
 		Expect(server.Publish("2.0.0", chartVersionTwo(`"2.0"`))).To(Succeed())
 		const generator = "configMapGenerator: [{name: %s, files: [values.yaml], options: {disableNameSuffixHash: true}}]\n"
-		t := releasedTeam(ctx, scene.Options{Name: name, Gentle: true, Prompt: true, Files: map[string]string{
+		return adoptedRelease(ctx, name, map[string]string{
 			"base/kustomization.yaml": fmt.Sprintf(generator, "common"),
 			"base/values.yaml":        "logLevel: info\n",
 			"apps/kustomization.yaml": "resources: [../base, charts.yaml, release.yaml]\n" + fmt.Sprintf(generator, "web-values"),
 			"apps/values.yaml":        "replicaCount: 1 # at least\n",
 			"apps/charts.yaml":        scene.HelmRepository(server.URL),
 			releaseFile:               scene.Release(fromVersionOne + "  valuesFrom: [{kind: ConfigMap, name: common}, {kind: ConfigMap, name: web-values}]\n" + lines),
-		}})
-		Expect(world.Apply(ctx, scene.HolderAsControllerIn(name))).To(Succeed())
-		return t
+		})
 	}
 
 	It("goes to the file that the team edits, where a later push takes effect", releaseBound, func(ctx SpecContext) {
@@ -116,10 +125,9 @@ var _ = Describe("The value of a Helm edit", Label("helm", "future"), func() {
 		Expect(server.Publish("2.0.0", chartVersionTwo("bad"))).To(Succeed())
 		const waits = "upgrade: {timeout: 1s, remediation: {remediateLastFailure: true}}"
 		release := strings.Replace(scene.Release(fromVersionOne+"  rollback: {disableWait: true}\n"+scene.Values), "upgrade: {disableWait: true}", waits, 1)
-		t := releasedTeam(ctx, scene.Options{Name: "value-rollback", Gentle: true, Prompt: true, Files: map[string]string{
+		t := adoptedRelease(ctx, "value-rollback", map[string]string{
 			"apps/charts.yaml": scene.HelmRepository(server.URL), releaseFile: release,
-		}})
-		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
+		})
 		const newest = "{.status.history[0].version} {.status.history[0].chartVersion} {.status.history[0].status}"
 		pushReplacing(ctx, t, releaseFile, "version: 1.0.0", "version: 2.0.0")
 		awaitExactly(ctx, t, "helmreleases/web", newest, "3 1.0.0 deployed")
