@@ -114,6 +114,15 @@ func TestARepairSkipsNoRelease(t *testing.T) {
 	}
 }
 
+func TestARunThatSkipsNothingStartsTheUpgradeForAConfigMap(t *testing.T) {
+	w := newWorld(t)
+	w.play("edit common")
+	w.play("apply")
+	if handed := w.plan().HandOver(nil, false); len(handed) != 1 || !handed[0].Upgrade {
+		t.Errorf("hands over %+v", handed)
+	}
+}
+
 func TestAHelmEditIsKeptUntilARunHasIt(t *testing.T) {
 	for steps, want := range map[string]bool{
 		"push common; start; edit chart":                    true,

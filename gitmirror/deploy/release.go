@@ -72,11 +72,9 @@ func keepsName(u ledger.Undeployed) bool {
 	return !hashed
 }
 
-// needsUpgrade reports whether the holder must start the upgrade for an edit, unless the run has done so.
+// needsUpgrade reports whether the holder must start the upgrade for an edit that a run gets, unless the run has done so.
 func (p Plan) needsUpgrade(u ledger.Undeployed) bool {
-	state := p.releaseOf(u)
-	staysUnnoticed := state == deployed && keepsName(u)
-	return state >= takenBack || staysUnnoticed
+	return p.releaseOf(u) >= takenBack || keepsName(u)
 }
 
 // documentsOf returns the objects whose documents have values of edits for a release, on the branch.
