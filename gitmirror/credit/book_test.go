@@ -85,6 +85,7 @@ func TestWhoIsNamedForADifferenceFromGit(t *testing.T) {
 		{"a list after its reset", "args: [a]", writes{"args: [a]", "alice args: [b]", "flux args: [a]", "bob args: [c]"}, "bob spec.args"},
 		{"a list with an older fix", "args: [a]", writes{"args: [a, old-fix]", "bob args: [a, old-fix, c]"}, "? spec.args"},
 		{"an element by two", "env: [{name: a}]", writes{"env: [{name: a}]", "alice env: [{name: a}, {name: b}]", "bob env: [{name: a}, {name: b, value: x}]"}, "? spec.env[b]"},
+		{"labels by two", "a: 1", writes{"a: 1", "alice a: 1, labels: {l: 1, m: 1}", "bob a: 1, labels: {l: 1, m: 2}"}, "alice spec.labels.l, bob spec.labels.m"},
 		{"a map with a default", "a: 1", writes{"a: 1, resources: {d: 1}", "alice a: 1, resources: {d: 1, limits: {cpu: 1}}"}, "alice spec.resources"},
 	} {
 		t.Run(row.rule, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package credit
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -108,7 +109,7 @@ func (o Object) Creator() *fact.Fact { return o.writerOf(object.Change{}).fact()
 // Divide returns the changes of live that have an author, by write and oldest first, and the other changes.
 func (o Object) Divide(changes []object.Change, live *unstructured.Unstructured) (named []capture.Authored, rest []object.Change) {
 	var authors []Author
-	for _, c := range changes {
+	for _, c := range o.byKeys(changes, live) {
 		by := o.authorOf(c, live)
 		if !by.isKnown() {
 			rest = append(rest, c)
@@ -123,6 +124,25 @@ func (o Object) Divide(changes []object.Change, live *unstructured.Unstructured)
 	}
 	slices.SortStableFunc(named, func(a, b capture.Authored) int { return a.By.At.Compare(b.By.At) })
 	return named, rest
+}
+
+// freeMaps are the maps whose keys do not depend on each other, so that a commit may have only some of them.
+var freeMaps = []string{"annotations", "labels", "data"}
+
+// byKeys splits each added free map that has several authors into its keys. Users of kubectl share their field managers.
+func (o Object) byKeys(changes []object.Change, live *unstructured.Unstructured) (all []object.Change) {
+	for _, c := range changes {
+		added, _ := c.Value.(map[string]any)
+		isFree := len(added) > 0 && c.Old == nil && slices.Contains(freeMaps, c.Path[len(c.Path)-1].Key)
+		if !isFree || !o.hasAuthor() || o.authorOf(c, live).isKnown() {
+			all = append(all, c)
+			continue
+		}
+		for _, key := range slices.Sorted(maps.Keys(added)) {
+			all = append(all, object.Change{Path: c.Path.With(object.Step{Key: key}), Value: added[key]})
+		}
+	}
+	return all
 }
 
 // authorOf is writerOf, except that a map which Git lacks may also have the API server's defaults.
