@@ -38,7 +38,7 @@ func (r Adopter) checkHolder(ctx context.Context, all []*Adoption) error {
 	}
 	for _, a := range all {
 		a.end(Failed, install.Problemf("no holder runs in this cluster, so nothing can be held").
-			Mend("holdfast install adds one, as soon as that resets no live change. If it has done so, follow the first remedy of this command", "holdfast doctor"))
+			Mend("follow the first remedy of this command, and run adopt again", "holdfast doctor"))
 	}
 	return nil
 }

@@ -25,11 +25,6 @@ var publishedIn string
 // settleWithin is how long new pods may take to elect a leader and to report, before a failed check counts.
 const settleWithin = 45 * time.Second
 
-// postponedRestart ends an install that has kept live changes.
-const postponedRestart = "The Helm release is applied, and the live changes are kept. holdfast adopt --all --watch works now. " +
-	"kustomize-controller still needs its restart, which gives it the holder. " +
-	"Put the changes into Git, or suspend their Kustomizations. Then run holdfast install --restart, which names what is left, and asks."
-
 // chartAddress matches a chart in a registry, without a version.
 var chartAddress = regexp.MustCompile(`^oci://[\w.:-]+(/[\w.-]+)+$`)
 
@@ -45,7 +40,6 @@ type installFlags struct {
 	image, applier, chart     string
 	files, set, setJSON       []string
 	keepVersion, wait, export bool
-	restart                   bool
 }
 
 func installCommand(c *cluster) *cobra.Command {
@@ -56,9 +50,6 @@ func installCommand(c *cluster) *cobra.Command {
 		Long: `Finds Flux and Argo CD, prints a plan, and asks. It then installs the built-in chart as a Helm release in holdfast-system, labels the
 controller's namespace, restarts the controller with a holder, and runs holdfast doctor. Nothing is held until holdfast adopt.
 Your rights and the image are tried first. If a later step fails, or after Ctrl-C, the release, the label and the restart are undone.
-
-After a restart, Flux applies at once. If that may reset live changes, the plan names them, and leaves the restart for a later run.
-holdfast adopt --watch works without it.
 
 A second run keeps the release's values. With --image, it upgrades to this command's chart. A published command also does so if you
 give no values, and the release names no tag or digest. Otherwise the installed version stays.
@@ -98,7 +89,6 @@ Exit codes: 0 done, 1 a step or a check has failed, 2 wrong arguments.`,
 	flags.StringArrayVar(&f.setJSON, "set-json", nil, "value of the chart as `NAME=JSON`; can be repeated")
 	flags.BoolVar(&f.keepVersion, "keep-version", false, "apply the installed chart again, which puts back its objects")
 	flags.BoolVar(&f.wait, "wait", true, "wait for the pods; with false, only the release is applied, without the label, the restart and the checks")
-	flags.BoolVar(&f.restart, "restart", false, "restart the controllers in any case, also if Flux then resets live changes")
 	flags.BoolVar(&f.export, "export", false, "print a HelmRelease or an Application for Git, and change nothing")
 	flags.StringVar(&f.chart, "chart", "", "address of the chart for --export, as `oci://REGISTRY/PATH` (default: charts/holdfast beside the image)")
 	cmd.MarkFlagsMutuallyExclusive("image", "keep-version")
@@ -145,12 +135,10 @@ func (f *setupFlags) confirm(cmd *cobra.Command) error {
 
 // request checks the arguments, and reads the files of values.
 func (f *installFlags) request(cmd *cobra.Command) (r setup.Request, err error) {
-	r = setup.Request{Applier: setup.Applier(f.applier), Registry: publishedIn, KeepVersion: f.keepVersion, Wait: f.wait, Restart: f.restart}
+	r = setup.Request{Applier: setup.Applier(f.applier), Registry: publishedIn, KeepVersion: f.keepVersion, Wait: f.wait}
 	switch {
 	case !slices.Contains([]setup.Applier{"", setup.Flux, setup.ArgoCD}, r.Applier):
 		return r, fmt.Errorf("--applier takes flux or argocd, not %q", f.applier)
-	case f.restart && f.export, f.restart && !f.wait:
-		return r, errors.New("--export and --wait=false restart nothing; leave out --restart")
 	case f.chart != "" && !f.export:
 		return r, errors.New("--chart needs --export; an install uses the built-in chart")
 	case f.chart != "" && !chartAddress.MatchString(f.chart):
@@ -194,10 +182,6 @@ func (f *installFlags) run(cmd *cobra.Command, c *cluster, target *setup.Cluster
 	}
 	if !f.wait {
 		printLine(out, "The Helm release is applied. holdfast doctor names the steps that are left.")
-		return nil
-	}
-	if plan.PostponesRestart() { // holdfast doctor would miss the holder
-		printLine(out, postponedRestart)
 		return nil
 	}
 	if err := c.checkInstall(ctx, out, min(f.timeout, settleWithin)); err != nil {

@@ -71,10 +71,6 @@ func (a *attempt) run(ctx context.Context) error {
 	if err := a.applyRelease(ctx); err != nil {
 		return a.withWarning(ctx, err, a.name.Namespace, "holdfast-")
 	}
-	a.protectNewChanges(ctx)
-	if err := ctx.Err(); err != nil { // it has ended the search, which then postpones the restart
-		return err
-	}
 	for _, namespace := range a.plan.labels {
 		a.labelled = append(a.labelled, namespace)
 		// A label that kubectl has set must go first, because the same value does not change the field manager.
@@ -88,17 +84,6 @@ func (a *attempt) run(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// protectNewChanges looks for live changes again, because the question and Helm may have taken minutes.
-func (a *attempt) protectNewChanges(ctx context.Context) {
-	if a.plan.restartsAnyway || a.plan.PostponesRestart() {
-		return
-	}
-	a.plan.protect(a.resetsOf(ctx, a.plan.restarts))
-	for _, line := range a.plan.resetLines() {
-		a.progress(line)
-	}
 }
 
 // applyRelease watches the chart's pods while Helm waits. Helm shows no progress, and waits in vain for an image that cannot be pulled.

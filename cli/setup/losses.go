@@ -42,9 +42,7 @@ func (c *Cluster) Losses(ctx context.Context, r *Removal) (lines []string, _ err
 			lines = append(lines, fmt.Sprintf("%s would apply commit %.10s, which the gate has blocked", h.Trigger.Applier(), plan.Commit))
 		}
 	}
-	if resets := c.resetsOf(ctx, r.restarts); len(resets) > 0 {
-		lines = append(lines, describeResets(resets)...)
-	}
+	lines = append(lines, describeResets(c.resetsOf(ctx, r.restarts))...)
 	inGit, err := c.objectsInGit(ctx)
 	return append(lines, inGit...), err
 }

@@ -33,7 +33,6 @@ type Request struct {
 	Registry    string // where this command's image and chart are published
 	KeepVersion bool
 	Wait        bool // without it, only the release is applied
-	Restart     bool // the controllers are restarted in any case
 }
 
 // onlyAdjusts reports whether the request only sets values or puts objects back, as a remedy does.
@@ -57,10 +56,7 @@ type Plan struct {
 	served      []controller
 	labels      []*corev1.Namespace
 	restarts    []controller
-
-	restartsAnyway bool
-	resets         []string     // the live changes that a restart may reset
-	postponed      []controller // they need a restart, and do not get it
+	resets      []string // the live changes that a restart may reset
 }
 
 // Plan reads the cluster, and checks the values with the chart.
@@ -77,7 +73,7 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{name: c.name, createsHome: s.namespaces[s.home] == nil, restartsAnyway: r.Restart}
+	p := &Plan{name: c.name, createsHome: s.namespaces[s.home] == nil}
 	if isOlder(chart, own) {
 		p.newer = own.Version
 	}
@@ -89,7 +85,7 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 	if p.objects, err = chart.Render(ctx, c.name, values, c.kubernetes); err != nil {
 		return nil, err
 	}
-	isRemedy := p.Upgrades() && len(p.chosen) == 0 && r.onlyAdjusts() && !r.Restart
+	isRemedy := p.Upgrades() && len(p.chosen) == 0 && r.onlyAdjusts()
 	return p, p.addControllers(s, isRemedy)
 }
 
@@ -109,7 +105,7 @@ func (c *Cluster) PlanInstall(ctx context.Context, r Request) (*Plan, error) {
 	if err := c.require(ctx, p.rights()); err != nil {
 		return nil, err
 	}
-	p.protect(c.resetsOf(ctx, p.restarts))
+	p.resets = c.resetsOf(ctx, p.restarts)
 	return p, nil
 }
 
@@ -145,7 +141,7 @@ func (p *Plan) addControllers(s survey, onlyLabelled bool) (err error) {
 			p.labels = append(p.labels, c.namespace)
 		}
 		lacksHolder := slices.ContainsFunc(c.pods, func(pod corev1.Pod) bool { return !runsHolder(pod, p.policy.Image) })
-		if policyChanges || lacksHolder || p.restartsAnyway {
+		if policyChanges || lacksHolder {
 			p.restarts = append(p.restarts, c)
 		}
 	}
@@ -178,7 +174,7 @@ func (p *Plan) Lines() (lines []string) {
 	for _, c := range p.restarts {
 		lines = append(lines, "  restart "+c.String())
 	}
-	lines = append(lines, p.resetLines()...)
+	lines = append(lines, describeResets(p.resets)...)
 	if p.newer != "" {
 		lines = append(lines, "The version stays. To upgrade to chart "+p.newer+", name its image with --image.")
 	}

@@ -12,10 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-const (
-	fixedLevel = "ConfigMap shop/settings: data.level (Kustomization a/web)"
-	postponed  = "do not restart deployment/kustomize-controller"
-)
+const fixedLevel = "ConfigMap shop/settings: data.level (Kustomization a/web)"
 
 // web returns a Kustomization that has applied one object. Its newest run is first.
 func web(id string, runs ...fluxmeta.Snapshot) *kustomizev1.Kustomization {
@@ -44,7 +41,7 @@ func (w *world) fix() {
 	}
 }
 
-func TestTheRestartWaitsForLiveChanges(t *testing.T) {
+func TestThePlanNamesTheLiveChangesThatTheRestartMayReset(t *testing.T) {
 	const settings = "shop_settings__ConfigMap"
 	before := run(fluxmeta.ReconciliationSucceededReason, -time.Minute, time.Second)
 	suspended := web(settings, before)
@@ -54,13 +51,13 @@ func TestTheRestartWaitsForLiveChanges(t *testing.T) {
 		k    *kustomizev1.Kustomization
 		want string
 	}{
-		{"a fix since the last run", web(settings, before), fixedLevel + "|" + postponed + "|!label namespace"},
+		{"a fix since the last run", web(settings, before), fixedLevel + "|  restart "},
 		{"a fix during a health check", web(settings, run(fluxmeta.HealthCheckFailedReason, time.Minute, 5*time.Minute)), fixedLevel},
 		{"a run has left it", web(settings, run(fluxmeta.ReconciliationSucceededReason, time.Minute, time.Second)), "  restart |!data.level"},
 		{"a failed apply proves nothing", web(settings, run(fluxmeta.ReconciliationFailedReason, time.Minute, time.Second), before), fixedLevel},
 		{"suspended", suspended, "  restart |!data.level"},
-		{"a Secret", web("shop_settings__Secret", before), "Secret shop/settings: changed|" + postponed + "|!password|!hunter2"},
-		{"a deletion", web("shop_gone__ConfigMap", before), "ConfigMap shop/gone: deleted|" + postponed},
+		{"a Secret", web("shop_settings__Secret", before), "Secret shop/settings: changed|!password|!hunter2"},
+		{"a deletion", web("shop_gone__ConfigMap", before), "ConfigMap shop/gone: deleted"},
 		{"a finished Job", web("shop_migrate_batch_Job", before), "  restart |!migrate"},
 	} {
 		t.Run(row.rule, func(t *testing.T) {
@@ -71,24 +68,10 @@ func TestTheRestartWaitsForLiveChanges(t *testing.T) {
 	}
 }
 
-func TestAFixAfterThePlanIsKeptUntilTheUserAsksForTheRestart(t *testing.T) {
-	k := web("shop_settings__ConfigMap")
-	w := newWorld(t, fluxIn("a"), argoCD())
-	plan, err := w.PlanInstall(t.Context(), request(t, "new"))
-	must(t, err)
-	w.add(k)
+func TestAnUninstallStopsAtALiveChangeThatItsRestartMayReset(t *testing.T) {
+	w := newWorld(t, fluxIn("a"), web("shop_settings__ConfigMap"))
 	w.fix()
-	must(t, w.Install(t.Context(), plan))
-	expect(t, w.state(), `release "new", label false, holder "", ready true`)
-	if argo := w.look().controllers[1]; !plan.PostponesRestart() || !hasHolder(argo.pods[0]) {
-		t.Errorf("postponed %v, and Argo CD has %v", plan.postponed, argo.pods)
-	}
-
-	again := Request{Wait: true, KeepVersion: true, Restart: true}
-	expect(t, w.planned(again), fixedLevel, "label namespace a", "!"+postponed)
-	must(t, w.install(t.Context(), again))
-	expect(t, w.state(), `label true, holder "holdfast:new"`)
-
+	must(t, w.install(t.Context(), request(t, "new")))
 	losses, err := w.Losses(t.Context(), w.removal())
 	must(t, err)
 	expect(t, strings.Join(losses, "\n"), fixedLevel)

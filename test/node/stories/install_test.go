@@ -13,7 +13,6 @@ import (
 	"github.com/onsi/gomega/gexec"
 
 	"github.com/holdfast-gitops/holdfast/test/cluster"
-	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
 // installBound is for a step that waits for several rollouts. Unlike storyBound, it does not count the time of a BeforeAll.
@@ -68,28 +67,6 @@ func installStories() {
 		Eventually(ctx, running).WithTimeout(2 * podBound).Should(gexec.Exit(1))
 		Expect(running.Err).To(gbytes.Say("interrupted; the changes are undone"))
 		fluxIsAlone(ctx)
-	})
-
-	It("keeps a live fix, which the restart resets only when the user asks for it", Label("livefix"), installBound, func(ctx SpecContext) {
-		t, err := scene.New(ctx, world, scene.Options{Name: "live-fix", NoHold: true, Files: map[string]string{"apps/settings.yaml": scene.Settings("live-fix", "info")}})
-		Expect(err).NotTo(HaveOccurred())
-		DeferCleanup(func(ctx SpecContext) {
-			shell(ctx, "kubectl -n flux-system delete kustomization/live-fix gitrepository/live-fix; holdfast uninstall --yes --force")
-		}, installBound)
-		const named = "ConfigMap live-fix/settings: data.level (Kustomization flux-system/live-fix)"
-		eventuallyField(ctx, cluster.FluxNamespace, "kustomization/"+t.Name, conditionStatus("Ready")).Should(Equal("True"))
-		kubectl(ctx, "-n", t.Name, "patch", "configmap/settings", "-p", `{"data":{"level":"debug"}}`)
-		pod := controllerPod(ctx)
-
-		Expect(shell(ctx, install+chartImage())).To(And(ContainSubstring(named), ContainSubstring("do not restart deployment/kustomize-controller")))
-		Expect(shell(ctx, "holdfast adopt kustomization/live-fix --watch")).To(ContainSubstring("is watched by"))
-		healthy(ctx)
-		Expect(controllerPod(ctx).UID).To(Equal(pod.UID))
-		Expect(liveField(ctx, t.Name, "configmap/settings", "{.data.level}")).To(Equal("debug"))
-
-		Expect(shell(ctx, "holdfast install --yes --restart")).To(ContainSubstring(named))
-		Expect(holderOf(controllerPod(ctx))).NotTo(BeNil())
-		eventuallyField(ctx, t.Name, "configmap/settings", "{.data.level}").Should(Equal("info"))
 	})
 
 	It("exports a HelmRelease, from which helm-controller makes a working install", installBound, func(ctx SpecContext) {

@@ -43,16 +43,13 @@ func firstHourStories() {
 
 		By("earlier drift: Flux never removes a field that a console has added")
 		edit(ctx, cluster.Bob, `patch configmap/legacy --field-manager=console -p {"data":{"owner":"bob"}}`)
-		changedAt := time.Now()
-		Eventually(ctx, func() time.Duration { return time.Since(changedAt) }).WithTimeout(podBound).Should(BeNumerically(">", 2*time.Second)) // both times are in whole seconds
-		reconcile(ctx, "kustomization/team-a")
 
 		By("README's first command")
 		commands := typedIn("../README.md")
 		Expect(commands).To(HaveLen(3))
 		f.install = "IMAGE=" + f.registry + "/holdfast\n" + onTerminal(commands[0], "y")
 		f.watch, f.adopt = commands[1], commands[2]
-		shell(ctx, outsideCheckout()+f.install)
+		Expect(shell(ctx, outsideCheckout()+f.install)).To(ContainSubstring("ConfigMap team-a/legacy: data"))
 		Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", HavePrefix(f.registry+"/")))
 		for _, name := range []string{"team-a", "shop"} {
 			reconcile(ctx, "kustomization/"+name) // the run after the controller's restart must not meet an edit
