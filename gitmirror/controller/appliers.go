@@ -25,13 +25,15 @@ type recentSpecs struct {
 	trigger v1alpha1.TriggerStatus
 }
 
-// Get reads an object. Of a Kustomization and a GitRepository, it may read only the spec.
+// Get reads an object. Of a Kustomization and a GitRepository, it may read only the name and the spec.
 func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
 	read := func() error { return r.Reader.Get(ctx, key, into, opts...) }
 	op := r.trigger.Operation
 	if r.known == nil || op == nil || r.trigger.Due == v1alpha1.ApplySpecChanged || !apply.TakesCommits(r.trigger) {
 		return read()
 	}
+	into.SetNamespace(key.Namespace)
+	into.SetName(key.Name)
 	switch obj := into.(type) {
 	case *kustomizev1.Kustomization:
 		return recent(r.known, op.ApplierUID+op.SpecDigest, &obj.Spec, read)
