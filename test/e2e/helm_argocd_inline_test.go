@@ -135,6 +135,7 @@ var _ = Describe("An edit of a chart whose values are in its Application", Label
 		before = deploys()
 		takenBack(ctx, f.Team, cluster.Alice, "deployment/web")
 		f.awaitTrigger(ctx, "{.status.parent.commit}", head(ctx, f.Team))
+		f.awaitTrigger(ctx, "{.status.operation.commit} {.status.operation.phase}", head(ctx, f.Team)+" Succeeded") // a push has deployed the edit
 		Expect(f.child.field(ctx, "{.spec.source.helm.values}")).To(ContainSubstring("replicaCount: 1 # enough for the night"))
 		Expect(liveField(ctx, f.Name, "deployment/web", "{.spec.replicas}")).To(Equal("1"))
 		Expect(deploys()).To(Equal(before))
