@@ -44,7 +44,7 @@ func pushReplacing(ctx context.Context, t *scene.Team, file, old, text string) {
 	fetched(ctx, t, push(ctx, t, "Release", map[string]string{file: strings.Replace(content, old, text, 1)}))
 }
 
-var _ = Describe("The value of a Helm edit", Label("helm", "future"), func() {
+var _ = Describe("The value of a Helm edit", Label("helm", "future", "alone"), func() {
 	const state = "{.spec.replicas} {..containers[0].image}"
 
 	BeforeEach(func(ctx SpecContext) {
