@@ -67,13 +67,14 @@ func printPlanned(out io.Writer, all []*adopt.Adoption, choice v1alpha1.Existing
 		if a.SyncsChildren {
 			line("children", "after an edit of a child's values, it syncs only that Application")
 		}
-		if a.WritesValues && a.Parent != nil {
+		switch {
+		case a.WritesValues && a.Parent != nil:
 			line("helm", "an edit of a chart's object becomes an inline value in the Application's manifest, which its parent "+
 				a.Parent.Namespace+"/"+a.Parent.Name+" applies. Creating or deleting an object changes no value")
-		} else if a.WritesValues && len(a.ValuesFiles) > 0 {
+		case a.WritesValues && len(a.ValuesFiles) > 0:
 			line("helm", "an edit of a chart's object becomes a value in "+strings.Join(a.ValuesFiles, " or ")+
 				", or in an earlier file of its own that sets it. Creating or deleting an object changes no value")
-		} else if a.WritesValues {
+		case a.WritesValues:
 			line("helm", "an edit of a release's object becomes a value. Its take-back causes an upgrade, which runs the chart's hooks")
 		}
 		if len(a.LeftOut) > 0 {

@@ -59,7 +59,8 @@ func (r *Renderer) Manifest(p *Parent, t Tree) (parent *Snapshot, manifest *Obje
 		if parent, err = r.Render(folder, p.Settings, inFolder{t, folder}); err != nil {
 			return nil, nil, err
 		}
-		if manifest = parent.Find(p.Child); manifest != nil {
+		manifest = parent.Find(p.Child)
+		if manifest != nil {
 			return parent, manifest, parent.Prepare(manifest)
 		}
 	}

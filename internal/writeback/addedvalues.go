@@ -164,7 +164,8 @@ func (p *plan) notesOfAddedValues(intents []Intent) (notes []Note) {
 			continue
 		}
 		document := j.object.Identity
-		if document.Name, _ = render.Stem(document.Name); final[document] == nil {
+		document.Name, _ = render.Stem(document.Name)
+		if final[document] == nil {
 			final[document] = j.want
 		}
 		if j.Values == nil {

@@ -214,10 +214,10 @@ func (r *reader) operand(node parse.Node, s scope) meaning {
 func (r *reader) below(m meaning, keys []string) meaning {
 	for _, key := range keys {
 		next := m.fields[key]
-		switch {
-		case key == "":
+		switch key {
+		case "":
 			return r.entries(m)
-		case key == "Values":
+		case "Values":
 			next = meaning{paths: []object.Path{{}}}
 		default:
 			for _, p := range m.paths {
