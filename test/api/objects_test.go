@@ -57,7 +57,7 @@ spec:
   deletions: Mirror
   onRefusal: Report
   existingChanges: Leave
-  helm: {writeValues: true, pull: {repositories: [{url: "oci://ghcr.io/acme", secretRef: {name: charts}}]}}
+  helm: {writeValues: true, allowNearSideEffects: true, pull: {repositories: [{url: "oci://ghcr.io/acme", secretRef: {name: charts}}]}}
   pullRequest: {labels: [live], reviewers: [bob], grouping: PerFix, gracePeriod: 2m0s, branchPrefix: fix/, titleTemplate: "{subject}", clusterName: prod}
   applyTriggerRef: {kind: FluxTrigger, name: app}
 status:
@@ -66,11 +66,14 @@ status:
   leftOut: [{serviceAccount: db/operator, fieldManagers: [db]}]
   refusedCount: 1
   refused: [{object: ConfigMap team-a/app, reason: "", code: Variable, file: apps/app.yaml, at: "2030-01-02T03:04:05Z"}]
+  uneditable: {count: 3, unchecked: 4,
+    parts: [{object: {kind: HelmRelease, name: app}, cause: HostNotListed, code: Variable, reason: list the host, file: apps/app.yaml}],
+    missingHosts: [{host: charts.example.org, chart: {repository: "https://charts.example.org", name: shop, version: 1.0.0}}]}
   waitingCount: 2
   waiting: [{object: {kind: ConfigMap, name: app}, author: alice, since: "2030-01-02T03:04:05Z"}]
   committed: [{object: {kind: ConfigMap, name: app}, action: Update, author: alice, commit: c0ffee, at: "2030-01-02T03:04:05Z", appliedWith: c0ffee,
     helm: {release: {namespace: team-a, name: app}, document: {kind: HelmRelease, name: app}, values: [level], appliedWith: c0ffee, failure: has failed,
-      followers: [{group: apps, kind: Deployment, name: app}],
+      followers: [{group: apps, kind: Deployment, name: app}], sideEffects: [{group: batch, kind: Job, name: migrate, hook: true}],
       undo: [{object: {kind: ConfigMap, name: app}, action: Update, fields: [{path: [{key: data}]}], helmRelease: {namespace: team-a, name: app}}]},
     review: {branch: holdfast/a, state: Merged, url: "https://git.example.org/7", mergedIn: decade},
     changed: {fields: [data.level], moreFields: 1}, note: a bot updates it, live: true, rewritten: true, droppedAt: "2030-01-02T03:04:05Z"}]
@@ -156,6 +159,7 @@ spec:
 spec:
   kubeProviderRef: {name: default}
   applicationRef: {namespace: argocd, name: app}
+  parentRef: {namespace: argocd, name: root}
   quietPeriod: 30s
   pushDelay: 1s
   automatedSync: TurnOff
@@ -189,7 +193,7 @@ const triggerStatus = `status:
   obstacle: {reason: FetchFailed, message: the token has expired, reviewBranch: holdfast/a}
   request: {objects: &objects [{kind: ConfigMap, name: settings}], spare: *spare, keep: *spare, handOver: *handed, noRun: true, spareChanged: true,
     id: r1, reason: Publish, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, revision: "main@sha1:c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff", requestedAt: "2030-01-02T03:04:05Z"}
-  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, paths: [apps], valueFiles: [prod/values.yaml], ignored: [{kind: Deployment}], otherConsumers: *objects, handsOver: true}
+  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, paths: [apps], valueFiles: [prod/values.yaml], ignored: [{kind: Deployment}], otherConsumers: *objects, handsOver: true, hasChildren: true}
   operation: &operation
     requestID: r1
     objects: *objects
@@ -221,6 +225,7 @@ const triggerStatus = `status:
   lastHandledRequest: {id: r1, outcome: Failed, token: t1, message: NotReady}
   lastHandledManual: {id: manual-1, outcome: Current, message: ""}
   atRest: {applierUID: k1, firstInputsDigest: c0ffee, readyReason: Progressing, historyTotal: 7}
+  parent: {commit: c0ffee, sync: s1, valuesDigest: c0ffee}
   releasingSince: "2030-01-02T03:04:05Z"
   behindSince: "2030-01-02T03:04:05Z"
   holder: flux-system/holdfast-holder-0

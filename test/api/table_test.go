@@ -255,6 +255,7 @@ var triggerRules = slices.Concat([]row{
 	},
 	named("ArgoCDTrigger", "spec.kubeProviderRef.name", 253),
 	located("ArgoCDTrigger", "spec.applicationRef"),
+	located("ArgoCDTrigger", "spec.parentRef"),
 )
 
 // protocolRules are those of the status two programs talk through: a mistake of either is refused and not believed.

@@ -10,6 +10,10 @@ spec:
   applicationRef:
     namespace: argocd
     name: team-a
+  # The held Application that applies this one's manifest. Edits then become its inline Helm values. Default: none.
+  #parentRef:
+  #  namespace: argocd
+  #  name: root
   # Turns automated sync off while the trigger holds the Application. Default: Refuse.
   automatedSync: TurnOff
   # A commit is synced when nothing has touched the folder for this time, or when it has waited for maxWait.
