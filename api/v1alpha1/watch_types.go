@@ -45,6 +45,11 @@ type WatchedApplier struct {
 	Kind string `json:"kind"`
 
 	NamespacedReference `json:",inline"`
+
+	// ParentRef names the Application that applies the manifest of this one, as spec.parentRef of an ArgoCDTrigger does. Edits
+	// are then reported as inline values of that manifest. A Kustomization ignores it.
+	// +optional
+	ParentRef *NamespacedReference `json:"parentRef,omitempty"`
 }
 
 // Applier returns the name as a trigger gives it.

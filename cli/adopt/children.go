@@ -27,8 +27,8 @@ func (known *Applications) WantsInlineValues(app *argocd.Application) (wants boo
 		}
 		own := known.ownFile(app, &source)
 		_, inline := source.SplitValues()
-		isDefaults := source.InGit() && own == path.Join(".", source.Path, "values.yaml")
-		wants = wants || own == "" || isDefaults && inline != ""
+		isOverridden := inline != "" && source.InGit() && own == path.Join(".", source.Path, "values.yaml")
+		wants = wants || own == "" || isOverridden
 	}
 	return wants
 }
@@ -61,7 +61,7 @@ func (known *Applications) hasChild(parent *argocd.Application) bool {
 	})
 }
 
-// withoutParent has the fields of a child's Applier that differ if it is held or watched alone.
+// withoutParent has the fields of a child's Applier that differ if it is held alone.
 type withoutParent struct {
 	source                 binding.Source
 	layout                 Layout
@@ -107,32 +107,30 @@ func parentsFirst(appliers []Applier) (order []int) {
 	return order
 }
 
-// chooseParent lets a child go on alone if it is only watched, is held alone already, or has no held parent.
+// chooseParent lets a child go on alone if it is held alone already, or has no held parent. A watch needs none.
 func (p *planner) chooseParent(a *Adoption) {
 	applier := &a.applier
 	alone := applier.alone
-	if alone == nil {
+	if alone == nil || p.Watch {
 		return
 	}
 	old, hasTrigger := a.oldTrigger.(*v1alpha1.ArgoCDTrigger)
 	isHeldAlone := hasTrigger && old.Spec.ParentRef == nil
-	if !p.Watch && !isHeldAlone && p.holds(applier.Parent) {
+	if !isHeldAlone && p.holds(applier.Parent) {
 		return
 	}
 	applier.Source, applier.layout, applier.Obstacle, applier.HoldObstacle = alone.source, alone.layout, alone.obstacle, alone.holdObstacle
 	if alone.obstacle == nil {
 		return
 	}
-	parent := applier.Parent
-	switch both := "holdfast adopt -n " + parent.Namespace + " application/" + parent.Name + " application/" + applier.Name; {
-	case p.Watch:
-		applier.Obstacle = install.Problemf("its values are in its own manifest, and only a hold writes those").Mend("hold it with its parent", both)
-	case isHeldAlone:
+	if isHeldAlone {
 		applier.Obstacle = install.Problemf("its values are in its own manifest, and its trigger has no spec.parentRef").
 			Mend("delete that trigger and its GitTarget, and run this again")
-	default:
-		applier.Obstacle = install.Problemf("its values are in its own manifest, and no held parent applies that").Mend("adopt "+parent.String()+" too", both)
+		return
 	}
+	parent := applier.Parent
+	applier.Obstacle = install.Problemf("its values are in its own manifest, and no held parent applies that").
+		Mend("adopt "+parent.String()+" too", "holdfast adopt -n "+parent.Namespace+" application/"+parent.Name+" application/"+applier.Name)
 }
 
 // holds reports whether an applier is held, or will be after this run.

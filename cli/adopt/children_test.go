@@ -35,6 +35,22 @@ func TestAChildIsAdoptedWithItsParent(t *testing.T) {
 	}
 }
 
+func TestAChildIsWatchedWithoutItsParent(t *testing.T) {
+	s := standard()
+	s.Options.Watch = true
+	child, _ := s.family()
+	all, err := Plan([]Applier{child}, s.Cluster, s.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a := all[0]; a.Outcome != Planned || a.Folder != "children" {
+		t.Fatalf("%s in %s, %v", a.Outcome, a.Folder, a.Problem)
+	}
+	if ref := all[0].target(s.Options).Spec.ApplierRef.ParentRef; ref == nil || ref.Name != "root" {
+		t.Errorf("its parent is %v", ref)
+	}
+}
+
 func TestAChildWithoutAHeldParentIsSkipped(t *testing.T) {
 	s := standard()
 	child, _ := s.family()

@@ -65,7 +65,7 @@ func (a *Adoption) target(o Options) *v1alpha1.GitTarget {
 	}}
 	if a.Watch {
 		target.Spec.Mode = v1alpha1.GitTargetWatch
-		target.Spec.ApplierRef = &v1alpha1.WatchedApplier{Kind: a.applier.Kind, NamespacedReference: a.applier.NamespacedReference}
+		target.Spec.ApplierRef = &v1alpha1.WatchedApplier{Kind: a.applier.Kind, NamespacedReference: a.applier.NamespacedReference, ParentRef: a.Parent}
 		target.Spec.ApplyTriggerRef = nil
 		target.Spec.Suspend = true // the mode Watch ignores it; after a rollback to a release without that mode, it prevents pushes
 	}

@@ -50,6 +50,9 @@ func (a *Adoption) nothingMirrored() *install.Problem {
 	if hasChildren && a.applier.Kind == Kustomization {
 		problem.Mend("a parent needs no hold; adopt its children", adoptChildren(a.applier))
 	}
+	if a.applier.hasChild {
+		problem.Mend("a parent needs no watch; it is held with its children later")
+	}
 	return problem
 }
 

@@ -69,7 +69,11 @@ spec:
   existingChanges: Leave
   # To only report what would become of edits, set these two in place of applyTriggerRef. Default mode: Mirror.
   #mode: Watch
-  #applierRef: {kind: Kustomization, namespace: flux-system, name: team-a}
+  #applierRef:
+  #  kind: Application # or Kustomization
+  #  namespace: argocd
+  #  name: team-a
+  #  parentRef: {namespace: argocd, name: root} # only if the values are in the Application's manifest
   # The trigger that holds the Kustomization of this folder. Without it, edits are only mirrored.
   applyTriggerRef:
     kind: FluxTrigger

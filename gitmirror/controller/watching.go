@@ -29,12 +29,15 @@ const rewatchAfter = 20 * time.Second
 
 // watch starts, changes or stops a target in the mode Watch. It notes in seen what is wrong with the applier.
 func (r *GitTargetReconciler) watch(ctx context.Context, seen *conditions.TargetSeen, target mirror.Target) (ctrl.Result, error) {
-	target.Applier = seen.Target.Spec.ApplierRef.Applier()
-	read := readWatchedApplication
-	if target.Applier.Kind == kustomizev1.KustomizationKind {
-		read = readWatchedKustomization
+	ref := seen.Target.Spec.ApplierRef
+	target.Applier = ref.Applier()
+	var source *binding.Source
+	var err error
+	if ref.Kind == kustomizev1.KustomizationKind {
+		source, err = readWatchedKustomization(ctx, target.Cluster.Client, &target)
+	} else {
+		source, err = readWatchedApplication(ctx, target.Cluster.Client, ref.ParentRef, &target)
 	}
-	source, err := read(ctx, target.Cluster.Client, &target)
 	switch {
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
 		seen.Unwatchable = conditions.Fault{Reason: v1alpha1.ReasonApplierNotFound, Message: fmt.Sprintf(
@@ -80,13 +83,20 @@ func readWatchedKustomization(ctx context.Context, c client.Reader, target *mirr
 	return &binding.Source{URL: g.Spec.URL, Branch: branch, Path: holdflux.FolderOf(k, copied)}, nil
 }
 
-// readWatchedApplication is readWatchedKustomization for an Application.
-func readWatchedApplication(ctx context.Context, c client.Reader, target *mirror.Target) (*binding.Source, error) {
+// readWatchedApplication is readWatchedKustomization for an Application. ofParent may be nil.
+func readWatchedApplication(ctx context.Context, c client.Reader, ofParent *v1alpha1.NamespacedReference, target *mirror.Target) (*binding.Source, error) {
 	a := &argocd.Application{}
 	if err := c.Get(ctx, client.ObjectKey(target.Applier.NamespacedReference), a); err != nil {
 		return nil, err
 	}
 	source := holdargocd.BoundSource(a)
+	if ofParent != nil {
+		parent, err := get(ctx, c, ofParent.Namespace, ofParent.Name, &argocd.Application{})
+		if err != nil {
+			return nil, err
+		}
+		source = holdargocd.ChildSource(a, parent)
+	}
 	if source == nil {
 		return nil, nil
 	}
@@ -97,5 +107,8 @@ func readWatchedApplication(ctx context.Context, c client.Reader, target *mirror
 			Group: i.Group, Kind: i.Kind, Namespace: i.Namespace, Name: i.Name, JSONPointers: i.JSONPointers, ManagedFieldsManagers: i.ManagedFieldsManagers,
 		})
 	}
-	return source, readAsArgoCD(c, a, nil, target)
+	if err := readAsArgoCD(c, a, nil, target); err != nil {
+		return nil, err
+	}
+	return source, readAsChild(ctx, c, a, ofParent, target)
 }

@@ -33,6 +33,7 @@ type Application struct {
 	Pull         values.Pull
 
 	CorrectsDrift bool // its trigger does
+	IsWatched     bool // nothing is written, so its parent need not be held
 
 	Applied  string // the commit that was applied last; "" during an operation
 	FolderAt func(commit string) (*render.Snapshot, error)
@@ -195,7 +196,7 @@ func (s *synced) checkParent(document object.Identity, all []argocd.Application)
 	isHeldParent := func(a argocd.Application) bool {
 		return a.Namespace == parent.Namespace && a.Name == parent.Name && a.IsHeld()
 	}
-	if o == nil || o.Inline == nil || slices.ContainsFunc(all, isHeldParent) {
+	if o == nil || o.Inline == nil || s.IsWatched || slices.ContainsFunc(all, isHeldParent) {
 		return nil
 	}
 	return render.Chart.In(o.File, "its values are in %s, and no held parent applies that file; adopt %s, or change the values in Git", o.File, parent.Settings.Applier)

@@ -50,7 +50,7 @@ const (
 func watchingWith(field string, value any) map[string]any {
 	spec := map[string]any{
 		"gitProviderRef": map[string]any{"name": "a"}, "branch": "main", "mode": "Watch",
-		"applierRef": map[string]any{"kind": "Kustomization", "namespace": "a", "name": "a"},
+		"applierRef": map[string]any{"kind": "Application", "namespace": "a", "name": "a", "parentRef": map[string]any{"namespace": "a", "name": "b"}},
 	}
 	spec[field] = value
 	if value == nil {
@@ -69,7 +69,7 @@ var modeRules = slices.Concat([]row{
 	{"GitTarget", "spec.mode", "enum", "Mirror", "watch", unknown},
 	{"GitTarget", "spec.applierRef.kind", "enum", "Application", "HelmRelease", unknown},
 	{"GitTarget", "status.watched[].action", "enum", "Delete", "Remove", unknown},
-}, located("GitTarget", "spec.applierRef"))
+}, located("GitTarget", "spec.applierRef"), located("GitTarget", "spec.applierRef.parentRef"))
 
 var reviewRules = slices.Concat([]row{
 	{"GitProvider", "spec.api.kind", "enum", "Other", "Forgejo", unknown},

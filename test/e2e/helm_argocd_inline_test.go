@@ -36,8 +36,8 @@ type family struct {
 	parent, child application
 }
 
-// adoptedFamily creates a family with a child of this source, and holds both Applications by holdfast adopt.
-func adoptedFamily(ctx context.Context, name, source string, files map[string]string) family {
+// newFamily creates a family with a child of this source, and waits until both Applications are synced.
+func newFamily(ctx context.Context, name, source string, files map[string]string) family {
 	GinkgoHelper()
 	files[childFile], files["apps/hook.yaml"] = fmt.Sprintf(childManifest, name, source), parentsHook
 	f := family{team(ctx, scene.Options{Name: name, ArgoCD: true, NoHold: true, Files: files}), application{name}, application{name + "-web"}}
@@ -49,6 +49,13 @@ func adoptedFamily(ctx context.Context, name, source string, files map[string]st
 		Eventually(ctx, func() string { return a.field(ctx, "{.status.operationState.phase} {.status.sync.status}") }).
 			WithTimeout(2 * time.Minute).Should(Equal("Succeeded Synced"))
 	}
+	return f
+}
+
+// hold holds both Applications by holdfast adopt.
+func (f family) hold(ctx context.Context) {
+	GinkgoHelper()
+	name := f.Name
 	Expect(adopt(ctx, "application/"+name+"-web").out).To(ContainSubstring("application/" + name + " application/" + name + "-web"))
 	said := adopt(ctx, "--yes", "application/"+name, "application/"+name+"-web")
 	Expect(said.code).To(BeZero(), said.out+said.errs)
@@ -56,7 +63,6 @@ func adoptedFamily(ctx context.Context, name, source string, files map[string]st
 	patched(ctx, cluster.ArgoCDNamespace, "argocdtrigger", name+"-web", `{"spec":{"quietPeriod":"2s"}}`)
 	patched(ctx, cluster.ArgoCDNamespace, "gittarget", name+"-web", `{"spec":{"commit":{"idleTimeout":"1s"}}}`)
 	f.awaitTrigger(ctx, "{.status.lastHandledRequest.outcome}", "Current")
-	return f
 }
 
 // awaitTrigger waits until fields of the child's trigger are a text.
@@ -95,7 +101,7 @@ var _ = Describe("An edit of a chart whose values are in its Application", Label
 		shop := scene.Chart("")
 		shop["templates/login.yaml"] = "{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {word: {{ randAlpha 9 | b64enc | quote }} }}\n"
 		charts := servedChart(shop)
-		f := adoptedFamily(ctx, "inline-text", fmt.Sprintf(`    repoURL: %s
+		f := newFamily(ctx, "inline-text", fmt.Sprintf(`    repoURL: %s
     chart: shop
     targetRevision: 1.0.0
     helm:
@@ -104,6 +110,7 @@ var _ = Describe("An edit of a chart whose values are in its Application", Label
         replicaCount: 1 # enough for the night
         image:
           tag: "1.1"`, charts.URL), map[string]string{})
+		f.hold(ctx)
 		deploys := func() []string {
 			return []string{f.uidOf(ctx, "announce"), f.uidOf(ctx, "web-migration"), liveField(ctx, f.Name, "secret/login", "{.data.word}")}
 		}
@@ -154,6 +161,31 @@ var _ = Describe("An edit of a chart whose values are in its Application", Label
 		}
 	})
 
+	It("is reported with its line while the Application is only watched", Label("soak"), NodeTimeout(10*time.Minute), func(ctx SpecContext) {
+		f := newFamily(ctx, "inline-watch", fmt.Sprintf(`    repoURL: %s
+    chart: shop
+    targetRevision: 1.0.0
+    helm:
+      releaseName: web
+      valuesObject:
+        replicaCount: 1`, servedChart(scene.Chart("")).URL), map[string]string{})
+		tip := head(ctx, f.Team)
+		said := holdfast(ctx, cluster.Admin, "adopt", "application/"+f.Name+"-web", "--watch", "--timeout=90s")
+		Expect(said.code).To(BeZero(), said.out+said.errs)
+
+		badEdit(ctx, f.Team, "scale deployment/web --replicas=3")
+		Eventually(ctx, func() string {
+			return fieldOf(ctx, cluster.ArgoCDNamespace, "gittarget/"+f.Name+"-web",
+				"{.status.watched[0].places[*].file}:{.status.watched[0].places[*].line} {.status.watched[0].state}{.status.watched[0].refusal}")
+		}).WithTimeout(time.Minute).Should(Equal(childFile + ":13 WatchedUndone"))
+		Expect(head(ctx, f.Team)).To(Equal(tip))
+
+		By("the hold replaces the watch")
+		f.hold(ctx)
+		commit := f.deliveredEdit(ctx, "scale deployment/web --replicas=4")
+		Expect(changedLines(ctx, f.Team, commit)[1:]).To(HaveExactElements("-replicaCount: 1", "+replicaCount: 4"))
+	})
+
 	It("becomes valuesObject for a shared chart in Git, and is refused once the parent is handed back", Label("soak"), NodeTimeout(10*time.Minute), func(ctx SpecContext) {
 		const name = "inline-object"
 		source := fmt.Sprintf("    repoURL: %s\n    targetRevision: main\n    path: charts/shop\n    helm:\n      releaseName: web", world.Git.URL(name))
@@ -163,7 +195,8 @@ var _ = Describe("An edit of a chart whose values are in its Application", Label
 		DeferCleanup(func(ctx SpecContext) {
 			kubectl(ctx, cluster.Admin, "-n", cluster.ArgoCDNamespace, "delete", "--wait=false", "--ignore-not-found", "application/"+name+"-idle")
 		}, NodeTimeout(time.Minute))
-		f := adoptedFamily(ctx, name, source, files)
+		f := newFamily(ctx, name, source, files)
+		f.hold(ctx)
 		hook := f.uidOf(ctx, "web-migration")
 
 		commit := f.deliveredEdit(ctx, "scale deployment/web --replicas=3")

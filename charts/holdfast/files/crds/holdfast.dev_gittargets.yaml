@@ -156,6 +156,27 @@ spec:
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
+                  parentRef:
+                    description: |-
+                      ParentRef names the Application that applies the manifest of this one, as spec.parentRef of an ArgoCDTrigger does. Edits
+                      are then reported as inline values of that manifest. A Kustomization ignores it.
+                    properties:
+                      name:
+                        description: Name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                        type: string
+                      namespace:
+                        description: Namespace of the object.
+                        maxLength: 63
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - name
+                    - namespace
+                    type: object
                 required:
                 - kind
                 - name
