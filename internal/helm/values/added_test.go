@@ -10,7 +10,26 @@ import (
 )
 
 func TestAValueThatAnEditAddsToAnApplication(t *testing.T) {
-	s := site{spec: pulled("valueFiles: [$git/a.yaml, $git/own/b.yaml]"), folder: "own", files: files{"a.yaml": "x: 1\n", "own/b.yaml": "x: 2\n"}}
+	t.Run("in a file", func(t *testing.T) {
+		addAndHide(t, site{spec: pulled("valueFiles: [$git/a.yaml, $git/own/b.yaml]")}, "x: 2\n")
+	})
+	t.Run("in its manifest", func(t *testing.T) {
+		addAndHide(t, site{spec: pulled("valueFiles: [$git/a.yaml]"), isChild: true}, `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: web}
+spec:
+  sources:
+    - chart: shop
+      helm:
+        valuesObject:
+          other: 2
+`)
+	})
+}
+
+// addAndHide adds a value to the file own/b.yaml with this text, pushes that value to a weaker file, and edits it back.
+func addAndHide(t *testing.T, s site, text string) {
+	s.folder, s.files = "own", files{"a.yaml": "x: 1\n", "own/b.yaml": text}
 	var added []writeback.AddedValue
 	open := func() opened {
 		o, err := s.open(t)
@@ -37,6 +56,9 @@ func TestAValueThatAnEditAddsToAnApplication(t *testing.T) {
 	}
 
 	setLevel("debug")
+	if len(added) != 1 {
+		t.Fatalf("the added values are %v", added)
+	}
 	before := open().snapshot
 	if file := added[0].FileOverDefault(before); file != "own/b.yaml" {
 		t.Errorf("it hides the chart's default in %q", file)
@@ -46,7 +68,7 @@ func TestAValueThatAnEditAddsToAnApplication(t *testing.T) {
 		t.Errorf("after a push to the weaker file: %s", got)
 	}
 	setLevel("warn")
-	if got := s.files["own/b.yaml"]; got != "x: 2\n" {
+	if got := s.files["own/b.yaml"]; got != text {
 		t.Errorf("after an edit back: %q", got)
 	}
 }

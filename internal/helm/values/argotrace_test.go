@@ -76,6 +76,7 @@ func pullShop(_ context.Context, repository, _, version string) ([]byte, error) 
 type site struct {
 	spec, other string // of the Application, and of another one
 	folder      string // of the GitTarget; "": the root
+	isChild     bool   // its parent applies that folder
 	files       files
 	live        map[string]any // nil: what Helm 4 renders
 }
@@ -125,6 +126,10 @@ func (s site) open(t *testing.T) (o opened, err error) {
 	settings := render.Settings{Applier: "Application web"}
 	program, errProgram := os.Executable()
 	errSettings := settings.SetArgoCD(&a)
+	if s.isChild {
+		parent := application(t, "source: {GIT, path: "+folder+"}")
+		errSettings = settings.SetChild(&a, &parent)
+	}
 	snapshot, err := planner.Render(folder, settings, o.files.In(folder))
 	if err := errors.Join(errProgram, errSettings, err); err != nil {
 		t.Fatal(err)
