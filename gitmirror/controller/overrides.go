@@ -35,8 +35,11 @@ func readAs(ctx context.Context, c client.Reader, t v1alpha1.Trigger, target *mi
 	ref := types.NamespacedName(t.Applier().NamespacedReference)
 	if _, ofArgoCD := t.(*v1alpha1.ArgoCDTrigger); ofArgoCD {
 		a, err := get(ctx, c, ref.Namespace, ref.Name, &argocd.Application{})
-		if err != nil || a == nil || a.GitSource() == nil && parentRef(t) == nil {
+		if err != nil || a == nil {
 			return err
+		}
+		if a.GitSource() == nil && parentRef(t) == nil {
+			return nil
 		}
 		target.CorrectsDrift = a.MayHaveCharts() && t.Common().DriftCorrection == v1alpha1.DriftCorrectionEnabled
 		if n := len(a.Status.History); n > 0 && t.Reported().Operation == nil && !target.Unheld {

@@ -107,7 +107,10 @@ func (r *running) commitsInBackground(t *setup) history.Reader {
 
 // readsAs reports whether two setups of a target make the same of one commit.
 func readsAs(a, b *setup) bool {
-	return a == b || slices.Equal(a.Resources, b.Resources) && reflect.DeepEqual(a.Reading.Settings, b.Reading.Settings) && reflect.DeepEqual(a.Helm, b.Helm)
+	if a == b {
+		return true
+	}
+	return slices.Equal(a.Resources, b.Resources) && reflect.DeepEqual(a.Reading.Settings, b.Reading.Settings) && reflect.DeepEqual(a.Helm, b.Helm)
 }
 
 func (r *running) inspectFolder(t *setup, folder func() (*render.Snapshot, error)) {
