@@ -72,6 +72,9 @@ func notRendered(s *render.Snapshot, source *render.ChartSource, err error) Caus
 	if hosts, ok := errors.AsType[unlistedError](err); ok {
 		cause.Code, cause.Hosts = NotPulled, hosts
 	}
+	if behindIndex, ok := errors.AsType[pull.UnlistedError](err); ok {
+		cause.Code, cause.Hosts = NotPulled, []string{behindIndex.Host}
+	}
 	return cause
 }
 

@@ -2,9 +2,13 @@ package checkout
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
@@ -74,14 +78,49 @@ func nextImage(text string) string {
 	return image.Name + ":" + parts[1] + strconv.Itoa(number+1) + parts[3]
 }
 
-// trialEdits returns those of a workload, or else those that a document gets.
+// triedKeys is how many keys of a ConfigMap get an edit.
+const triedKeys = 3
+
+// usualEdits returns edits of the fields that users change in other kinds, and for which charts often have a value.
+func usualEdits(content map[string]any) (edits []trialEdit) {
+	add := func(field object.Path, value any) {
+		if old, has := object.Lookup(content, field); has {
+			edits = append(edits, trialEdit{Change: object.Change{Path: field, Old: old, Value: value}})
+		}
+	}
+	spec := object.MapOf(content["spec"])
+	switch id := object.IdentityOf(content); (schema.GroupKind{Group: id.Group, Kind: id.Kind}) {
+	case schema.GroupKind{Kind: "Service"}:
+		other := corev1.ServiceTypeLoadBalancer
+		if spec["type"] == string(other) {
+			other = corev1.ServiceTypeNodePort
+		}
+		add(object.Through("spec", "type"), string(other))
+	case schema.GroupKind{Group: "networking.k8s.io", Kind: "Ingress"}:
+		add(object.Through("spec", "rules").With(object.Step{Position: 1}).With(object.Step{Key: "host"}), "trial.example.org")
+	case schema.GroupKind{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}:
+		most, _ := spec["maxReplicas"].(int64)
+		add(object.Through("spec", "maxReplicas"), most+1)
+	case schema.GroupKind{Kind: "ConfigMap"}:
+		data := object.MapOf(content["data"])
+		for _, key := range slices.Sorted(maps.Keys(data))[:min(len(data), triedKeys)] {
+			add(object.Through("data", key), fmt.Sprint(data[key], "0"))
+		}
+	}
+	return edits
+}
+
+// trialEdits returns those of a workload. Another object gets the usual edits of its kind, and those that a document gets.
 func trialEdits(content map[string]any) []trialEdit {
 	edits := workloadEdits(content)
 	if edits != nil {
 		return edits
 	}
+	edits = usualEdits(content)
 	for _, c := range writeback.TrialEdits(content) {
-		edits = append(edits, trialEdit{Change: c})
+		if !slices.ContainsFunc(edits, func(usual trialEdit) bool { return slices.Equal(usual.Path, c.Path) }) {
+			edits = append(edits, trialEdit{Change: c})
+		}
 	}
 	return edits
 }
