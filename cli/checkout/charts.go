@@ -50,10 +50,19 @@ func (c Checkout) open(s *render.Snapshot, source *render.ChartSource) (*values.
 	if hosts := access.UnlistedHosts(c.charts.hosts, repositories); len(hosts) > 0 {
 		return nil, unlistedError(hosts)
 	}
+	var behindIndex unlistedError
 	anonymously := func(ctx context.Context, repository, name, version string) ([]byte, error) {
-		return c.charts.puller.Pull(ctx, pull.Chart{Repository: repository, Name: name, Version: version}, pull.Access{})
+		archive, err := c.charts.puller.Pull(ctx, pull.Chart{Repository: repository, Name: name, Version: version}, pull.Access{})
+		if unlisted, ok := errors.AsType[pull.UnlistedError](err); ok {
+			behindIndex = append(behindIndex, unlisted.Host)
+		}
+		return archive, err
 	}
-	return values.ArgoCharts{Renderer: c.charts.renderer, Pull: anonymously, Team: s.Settings.Applier, APIVersions: builtInKinds()}.Open(c.ctx, s, source, "")
+	running, err := values.ArgoCharts{Renderer: c.charts.renderer, Pull: anonymously, Team: s.Settings.Applier, APIVersions: builtInKinds()}.Open(c.ctx, s, source, "")
+	if err != nil && len(behindIndex) > 0 {
+		return nil, behindIndex
+	}
+	return running, err
 }
 
 // objectsOf returns what Argo CD applies of a chart.
@@ -71,9 +80,6 @@ func notRendered(s *render.Snapshot, source *render.ChartSource, err error) Caus
 	cause := Cause{Code: render.Chart, File: cmp.Or(source.OwnFile(), s.Folder), Message: fmt.Sprintf("the chart %s is not checked: %v", source.Name(), err)}
 	if hosts, ok := errors.AsType[unlistedError](err); ok {
 		cause.Code, cause.Hosts = NotPulled, hosts
-	}
-	if behindIndex, ok := errors.AsType[pull.UnlistedError](err); ok {
-		cause.Code, cause.Hosts = NotPulled, []string{behindIndex.Host}
 	}
 	return cause
 }

@@ -48,6 +48,12 @@ func TestCheckTriesTheFieldsOfAChartsWorkloads(t *testing.T) {
 	type files = map[string]string
 	const all = ": replicas yes, image yes, limits yes\n"
 	app := func(name, helm string) string { return argoApplication(name, "{GIT, path: shop, helm: {"+helm+"}}") }
+	made := func(fields string) files {
+		return files{
+			"shop/values.yaml":      shopChart()["shop/values.yaml"] + "word: first\nmost: 5\n",
+			"shop/templates/c.yaml": "{metadata: {name: c}, " + strings.ReplaceAll(fields, "VALUE", "{{ .Values.word }}") + "}",
+		}
+	}
 	for _, row := range []struct {
 		rule, folder  string
 		files         files
@@ -72,6 +78,11 @@ func TestCheckTriesTheFieldsOfAChartsWorkloads(t *testing.T) {
 		{"a chart that asks for a kind", "shop", files{"shop/templates/a.yaml": "{{ if not (.Capabilities.APIVersions.Has `batch/v1/CronJob`) }}{{ fail `x` }}{{ end }}"}, all, "fails"},
 		{"a broken chart", "shop", files{"shop/templates/bad.yaml": "{{ fail `x` }}"}, "bad.yaml:1 fails", "yes"},
 		{"another kind", "shop", files{"shop/templates/c.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: c}, data: {a: b}}"}, "ConfigMap c: no: no value", "large"},
+		{"the type of a Service", "shop", made("kind: Service, apiVersion: v1, spec: {ports: [{name: a, port: 80}], type: VALUE}"), "Service c: yes", ": no: "},
+		{"the host of an Ingress", "shop", made("kind: Ingress, apiVersion: networking.k8s.io/v1, spec: {ingressClassName: a, rules: [{host: VALUE}]}"), "Ingress c: yes", ": no: "},
+		{"the maximum of an autoscaler", "shop", made("kind: HorizontalPodAutoscaler, apiVersion: autoscaling/v2, spec: {behavior: {a: 1}, maxReplicas: {{ .Values.most }}}"),
+			"Autoscaler c: yes", ": no: "},
+		{"a later key of a ConfigMap", "shop", made("kind: ConfigMap, apiVersion: v1, data: {a: fixed, b: VALUE}"), "ConfigMap c: yes", ": no: "},
 		{"a large chart", "shop", files{"shop/templates/c.yaml": "{{ range until 99 }}\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: c{{ . }}}}\n{{ end }}"},
 			"98 of its objects are not checked", "replicas no"},
 	} {
@@ -109,6 +120,14 @@ func TestCheckPullsOnlyFromTheHostsOfItsFlag(t *testing.T) {
 		if asked.Load() || !strings.HasSuffix(got, flag+"\n") {
 			t.Errorf("asked the server: %t\n%s", asked.Load(), got)
 		}
+	}
+	index := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write(bytes.ReplaceAll(served["/index.yaml"], []byte("shop.tgz"), []byte(server.URL+"/shop.tgz")))
+	}))
+	defer index.Close()
+	far := write(t, map[string]string{"v/a.yaml": "", "a.yaml": argoApplication("a", "{repoURL: '"+index.URL+"', chart: shop, helm: {valueFiles: [$git/v/a.yaml]}}, {GIT, ref: git}")})
+	if got := checkOutput(t, far, "--pull="+index.Listener.Addr().String()); asked.Load() || !strings.HasSuffix(got, flag+"\n") {
+		t.Errorf("with the archive behind an index, asked the server: %t\n%s", asked.Load(), got)
 	}
 	var report checkout.Report
 	if err := json.Unmarshal([]byte(checkOutput(t, dir, flag, "-o", "json")), &report); err != nil || report.Writable != 2 {
