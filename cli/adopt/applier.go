@@ -41,6 +41,7 @@ type Applier struct {
 	Manages       string           // the first of its objects that is a part of Holdfast, Flux or Argo CD
 	ParentDecides bool             // the parent writes the field by which the holder would hold it
 	Manual        bool             // it is an Application that only users sync
+	Suspended     bool             // it is a Kustomization that a user has suspended
 	SignedOnly    bool             // its source takes only signed commits
 
 	layout              Layout
@@ -118,8 +119,7 @@ func OfKustomization(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g 
 	case manager != "":
 		a.HoldObstacle = install.Problemf("field manager %s applies its spec.suspend", manager).Mend("remove the field from what that manager applies")
 	case k.Spec.Suspend && !ownership.Marked(k):
-		a.HoldObstacle = install.Problemf("it is suspended, and a hold would apply it again").
-			Mend("resume it first", "flux resume kustomization "+k.Name+" -n "+k.Namespace)
+		a.Suspended = true
 	}
 	return a
 }

@@ -33,11 +33,20 @@ func (o Options) holdObstacle(a *Adoption) *install.Problem {
 		return applier.selfManagedProblem()
 	case applier.HoldObstacle != nil:
 		return applier.HoldObstacle
+	case applier.Suspended && !o.endsSuspension():
+		return install.Problemf("it is suspended, and a hold would apply it again").
+			Mend("a resume resets what people have changed live. To commit that first and then apply pushes again, name it with this choice",
+				"holdfast adopt -n "+applier.Namespace+" kustomization/"+applier.Name+" --existing-changes=commit")
 	case applier.Manual && !o.Named && a.oldTrigger == nil:
 		return install.Problemf("only users sync it, and a hold would sync each push").
 			Mend("if you want that, name it", "holdfast adopt -n "+applier.Namespace+" application/"+applier.Name)
 	}
 	return nil
+}
+
+// endsSuspension reports whether the user has named the appliers, and has said what becomes of their live changes.
+func (o Options) endsSuspension() bool {
+	return o.Named && slices.Contains([]v1alpha1.ExistingChanges{v1alpha1.ExistingChangesCommit, v1alpha1.ExistingChangesDiscard}, o.ExistingChanges)
 }
 
 // nothingMirrored returns a problem if all kinds of the applier are left out, or nil. The parent of a child is held all the same.

@@ -233,6 +233,9 @@ func (p *planner) plan(a *Adoption) {
 		}
 		return
 	}
+	if applier.Suspended && !p.Watch {
+		a.Warnings = append(a.Warnings, "its suspension ends: the next run resets the changes that are not committed, such as those of Secrets")
+	}
 	if problem := p.chooseProvider(a); problem != nil {
 		a.end(Failed, problem)
 		return

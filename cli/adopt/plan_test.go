@@ -184,7 +184,13 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"skips a plugin", func(s *setting) { s.argo().Status.SourceType = "Plugin" }, []string{"Skipped", "type Plugin"}},
 		{"takes a chart", func(s *setting) { s.argo().Status.SourceType = "Helm" }, []string{"Planned in argocd: HEAD apps"}},
 		{"skips what manages Flux", func(s *setting) { s.applies("_flux-system__Namespace") }, []string{"Skipped", "adopt its children"}},
-		{"skips what a user has suspended", func(s *setting) { s.k.Spec.Suspend = true }, []string{"Skipped", "flux resume kustomization web"}},
+		{"skips what a user has suspended", func(s *setting) { s.k.Spec.Suspend = true }, []string{"Skipped", "kustomization/web --existing-changes=commit"}},
+		{"also among all, with a choice", func(s *setting) {
+			s.k.Spec.Suspend, s.Named, s.ExistingChanges = true, false, v1alpha1.ExistingChangesCommit
+		}, []string{"Skipped", "it is suspended"}},
+		{"and takes it by name, with a choice", func(s *setting) {
+			s.k.Spec.Suspend, s.Named, s.ExistingChanges = true, true, v1alpha1.ExistingChangesCommit
+		}, []string{"Planned"}},
 		{"skips what has never applied", func(s *setting) { s.applies() }, []string{"Skipped", "let it apply once"}},
 		{"skips what only users sync", func(s *setting) { s.argo().Spec.SyncPolicy = nil }, []string{"Skipped", "name it"}},
 		{"unless it is named", func(s *setting) { s.argo().Spec.SyncPolicy, s.Named = nil, true }, []string{"Planned"}},

@@ -6,6 +6,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
@@ -71,6 +72,24 @@ var _ = Describe("Hot-fixes from before holdfast adopt", Label("badday", "adopt"
 		h.noWorse(ctx, scene.Effects{})
 		h.discard(ctx)
 		h.bothHave(ctx, "secret/login", "{.data.password}", newPassword)
+	})
+
+	It("are committed before the push that their suspended Kustomization has missed", Label("flux", "soak"), badDayBound, func(ctx SpecContext) {
+		t := team(ctx, scene.Options{Name: "fixed-suspended", NoHold: true})
+		forget(cluster.FluxNamespace, t.Name)
+		name := "kustomization/" + t.Name
+		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", name, "--field-manager=flux", "--type=merge", "-p", `{"spec":{"suspend":true}}`)
+		badEdit(ctx, t, "scale deployment/web --replicas=3")
+		replicas, err := t.Witness(ctx, appsv1.SchemeGroupVersion.WithKind("Deployment"), "web", "spec", "replicas")
+		Expect(err).NotTo(HaveOccurred())
+		push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
+
+		Expect(adopt(ctx, "--yes", name).out).To(ContainSubstring(name + " --existing-changes=commit"))
+		said := adopt(ctx, "--yes", name, "--existing-changes=commit")
+		Expect(said.code).To(BeZero(), said.out+said.errs)
+		awaitExactly(ctx, t, "configmap/settings", "{.data.level}", "debug")
+		Expect(filesAtTip(ctx, t)["apps/web.yaml"]).To(ContainSubstring("replicas: 3"))
+		Expect(replicas.Values()).To(HaveExactElements("3"))
 	})
 
 	Context("with Argo CD", Label("argocd", "soak"), func() {
