@@ -25,9 +25,23 @@ import (
 // fluxManager is the field manager of a Kustomization's runs.
 const fluxManager = "kustomize-controller"
 
-// Resets returns a line for each live change that the next run of a Kustomization may reset. It leaves out the Kustomizations that
+// fluxCommand is the field manager of flux suspend. A run leaves its fields, and removes those of kubectl.
+const fluxCommand = "flux"
+
+// Reset is a live change that the next run of a Kustomization may reset.
+type Reset struct {
+	Object v1alpha1.ObjectReference
+	Change string
+	By     v1alpha1.ApplierReference
+}
+
+func (r Reset) String() string {
+	return fmt.Sprintf("%s: %s (%s)", object.Referred(r.Object), r.Change, r.By)
+}
+
+// Resets returns each live change that the next run of a Kustomization may reset. It leaves out the Kustomizations that
 // are held or suspended, and the changes that have outlasted a run.
-func Resets(ctx context.Context, c client.Client) (lines []string, _ error) {
+func Resets(ctx context.Context, c client.Client) (resets []Reset, _ error) {
 	var all kustomizev1.KustomizationList
 	if err := list(ctx, c, &all, ""); err != nil {
 		return nil, fmt.Errorf("list Kustomizations: %w", err)
@@ -44,11 +58,11 @@ func Resets(ctx context.Context, c client.Client) (lines []string, _ error) {
 				return nil, err
 			}
 			if change != "" {
-				lines = append(lines, fmt.Sprintf("%s: %s (%s)", object.Referred(ref), change, applier.ApplierReference))
+				resets = append(resets, Reset{Object: ref, Change: change, By: applier.ApplierReference})
 			}
 		}
 	}
-	return lines, nil
+	return resets, nil
 }
 
 // lastFullRun returns when the newest run began that has applied all objects. It is zero if there is none.
@@ -117,9 +131,10 @@ func (f resetFinder) list(ctx context.Context, k AppliedKind) ([]metav1.PartialO
 	return all.Items, nil
 }
 
-// writtenSince returns the entries of Flux, and those that may be newer than a time. The entry of a scale has no time.
+// writtenSince returns the entries of Flux's runs, and those of people that may be newer than a time. The entry of a scale has no time.
 func writtenSince(entries []metav1.ManagedFieldsEntry, since time.Time) []metav1.ManagedFieldsEntry {
 	return slices.DeleteFunc(slices.Clone(entries), func(e metav1.ManagedFieldsEntry) bool {
-		return e.Manager != fluxManager && e.Time != nil && e.Time.Time.Before(since)
+		isOld := e.Manager != fluxManager && e.Time != nil && e.Time.Time.Before(since)
+		return isOld || e.Manager == fluxCommand
 	})
 }

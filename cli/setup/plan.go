@@ -56,7 +56,7 @@ type Plan struct {
 	served      []controller
 	labels      []*corev1.Namespace
 	restarts    []controller
-	resets      []string // the live changes that a restart may reset
+	resets      resets
 }
 
 // Plan reads the cluster, and checks the values with the chart.
@@ -174,7 +174,7 @@ func (p *Plan) Lines() (lines []string) {
 	for _, c := range p.restarts {
 		lines = append(lines, "  restart "+c.String())
 	}
-	lines = append(lines, describeResets(p.resets)...)
+	lines = slices.Concat(lines, p.resets.lines(), p.resets.remedy())
 	if p.newer != "" {
 		lines = append(lines, "The version stays. To upgrade to chart "+p.newer+", name its image with --image.")
 	}

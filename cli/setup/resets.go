@@ -17,28 +17,46 @@ const shownResets = 20
 
 func isFlux(c controller) bool { return c.flavour == inject.Flux }
 
-// resetsOf returns a line for each live change that a restart of these controllers may reset. A failed search counts as one.
-func (c *Cluster) resetsOf(ctx context.Context, restarts []controller) []string {
-	if !slices.ContainsFunc(restarts, isFlux) {
+// resets are the live changes that a restart may reset.
+type resets struct {
+	found []adopt.Reset
+	err   error // they are not known
+}
+
+func (c *Cluster) resetsOf(ctx context.Context, restarts []controller) (r resets) {
+	if slices.ContainsFunc(restarts, isFlux) {
+		r.found, r.err = adopt.Resets(ctx, c.client)
+	}
+	return r
+}
+
+func (r resets) shown() []adopt.Reset { return r.found[:min(len(r.found), shownResets)] }
+
+// lines returns none if the restart resets nothing.
+func (r resets) lines() []string {
+	if len(r.found) == 0 && r.err == nil {
 		return nil
 	}
-	lines, err := adopt.Resets(ctx, c.client)
-	if err != nil {
-		return []string{"they are not known: " + err.Error()}
+	lines := []string{"After a restart, Flux applies at once, and may reset these live changes:"}
+	if r.err != nil {
+		return append(lines, "  they are not known: "+r.err.Error())
 	}
-	if len(lines) > shownResets {
-		lines = append(lines[:shownResets], fmt.Sprintf("and %d more", len(lines)-shownResets))
+	for _, reset := range r.shown() {
+		lines = append(lines, "  "+reset.String())
+	}
+	if more := len(r.found) - shownResets; more > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", more))
 	}
 	return lines
 }
 
-func describeResets(resets []string) []string {
-	if len(resets) == 0 {
+// remedy returns how the shown changes outlast an install.
+func (r resets) remedy() (lines []string) {
+	for _, reset := range r.shown() {
+		lines = append(lines, "  flux suspend kustomization "+reset.By.Name+" -n "+reset.By.Namespace)
+	}
+	if len(lines) == 0 {
 		return nil
 	}
-	lines := []string{"After a restart, Flux applies at once, and may reset these live changes:"}
-	for _, line := range resets {
-		lines = append(lines, "  "+line)
-	}
-	return lines
+	return slices.Insert(slices.Compact(lines), 0, "To keep them until holdfast adopt commits them, answer no, and first run:")
 }

@@ -28,8 +28,8 @@ func run(reason string, endsIn, took time.Duration) fluxmeta.Snapshot {
 	}
 }
 
-// fix has kubectl write a ConfigMap and a Secret that the Kustomization has placed.
-func (w *world) fix() {
+// fix has a field manager write a ConfigMap and a Secret that the Kustomization has placed.
+func (w *world) fix(manager string) {
 	meta := named("shop", "settings", "kustomize.toolkit.fluxcd.io/name=web", "kustomize.toolkit.fluxcd.io/namespace=a")
 	settings, secret := &corev1.ConfigMap{ObjectMeta: meta}, &corev1.Secret{ObjectMeta: meta}
 	for _, o := range []client.Object{settings, secret} {
@@ -37,7 +37,7 @@ func (w *world) fix() {
 	}
 	settings.Data, secret.Data = map[string]string{"level": "debug"}, map[string][]byte{"password": []byte("hunter2")}
 	for _, o := range []client.Object{settings, secret} {
-		must(w.t, w.client.Update(w.t.Context(), o, client.FieldOwner("kubectl-edit")))
+		must(w.t, w.client.Update(w.t.Context(), o, client.FieldOwner(manager)))
 	}
 }
 
@@ -51,7 +51,7 @@ func TestThePlanNamesTheLiveChangesThatTheRestartMayReset(t *testing.T) {
 		k    *kustomizev1.Kustomization
 		want string
 	}{
-		{"a fix since the last run", web(settings, before), fixedLevel + "|  restart "},
+		{"a fix since the last run", web(settings, before), fixedLevel + "|  restart |  flux suspend kustomization web -n a"},
 		{"a fix during a health check", web(settings, run(fluxmeta.HealthCheckFailedReason, time.Minute, 5*time.Minute)), fixedLevel},
 		{"a run has left it", web(settings, run(fluxmeta.ReconciliationSucceededReason, time.Minute, time.Second)), "  restart |!data.level"},
 		{"a failed apply proves nothing", web(settings, run(fluxmeta.ReconciliationFailedReason, time.Minute, time.Second), before), fixedLevel},
@@ -62,15 +62,21 @@ func TestThePlanNamesTheLiveChangesThatTheRestartMayReset(t *testing.T) {
 	} {
 		t.Run(row.rule, func(t *testing.T) {
 			w := newWorld(t, fluxIn("a"), row.k)
-			w.fix()
+			w.fix("kubectl-edit")
 			expect(t, w.planned(request(t, "new")), strings.Split(row.want, "|")...)
 		})
 	}
 }
 
+func TestThePlanDoesNotNameWhatTheFluxCommandHasSet(t *testing.T) {
+	w := newWorld(t, fluxIn("a"), web("shop_settings__ConfigMap"))
+	w.fix("flux")
+	expect(t, w.planned(request(t, "new")), "  restart ", "!data.level")
+}
+
 func TestAnUninstallStopsAtALiveChangeThatItsRestartMayReset(t *testing.T) {
 	w := newWorld(t, fluxIn("a"), web("shop_settings__ConfigMap"))
-	w.fix()
+	w.fix("kubectl-edit")
 	must(t, w.install(t.Context(), request(t, "new")))
 	losses, err := w.Losses(t.Context(), w.removal())
 	must(t, err)
