@@ -16,7 +16,7 @@ import (
 // A child is an Application whose edits become inline values in its manifest. It is held together with the parent that applies that.
 
 // WantsInlineValues reports whether the edits of an Application belong in its manifest. They do if it has only charts, and one of
-// them has no values file of its own. A chart's values.yaml counts only while the chart has no inline values.
+// them has inline values, which win over each file, or no values file of its own.
 func (known *Applications) WantsInlineValues(app *argocd.Application) (wants bool) {
 	for i, source := range app.Spec.AllSources() {
 		if !isChart(app, i) {
@@ -25,20 +25,32 @@ func (known *Applications) WantsInlineValues(app *argocd.Application) (wants boo
 			}
 			continue
 		}
-		own := known.ownFile(app, &source)
 		_, inline := source.SplitValues()
-		isOverridden := inline != "" && source.InGit() && own == path.Join(".", source.Path, "values.yaml")
-		wants = wants || own == "" || isOverridden
+		wants = wants || inline != "" || known.ownFile(app, &source) == ""
 	}
 	return wants
 }
 
-// ChildLayout is LayoutOf for a child. The parent must have a folder. If it has several, the first one counts.
-func ChildLayout(app, parent *argocd.Application) Layout {
+// ChildLayout is LayoutOf for a child. The parent must have a folder. If it has several, the first one counts. That folder also
+// covers the child's own valueFiles if they are close.
+func (known *Applications) ChildLayout(app, parent *argocd.Application) Layout {
 	l := Layout{Folder: path.Join(".", parent.Paths()[0]), OnlyValues: true, Parent: &v1alpha1.NamespacedReference{Namespace: parent.Namespace, Name: parent.Name}}
+	var files []string
 	for i, source := range app.Spec.AllSources() {
-		if isChart(app, i) {
-			l.charts = append(l.charts, source)
+		if !isChart(app, i) {
+			continue
+		}
+		l.charts = append(l.charts, source)
+		if file := known.ownFile(app, &source); slices.Contains(app.ValueFilesOf(&source), file) {
+			files = append(files, file)
+			l.widen(binding.FolderOf(file), holdargocd.ChildSource(app, parent))
+		}
+	}
+	for _, file := range files {
+		if binding.Contains(l.Folder, file) {
+			l.ValuesFiles = append(l.ValuesFiles, file)
+		} else {
+			l.outside = append(l.outside, file)
 		}
 	}
 	return l
@@ -87,7 +99,7 @@ func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
 	if a.ParentDecides {
 		a.alone.holdObstacle = parentProblem(a, regexp.QuoteMeta(a.Name))
 	}
-	a.Source, a.layout, a.writesValues = *holdargocd.ChildSource(app, parent), ChildLayout(app, parent), true
+	a.Source, a.layout, a.writesValues = *holdargocd.ChildSource(app, parent), known.ChildLayout(app, parent), true
 	a.Obstacle, a.ParentDecides = nil, app.EnablesAutomation()
 	if len(a.Applied) == 0 {
 		a.Obstacle = notAppliedYet()

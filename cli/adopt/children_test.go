@@ -1,8 +1,12 @@
 package adopt
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -32,6 +36,28 @@ func TestAChildIsAdoptedWithItsParent(t *testing.T) {
 	}
 	if ref := all[0].trigger().(*v1alpha1.ArgoCDTrigger).Spec.ParentRef; ref == nil || ref.Name != "root" || !all[0].target(s.Options).Spec.Helm.WriteValues {
 		t.Errorf("the child has the parent %v, or writes no values", ref)
+	}
+}
+
+func TestAChildWithInlineValuesAndAFileGetsBothIfTheyAreClose(t *testing.T) {
+	for _, row := range []struct{ rule, helm, want string }{
+		{"a file in the parent's folder", `{"values": "a: 1", "valueFiles": ["$git/prod/apps/values/web.yaml"]}`, "prod/apps [prod/apps/values/web.yaml] [] root"},
+		{"a file beside it", `{"values": "a: 1", "valueFiles": ["$git/prod/values/web.yaml"]}`, "prod [prod/values/web.yaml] [] root"},
+		{"the root is close to nothing", `{"values": "a: 1", "valueFiles": ["$git/values/web.yaml"]}`, "prod/apps [] [values/web.yaml] root"},
+		{"without inline values, the file suffices", `{"valueFiles": ["$git/values/web.yaml"]}`, "values [values/web.yaml] [] "},
+	} {
+		s := standard()
+		web, root := s.argo(), s.argo()
+		git := argocd.Source{RepoURL: root.Spec.Source.RepoURL, TargetRevision: root.Spec.Source.TargetRevision, Ref: "git"}
+		chart := argocd.Source{RepoURL: "https://charts.example", Chart: "web", TargetRevision: "1.0.0", Helm: &runtime.RawExtension{Raw: []byte(row.helm)}}
+		web.Spec.Source, web.Spec.Sources = nil, []argocd.Source{chart, git}
+		root.Name, root.Spec.Source.Path = "root", "prod/apps"
+		root.Status.Resources = []argocd.ResourceStatus{{Resource: web.AsResource(), Status: argocd.Synced}}
+		l := OfApplication(web, &Applications{All: []argocd.Application{*web, *root}}).layout
+		parent := cmp.Or(l.Parent, &v1alpha1.NamespacedReference{}).Name
+		if got := fmt.Sprintf("%s %s %s %s", l.Folder, l.ValuesFiles, l.outside, parent); got != row.want {
+			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
+		}
 	}
 }
 

@@ -22,7 +22,7 @@ type Layout struct {
 	ValuesFiles []string // in Folder, one for each chart that has a file of its own. Each may be a pattern
 	OnlyValues  bool     // Folder has no source with manifests
 
-	// Parent is nil unless edits become inline values. Folder is then that of the parent.
+	// Parent is nil unless edits become inline values. Folder then has that of the parent.
 	Parent *v1alpha1.NamespacedReference
 
 	charts   []argocd.Source

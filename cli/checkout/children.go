@@ -25,7 +25,7 @@ func (i *instance) asChild(known *adopt.Applications) {
 		return
 	}
 	i.here, i.skipped, i.obstacle, i.settings.From = true, "", "", path.Join(".", source.Path)
-	i.layout = adopt.ChildLayout(i.app, parent)
+	i.layout = known.ChildLayout(i.app, parent)
 	if i.parent.obstacle != "" {
 		i.obstacle = "its values are in its own manifest, and its parent " + i.parent.settings.Applier + " cannot be held"
 	}
