@@ -37,8 +37,8 @@ func printPlanned(out io.Writer, all []*adopt.Adoption, choice v1alpha1.Existing
 		if a.PullRequest != nil {
 			line("review", "edits become a pull request, and stay live until it is merged or closed")
 		}
-		for _, other := range a.SharedWith {
-			line("shared", "an edit can also be applied by "+other)
+		for _, text := range describeSharers(a) {
+			line("shared", text)
 		}
 		if a.ReusedProvider != "" {
 			line(uses, "with GitProvider "+a.ReusedProvider+", which exists; the given credential is not used")

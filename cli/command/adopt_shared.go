@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"strings"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
@@ -24,6 +25,23 @@ func findSharedFolders(ctx context.Context, adopter adopt.Adopter, planned []*ad
 				"it is not known whether other clusters apply its folder too; run holdfast check in a checkout ("+err.Error()+")")
 		}
 	}
+}
+
+// describeSharers returns the lines about the other appliers of a folder. If several clusters have the applier's name, one of
+// these is the applier itself, so they get one line.
+func describeSharers(a *adopt.Adoption) (lines []string) {
+	var namesakes []string
+	for _, other := range a.SharedWith {
+		if file, isNamesake := strings.CutPrefix(other, a.Applier+" in "); isNamesake {
+			namesakes = append(namesakes, file)
+		} else {
+			lines = append(lines, "an edit can also be applied by "+other)
+		}
+	}
+	if len(namesakes) > 0 {
+		lines = append(lines, "an edit can also be applied in another cluster; an applier of this name is in "+strings.Join(namesakes, " and in "))
+	}
+	return lines
 }
 
 // findSharedIn does that for the adoptions of one branch.
