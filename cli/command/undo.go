@@ -20,6 +20,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/undo"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/restore/seal"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -138,6 +139,7 @@ func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err e
 		}
 	}
 	live.Describe(plan, u.say)
+	u.printSideEffects(target.Status, plan)
 	u.printReview(target.Status, plan.Commit)
 	switch {
 	case u.dryRun:
@@ -165,6 +167,23 @@ func (u *undoing) readTarget(ctx context.Context) *v1alpha1.GitTarget {
 	var target v1alpha1.GitTarget
 	_ = u.client.Get(ctx, u.gitTarget, &target) // an undo needs no right to it
 	return &target
+}
+
+// printSideEffects names the further objects that have changed with the Helm values of an undo.
+func (u *undoing) printSideEffects(target v1alpha1.GitTargetStatus, plan *v1alpha1.UndoPlan) {
+	isPlanned := func(ref v1alpha1.ObjectReference) bool {
+		return slices.ContainsFunc(plan.Objects, func(o v1alpha1.UndoneObject) bool { return o.Object == ref })
+	}
+	for _, e := range target.Committed {
+		if e.Commit != plan.Commit || e.Helm == nil || !isPlanned(e.Object) {
+			continue
+		}
+		for _, affected := range e.Helm.SideEffects {
+			if !isPlanned(affected.ObjectReference) {
+				u.say(fmt.Sprintf("  update %s, which has the same value", object.Referred(affected.ObjectReference)))
+			}
+		}
+	}
 }
 
 // printReview says what the undo of a commit means for pull requests.

@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/restore"
@@ -30,10 +31,10 @@ type OldValues struct {
 	Rendered func(commit string, live *unstructured.Unstructured) map[string]any
 }
 
-// Writes returns one write for each object of an undo. It returns none if a value is not known, or may be secret.
+// Writes returns one write for each object of an undo. It returns none if a value is not known, may be secret, or would not last.
 func (v OldValues) Writes(u Undo) (writes []restore.Write) {
 	secrets, err := v.Reading.Secrets.Secrets()
-	if err != nil {
+	if err != nil || slices.ContainsFunc(u.Values, hasMovedAutoscaler) {
 		return nil
 	}
 	for _, o := range u.Objects {
@@ -44,6 +45,11 @@ func (v OldValues) Writes(u Undo) (writes []restore.Write) {
 		writes = append(writes, w)
 	}
 	return writes
+}
+
+// hasMovedAutoscaler reports whether a run has changed an autoscaler for an edit. That would undo the old values until the next run.
+func hasMovedAutoscaler(e v1alpha1.CommittedEdit) bool {
+	return e.AppliedWith != "" && slices.ContainsFunc(e.Helm.SideEffects, search.IsAutoscaler)
 }
 
 func (v OldValues) write(u Undo, o v1alpha1.UndoneObject) (_ restore.Write, known bool) {

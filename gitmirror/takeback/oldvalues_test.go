@@ -77,3 +77,20 @@ func TestTheOldValuesOfAnUndo(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApplyRestoresAScaleThatItsAutoscalerHasFollowed(t *testing.T) {
+	before, live := webWith(t, "replicas: 1"), webWith(t, "replicas: 4")
+	v := OldValues{Folder: Folder{Store: anyBranch{}, Reading: writeback.Reading{Secrets: onePassword{}}}}
+	v.Live = func(object.Identity) *unstructured.Unstructured { return live }
+	autoscaler := v1alpha1.AffectedObject{ObjectReference: v1alpha1.ObjectReference{Group: "autoscaling", Kind: "HorizontalPodAutoscaler", Name: "web"}}
+	for appliedWith, want := range map[string]int{"": 1, "2": 0} {
+		writes := v.Writes(Undo{
+			UndoPlan: v1alpha1.UndoPlan{Commit: "1", Objects: []v1alpha1.UndoneObject{{Object: web.Reference(), Action: v1alpha1.EditUpdate}}},
+			Edits:    []ledger.Record{{Edit: ledger.Edit{Intent: writeback.Intent{Object: web, Changes: object.Diff(before.Object, live.Object)}}}},
+			Values:   []v1alpha1.CommittedEdit{{AppliedWith: appliedWith, Helm: &v1alpha1.HelmEdit{SideEffects: []v1alpha1.AffectedObject{autoscaler}}}},
+		})
+		if len(writes) != want {
+			t.Errorf("applied with %q: %+v", appliedWith, writes)
+		}
+	}
+}

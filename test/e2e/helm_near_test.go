@@ -90,6 +90,7 @@ func scaleWithMinimum(ctx context.Context, t *scene.Team, valuesFile string) {
 	By("an undo needs the same rights")
 	denied := holdfast(ctx, cluster.Admin, append([]string{"undo", "--yes", "deployment/web"}, asScaler...)...)
 	Expect(denied.errs).To(ContainSubstring("may not patch autoscaling/HorizontalPodAutoscaler"))
+	Expect(holdfast(ctx, cluster.Alice, "undo", "--dry-run", "-n", t.Name, "deployment/web").out).To(ContainSubstring("update autoscaling/HorizontalPodAutoscaler"))
 	takenBack(ctx, t, cluster.Alice, "deployment/web")
 	awaitExactly(ctx, t, scaler, minimum, "1")
 	awaitExactly(ctx, t, "deployment/web", "{.spec.replicas}", "1")

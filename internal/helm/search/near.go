@@ -7,6 +7,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -28,6 +29,11 @@ var autoscalers = map[schema.GroupKind]string{
 	{Group: "autoscaling", Kind: "HorizontalPodAutoscaler"}:      "scaleTargetRef",
 	{Group: "keda.sh", Kind: "ScaledObject"}:                     "scaleTargetRef",
 	{Group: "autoscaling.k8s.io", Kind: "VerticalPodAutoscaler"}: "targetRef",
+}
+
+// IsAutoscaler reports whether an object scales a workload.
+func IsAutoscaler(o v1alpha1.AffectedObject) bool {
+	return autoscalers[schema.GroupKind{Group: o.Group, Kind: o.Kind}] != ""
 }
 
 // isNear reports whether a change of a rendered object is a near side effect. No review shows whether a user may grant a role.
