@@ -75,6 +75,19 @@ func WithoutDefaults(obj map[string]any) map[string]any {
 	return out
 }
 
+// IsDefaultList reports whether a list is what the API server gives to an autoscaler without metrics, or to a NetworkPolicy without
+// policyTypes. WithoutDefaults keeps these, because users often write them.
+func IsDefaultList(p Path, list any) bool {
+	switch p.String() {
+	case "spec.metrics":
+		cpu := fields{"name": "cpu", "target": fields{"type": "Utilization", "averageUtilization": 80}}
+		return SameValue(list, Copy([]any{fields{"type": "Resource", "resource": cpu}}))
+	case "spec.policyTypes":
+		return SameValue(list, []any{"Ingress"}) || SameValue(list, []any{"Ingress", "Egress"})
+	}
+	return false
+}
+
 // WithoutContainerDefaults returns c without such values, if it adds a container.
 func WithoutContainerDefaults(c Change) Change {
 	if isContainer(c.Path) {

@@ -60,6 +60,9 @@ func isIncidental(d object.Change) bool {
 	if old, isText := d.Old.(string); isText && d.Value != nil && strings.TrimRight(old, "\n") == strings.TrimRight(textOf(d.Value), "\n") {
 		return true // at the end of a template, the last line break depends on Helm's version and on post-renderers
 	}
+	if d.Old == nil && object.IsDefaultList(d.Path, d.Value) {
+		return true
+	}
 	if d.Path[0].Key == "metadata" && (lastKey(d.Path) == "namespace" || slices.Contains(helmMarks, lastKey(d.Path))) {
 		return true
 	}
