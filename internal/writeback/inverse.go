@@ -153,16 +153,34 @@ func (inv inverse) report() v1alpha1.UndoneObject {
 	return undone
 }
 
-// allows reports whether a reverted folder may give got. If the edit has hidden a line of a base, a later push to that line decides
-// again. So a reverted field needs only another value than it has now, and a restored object needs only to exist.
-func (inv inverse) allows(got, now outputObject) bool {
-	if inv.action != v1alpha1.EditUpdate || got.Object == nil {
-		return (got.Object != nil) == (inv.want.Object != nil)
+// wantedOf returns what a reverted folder must give, if it gives got so far. If the edit has hidden a line of a base, a later push to
+// that line decides again. So a reverted field needs only another value than it has now, and a restored object needs only to exist.
+func (inv inverse) wantedOf(got, now outputObject) outputObject {
+	switch {
+	case (got.Object != nil) != (inv.want.Object != nil):
+		return inv.want
+	case inv.action != v1alpha1.EditUpdate || got.Object == nil:
+		return got
 	}
-	for _, c := range differences(got.content, inv.want.content) {
-		if inv.partial || !slices.ContainsFunc(inv.changes, c.Touches) || object.Same(got.content, now.content, c.Path) {
-			return false
-		}
+	all := differences(inv.want.content, got.content)
+	decided := slices.DeleteFunc(slices.Clone(all), func(c object.Change) bool {
+		return !inv.reverts(c) || object.Same(got.content, now.content, c.Path)
+	})
+	if len(decided) == len(all) {
+		return got
 	}
-	return true
+	want := outputObject{inv.want.Object, object.MapOf(object.Copy(inv.want.content))}
+	for _, c := range decided {
+		_, _ = object.Apply(want.content, c) // it is a difference of that content
+	}
+	return want
+}
+
+// reverts reports whether a difference is about a reverted field, and about none that stays.
+func (inv inverse) reverts(c object.Change) bool {
+	return slices.ContainsFunc(inv.changes, func(reverted object.Change) bool {
+		isWider := len(c.Path) < len(reverted.Path)
+		mayHaveStaying := inv.partial && isWider
+		return c.Touches(reverted) && !mayHaveStaying
+	})
 }

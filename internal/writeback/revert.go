@@ -252,10 +252,7 @@ func (v reverter) complete(start map[string][]byte) (map[string][]byte, error) {
 func (v reverter) lacking(got output) []Intent {
 	want := maps.Clone(v.tip.output)
 	for _, inv := range v.inverses {
-		want[inv.key] = inv.want
-		if inv.allows(got[inv.key], v.tip.output[inv.key]) {
-			want[inv.key] = got[inv.key]
-		}
+		want[inv.key] = inv.wantedOf(got[inv.key], v.tip.output[inv.key])
 	}
 	var intents []Intent
 	for _, key := range got.differing(want) {

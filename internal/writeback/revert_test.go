@@ -128,6 +128,29 @@ func TestARevertGivesTheFilesBack(t *testing.T) {
 	}
 }
 
+func TestTheRevertOfOneValueLeavesTheLineOfTheBaseToDecide(t *testing.T) {
+	const (
+		head   = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web, namespace: shop}\nspec:\n  values:\n"
+		stays  = "    limits:\n      memory: 200Mi\n"
+		before = head + "    replicas: 3\n"
+	)
+	folder := func(tagOfBase, patch string) rendertest.Files {
+		return rendertest.Files{
+			"base/release.yaml": head + "    redis:\n      tag: " + tagOfBase + "\n", "base/kustomization.yaml": "resources: [release.yaml]\n",
+			"prod/values.yaml": patch, "prod/kustomization.yaml": "resources: [../base]\npatches: [{path: values.yaml}]\n",
+		}
+	}
+	edited := before + stays + "    redis:\n      tag: hot\n"
+	now := folder("v2", edited)
+	got, err := writeback.NewPlanner(100, kustomize.Build).Revert("prod", writeback.Reading{}, now.In("prod"), writeback.Reversal{
+		Before: folder("v1", before).In("prod"), After: folder("v1", edited).In("prod"), Only: true, Stay: []string{"limits.memory"},
+		Edited: []object.Identity{{Group: "helm.toolkit.fluxcd.io", Version: "v2", Kind: "HelmRelease", Namespace: "shop", Name: "web"}},
+	})
+	if diff := cmp.Diff(folder("v2", before+stays), now.Commit(got.Files)); err != nil || diff != "" {
+		t.Errorf("%v (-want +got)\n%s", err, diff)
+	}
+}
+
 // summaryOf returns what is in the way, or the objects and fields. A removed field has a minus, and a generated name ends with one.
 func summaryOf(r writeback.Reverted) string {
 	if r.InTheWay != "" {
