@@ -84,9 +84,28 @@ func (r readout) checkAgainst(before readout, file string) error {
 	return nil
 }
 
+// maxKeys bounds the maps of a manifest. The time of kustomize's reader grows with the square of their size, and all teams of the
+// branch wait for it.
+const maxKeys = 5000
+
+// widestMap returns the most keys that a map in a value has.
+func widestMap(value any) int {
+	widest := len(object.MapOf(value))
+	for _, below := range object.MapOf(value) {
+		widest = max(widest, widestMap(below))
+	}
+	for _, element := range listOf(value) {
+		widest = max(widest, widestMap(element))
+	}
+	return widest
+}
+
 // checkDocument returns an error unless the applier reads these fields from a document of a changed file. before is nil
 // for a new file.
 func checkDocument(file string, before, after []byte, index int, fields map[string]any) error {
+	if widestMap(fields) > maxKeys {
+		return render.Unreadable.In(file, "its document in %s has a map of more than %d keys; edit it in Git, or split it", file, maxKeys)
+	}
 	now := readText(documentAt(after, index), fields)
 	if now.exact() {
 		return nil

@@ -2,6 +2,7 @@ package writeback
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -176,6 +177,19 @@ func TestTheApplierReadsTheEditedObjectAndNoOther(t *testing.T) {
 			if err != nil || len(got.Files) > 0 || len(got.Refused) != 1 {
 				t.Errorf("%s: a document with pushed items gets %s, %v", name, got.Files, err)
 			}
+		}
+	}
+}
+
+func TestAManifestWithAVeryLargeMapIsRefused(t *testing.T) {
+	for keys, want := range map[int]render.Code{maxKeys / 10: written, maxKeys: render.Unreadable} {
+		var many strings.Builder
+		for i := range keys {
+			fmt.Fprintf(&many, ", k%d: v", i)
+		}
+		with := func(value string) string { return annotated("", "spec: {a: "+value+many.String()+"}") }
+		if got := planEdit(t, Reading{}, layouts(with("b"))["plain"], nil, with("c")); got != want {
+			t.Errorf("with %d further keys: got %q, want %q", keys, got, want)
 		}
 	}
 }
