@@ -32,7 +32,7 @@ var causes = map[render.Code]string{
 	writeback.Unsafe:     "each apply would fail with this change",
 	render.Chart:         "Helm makes this object, so change the values of its release",
 	template:             "the chart could run {{ in a value as a template",
-	render.Remote:        "this object may come from another source than the mirrored folder",
+	render.Remote:        "this object may come from another source, or from a remote base that gitmirror cannot fetch" + seeStatus,
 	render.Plugin:        "a plugin makes or changes the objects of the mirrored folder",
 	render.Unreadable:    "a file of the mirrored folder cannot be read",
 	render.BuildFailed:   "kustomize cannot build the mirrored folder",
