@@ -35,3 +35,20 @@ func TestOnlyADependencyWithTheSameArtifactMustBeCurrent(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailureReachesThroughADependencyThatHasSkippedItsCopy(t *testing.T) {
+	s := newStage(t)
+	s.held("controllers")
+	s.held("configs", "controllers")
+	s.asks("apps", "c1", Changed, "configs")
+	s.copies("controllers", "infra", false)
+	s.copies("configs", "infra", false)
+	s.copies("apps", "apps", false)
+	s.ends("controllers", false)
+	s.step("")
+	if turn := s.Turn("apps"); turn.Dependency != "configs" {
+		t.Errorf("apps has %+v", turn)
+	}
+	s.ends("controllers", true)
+	s.step("start apps")
+}

@@ -45,7 +45,20 @@ func (g graph) isReady(dependent string, d Dependency) bool {
 	k, m := g.Kustomizations[d.Name], g.members[d.Name]
 	anyRevision := k.Outside || k.Copy != g.Kustomizations[dependent].Copy
 	busy := m != nil && (m.Phase == Running || m.isStarting())
-	return k.Ready && (k.Current || anyRevision) && !busy
+	return k.Ready && (k.Current || anyRevision) && !busy && !g.hidesFailure(d.Name, nil)
+}
+
+// hidesFailure reports whether name is Ready only because it has skipped a run, which would have waited for a dependency. seen has
+// the dependents of name, so that a cycle ends.
+func (g graph) hidesFailure(name string, seen []string) bool {
+	k := g.Kustomizations[name]
+	if !k.Held || k.Current || k.Outside || slices.Contains(seen, name) {
+		return false
+	}
+	return slices.ContainsFunc(k.DependsOn, func(d Dependency) bool {
+		isFailed := !d.Custom && !g.Kustomizations[d.Name].Ready
+		return isFailed || g.hidesFailure(d.Name, append(seen, name))
+	})
 }
 
 // blocks reports whether dependent must wait for d.
