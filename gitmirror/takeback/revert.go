@@ -204,7 +204,11 @@ func (f Folder) revert(on string, u Undo) (writeback.Reverted, error) {
 	if err := errors.Join(errBefore, errAfter, errNow); err != nil {
 		return writeback.Reverted{}, err
 	}
-	return f.Planner.Revert(f.Path, f.Reading, now, writeback.Reversal{Before: before, After: after, Edited: u.Edited, Only: u.Only, Stay: u.Stay, Fields: u.Fields})
+	reversal := writeback.Reversal{Before: before, After: after, Edited: u.Edited, Only: u.Only, Stay: u.Stay, Fields: u.Fields}
+	for _, e := range u.Values {
+		reversal.Documents = append(reversal.Documents, e.Helm.Document)
+	}
+	return f.Planner.Revert(f.Path, f.Reading, now, reversal)
 }
 
 // Files plans an Undo on parent. The plan is empty unless it changes exactly what the author may change.

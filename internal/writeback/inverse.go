@@ -82,13 +82,16 @@ type inverse struct {
 	changes []object.Change     // of an update
 	want    outputObject
 	blocked string // which later change is in the way; "": none
+	ofHelm  bool   // its texts are Helm values
+	exact   bool   // a merge of lines would give other values than want has
 	partial bool   // other changes of the commit stay, perhaps in a map that the old text lacks
 }
 
 // invert returns the inverse of the change from before to after. now is the object at the tip.
-func invert(before, after, now outputObject) inverse {
+func (rev Reversal) invert(before, after, now outputObject) inverse {
 	named := cmp.Or(now.Object, before.Object, after.Object)
 	inv := inverse{key: outputKey(named), live: named.Identity, want: before}
+	inv.ofHelm = slices.ContainsFunc(rev.Documents, func(id v1alpha1.ObjectReference) bool { return render.SameObject(id, named.Reference()) })
 	switch {
 	case before.Object == nil && now.Object == nil, after.Object == nil && now.same(before):
 	case before.Object == nil:
@@ -128,7 +131,7 @@ func (inv *inverse) add(c object.Change, after, now map[string]any) {
 		fits := object.Same(after, now, member.Path)
 		if !fits && !member.Remove {
 			later, _ := object.Lookup(now, member.Path)
-			member.Value, fits = mergeLines(member, later)
+			member.Value, fits = inv.merge(member, later)
 		}
 		if _, err := object.Apply(inv.want.content, member); err != nil || !fits {
 			inv.blocked = cmp.Or(inv.blocked, fmt.Sprintf("has changed %s of %s", member.Path, inv.live))
@@ -136,12 +139,22 @@ func (inv *inverse) add(c object.Change, after, now map[string]any) {
 	}
 }
 
-// mergeLines makes a change of a text with several lines in a later version of it. It reports false for other values.
-func mergeLines(c object.Change, later any) (any, bool) {
+// merge makes a change of a text with several lines in a later version of it. It reports false for other values.
+func (inv *inverse) merge(c object.Change, later any) (any, bool) {
 	if text, _ := c.Old.(string); !strings.Contains(text, "\n") {
 		return c.Value, false
 	}
-	return object.Merge(c, later)
+	byLines, clean := object.Merge(c, later)
+	if !inv.ofHelm {
+		return byLines, clean
+	}
+	byValues, fits := mergeValues(c, later)
+	linesAgree := clean && object.SameValue(valuesIn(byLines), valuesIn(byValues))
+	if !fits || linesAgree { // that merge also brings removed comments back
+		return byLines, clean
+	}
+	inv.exact = true
+	return byValues, true
 }
 
 // report returns the inverse as a status names it.
@@ -157,7 +170,7 @@ func (inv inverse) report() v1alpha1.UndoneObject {
 // that line decides again. So a reverted field needs only another value than it has now, and a restored object needs only to exist.
 func (inv inverse) wantedOf(got, now outputObject) outputObject {
 	switch {
-	case (got.Object != nil) != (inv.want.Object != nil):
+	case (got.Object != nil) != (inv.want.Object != nil), inv.exact:
 		return inv.want
 	case inv.action != v1alpha1.EditUpdate || got.Object == nil:
 		return got

@@ -22,6 +22,8 @@ type Reversal struct {
 	Only          bool              // the other objects of the commit keep their edits
 	Stay          []string          // so do these Helm values, such as image.tag
 
+	Documents []v1alpha1.ObjectReference // those of Edited that have Helm values
+
 	Fields map[object.Identity][]string // by Edited; the other fields of such an object stay
 }
 
@@ -125,7 +127,7 @@ func (rev Reversal) inverses(before, after, tip renderedFolder) []inverse {
 	for _, key := range before.differing(after.output) {
 		old := onlyFields(rev.Fields[edited[key]], before.output[key], after.output[key])
 		old = rev.withStaying(old, after.output[key])
-		inv := invert(old, after.output[key], tip.output[key])
+		inv := rev.invert(old, after.output[key], tip.output[key])
 		inv.partial = !old.same(before.output[key])
 		live, named := edited[key]
 		if named {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/objecttest"
@@ -148,6 +149,29 @@ func TestTheRevertOfOneValueLeavesTheLineOfTheBaseToDecide(t *testing.T) {
 	})
 	if diff := cmp.Diff(folder("v2", before+stays), now.Commit(got.Files)); err != nil || diff != "" {
 		t.Errorf("%v (-want +got)\n%s", err, diff)
+	}
+}
+
+func TestTheRevertOfAValueInAFileKeepsAPushToTheNextLine(t *testing.T) {
+	const before, limit = "# of prod\nimage:\n  tag: v1 # by the bot\n", "resources:\n  limits:\n    memory: 256Mi\n"
+	released := strings.Replace(before, "v1", "v2", 1)
+	folder := func(values string) rendertest.Files {
+		return rendertest.Files{"prod/web.yaml": values, "prod/kustomization.yaml": "namespace: shop\nconfigMapGenerator: [{name: web, files: [values.yaml=web.yaml]}]\n"}
+	}
+	id := object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "web-2222222222"}
+	for _, row := range []struct{ rule, pushed, want string }{
+		{"another value", released + limit, released},
+		{"another value of the added map", before + limit + "    cpu: 1\n", before + "resources:\n  limits:\n    cpu: 1\n"},
+		{"the same value is in the way", released + strings.Replace(limit, "256", "512", 1), ""},
+	} {
+		now := folder(row.pushed)
+		got, err := writeback.NewPlanner(100, kustomize.Build).Revert("prod", writeback.Reading{}, now.In("prod"), writeback.Reversal{
+			Before: folder(before).In("prod"), After: folder(before + limit).In("prod"),
+			Edited: []object.Identity{id}, Documents: []v1alpha1.ObjectReference{id.Reference()},
+		})
+		if text := string(got.Files["prod/web.yaml"]); err != nil || text != row.want || (got.InTheWay != "") != (row.want == "") {
+			t.Errorf("%s: %v, in the way: %q\n%s", row.rule, err, got.InTheWay, text)
+		}
 	}
 }
 

@@ -46,6 +46,37 @@ func (rev Reversal) withStayingLines(before, after outputObject) outputObject {
 	return before
 }
 
+// mergeValues makes a change of a text with Helm values in a later version of it, value by value. Unlike a merge of lines, it takes
+// a later change of the next line. It reports false if that version has changed one of the same values.
+func mergeValues(c object.Change, later any) (any, bool) {
+	edited, old, now := valuesIn(c.Old), valuesIn(c.Value), valuesIn(later)
+	text, isText := later.(string)
+	if edited == nil || now == nil || !isText {
+		return c.Value, false
+	}
+	pushed := Reversal{Stay: differingValues(edited, now)}
+	for _, name := range differingValues(old, edited) {
+		if slices.ContainsFunc(pushed.Stay, func(other string) bool { return object.FieldsOverlap(name, other) }) {
+			return c.Value, false
+		}
+	}
+	merged, err := RewriteValues([]byte(text), pushed.mix(old, now, nil))
+	return string(merged), err == nil
+}
+
+// differingValues returns the names of the values that two sets do not share.
+func differingValues(a, b map[string]any) (names []string) {
+	all := NamedValues(a)
+	maps.Copy(all, NamedValues(b))
+	for name, v := range all {
+		isFilledMap := object.MapOf(v.Value) != nil && object.Has(a, v.Path) && object.Has(b, v.Path) // its values have their own names
+		if !object.Same(a, b, v.Path) && !isFilledMap {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // mix returns the old values below a path, with those of the edited ones that stay.
 func (rev Reversal) mix(old, edited map[string]any, at object.Path) map[string]any {
 	mixed := map[string]any{}

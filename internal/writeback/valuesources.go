@@ -56,6 +56,11 @@ func valueSourcesOf(s *render.Snapshot, release v1alpha1.NamespacedReference) (c
 // valuesAt returns the values that a document has at a path, as a map or as a text.
 func valuesAt(content map[string]any, at object.Path) map[string]any {
 	held, _ := object.Lookup(content, at)
+	return valuesIn(held)
+}
+
+// valuesIn returns the values of a map or of a text.
+func valuesIn(held any) map[string]any {
 	if text, isText := held.(string); isText {
 		held, _ = yamledit.Decode([]byte(text)) // an encrypted text has no values
 	}
