@@ -27,7 +27,8 @@ func hasSecret(w restore.Write, secrets []postbuild.Substitute) bool {
 // if the object can have one, the clear text of Git must give each value.
 func (v OldValues) isPublic(u Undo, w restore.Write) bool {
 	live := v.Live(object.Referred(w.Object))
-	if w.GivenBy(nil, live) { // it only removes, or restores defaults
+	w.Changes = slices.DeleteFunc(slices.Clone(w.Changes), isScale)
+	if w.GivenBy(nil, live) { // it only scales, removes, or restores defaults
 		return true
 	}
 	commit, err := v.commitBefore(u)
@@ -48,6 +49,12 @@ func (v OldValues) isPublic(u Undo, w restore.Write) bool {
 		return w.GivenBy(v.Rendered(commit, marked), live)
 	}
 	return true
+}
+
+// isScale reports whether a change sets the number of pods, which an autoscaler may have chosen.
+func isScale(c object.Change) bool {
+	_, isCount := c.Value.(int64)
+	return isCount && slices.Equal(c.Path, object.Through("spec", "replicas"))
 }
 
 // takesValues reports whether a HelmRelease may have values from another object. release is nil if it is not known.

@@ -1,6 +1,7 @@
 package takeback
 
 import (
+	"cmp"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,7 +18,7 @@ func TestAValueThatMayBeSecretIsLeftToTheApplier(t *testing.T) {
 	const old, newPin, newImage, deleted = "image: a, pin: x1", "image: a, pin: x2", "image: b, pin: x1", ""
 	const variable, fromSecret = `image: a, pin: "${PIN}"`, "valuesFrom: [{kind: Secret}]"
 	for _, row := range []struct {
-		rule, edited, inGit, rendered            string
+		rule, before, edited, inGit, rendered    string
 		flux, helm, argoChart, refused, restored bool
 	}{
 		{rule: "a short variable", flux: true, inGit: variable, edited: newPin},
@@ -33,10 +34,11 @@ func TestAValueThatMayBeSecretIsLeftToTheApplier(t *testing.T) {
 		{rule: "one that has nothing of the Secret", helm: true, inGit: fromSecret, rendered: old, edited: deleted, restored: true},
 		{rule: "a variable in the values", helm: true, flux: true, inGit: "values: {}", rendered: variable, edited: newPin},
 		{rule: "a value that a chart looks up", helm: true, refused: true, inGit: "values: {}", rendered: "image: a", edited: newPin},
+		{rule: "replicas that no chart gives", helm: true, refused: true, inGit: "values: {}", rendered: "image: a", before: old + ", replicas: 2", edited: old + ", replicas: 4", restored: true},
 		{rule: "a plain release needs no chart", helm: true, inGit: "values: {}", edited: newPin, restored: true},
 		{rule: "an encrypted values file of an Application", argoChart: true, refused: true, rendered: "image: a", edited: newPin},
 	} {
-		before, live := webWith(t, old), webWith(t, row.edited)
+		before, live := webWith(t, cmp.Or(row.before, old)), webWith(t, row.edited)
 		edit := ledger.Record{Edit: ledger.Edit{Intent: writeback.Intent{Object: web, Changes: object.Diff(before.Object, live.Object)}}}
 		planned := v1alpha1.UndoneObject{Object: web.Reference(), Action: v1alpha1.EditUpdate}
 		if row.edited == deleted {

@@ -97,6 +97,19 @@ func (g *goal) isScaledBy(rendered map[string]any) bool {
 	return isAutoscaler && id.Namespace == g.inNamespace(edited).Namespace && kind == edited.Kind && target["name"] == edited.Name
 }
 
+// autoscalerOf names the rendered autoscaler that sets a field of the edited object, or returns "".
+func (g *goal) autoscalerOf(field object.Path) string {
+	if !slices.Equal(field, object.Through("spec", "replicas")) || object.Has(g.base, field) {
+		return ""
+	}
+	for key, rendered := range g.first {
+		if g.isScaledBy(rendered) && object.Has(rendered, object.Through("spec", "scaleTargetRef")) {
+			return key.id.Kind + " " + key.id.Name
+		}
+	}
+	return ""
+}
+
 // hasValidRange reports false if an autoscaler's minimum is above its maximum, or is a zero that Kubernetes rejects. The upgrade
 // would fail.
 func hasValidRange(autoscaler map[string]any) bool {

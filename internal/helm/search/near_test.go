@@ -34,6 +34,8 @@ func TestWhichSideEffectsAreNear(t *testing.T) {
 	selected := pod("nodeSelector: <json .nodeSelector>")
 	for _, e := range []example{
 		{"the autoscaler's minimum", withMinimum.chart, "size: 1", "", "spec: {replicas: 2}", "size=2 and spec.minReplicas of HorizontalPodAutoscaler web"},
+		{"not replicas that only the autoscaler sets", "spec: {paused: true}" + autoscaler("web", "minReplicas: <.size>"), "size: 1", "", "spec: {paused: true, replicas: 2}",
+			"Autoscaled: the chart leaves spec.replicas to HorizontalPodAutoscaler web"},
 		{"not above its maximum", withMinimum.chart, "size: 1", "", "spec: {replicas: 6}", "Wider…"},
 		{"not at zero", withMinimum.chart, "size: 1", "", "spec: {replicas: 0}", "Wider…"},
 		{"not another workload's autoscaler", scalable + autoscaler("worker", "minReplicas: <.size>"), "size: 1", "", "spec: {replicas: 2}", "Wider…"},

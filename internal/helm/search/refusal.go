@@ -15,6 +15,9 @@ const (
 	// NoValue means that no value was found that decides Field. Detail is set if the edit is too large to search.
 	NoValue Code = "NoValue"
 
+	// Autoscaled means that no value decides the replicas, and the release has an autoscaler for them. Detail names that.
+	Autoscaled Code = "Autoscaled"
+
 	// Derived means that the chart computes Field, as it does a checksum or the label with its version.
 	Derived Code = "Derived"
 
@@ -78,6 +81,8 @@ func (r *Refusal) Error() string {
 			return r.Detail
 		}
 		return fmt.Sprintf("no value of the chart was found that decides %s", r.Field)
+	case Autoscaled:
+		return fmt.Sprintf("the chart leaves %s to %s", r.Field, r.Detail)
 	case Derived:
 		return fmt.Sprintf("the edit changes %s, which the chart derives from its version or from other values", r.Field)
 	case Wider:

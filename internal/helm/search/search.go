@@ -59,6 +59,9 @@ func (g *goal) solve(from attempt, i int) (attempt, error) {
 	if step.isDerived() {
 		refusal.Code = Derived
 	}
+	if autoscaler := g.autoscalerOf(step.field()); autoscaler != "" {
+		refusal.Code, refusal.Detail = Autoscaled, autoscaler
+	}
 	inherited := costOf(g.sideEffects(from.rendered, i-1))
 	var best *attempt
 	var least cost

@@ -89,6 +89,8 @@ func problemOf(refusal *search.Refusal, where string, remedies map[search.Code]s
 		code = writeback.SideEffect
 	case search.AddsTemplate:
 		code = writeback.Steering
+	case search.Autoscaled:
+		remedy = "edit the minimum or the maximum of that instead"
 	case search.Derived:
 		remedy = "to keep a rollback, revert the commit that has changed the chart's version or those values"
 	}
