@@ -2,6 +2,7 @@ package adopt
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -21,10 +22,14 @@ const refusalLasts = 3 * time.Second
 // quietFor is how long a wait lasts before its causes are shown.
 const quietFor = 5 * time.Second
 
+// remindEvery is how often a long wait says how far it is.
+const remindEvery = 30 * time.Second
+
 // awaitHeld waits until no adoption is Planned any more, or until ctx ends.
 func (h *holding) awaitHeld(ctx context.Context) {
 	refusedSince := map[*Adoption]time.Time{}
 	began, shown := time.Now(), map[string]bool{}
+	remindAfter, total := remindEvery, len(planned(h.all))
 	_ = wait.PollUntilContextCancel(ctx, access.PollEvery, true, func(ctx context.Context) (bool, error) { // each adoption has its result
 		seen := map[string]*Cluster{} // by namespace
 		for _, a := range planned(h.all) {
@@ -50,6 +55,10 @@ func (h *holding) awaitHeld(ctx context.Context) {
 		}
 		if h.Progress != nil && time.Since(began) > quietFor {
 			h.showWaits(shown)
+		}
+		if left := len(planned(h.all)); h.Progress != nil && left > 0 && time.Since(began) > remindAfter {
+			h.Progress(fmt.Sprintf("  after %s: %d of %d are done; waiting for %s", remindAfter, total-left, total, planned(h.all)[0].Applier))
+			remindAfter += remindEvery
 		}
 		return len(planned(h.all)) == 0, nil
 	})
