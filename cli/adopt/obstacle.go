@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // SelfManagedRisk says what a user accepts with Options.SelfManaged.
@@ -36,7 +37,7 @@ func (o Options) holdObstacle(a *Adoption) *install.Problem {
 	case applier.Suspended && !o.endsSuspension():
 		return install.Problemf("it is suspended, and a hold would apply it again").
 			Mend("a resume resets what people have changed live. To commit that first and then apply pushes again, name it with this choice",
-				"holdfast adopt -n "+applier.Namespace+" kustomization/"+applier.Name+" --existing-changes=commit")
+				status.CommitExisting(applier.ApplierReference))
 	case applier.Manual && !o.Named && a.oldTrigger == nil:
 		return install.Problemf("only users sync it, and a hold would sync each push").
 			Mend("if you want that, name it", "holdfast adopt -n "+applier.Namespace+" application/"+applier.Name)

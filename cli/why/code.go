@@ -19,6 +19,7 @@ const (
 	WatchRuleNotReady   Code = "WatchRuleNotReady"   // a WatchRule names the resource, and gitmirror refuses the rule
 	GitTargetNotReady   Code = "GitTargetNotReady"   // the GitTarget mirrors nothing, or cannot reach Git
 	OnlyWatched         Code = "OnlyWatched"         // the GitTarget is in the mode Watch
+	BeforeTheHold       Code = "BeforeTheHold"       // people have changed the object before the hold, and no choice has committed that
 	GitmirrorAbsent     Code = "GitmirrorAbsent"     // no gitmirror works, so the status is out of date
 	Collecting          Code = "Collecting"          // the search for values, the commit window or the push is under way
 	PushBlocked         Code = "PushBlocked"         // edits wait until a user removes an obstacle
@@ -42,6 +43,7 @@ var remedies = map[Code]string{
 	WatchRuleNotReady:   "correct the WatchRule as its message says",
 	GitTargetNotReady:   "correct what the message names; holdfast doctor checks the installation",
 	GitmirrorAbsent:     "this answer lacks the edits since gitmirror stopped; holdfast doctor checks the installation",
+	BeforeTheHold:       "run holdfast adopt for its applier, with --existing-changes=commit or discard",
 	OnlyWatched:         editstate.For(v1alpha1.EditWatched).Remedy,
 	Collecting:          editstate.For(v1alpha1.EditWaiting).Remedy,
 	PushBlocked:         "remove the obstacle that the message names; gitmirror keeps the edit until then",

@@ -188,6 +188,7 @@ func (q Question) reportedBy(m Mirror) Finding {
 		return e.Reason == v1alpha1.ReasonPushFailed && over
 	})
 	f.Events = f.Events[:min(len(f.Events), maxEvents)]
+	existing := q.changedBeforeHold(m)
 	var waits *Reason
 	if waiting >= 0 {
 		waits = Collecting.inState(cmp.Or(t.Status.Waiting[waiting].State, v1alpha1.EditWaiting))
@@ -224,6 +225,8 @@ func (q Question) reportedBy(m Mirror) Finding {
 		}
 	case lost != nil:
 		f.State, f.Reason, f.Author, f.Since = State(lost.State), lostReason(lost), lost.Author, &lost.At
+	case existing != nil:
+		f.State, f.Reason, existing = NotMirrored, existing, nil
 	default:
 		if blocked != "" {
 			f.Notes = append(f.Notes, *PushBlocked.because(blocked))
@@ -233,7 +236,28 @@ func (q Question) reportedBy(m Mirror) Finding {
 				"%d edits wait and %d are refused, and the status names only some of them", t.Status.WaitingCount, t.Status.RefusedCount))
 		}
 	}
+	if existing != nil {
+		f.Notes = append(f.Notes, *existing)
+	}
 	return f
+}
+
+// changedBeforeHold returns nil unless Git lacks changes of the object from before the hold.
+func (q Question) changedBeforeHold(m Mirror) *Reason {
+	listed := cmp.Or(m.Target.Status.Existing, &v1alpha1.ExistingObjects{}).Objects
+	i := slices.IndexFunc(listed, func(o v1alpha1.EditedObject) bool { return o.ObjectReference == q.Object })
+	if i < 0 {
+		return nil
+	}
+	var fields []string
+	for _, field := range listed[i].Fields {
+		fields = append(fields, object.PathOf(field).String())
+	}
+	reason := BeforeTheHold.because(fmt.Sprintf("%s was changed before the hold; Git lacks that, and the next run resets it", cmp.Or(strings.Join(fields, ", "), "it")))
+	if m.Trigger != nil {
+		reason.Remedy = "to commit it, run: " + status.CommitExisting(m.Trigger.Applier())
+	}
+	return reason
 }
 
 // fault returns the message and the reason of the first of these conditions that needs a user, or "".

@@ -26,6 +26,8 @@ const (
 	removed = `changes: [{object: ` + web + `, action: Delete, at: "2030-01-02T03:04:05Z"}]`
 	byFlux  = `labels: {kustomize.toolkit.fluxcd.io/name: web, kustomize.toolkit.fluxcd.io/namespace: flux-system}`
 	deleted = "deleted"
+
+	existing = `existing: {objects: [{kind: ConfigMap, namespace: shop, name: web, fields: [{path: [{key: data}]}]}]}`
 )
 
 func decode[T any](t *testing.T, text string) (value T) {
@@ -89,6 +91,8 @@ func TestExplainNamesTheStateAndTheReason(t *testing.T) {
 		{"it hides no later edit", byFlux, refused + "," + waits, "Refused Variable note:Collecting"},
 		{"a failing fetch is named before any edit", byFlux, failing("Pushed", "FetchFailed") + inGit, "Mirrored note:PushBlocked"},
 		{"a refusal that the status does not name may be its own", byFlux, "refusedCount: 1, " + inGit, "Unknown NotReported"},
+		{"Git lacks a change from before the hold", byFlux, existing + "," + inGit, "NotMirrored BeforeTheHold"},
+		{"a later edit does not hide that", byFlux, existing + "," + waits, "Waiting Collecting note:BeforeTheHold"},
 		{"gitmirror may not watch", byFlux, failing("StreamsRunning", "Forbidden") + inGit, "NotMirrored GitTargetNotReady"},
 		{"gitmirror has never run", "", "conditions: []", "NotMirrored GitTargetNotReady"},
 		{"it had a secret", "", "withheld: [ConfigMap shop/web]", "NotMirrored Withheld"},

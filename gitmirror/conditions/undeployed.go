@@ -24,6 +24,14 @@ func (s TargetSeen) mirrored() string {
 	if s.Trigger == nil {
 		return message
 	}
+	if existing := s.Trail.Existing; existing != nil && len(existing.Objects) > 0 {
+		var changed []v1alpha1.ObjectReference
+		for _, o := range existing.Objects {
+			changed = append(changed, o.ObjectReference)
+		}
+		message += fmt.Sprintf("; Git lacks changes of %s from before the hold, and the next run resets them. To commit them, run: %s",
+			firstOf(changed), status.CommitExisting(s.Trigger.Applier()))
+	}
 	wait := status.BehindRun(s.Trigger.Reported().Conditions)
 	if wait != "" {
 		message += "; " + wait

@@ -39,6 +39,7 @@ func adoptHotFixed(ctx context.Context, o scene.Options, files func(string) map[
 	listed := ContainSubstring("/web: spec.replicas, spec.template.spec.containers[web].env[HOT]\n")
 	Expect(adopt(ctx, "--yes", h.applier).out).To(And(listed, ContainSubstring("Secret "+o.Name+"/login"), ContainSubstring("is held by")))
 	Eventually(ctx, func() string { return adopt(ctx, "--dry-run", h.applier).out }, time.Minute, time.Second).Should(listed)
+	Expect(holdfast(ctx, cluster.Admin, "status", "-n", h.home, o.Name).out).To(ContainSubstring(h.applier + " --existing-changes=commit"))
 	return h
 }
 
