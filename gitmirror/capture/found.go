@@ -51,7 +51,7 @@ func Found(last Last, live *unstructured.Unstructured, ignored []v1alpha1.Ignore
 	}
 	was := withoutAutoscaled(object.Sanitize(base), live)
 	now := withoutAutoscaled(object.Sanitize(live.Object), live)
-	for _, c := range changesBetween(object.Sanitize(was), now, live, ignored) {
+	for _, c := range changesBetween(object.Sanitize(was), inOrderOf(was, now), live, ignored) {
 		for _, c := range object.Keys(withoutApplied(live, c)) {
 			c, shortened := object.RemovesElements(c) // the applier still owns the rest of such a list
 			changed := object.Applied(was, c) || !object.Has(was, c.Path) && addedSince(live, c, last.At)
@@ -112,7 +112,7 @@ func appliedEmpty(live *unstructured.Unstructured, p object.Path) bool {
 
 // changedSince returns what a user has set since the last apply to another value than gitmirror has committed. now is the live object.
 func changedSince(last Last, now map[string]any, live *unstructured.Unstructured, ignored []v1alpha1.IgnoredFields) (edits []object.Change) {
-	for _, c := range changesBetween(object.Sanitize(last.Own), now, live, ignored) {
+	for _, c := range changesBetween(object.Sanitize(last.Own), inOrderOf(last.Own, now), live, ignored) {
 		for _, c := range object.Keys(withoutApplied(live, c)) {
 			if !c.Remove && object.Same(last.Own, last.Tip, c.Path) && !ownedByApplier(live, c) && addedSince(live, c, last.At) {
 				edits = append(edits, c)
