@@ -55,6 +55,7 @@ func (g *goal) effectsIn(key manifestKey, rendered map[string]any, changes []obj
 	live, got := g.liveObject(key), canonical(rendered)
 	for _, c := range changes {
 		effect := SideEffect{Object: key.id, Field: c.Path, Hook: key.hook, Reach: Far}
+		effect.OutOfRange = g.isScaledBy(rendered) && !hasValidRange(rendered)
 		switch {
 		case live != nil && isLiveAlready(c, got, live):
 			effect.Reach = LiveAlready

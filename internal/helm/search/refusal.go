@@ -3,6 +3,7 @@ package search
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -59,6 +60,8 @@ type SideEffect struct {
 	Field  object.Path     // empty: the whole object comes or goes
 	Hook   bool
 	Reach  Reach
+
+	OutOfRange bool // it gives an autoscaler a minimum of zero, or one above its maximum
 }
 
 // String returns the side effect as in "spec.replicas of Deployment web".
@@ -87,6 +90,9 @@ func (r *Refusal) Error() string {
 		return fmt.Sprintf("the edit changes %s, which the chart derives from its version or from other values", r.Field)
 	case Wider:
 		cause := fmt.Sprintf("a change of %s also changes %s", r.valueNames(), enumerate(r.SideEffects))
+		if r.IsOutOfRange() {
+			return cause + ", which may be neither zero nor above the maximum"
+		}
 		if r.Detail != "" {
 			return cause + ", and " + r.Detail
 		}
@@ -115,6 +121,11 @@ func (r *Refusal) Error() string {
 		return "the chart rejects the values: " + r.Detail
 	}
 	return "the chart cannot be rendered: " + r.Detail
+}
+
+// IsOutOfRange reports whether Kubernetes would reject a side effect in an autoscaler.
+func (r *Refusal) IsOutOfRange() bool {
+	return slices.ContainsFunc(r.SideEffects, func(effect SideEffect) bool { return effect.OutOfRange })
 }
 
 func (r *Refusal) valueNames() string {

@@ -87,6 +87,9 @@ func problemOf(refusal *search.Refusal, where string, remedies map[search.Code]s
 	switch refusal.Code {
 	case search.Wider:
 		code = writeback.SideEffect
+		if refusal.IsOutOfRange() {
+			remedy = "choose a count within that range"
+		}
 	case search.AddsTemplate:
 		code = writeback.Steering
 	case search.Autoscaled:
