@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
@@ -39,20 +40,34 @@ func (r Reset) String() string {
 	return fmt.Sprintf("%s: %s (%s)", object.Referred(r.Object), r.Change, r.By)
 }
 
-// Resets returns each live change that the next run of a Kustomization may reset. It leaves out the Kustomizations that
-// are held or suspended, and the changes that have outlasted a run.
-func Resets(ctx context.Context, c client.Client) (resets []Reset, _ error) {
+// IsScale reports whether only the replicas have changed. A scale leaves no time, so Git may have had it for long.
+func (r Reset) IsScale() bool { return r.Change == "spec.replicas" }
+
+// Resets returns each live change that the next run of a Kustomization may reset. It leaves out suspended Kustomizations, and the
+// changes that have outlasted a run. A held one counts only if it is about to be handed back, and only with what is not mirrored.
+func Resets(ctx context.Context, c client.Client, handsBack bool) (resets []Reset, _ error) {
+	var rules v1alpha1.WatchRuleList
+	if err := list(ctx, c, &rules, ""); err != nil {
+		return nil, fmt.Errorf("list WatchRules: %w", err)
+	}
 	var all kustomizev1.KustomizationList
 	if err := list(ctx, c, &all, ""); err != nil {
 		return nil, fmt.Errorf("list Kustomizations: %w", err)
 	}
 	finder := resetFinder{client: c, listed: map[AppliedKind][]metav1.PartialObjectMetadata{}}
 	for _, k := range all.Items {
-		if k.Spec.Suspend || ownership.Marked(&k) || k.Spec.KubeConfig != nil || !k.DeletionTimestamp.IsZero() {
+		isHeld, willRun := ownership.Marked(&k), !k.Spec.Suspend
+		if isHeld {
+			willRun = handsBack
+		}
+		if !willRun || k.Spec.KubeConfig != nil || !k.DeletionTimestamp.IsZero() {
 			continue
 		}
 		applier, since := OfKustomization(&k, nil, nil), lastFullRun(&k)
 		for _, ref := range ownership.Applied(&k) {
+			if isHeld && finder.isMirrored(ref, rules.Items) {
+				continue
+			}
 			change, err := finder.changeOf(ctx, ref, applier, since)
 			if err != nil {
 				return nil, err
@@ -79,6 +94,11 @@ func lastFullRun(k *kustomizev1.Kustomization) time.Time {
 type resetFinder struct {
 	client client.Client
 	listed map[AppliedKind][]metav1.PartialObjectMetadata
+}
+
+func (f resetFinder) isMirrored(ref v1alpha1.ObjectReference, rules []v1alpha1.WatchRule) bool {
+	mapping, err := f.client.RESTMapper().RESTMapping(schema.GroupKind{Group: ref.Group, Kind: ref.Kind})
+	return err == nil && ref.Kind != "Secret" && binding.Mirrors(rules, mapping.Resource.GroupResource(), ref.Namespace)
 }
 
 // changeOf says what people have done to an applied object since a time, or returns "".

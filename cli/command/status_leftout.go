@@ -81,7 +81,7 @@ func addLeftOut(ctx context.Context, c *cluster, rows []overviewRow) error {
 	var listing errgroup.Group
 	listing.SetLimit(listsAtOnce)
 	for i, kind := range kinds {
-		isMirrored := func(namespace string) bool { return mirrors(rules, kind.GroupResource, namespace) }
+		isMirrored := func(namespace string) bool { return binding.Mirrors(rules, kind.GroupResource, namespace) }
 		namespaces := slices.DeleteFunc(slices.Sorted(maps.Keys(adopted)), isMirrored)
 		listing.Go(func() (err error) {
 			live[i], err = listMetadata(ctx, reach, kind, namespaces)
@@ -158,13 +158,6 @@ func adoptedNamespaces(rows []overviewRow, rules []v1alpha1.WatchRule) map[strin
 		}
 	}
 	return all
-}
-
-// mirrors reports whether one of the rules names a resource in a namespace.
-func mirrors(rules []v1alpha1.WatchRule, resource schema.GroupResource, namespace string) bool {
-	return slices.ContainsFunc(rules, func(rule v1alpha1.WatchRule) bool {
-		return binding.Covers(&rule, namespace) && binding.NamesResource(rule.Spec.Rules, resource.Group, resource.Resource)
-	})
 }
 
 // servedKinds returns the namespaced resources that a WatchRule could name, sorted. It lacks those of an API that is down.

@@ -57,6 +57,9 @@ func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *setup.Clust
 	for _, step := range removal.Steps {
 		printLine(out, "  "+step)
 	}
+	for _, line := range removal.Doubts {
+		printLine(out, line)
+	}
 	reach, err := c.client()
 	if err != nil {
 		return err

@@ -105,7 +105,7 @@ func (c *Cluster) PlanInstall(ctx context.Context, r Request) (*Plan, error) {
 	if err := c.require(ctx, p.rights()); err != nil {
 		return nil, err
 	}
-	p.resets = c.resetsOf(ctx, p.restarts)
+	p.resets = c.resetsOf(ctx, p.restarts, false)
 	return p, nil
 }
 

@@ -23,11 +23,24 @@ type resets struct {
 	err   error // they are not known
 }
 
-func (c *Cluster) resetsOf(ctx context.Context, restarts []controller) (r resets) {
+func (c *Cluster) resetsOf(ctx context.Context, restarts []controller, handsBack bool) (r resets) {
 	if slices.ContainsFunc(restarts, isFlux) {
-		r.found, r.err = adopt.Resets(ctx, c.client)
+		r.found, r.err = adopt.Resets(ctx, c.client, handsBack)
 	}
 	return r
+}
+
+// split returns the scales, of which no user can prove that Git has them, and the other changes.
+func (r resets) split() (scales, others resets) {
+	others.err = r.err
+	for _, reset := range r.found {
+		if reset.IsScale() {
+			scales.found = append(scales.found, reset)
+		} else {
+			others.found = append(others.found, reset)
+		}
+	}
+	return scales, others
 }
 
 func (r resets) shown() []adopt.Reset { return r.found[:min(len(r.found), shownResets)] }

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
 )
 
 const fixedLevel = "ConfigMap shop/settings: data.level (Kustomization a/web)"
@@ -81,4 +85,26 @@ func TestAnUninstallStopsAtALiveChangeThatItsRestartMayReset(t *testing.T) {
 	losses, err := w.Losses(t.Context(), w.removal())
 	must(t, err)
 	expect(t, strings.Join(losses, "\n"), fixedLevel)
+}
+
+func TestAnUninstallStopsAtWhatAHeldKustomizationDoesNotMirror(t *testing.T) {
+	rule := &v1alpha1.WatchRule{ObjectMeta: named("shop", "web")}
+	rule.Spec.Rules = []v1alpha1.ResourceRule{{APIGroups: []string{""}, Resources: []string{"configmaps"}}}
+	for id, want := range map[string]string{"shop_settings__Secret": "Secret shop/settings: changed", "shop_settings__ConfigMap": "!settings"} {
+		held := web(id)
+		held.Spec.Suspend, held.Finalizers = true, []string{v1alpha1.HoldFinalizer}
+		w := newWorld(t, fluxIn("a"), held, rule.DeepCopy())
+		w.fix("kubectl-edit")
+		expect(t, w.planned(request(t, "new")), "!settings")
+		must(t, w.install(t.Context(), request(t, "new")))
+		expect(t, strings.Join(w.resetsOf(t.Context(), w.removal().restarts, true).lines(), "\n"), want)
+	}
+}
+
+func TestAScaleDoesNotStopAnUninstall(t *testing.T) {
+	scale, other := adopt.Reset{Change: "spec.replicas"}, adopt.Reset{Change: "spec.paused, spec.replicas"}
+	scales, others := resets{found: []adopt.Reset{scale, other}}.split()
+	if !slices.Equal(scales.found, []adopt.Reset{scale}) || !slices.Equal(others.found, []adopt.Reset{other}) {
+		t.Errorf("scales %v, others %v", scales, others)
+	}
 }

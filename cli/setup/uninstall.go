@@ -27,6 +27,8 @@ type Removal struct {
 	Steps []string
 	// Held is what will be handed back.
 	Held []release.Held
+	// Doubts name the scales that the restart resets unless Git has them. They do not stop a removal.
+	Doubts []string
 
 	needed   rights
 	labelled []string
@@ -61,6 +63,8 @@ func (c *Cluster) PlanRemoval(ctx context.Context) (*Removal, error) {
 		return nil, err
 	}
 	r.planControllers(s)
+	scales, _ := c.resetsOf(ctx, r.restarts, true).split()
+	r.Doubts = scales.lines()
 	if err := c.planLeftovers(ctx, r, s.namespaces[s.home]); err != nil {
 		return nil, err
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
@@ -22,6 +24,13 @@ func Covers(rule *v1alpha1.WatchRule, namespace string) bool {
 func NamesResource(rules []v1alpha1.ResourceRule, group, resource string) bool {
 	return slices.ContainsFunc(rules, func(r v1alpha1.ResourceRule) bool {
 		return slices.Contains(r.APIGroups, group) && slices.Contains(r.Resources, resource)
+	})
+}
+
+// Mirrors reports whether one of the WatchRules names a resource in a namespace.
+func Mirrors(rules []v1alpha1.WatchRule, resource schema.GroupResource, namespace string) bool {
+	return slices.ContainsFunc(rules, func(rule v1alpha1.WatchRule) bool {
+		return Covers(&rule, namespace) && NamesResource(rule.Spec.Rules, resource.Group, resource.Resource)
 	})
 }
 
