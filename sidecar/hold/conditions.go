@@ -28,6 +28,8 @@ func (s State) configured(r Report) claim {
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonSucceeded, s.Binding.Message}
 	case refusal.Passing:
 		return claim{metav1.ConditionUnknown, refusal.Reason, refusal.Message}
+	case s.HeldByThis() && s.Applier.Suspend && s.Applier.Manager == "":
+		return claim{metav1.ConditionFalse, refusal.Reason, refusal.Message + ". No push is applied until then, or until holdfast release"}
 	}
 	return claim{metav1.ConditionFalse, refusal.Reason, refusal.Message}
 }
