@@ -46,9 +46,15 @@ func (p *planner) planValues(a *Adoption) {
 
 // writesOtherValues reports whether a GitTarget is for another Application, and so can share a folder of values files with an adoption.
 func (c Cluster) writesOtherValues(t v1alpha1.GitTarget, a *Adoption) bool {
-	return a.Layout().takesValues() && slices.ContainsFunc(c.Triggers, func(trigger v1alpha1.Trigger) bool {
-		return binding.Names(&t, trigger) && trigger.Applier().Kind == Application && !a.applier.namedBy(trigger)
-	})
+	if !a.Layout().takesValues() {
+		return false
+	}
+	i := slices.IndexFunc(c.Triggers, func(trigger v1alpha1.Trigger) bool { return binding.Names(&t, trigger) })
+	if i >= 0 {
+		return c.Triggers[i].Applier().Kind == Application && !a.applier.namedBy(c.Triggers[i])
+	}
+	ref := t.Spec.ApplyTriggerRef // after a release, only the name tells
+	return adopted(&t) && ref != nil && ref.Kind == a.triggerRef().Kind && t.Name != a.applier.Name
 }
 
 // Layout returns where the edits of the applier go.

@@ -61,6 +61,23 @@ func TestAChildWithInlineValuesAndAFileGetsBothIfTheyAreClose(t *testing.T) {
 	}
 }
 
+func TestAChildIsAdoptedAgainBesideASiblingThatWasReleased(t *testing.T) {
+	s := standard()
+	child, parent := s.family()
+	sibling := child
+	sibling.Name = "other"
+	first, err := Plan([]Applier{sibling, parent}, s.Cluster, s.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Targets, s.Rules = []v1alpha1.GitTarget{*first[0].target(s.Options)}, []v1alpha1.WatchRule{*first[0].rules()[0]}
+	s.Providers = []v1alpha1.GitProvider{*first[0].provider.GitProvider}
+	all, err := Plan([]Applier{child, parent}, s.Cluster, s.Options)
+	if err != nil || all[0].Outcome != Planned {
+		t.Errorf("%v, %+v", err, all[0].Problem)
+	}
+}
+
 func TestAChildIsWatchedWithoutItsParent(t *testing.T) {
 	s := standard()
 	s.Options.Watch = true
