@@ -227,7 +227,7 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 	adopter.AskHosts(cmd.Context(), all)
 	printWarnings(cmd.ErrOrStderr(), all)
 	if !f.Named {
-		printLine(words, summarizeAdoptions(all))
+		printLine(words, summarizeAdoptions(all, !f.Export && !f.DryRun))
 	}
 	return errors.Join(err, f.output.show(cmd.OutOrStdout(), all, func() {}), f.verdict(all))
 }

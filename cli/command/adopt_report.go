@@ -141,7 +141,7 @@ func printWhereToLook(out io.Writer, adopted []*adopt.Adoption) {
 }
 
 // summarizeAdoptions counts the outcomes. It names the appliers that are left out, because their lines may have scrolled away.
-func summarizeAdoptions(all []*adopt.Adoption) string {
+func summarizeAdoptions(all []*adopt.Adoption, hasCreated bool) string {
 	var parts []string
 	for _, outcome := range []adopt.Outcome{adopt.Held, adopt.Watched, adopt.Planned, adopt.Skipped, adopt.Failed} {
 		var names []string
@@ -152,6 +152,9 @@ func summarizeAdoptions(all []*adopt.Adoption) string {
 			continue
 		}
 		part := fmt.Sprintf("%d %s", len(names), strings.ToLower(string(outcome)))
+		if outcome == adopt.Planned && hasCreated {
+			part = fmt.Sprintf("%d waiting", len(names))
+		}
 		if outcome == adopt.Skipped || outcome == adopt.Failed {
 			part += " (" + strings.Join(names, ", ") + ")"
 		}

@@ -56,7 +56,7 @@ func TestOnlyASelectionMaySkipAppliers(t *testing.T) {
 func TestTheSummaryNamesWhatIsLeftOut(t *testing.T) {
 	got := summarizeAdoptions([]*adopt.Adoption{
 		{Applier: "a", Outcome: adopt.Skipped}, {Applier: "b", Outcome: adopt.Watched}, {Applier: "c", Outcome: adopt.Failed}, {Applier: "d", Outcome: adopt.Skipped},
-	})
+	}, false)
 	if got != "4 appliers: 1 watched, 2 skipped (a, d), 1 failed (c)" {
 		t.Error(got)
 	}
