@@ -50,11 +50,16 @@ func isOfChild(ctx context.Context, c client.Reader, target *v1alpha1.GitTarget)
 // parentOf returns what the parent of a trigger's Application has brought of the tip.
 func parentOf(t v1alpha1.Trigger, of targets, tip string) apply.Parent {
 	ref, st := parentRef(t), t.Reported()
-	if ref == nil || tip == "" || st.AtRest == nil {
+	isHandedBack := st.AtRest == nil && st.ClearanceRequest != nil
+	wasHeld := st.AtRest != nil || isHandedBack
+	if ref == nil || tip == "" || !wasHeld {
 		return apply.Parent{}
 	}
 	synced := cmp.Or(st.Parent, &v1alpha1.ParentSync{}).Commit
 	parent := apply.Parent{Name: "Application " + ref.Namespace + "/" + ref.Name, Behind: !of.commits.SameManifest(synced, tip)}
+	if isHandedBack { // self-heal would undo the edits whose values have not arrived
+		return parent
+	}
 	ran := st.AtRest.Commit
 	if st.Operation != nil {
 		ran = st.Operation.Commit

@@ -184,6 +184,12 @@ var _ = Describe("An edit of a chart whose values are in its Application", Label
 		f.hold(ctx)
 		commit := f.deliveredEdit(ctx, "scale deployment/web --replicas=4")
 		Expect(changedLines(ctx, f.Team, commit)[1:]).To(HaveExactElements("-replicaCount: 1", "+replicaCount: 4"))
+
+		By("a hand-back waits until the parent has brought the newest edit")
+		badEdit(ctx, f.Team, "scale deployment/web --replicas=5")
+		said = holdfast(ctx, cluster.Admin, "release", cluster.ArgoCDNamespace+"/"+f.Name+"-web")
+		Expect(said.code).To(BeZero(), said.out+said.errs)
+		Expect(f.child.field(ctx, "{.spec.source.helm.valuesObject.replicaCount}")).To(Equal("5"))
 	})
 
 	It("becomes valuesObject for a shared chart in Git, and is refused once the parent is handed back", Label("soak"), NodeTimeout(10*time.Minute), func(ctx SpecContext) {
