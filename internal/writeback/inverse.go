@@ -193,7 +193,8 @@ func (inv inverse) wantedOf(got, now outputObject) outputObject {
 func (inv inverse) reverts(c object.Change) bool {
 	return slices.ContainsFunc(inv.changes, func(reverted object.Change) bool {
 		isWider := len(c.Path) < len(reverted.Path)
-		mayHaveStaying := inv.partial && isWider
+		hasSeveralValues := isWider || inv.live.Kind == "ConfigMap" // that has them in one text
+		mayHaveStaying := inv.partial && hasSeveralValues
 		return c.Touches(reverted) && !mayHaveStaying
 	})
 }
