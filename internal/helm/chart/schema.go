@@ -74,7 +74,7 @@ func (s schemas) validate(chart *helmchart.Chart, path []string, values map[stri
 	}
 	if schema != nil {
 		if err := schema.Validate(values); err != nil && !excuses(err) {
-			return rejected("values.schema.json of %s forbids %s", chart.Name(), forbidden(path, err))
+			return rejected("values.schema.json of %s forbids %s", chart.Name(), forbidden(path, err, excuses))
 		}
 	}
 	for _, subchart := range chart.Dependencies() {
@@ -90,11 +90,12 @@ func (s schemas) validate(chart *helmchart.Chart, path []string, values map[stri
 }
 
 // forbidden returns the path of the value that failed a validation. The error's own text has the value.
-func forbidden(path []string, err error) string {
+func forbidden(path []string, err error, excuses func(error) bool) string {
 	var below []string
 	if failed, ok := errors.AsType[*jsonschema.ValidationError](err); ok {
 		for len(failed.Causes) > 0 {
-			failed = failed.Causes[0]
+			counts := slices.IndexFunc(failed.Causes, func(cause *jsonschema.ValidationError) bool { return !excuses(cause) })
+			failed = failed.Causes[max(counts, 0)]
 		}
 		below = failed.InstanceLocation
 	}
