@@ -95,6 +95,9 @@ type Adoption struct {
 	// SelfManaged names the part of Holdfast, Flux or Argo CD that the applier manages, if the user has allowed its hold.
 	SelfManaged string `json:"selfManaged,omitempty"`
 
+	// EndsSuspension reports whether the hold takes the place of a user's suspension.
+	EndsSuspension bool `json:"endsSuspension,omitempty"`
+
 	// WritesValues reports whether the applier has HelmReleases whose values a new GitTarget will write, or ValuesFiles that get edits.
 	WritesValues bool `json:"writesValues,omitempty"`
 
@@ -233,9 +236,7 @@ func (p *planner) plan(a *Adoption) {
 		}
 		return
 	}
-	if applier.Suspended && !p.Watch {
-		a.Warnings = append(a.Warnings, "its suspension ends: the next run resets the changes that are not committed, such as those of Secrets")
-	}
+	a.EndsSuspension = applier.Suspended && !p.Watch
 	if problem := p.chooseProvider(a); problem != nil {
 		a.end(Failed, problem)
 		return

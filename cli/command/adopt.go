@@ -251,7 +251,8 @@ func export(cmd *cobra.Command, adopter adopt.Adopter, all []*adopt.Adoption) er
 // confirm asks the user, unless nothing is held, or one named applier whose plan has no new file, shared folder or risk.
 func (f *adoptFlags) confirm(cmd *cobra.Command, planned []*adopt.Adoption) error {
 	first := planned[0]
-	asExpected := f.Named && len(planned) == 1 && len(first.NewFiles) == 0 && len(first.SharedWith) == 0 && first.SelfManaged == ""
+	hasRisk := first.SelfManaged != "" || first.EndsSuspension
+	asExpected := f.Named && len(planned) == 1 && len(first.NewFiles) == 0 && len(first.SharedWith) == 0 && !hasRisk
 	if f.yes || f.Watch || asExpected {
 		return nil
 	}

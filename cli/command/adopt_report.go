@@ -34,6 +34,9 @@ func printPlanned(out io.Writer, all []*adopt.Adoption, choice v1alpha1.Existing
 		if a.SelfManaged != "" && !a.Watch {
 			line("risk", "it manages "+a.SelfManaged+". "+adopt.SelfManagedRisk)
 		}
+		if a.EndsSuspension {
+			line("risk", "its suspension ends, so the next run resets the changes that are not committed, such as those of Secrets")
+		}
 		if a.PullRequest != nil {
 			line("review", "edits become a pull request, and stay live until it is merged or closed")
 		}

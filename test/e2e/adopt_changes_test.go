@@ -86,6 +86,7 @@ var _ = Describe("Hot-fixes from before holdfast adopt", Label("badday", "adopt"
 		push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
 
 		Expect(adopt(ctx, "--yes", name).out).To(ContainSubstring(name + " --existing-changes=commit"))
+		Expect(adopt(ctx, name, "--existing-changes=commit").errs).To(ContainSubstring("add --yes"))
 		said := adopt(ctx, "--yes", name, "--existing-changes=commit")
 		Expect(said.code).To(BeZero(), said.out+said.errs)
 		awaitExactly(ctx, t, "configmap/settings", "{.data.level}", "debug")
