@@ -47,7 +47,8 @@ func DriftCandidates(seen Seen, edits []v1alpha1.UndeployedObject) []v1alpha1.Ob
 	var all []v1alpha1.ObjectReference
 	for _, r := range a.Status.Resources {
 		o := v1alpha1.ObjectReference(r.Resource)
-		mayBeUnchanged := !rendersAlike(a) || wasCreated(o, edits)
+		mayDifferByRender := !rendersAlike(a) && !s.hasSyncedThisRender(o)
+		mayBeUnchanged := mayDifferByRender || wasCreated(o, edits)
 		if r.Status == argocd.OutOfSync && !r.RequiresPruning && mayBeUnchanged {
 			all = append(all, o)
 		}
@@ -64,6 +65,17 @@ func (s State) mayBeRenderedAnew(edits []v1alpha1.UndeployedObject) bool {
 		return true
 	}
 	return a.ComparedCommit() != a.LastFullSync().Commit()
+}
+
+// hasSyncedThisRender reports whether the last operation has synced an object from the render that Argo CD compares. Then each
+// difference is drift, also one by an autoscaler.
+func (s State) hasSyncedThisRender(o v1alpha1.ObjectReference) bool {
+	last := s.Last()
+	if last == nil || last.Phase != v1alpha1.OperationSucceeded || last.Commit != s.comparedCommit() {
+		return false
+	}
+	hasSameValues := s.Parent == nil || s.Parent.Commit == last.Commit
+	return hasSameValues && slices.Contains(last.Objects, o)
 }
 
 // wasCreated reports whether an edit that is not deployed has created the object. It then lacks Argo CD's tracking annotation.

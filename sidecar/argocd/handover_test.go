@@ -126,6 +126,10 @@ func TestWhatIsSyncedWhileEditsAreNotDeployed(t *testing.T) {
 	if due := Decide(s).Status.Due; due != "" {
 		t.Errorf("after a partial sync, %s is due for the password", due)
 	}
+	differ("password", "cart")(&s)
+	if got := DriftCandidates(s, nil); len(got) != 1 || got[0].Name != "password" {
+		t.Errorf("an object that differs again after its sync has drifted, and the candidates are %v", got)
+	}
 }
 
 func TestTheStatusNamesWhatStopsASync(t *testing.T) {

@@ -68,6 +68,9 @@ func scaleWithMinimum(ctx context.Context, t *scene.Team, valuesFile string) {
 		scaler  = "horizontalpodautoscalers/web"
 	)
 	Expect(world.Apply(ctx, strings.ReplaceAll(scalerRights, "NS", t.Name)+scene.HolderAsControllerIn(t.Name))).To(Succeed())
+	// This world's autoscaler looks every second, so it would often come between a run's writes of the Deployment and of its minimum.
+	Expect(world.RestartWith(ctx, cluster.ControllerManager, "--horizontal-pod-autoscaler-sync-period=1m")).To(Succeed())
+	DeferCleanup(func(ctx SpecContext) { Expect(world.RestartWith(ctx, cluster.ControllerManager)).To(Succeed()) }, NodeTimeout(time.Minute))
 	asScaler := []string{"-n", t.Name, "--as=" + carol, "--as-group=scalers"}
 	before := head(ctx, t)
 
