@@ -31,10 +31,11 @@ type OldValues struct {
 	Rendered func(commit string, live *unstructured.Unstructured) map[string]any
 }
 
-// Writes returns one write for each object of an undo. It returns none if a value is not known, may be secret, or would not last.
+// Writes returns one write for each object of an undo. It returns none if a value is not known, may be secret, or is not what the branch
+// and the cluster will have.
 func (v OldValues) Writes(u Undo) (writes []restore.Write) {
 	secrets, err := v.Reading.Secrets.Secrets()
-	if err != nil || slices.ContainsFunc(u.Values, hasMovedAutoscaler) {
+	if err != nil || u.Uncovers || slices.ContainsFunc(u.Values, hasMovedAutoscaler) {
 		return nil
 	}
 	for _, o := range u.Objects {

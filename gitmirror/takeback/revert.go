@@ -80,7 +80,7 @@ func (c Choice) planCommit(asked v1alpha1.UndoRequest) (Undo, string, error) {
 // planRevert gives an undo its objects. inTheWay returns the refusal for a later change.
 func (c Choice) planRevert(u Undo, inTheWay func(change string) string) (Undo, string, error) {
 	plan, err := c.revert(c.Head, u)
-	u.Objects = u.liveObjects(plan.Objects)
+	u.Objects, u.Uncovers = u.liveObjects(plan.Objects), plan.Uncovers
 	switch {
 	case err != nil:
 		return Undo{}, "", err
@@ -206,7 +206,7 @@ func (f Folder) revert(on string, u Undo) (writeback.Reverted, error) {
 	}
 	reversal := writeback.Reversal{Before: before, After: after, Edited: u.Edited, Only: u.Only, Stay: u.Stay, Fields: u.Fields}
 	for _, e := range u.Values {
-		reversal.Documents = append(reversal.Documents, e.Helm.Document)
+		reversal.Values = append(reversal.Values, *e.Helm)
 	}
 	return f.Planner.Revert(f.Path, f.Reading, now, reversal)
 }

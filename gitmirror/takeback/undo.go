@@ -36,6 +36,7 @@ type Undo struct {
 	From, To string                       // the commits without it and with it; From defaults to the parent of To
 	Fields   map[object.Identity][]string // as in writeback.Reversal
 
+	Uncovers bool // as in writeback.Reverted
 	Proposed bool // the branch has the edit, and loses it only by the merge of a pull request
 
 	Values []v1alpha1.CommittedEdit // the edits of the commit that have changed values of Helm

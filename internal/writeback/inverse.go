@@ -91,7 +91,7 @@ type inverse struct {
 func (rev Reversal) invert(before, after, now outputObject) inverse {
 	named := cmp.Or(now.Object, before.Object, after.Object)
 	inv := inverse{key: outputKey(named), live: named.Identity, want: before}
-	inv.ofHelm = slices.ContainsFunc(rev.Documents, func(id v1alpha1.ObjectReference) bool { return render.SameObject(id, named.Reference()) })
+	inv.ofHelm = slices.ContainsFunc(rev.Values, func(e v1alpha1.HelmEdit) bool { return render.SameObject(e.Document, named.Reference()) })
 	switch {
 	case before.Object == nil && now.Object == nil, after.Object == nil && now.same(before):
 	case before.Object == nil:

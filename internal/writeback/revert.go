@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -22,7 +23,7 @@ type Reversal struct {
 	Only          bool              // the other objects of the commit keep their edits
 	Stay          []string          // so do these Helm values, such as image.tag
 
-	Documents []v1alpha1.ObjectReference // those of Edited that have Helm values
+	Values []v1alpha1.HelmEdit // those that are taken back
 
 	Fields map[object.Identity][]string // by Edited; the other fields of such an object stay
 }
@@ -32,6 +33,7 @@ type Reverted struct {
 	Result
 	Objects   []v1alpha1.UndoneObject // none: the folder has the old values already
 	InTheWay  string                  // what a later commit has done, such as "has deleted X"; "": nothing is in the way
+	Uncovers  bool                    // a later push to a line that the edit has hidden decides then, so the old values do not come back
 	Unwritten bool                    // no change of the folder's files gives exactly the old values
 }
 
@@ -56,9 +58,14 @@ func (pl Planner) Revert(folder string, r Reading, now render.Tree, rev Reversal
 	if err != nil {
 		return out, err
 	}
-	files, err := v.firstComplete(texts, map[string][]byte{})
-	out.Files, out.Unwritten = files, err == nil && files == nil
-	return out, err
+	got, err := v.firstComplete(texts, map[string][]byte{})
+	if got == nil {
+		out.Unwritten = err == nil
+		return out, err
+	}
+	out.Files = got.files
+	out.Uncovers = rev.uncoversValue(before.Snapshot, got.Snapshot) || slices.ContainsFunc(v.inverses, got.lacksOldValue)
+	return out, nil
 }
 
 func (out *Reverted) add(inv inverse) {
@@ -212,12 +219,28 @@ type reverter struct {
 	inverses []inverse
 }
 
+// revertedFolder is the tip with the files of a revert.
+type revertedFolder struct {
+	renderedFolder
+	files map[string][]byte
+}
+
+// lacksOldValue reports whether a reverted field has another value than before its edit.
+func (f revertedFolder) lacksOldValue(inv inverse) bool {
+	return slices.ContainsFunc(inv.changes, func(c object.Change) bool {
+		return !object.Same(f.output[inv.key].content, inv.want.content, c.Path)
+	})
+}
+
 // firstComplete returns the first result of complete that has files, or nil.
-func (v reverter) firstComplete(starts ...map[string][]byte) (map[string][]byte, error) {
+func (v reverter) firstComplete(starts ...map[string][]byte) (*revertedFolder, error) {
 	for _, start := range starts {
-		files, err := v.complete(start)
-		if err != nil || len(files) > 0 {
-			return files, err
+		got, err := v.complete(start)
+		if err != nil {
+			return nil, err
+		}
+		if got != nil && len(got.files) > 0 {
+			return got, nil
 		}
 	}
 	return nil, nil
@@ -225,7 +248,7 @@ func (v reverter) firstComplete(starts ...map[string][]byte) (map[string][]byte,
 
 // complete returns start with the edits that it still needs: old values that it lacks, and the edits of other objects that it has
 // dropped. It returns nil unless the result gives what the inverses ask for.
-func (v reverter) complete(start map[string][]byte) (map[string][]byte, error) {
+func (v reverter) complete(start map[string][]byte) (*revertedFolder, error) {
 	got, err := v.tip.with(start)
 	if err != nil {
 		return nil, err
@@ -247,7 +270,7 @@ func (v reverter) complete(start map[string][]byte) (map[string][]byte, error) {
 	if len(v.lacking(got.output)) > 0 || len(got.Omitted) > len(v.tip.Omitted) {
 		return nil, nil
 	}
-	return files, nil
+	return &revertedFolder{got, files}, nil
 }
 
 // lacking returns the intents that lead from got to the tip with the inverses.

@@ -119,6 +119,9 @@ func TestARevertGivesTheFilesBack(t *testing.T) {
 			if err != nil || summaryOf(got) != row.want {
 				t.Fatalf("%q, %v; want %q", summaryOf(got), err, row.want)
 			}
+			if got.Uncovers != strings.Contains(row.name, "hidden line") {
+				t.Errorf("uncovers: %t", got.Uncovers)
+			}
 			if got.InTheWay != "" || len(got.Objects) == 0 {
 				want = now
 			}
@@ -147,8 +150,8 @@ func TestTheRevertOfOneValueLeavesTheLineOfTheBaseToDecide(t *testing.T) {
 		Before: folder("v1", before).In("prod"), After: folder("v1", edited).In("prod"), Only: true, Stay: []string{"limits.memory"},
 		Edited: []object.Identity{{Group: "helm.toolkit.fluxcd.io", Version: "v2", Kind: "HelmRelease", Namespace: "shop", Name: "web"}},
 	})
-	if diff := cmp.Diff(folder("v2", before+stays), now.Commit(got.Files)); err != nil || diff != "" {
-		t.Errorf("%v (-want +got)\n%s", err, diff)
+	if diff := cmp.Diff(folder("v2", before+stays), now.Commit(got.Files)); err != nil || diff != "" || !got.Uncovers {
+		t.Errorf("%v, uncovers: %t (-want +got)\n%s", err, got.Uncovers, diff)
 	}
 }
 
@@ -167,7 +170,7 @@ func TestTheRevertOfAValueInAFileKeepsAPushToTheNextLine(t *testing.T) {
 		now := folder(row.pushed)
 		got, err := writeback.NewPlanner(100, kustomize.Build).Revert("prod", writeback.Reading{}, now.In("prod"), writeback.Reversal{
 			Before: folder(before).In("prod"), After: folder(before + limit).In("prod"),
-			Edited: []object.Identity{id}, Documents: []v1alpha1.ObjectReference{id.Reference()},
+			Edited: []object.Identity{id}, Values: []v1alpha1.HelmEdit{{Document: id.Reference()}},
 		})
 		if text := string(got.Files["prod/web.yaml"]); err != nil || text != row.want || (got.InTheWay != "") != (row.want == "") {
 			t.Errorf("%s: %v, in the way: %q\n%s", row.rule, err, got.InTheWay, text)

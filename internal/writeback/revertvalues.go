@@ -3,6 +3,7 @@ package writeback
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -44,6 +45,30 @@ func (rev Reversal) withStayingLines(before, after outputObject) outputObject {
 		}
 	}
 	return before
+}
+
+// uncoversValue reports whether the documents of a release give an edited value differently before its edit, and after the revert.
+// A list or a text is left out, because a later change of another part stays.
+func (rev Reversal) uncoversValue(before, reverted *render.Snapshot) bool {
+	for _, edit := range rev.Values {
+		was, is := valueSourcesOf(before, edit.Release), valueSourcesOf(reverted, edit.Release)
+		for i := range min(len(was), len(is)) {
+			differs := func(name string) bool {
+				now := strongestValue(is[i], name)
+				return isPushed(strongestValue(was[i], name), now) && isWord(now.Value)
+			}
+			if slices.ContainsFunc(edit.Values, differs) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isWord reports whether a value is neither a list nor a text of several lines.
+func isWord(value any) bool {
+	text, _ := value.(string)
+	return listOf(value) == nil && !strings.Contains(text, "\n")
 }
 
 // mergeValues makes a change of a text with Helm values in a later version of it, value by value. Unlike a merge of lines, it takes

@@ -189,13 +189,13 @@ func (pl Planner) Replay(folder string, r Reading, now render.Tree, commit Rever
 	if err != nil {
 		return nil, err
 	}
-	files, err := v.complete(texts)
-	if err == nil && (files == nil || !maps.EqualFunc(files, texts, bytes.Equal)) {
+	got, err := v.complete(texts)
+	if err == nil && (got == nil || !maps.EqualFunc(got.files, texts, bytes.Equal)) {
 		// With only some of the texts, a new patch file would stay behind without its entry.
-		files, err = v.firstComplete(map[string][]byte{}, texts)
+		got, err = v.firstComplete(map[string][]byte{}, texts)
 	}
-	if err == nil && files == nil {
-		err = fmt.Errorf("%s: %w", parts[0].Object, ErrNoPlace)
+	if got == nil {
+		return nil, cmp.Or(err, fmt.Errorf("%s: %w", parts[0].Object, ErrNoPlace))
 	}
-	return files, err
+	return got.files, nil
 }

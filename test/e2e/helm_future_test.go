@@ -85,6 +85,10 @@ var _ = Describe("The value of a Helm edit", Label("helm", "future", "alone"), f
 		awaitEventLine(ctx, t, "ChangeHidden: "+hidden)
 		Expect(holdfast(ctx, cluster.Admin, "why", "-n", t.Name, "configmap/web").out).To(MatchRegexp(hidden))
 		Expect(eventLines(ctx, t)).NotTo(MatchRegexp("EditOvertaken|EditOverridden|EditRefused"))
+
+		By("after an undo, that line decides")
+		takenBack(ctx, t, cluster.Alice, "configmap/web")
+		awaitExactly(ctx, t, "configmap/web", `{.data.shop\.ini}`, "[log]\nlevel = warn\n")
 	})
 
 	It("waits in its file through other pushes, is deployed by holdfast apply, and is undone", Label("soak"), releaseBound, func(ctx SpecContext) {
