@@ -42,7 +42,7 @@ func (c *Cluster) Losses(ctx context.Context, r *Removal) (lines []string, _ err
 			lines = append(lines, fmt.Sprintf("%s would apply commit %.10s, which the gate has blocked", h.Trigger.Applier(), plan.Commit))
 		}
 	}
-	_, resets := c.resetsOf(ctx, r.restarts, true).split()
+	_, resets := c.resetsOf(ctx, r.restarts, true).split(targets)
 	lines = append(lines, resets.lines()...)
 	inGit, err := c.objectsInGit(ctx)
 	return append(lines, inGit...), err

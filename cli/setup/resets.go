@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
@@ -30,17 +31,22 @@ func (c *Cluster) resetsOf(ctx context.Context, restarts []controller, handsBack
 	return r
 }
 
-// split returns the scales, of which no user can prove that Git has them, and the other changes.
-func (r resets) split() (scales, others resets) {
+// split returns the scales that Git may have, and the other changes. A scale that a GitTarget watches is known to be live only.
+func (r resets) split(targets []v1alpha1.GitTarget) (scales, others resets) {
 	others.err = r.err
 	for _, reset := range r.found {
-		if reset.IsScale() {
+		if reset.IsScale() && !isWatched(reset.Object, targets) {
 			scales.found = append(scales.found, reset)
 		} else {
 			others.found = append(others.found, reset)
 		}
 	}
 	return scales, others
+}
+
+func isWatched(edited v1alpha1.ObjectReference, targets []v1alpha1.GitTarget) bool {
+	isLive := func(e v1alpha1.WatchedEdit) bool { return e.Object == edited && e.State == v1alpha1.EditWatched }
+	return slices.ContainsFunc(targets, func(t v1alpha1.GitTarget) bool { return slices.ContainsFunc(t.Status.Watched, isLive) })
 }
 
 func (r resets) shown() []adopt.Reset { return r.found[:min(len(r.found), shownResets)] }

@@ -101,10 +101,13 @@ func TestAnUninstallStopsAtWhatAHeldKustomizationDoesNotMirror(t *testing.T) {
 	}
 }
 
-func TestAScaleDoesNotStopAnUninstall(t *testing.T) {
+func TestAScaleStopsAnUninstallOnlyIfAWatchHasSeenIt(t *testing.T) {
 	scale, other := adopt.Reset{Change: "spec.replicas"}, adopt.Reset{Change: "spec.paused, spec.replicas"}
-	scales, others := resets{found: []adopt.Reset{scale, other}}.split()
-	if !slices.Equal(scales.found, []adopt.Reset{scale}) || !slices.Equal(others.found, []adopt.Reset{other}) {
+	watched := adopt.Reset{Object: v1alpha1.ObjectReference{Kind: "Deployment", Name: "web"}, Change: "spec.replicas"}
+	var watcher v1alpha1.GitTarget
+	watcher.Status.Watched = []v1alpha1.WatchedEdit{{Object: watched.Object, State: v1alpha1.EditWatched}}
+	scales, others := resets{found: []adopt.Reset{scale, other, watched}}.split([]v1alpha1.GitTarget{watcher})
+	if !slices.Equal(scales.found, []adopt.Reset{scale}) || !slices.Equal(others.found, []adopt.Reset{other, watched}) {
 		t.Errorf("scales %v, others %v", scales, others)
 	}
 }

@@ -63,7 +63,11 @@ func (c *Cluster) PlanRemoval(ctx context.Context) (*Removal, error) {
 		return nil, err
 	}
 	r.planControllers(s)
-	scales, _ := c.resetsOf(ctx, r.restarts, true).split()
+	targets, err := c.targets(ctx)
+	if err != nil {
+		return nil, err
+	}
+	scales, _ := c.resetsOf(ctx, r.restarts, true).split(targets)
 	r.Doubts = scales.lines()
 	if err := c.planLeftovers(ctx, r, s.namespaces[s.home]); err != nil {
 		return nil, err
