@@ -205,6 +205,9 @@ soak-rest:
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v -run '^TestANode' ./node/stories
 	@echo '== a restart in each state of an edit, with more seeds'
 	@$(GO) test $(race) -count=1 ./gitmirror/mirror -run ARestartLoses -restart-seeds 8
+	@echo '== histories with inline values and with remote bases'
+	@$(MAKE) --no-print-directory histories HISTORY=inline-4
+	@$(MAKE) --no-print-directory histories HISTORY=remote-4
 	@echo '== the image, built in two places'
 	@$(GO) -C hack/image test $(race) -count=1 ./...
 

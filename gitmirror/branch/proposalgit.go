@@ -164,7 +164,8 @@ func (g proposalGit) trees(s span) (writeback.Reversal, error) {
 }
 
 func (g proposalGit) Same(a, b string) bool {
-	return history.Reader{Repository: g.Store, Cache: g.performer.history, Folder: g.target.Folder, Reading: g.target.Reading}.OfFolder().Same(a, b)
+	commits := history.Reader{Repository: g.Store, Renderer: g.Planner.Renderer, Cache: g.performer.history, Folder: g.target.Folder, Reading: g.target.Reading}
+	return commits.OfFolder().Same(a, b)
 }
 
 func (g proposalGit) Overlap(base, head, tip string) (bool, error) {
