@@ -11,8 +11,8 @@
 // The world has all admission policies of the chart, with fence.mode Deny and gate.fence. The programs of Holdfast are built
 // as for the image, whatever GOFLAGS says; -build-flags changes that. Kubernetes, Flux, Argo CD and bench itself follow GOFLAGS.
 //
-// In the parts notice, touched, shared, scale, gate and sync, gitmirror has its default flags. The triggers have the settings
-// of holdfast adopt: pushDelay, onPush, drift correction and the default quiet period. Their histories are full: bench
+// In the parts notice, touched, shared, scale, steady, gate and sync, gitmirror has its default flags. The triggers have all
+// settings of holdfast adopt, and the default quiet period. Their histories are full: bench
 // repeats the entry of a real operation. A push reaches gitmirror by its webhook. Alone, Flux gets the stamp that a Receiver
 // would write, and Argo CD the annotation that its webhook would.
 //
@@ -39,6 +39,13 @@
 // for the hold with its first apply, for a push to one folder, and for a push to all. The holder and gitmirror are also shown
 // without the others, because each run of Flux unpacks the whole repository.
 //
+// # Steady work
+//
+// The part steady has 50 Kustomizations on one source, for the time of -steady. One of them gets an edit every four seconds. Each
+// minute also has a push, a save with an apply, and a request for an apply. After each minute, bench reads the memory and the goroutines
+// of the holder and gitmirror, and the sizes of all triggers, all GitTargets and the data folder. A size is flat if its mean in the last
+// quarter is at most 1.1 times that in the third. At the end, the cluster must equal Git.
+//
 // # The gate
 //
 // The part gate pushes one change among 100 objects, with and without a GitOpsSource. The time runs from gitmirror's request
@@ -56,8 +63,6 @@
 // are in them.
 //
 // # A bad day
-//
-// The triggers of the parts gate, sync, undo and kept also have onEdit, onTakeBack and pendingEdits as holdfast adopt sets them.
 //
 // The part undo times `holdfast undo --yes` of a crashing image, from the start of the command until a read has the old image.
 // It reads every 50 ms. In the second row, a run with `wait: true` has applied the image, and waits for its pods.

@@ -96,6 +96,7 @@ func (f *fleet) adopt(ctx context.Context) (time.Duration, error) {
 	f.Prompt = true
 	begin := time.Now()
 	trigger := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{}, DriftCorrection: v1alpha1.DriftCorrectionEnabled}
+	trigger.OnEdit, trigger.OnTakeBack, trigger.PendingEdits = v1alpha1.OnEditRunIfNeeded, v1alpha1.OnTakeBackRemove, v1alpha1.PendingEditsKeepFields
 	if err := f.hold(ctx, trigger, v1alpha1.GitTargetCommit{}); err != nil {
 		return 0, err
 	}

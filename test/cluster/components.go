@@ -119,13 +119,16 @@ func (w *World) holder(name string, status int, extra []string) component {
 func (w *World) gitmirror(extra []string) component {
 	return component{name: Gitmirror, grace: 10 * time.Second, ready: dials(w.ports.gitmirrorAudit), args: append([]string{
 		"--kubeconfig=" + w.Kubeconfig(GitmirrorUser),
-		"--data-dir=" + w.path("gitmirror"),
+		"--data-dir=" + w.GitmirrorDataDir(),
 		"--audit-bind-address=" + loopback(w.ports.gitmirrorAudit),
 		"--audit-tls-cert-file=" + w.pki.file("audit.crt"), "--audit-tls-key-file=" + w.pki.file("audit.key"),
 		"--audit-client-ca-file=" + w.pki.file("audit-ca.crt"),
 		"--metrics-bind-address=" + loopback(w.ports.gitmirrorMetrics),
 	}, extra...)}
 }
+
+// GitmirrorDataDir is the data folder of the gitmirror that StartGitmirror starts.
+func (w *World) GitmirrorDataDir() string { return w.path("gitmirror") }
 
 // answers is ready once a GET of url is answered with 200. HTTPS is asked as the administrator.
 func (w *World) answers(url string) func(context.Context) error {
