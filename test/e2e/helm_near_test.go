@@ -173,7 +173,8 @@ var _ = Describe("A value with side effects", Label("helm", "near", "alone"), fu
 			before := head(ctx, t)
 			down.Store(true)
 			restartGitmirrorWith(ctx, pullingFlags) // it forgets the chart
-			seen(ctx, t)
+			// StreamsRunning can still be from before the restart. Only the new gitmirror can miss the chart.
+			awaitExactly(ctx, t, "gittarget/web", uneditableCauses, "ChartUnavailable")
 			kubectl(ctx, cluster.Admin, "-n", t.Name, "--as="+carol, "--as-group=scalers", "--as-group=tuners", "scale", "deployment/web", "--replicas=3")
 			Expect(t.AwaitEvent(ctx, v1alpha1.ReasonChartUnavailable, "web")).To(ContainSubstring("waits"))
 
