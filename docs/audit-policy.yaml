@@ -22,5 +22,14 @@ rules:
     resources: ["*"]
   - group: authorization.k8s.io
     resources: ["*"]
+# A write of a status is no edit, and these are frequent.
+- level: Metadata
+  resources:
+  - {group: "", resources: ["*/status"]}
+  - {group: apps, resources: ["*/status"]}
+  - {group: holdfast.dev, resources: ["*/status"]}
+  - {group: helm.toolkit.fluxcd.io, resources: ["*/status"]}
+  - {group: kustomize.toolkit.fluxcd.io, resources: ["*/status"]}
+  - {group: source.toolkit.fluxcd.io, resources: ["*/status"]}
 - level: RequestResponse
   verbs: [create, update, patch, delete, deletecollection]
