@@ -58,6 +58,13 @@ type TriggerSpec struct {
 	// edits that are not deployed. It needs the injector. Default: SpareObject, with which Flux skips the object, or the commit waits.
 	// +optional
 	PendingEdits PendingEdits `json:"pendingEdits,omitempty"`
+
+	// HistoryLimit is how many operations status.history keeps. The API server handles the whole history at each write of the
+	// status, so a short one makes pushes cheaper. Default: 20. Minimum: 5.
+	// +kubebuilder:validation:Minimum=5
+	// +kubebuilder:validation:Maximum=20
+	// +optional
+	HistoryLimit int32 `json:"historyLimit,omitempty"`
 }
 
 // Cluster returns the name of the KubeProvider.

@@ -513,7 +513,7 @@ type TriggerSource struct {
 	Ignored []IgnoredFields `json:"ignored,omitempty"`
 
 	// OtherConsumers are the first 20 users of the GitRepository that no trigger holds: Kustomizations, and the HelmCharts
-	// of HelmReleases. They apply each commit that it fetches.
+	// of HelmReleases. They apply each commit that it fetches. Among hundreds of triggers, the names can be a minute old.
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	// +optional
@@ -657,8 +657,9 @@ type TriggerStatus struct {
 	// +optional
 	ApplierCluster string `json:"applierCluster,omitempty"`
 
-	// History is the last 20 operations that changed something or failed, newest first. If the spec has pushDelay or onPush,
-	// all but the newest lack before, generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
+	// History is the last operations that changed something or failed, newest first, up to spec.historyLimit. It always keeps the
+	// last one that applied all objects. If the spec has pushDelay or onPush, all but the newest lack before, generation, controller,
+	// specDigest, inputsDigest, sourceRef and freezeToken.
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	// +optional

@@ -24,6 +24,9 @@ const everywhere = "*"
 // pushDelay lets pushes that follow each other closely share one apply.
 const pushDelay = time.Second
 
+// historyLimit is as many runs as a Kustomization keeps in its own status.
+const historyLimit = 5
+
 func marked(namespace, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{managedBy: manager}}
 }
@@ -38,6 +41,7 @@ func (a *Adoption) trigger() v1alpha1.Trigger {
 	common := v1alpha1.TriggerSpec{
 		DriftCorrection: v1alpha1.DriftCorrectionEnabled, PushDelay: &metav1.Duration{Duration: pushDelay},
 		OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields,
+		HistoryLimit: historyLimit,
 	}
 	ref := a.applier.NamespacedReference
 	var selfManaged v1alpha1.SelfManaged

@@ -72,14 +72,3 @@ func (s State) StepFailed(verb Verb, why string) Action {
 	act.Event = Warn(v1alpha1.ReasonFieldLeft, "%s: edits that were taken back may stay until the next apply: %s", s.Applier.Name, why)
 	return act
 }
-
-// LastFullRun returns when the newest operation was recorded that has applied all objects of the tip. It is zero if there is none.
-func LastFullRun(history []v1alpha1.Operation) time.Time {
-	for _, op := range history {
-		ranAll := op.StartedAt != nil && len(op.Objects) == 0
-		if ranAll && op.Phase == v1alpha1.OperationSucceeded && op.Origin != v1alpha1.OriginExternal {
-			return op.RequestedAt.Time
-		}
-	}
-	return time.Time{}
-}

@@ -17,9 +17,6 @@ const (
 	// recheckRefused is after how long to check a refusal again, because no watch reports every reason.
 	recheckRefused = time.Minute
 
-	// MaxHistory is how many finished operations are kept.
-	MaxHistory = 20
-
 	// maxRuns is how many operations one request gets if each applies another revision than the source had.
 	maxRuns = 3
 )
@@ -111,24 +108,6 @@ func (s State) RecordVerdict(op v1alpha1.Operation, v Verdict) Action {
 		act.Event = s.tellVerdict(op, v)
 	}
 	return act
-}
-
-// withNewest returns the history with op in front. Each write of the status costs by its size, so with ThinsHistory the older
-// entries lose the fields that only serve to follow an operation, or to decide about the next one.
-func (t Trigger) withNewest(op v1alpha1.Operation, history []v1alpha1.Operation) []v1alpha1.Operation {
-	if op.HandOver != nil {
-		op.HandOver = &v1alpha1.HandOver{State: op.HandOver.State}
-	}
-	all := []v1alpha1.Operation{op}
-	for _, old := range history[:min(len(history), MaxHistory-1)] {
-		if t.ThinsHistory {
-			old.Before, old.Generation, old.Controller = v1alpha1.Baseline{}, 0, ""
-			old.SpecDigest, old.InputsDigest = "", ""
-			old.SourceRef, old.FreezeToken = "", ""
-		}
-		all = append(all, old)
-	}
-	return all
 }
 
 // repeat reports whether the request of a finished operation needs another operation, because this one applied another revision

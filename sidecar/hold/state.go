@@ -48,6 +48,7 @@ type Trigger struct {
 	CorrectsDrift bool          // spec.driftCorrection
 	Patience      time.Duration // how long a commit may wait for gitmirror's request; 0: unknown
 	ThinsHistory  bool          // it has spec.pushDelay or spec.onPush
+	HistoryLimit  int           // spec.historyLimit; 0: MaxHistory
 	RunsIfNeeded  bool          // spec.onEdit
 }
 
@@ -60,6 +61,7 @@ func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
 		ObjectMeta: meta, Kind: v1alpha1.KindOf(t), Status: *t.Reported(),
 		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection == v1alpha1.DriftCorrectionEnabled, Patience: patienceOf(spec),
 		ThinsHistory: spec.PushDelay != nil || hasOnPush,
+		HistoryLimit: int(spec.HistoryLimit),
 		RunsIfNeeded: spec.OnEdit == v1alpha1.OnEditRunIfNeeded,
 	}
 }

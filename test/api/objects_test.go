@@ -148,6 +148,7 @@ spec:
   kustomizationRef: {namespace: flux-system, name: app}
   quietPeriod: 30s
   pushDelay: 1s
+  historyLimit: 5
   onPush: RunIfTouched
   onDelete: Resume
   selfManaged: Refuse
@@ -162,6 +163,7 @@ spec:
   parentRef: {namespace: argocd, name: root}
   quietPeriod: 30s
   pushDelay: 1s
+  historyLimit: 5
   automatedSync: TurnOff
   selfManaged: Refuse
   onEdit: RunIfNeeded

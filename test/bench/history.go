@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,14 +27,15 @@ func fillHistory(ctx context.Context, c client.Client, t v1alpha1.Trigger) error
 			return fmt.Errorf("trigger %s has no operation to fill its history with", t.GetName())
 		}
 		full := now
-		full.History = fullHistory(now.History[0])
+		full.History = fullHistory(t, now.History[0])
 		return report.Status(ctx, c, v1alpha1.HolderFieldManager, v1alpha1.KindOf(t), t, now, full)
 	})
 }
 
-// fullHistory returns what the holder keeps after many operations like newest.
-func fullHistory(newest v1alpha1.Operation) []v1alpha1.Operation {
-	var s hold.State
+// fullHistory returns what the holder keeps in t after many operations like newest.
+func fullHistory(t v1alpha1.Trigger, newest v1alpha1.Operation) []v1alpha1.Operation {
+	s := hold.State{Trigger: hold.TriggerOf(t, metav1.ObjectMeta{})}
+	s.Trigger.Status = v1alpha1.TriggerStatus{}
 	for i := range hold.MaxHistory {
 		older := newest
 		older.RequestID, older.Token, older.AppliedRevision = fmt.Sprint(older.RequestID, i), fmt.Sprint(older.Token, i), fmt.Sprint(older.AppliedRevision, i)

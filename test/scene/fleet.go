@@ -67,6 +67,7 @@ func (f *Fleet) Hold(ctx context.Context, trigger v1alpha1.TriggerSpec, commit v
 	var onPush v1alpha1.OnPush
 	if f.Prompt {
 		trigger.PushDelay, onPush = &metav1.Duration{Duration: PushDelay}, v1alpha1.OnPushRunIfTouched
+		trigger.HistoryLimit = HistoryLimit
 	}
 	for _, child := range children {
 		name := metav1.ObjectMeta{Namespace: f.Name, Name: child}

@@ -22,6 +22,9 @@ import (
 // PushDelay is the pushDelay of a trigger that holdfast adopt creates.
 const PushDelay = time.Second
 
+// HistoryLimit is the historyLimit of such a trigger.
+const HistoryLimit = 5
+
 // Options configure a team.
 type Options struct {
 	Name    string                   // name of the namespace, of the repository and of Flux's objects
@@ -35,7 +38,7 @@ type Options struct {
 	ArgoCD  bool                     // an Application of Argo CD applies the repository, and no Kustomization of Flux
 	Editors *v1alpha1.Editors        // of the target
 	Drift   v1alpha1.DriftCorrection // of the trigger
-	Prompt  bool                     // the trigger has pushDelay and onPush as holdfast adopt sets them
+	Prompt  bool                     // the trigger has pushDelay, onPush and historyLimit as holdfast adopt sets them
 	Gentle  bool                     // the trigger has onEdit, onTakeBack and pendingEdits as holdfast adopt sets them, and the target its side effects
 	Wait    bool                     // the Kustomization waits up to five minutes for its objects; see PlayPods
 	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
@@ -176,6 +179,7 @@ func (t *Team) Holdfast() []client.Object {
 	var onPush v1alpha1.OnPush
 	if t.Prompt {
 		common.PushDelay, onPush = &metav1.Duration{Duration: PushDelay}, v1alpha1.OnPushRunIfTouched
+		common.HistoryLimit = HistoryLimit
 	}
 	if t.Gentle {
 		common.OnEdit = v1alpha1.OnEditRunIfNeeded

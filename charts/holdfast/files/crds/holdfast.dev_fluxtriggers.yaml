@@ -102,6 +102,14 @@ spec:
                 - Enabled
                 - Disabled
                 type: string
+              historyLimit:
+                description: |-
+                  HistoryLimit is how many operations status.history keeps. The API server handles the whole history at each write of the
+                  status, so a short one makes pushes cheaper. Default: 20. Minimum: 5.
+                format: int32
+                maximum: 20
+                minimum: 5
+                type: integer
               kubeProviderRef:
                 default:
                   name: default
@@ -742,8 +750,9 @@ spec:
                 type: object
               history:
                 description: |-
-                  History is the last 20 operations that changed something or failed, newest first. If the spec has pushDelay or onPush,
-                  all but the newest lack before, generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
+                  History is the last operations that changed something or failed, newest first, up to spec.historyLimit. It always keeps the
+                  last one that applied all objects. If the spec has pushDelay or onPush, all but the newest lack before, generation, controller,
+                  specDigest, inputsDigest, sourceRef and freezeToken.
                 items:
                   description: Operation is one apply. The holder records it before
                     it resumes the Kustomization.
@@ -2472,7 +2481,7 @@ spec:
                   otherConsumers:
                     description: |-
                       OtherConsumers are the first 20 users of the GitRepository that no trigger holds: Kustomizations, and the HelmCharts
-                      of HelmReleases. They apply each commit that it fetches.
+                      of HelmReleases. They apply each commit that it fetches. Among hundreds of triggers, the names can be a minute old.
                     items:
                       description: ObjectReference names an object of any kind.
                       properties:
