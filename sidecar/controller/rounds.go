@@ -36,6 +36,7 @@ type line struct {
 	copies    map[string]*artifactcopy.Copy   // by member, for those that apply one
 	charts    charts
 	consumers flux.Consumers
+	changedAt time.Time // of consumers
 }
 
 // place is where a trigger is a member.
@@ -126,9 +127,13 @@ func (f *Flux) join(ctx context.Context, r *Reconciler, trigger types.Namespaced
 		f.rounds.places[trigger], l.triggers[at.member] = at, trigger
 		l.noteCopy(at.member, s.Copy)
 		changed := l.Join(at.member, member, s.Now)
-		if changed || member.Ask != "" {
+		waits := member.Ask != ""
+		waitsAmongFew := waits && l.Pace() == 0
+		if changed || waitsAmongFew { // after a change, the turn of the last step may be that of another request
 			_, _, err = f.step(ctx, r, at.source, l)
-			f.WakeSource.call(at.source, 0)
+		}
+		if changed || waits {
+			f.WakeSource.call(at.source, l.Pace())
 		}
 		s.Turn, s.Consumers = l.Turn(at.member), l.consumers
 	})
@@ -171,18 +176,28 @@ func (f *Flux) step(ctx context.Context, r *Reconciler, source types.NamespacedN
 	if seen.Kustomizations, err = f.kustomizationsOf(ctx, r.Client, g, l); err != nil {
 		return nil, round.Plan{}, err
 	}
-	if consumers := flux.ConsumersOf(seen.Kustomizations, l.charts.names, l.charts.known); !consumers.Equal(l.consumers) {
-		l.consumers = consumers
-		for _, trigger := range l.triggers {
-			f.WakeTrigger.call(trigger, unhurried)
-		}
-	}
+	f.noteConsumers(source, l, flux.ConsumersOf(seen.Kustomizations, l.charts.names, l.charts.known), seen.Now)
 	seen.Source.Prefetches = l.consumers.AllHeld && !g.Spec.Suspend
 	plan := l.Step(seen)
 	for _, member := range plan.Turned {
 		f.WakeTrigger.call(l.triggers[member], 0)
 	}
 	return g, plan, nil
+}
+
+// noteConsumers has the triggers of a line report its consumers, now or at a later step. The caller holds the lock.
+func (f *Flux) noteConsumers(source types.NamespacedName, l *line, consumers flux.Consumers, now time.Time) {
+	if consumers.Equal(l.consumers) {
+		return
+	}
+	if due := l.changedAt.Add(l.consumers.LastsBefore(consumers, l.Len())); due.After(now) {
+		f.WakeSource.call(source, due.Sub(now))
+		return
+	}
+	l.consumers, l.changedAt = consumers, now
+	for _, trigger := range l.triggers {
+		f.WakeTrigger.call(trigger, unhurried)
+	}
 }
 
 // kustomizationsOf returns the Kustomizations of g and of the copies in its line, and their dependencies. It leaves out those to which Flux denies g.

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -102,9 +103,7 @@ func listCharts(ctx context.Context, r *Reconciler, source types.NamespacedName)
 func (f *Flux) setUpSources(r *Reconciler, mgr ctrl.Manager, appliers cluster.Cluster) error {
 	return ctrl.NewControllerManagedBy(mgr).Named("round").
 		WatchesRawSource(in(appliers, &sourcev1.GitRepository{}, &handler.EnqueueRequestForObject{})).
-		WatchesRawSource(in(appliers, &kustomizev1.Kustomization{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
-			return []reconcile.Request{{NamespacedName: f.repositoryOf(o.(*kustomizev1.Kustomization))}}
-		}))).
+		WatchesRawSource(in(appliers, &kustomizev1.Kustomization{}, f.consumerChanged())).
 		WatchesRawSource(f.connect(&f.WakeSource)).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,
@@ -113,6 +112,22 @@ func (f *Flux) setUpSources(r *Reconciler, mgr ctrl.Manager, appliers cluster.Cl
 		Complete(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 			return f.ReconcileSource(ctx, r, req.NamespacedName)
 		}))
+}
+
+// consumerChanged reconciles the source of a Kustomization, at the pace of its line.
+func (f *Flux) consumerChanged() handler.EventHandler {
+	wake := func(k client.Object, q queue) {
+		source := f.repositoryOf(k.(*kustomizev1.Kustomization))
+		f.rounds.with(source, func(l *line) { q.AddAfter(reconcile.Request{NamespacedName: source}, l.Pace()) })
+	}
+	return handler.Funcs{
+		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) { wake(e.Object, q) },
+		DeleteFunc: func(_ context.Context, e event.DeleteEvent, q queue) { wake(e.Object, q) },
+		UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) {
+			wake(e.ObjectOld, q)
+			wake(e.ObjectNew, q)
+		},
+	}
 }
 
 // connect returns a source of events that points wake to the queue of its controller.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
@@ -11,6 +12,10 @@ import (
 
 // maxConsumers is how many other consumers a trigger's status names.
 const maxConsumers = 20
+
+// namesPace is how long a change of only the names waits for each other trigger of the source. Each trigger must write the names, and
+// they change with each hold that begins.
+const namesPace = 100 * time.Millisecond
 
 // Consumers says what else uses a GitRepository.
 type Consumers struct {
@@ -21,6 +26,14 @@ type Consumers struct {
 // Equal reports whether both say the same.
 func (c Consumers) Equal(other Consumers) bool {
 	return c.AllHeld == other.AllHeld && slices.Equal(c.Others, other.Others)
+}
+
+// LastsBefore returns how long that many triggers report c at least, before they report next.
+func (c Consumers) LastsBefore(next Consumers, triggers int) time.Duration {
+	if len(c.Others) == 0 || len(next.Others) == 0 {
+		return 0
+	}
+	return time.Duration(triggers-1) * namesPace
 }
 
 // ConsumersOf returns the consumers of a source. chartsKnown reports whether its HelmCharts could be listed.

@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// paceOfHundred is the Pace for each hundred members.
+const paceOfHundred = 25 * time.Millisecond
+
 // Line is the members of one source, and their round. The zero Line is empty. It is not safe for concurrent use.
 type Line struct {
 	members map[string]*entry
@@ -87,6 +90,10 @@ func (l *Line) Leave(name string) { delete(l.members, name) }
 
 // Len returns the number of members.
 func (l *Line) Len() int { return len(l.members) }
+
+// Pace returns how long a Step may be put off, so that it serves many events. A Step costs by the number of members. The pace is
+// 0 below a hundred.
+func (l *Line) Pace() time.Duration { return time.Duration(len(l.members)/100) * paceOfHundred }
 
 // Turn returns the turn of a member as of the last Step.
 func (l *Line) Turn(name string) Turn {
