@@ -29,6 +29,9 @@ const bystanderDelay = 5 * time.Second
 // skipDelay is added to the push delay of an applier that skips a push, for the same reason.
 const skipDelay = time.Second
 
+// briefWait is the longest wait in which a prefetch is not worth a write of each trigger. A webhook starts one all the same.
+const briefWait = time.Second
+
 // Branch is the state of a trigger's branch. Fold makes it.
 type Branch struct {
 	Name         string    // short name, such as main
@@ -297,9 +300,10 @@ func (s Seen) skipsPush() bool {
 // quietSince returns the time of the last edit or commit that touched what the applier applies.
 func (s Seen) quietSince() time.Time { return later(s.Branch.EditedAt, s.Memory.touchedAt) }
 
-// Prefetch returns the tip if it has a push that waits for its apply, else "".
+// Prefetch returns the tip if it has a push that waits for its apply, and not only briefly, else "".
 func Prefetch(s Seen, d Decision) string {
-	if !s.needsNoRun() && d.Wait > 0 && s.Held && s.SameAs == "" && s.Branch.ForeignMoves > s.Memory.foreign {
+	isBrief := d.Wait <= briefWait && s.quietAt().Sub(s.Memory.touchedAt) <= briefWait
+	if !isBrief && !s.needsNoRun() && d.Wait > 0 && s.Held && s.SameAs == "" && s.Branch.ForeignMoves > s.Memory.foreign {
 		return s.Branch.Tip
 	}
 	return ""

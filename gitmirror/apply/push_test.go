@@ -90,3 +90,22 @@ func TestAPushIsSkippedOnlyIfNothingHasTouchedTheApplierSinceItsLastRun(t *testi
 		}
 	}
 }
+
+func TestAPushIsFetchedAheadUnlessItWaitsOnlyBriefly(t *testing.T) {
+	justNow := pushedByOthers(0, true)
+	for _, row := range []struct {
+		says string
+		seen Seen
+		want string
+	}{
+		{"for the quiet period", due(rested, justNow), tip},
+		{"in the last moment of that period", due(rested, pushedByOthers(29500*time.Millisecond, true)), tip},
+		{"for a short push delay", due(rested, delayOf(time.Second), justNow), ""},
+		{"for an edit", due(rested, delayOf(time.Second), justNow, editing), tip},
+		{"it does not touch the applier", due(rested, pushedByOthers(0, false)), ""},
+	} {
+		if got := Prefetch(row.seen, Decide(row.seen)); got != row.want {
+			t.Errorf("%s: got %q, want %q", row.says, got, row.want)
+		}
+	}
+}

@@ -184,7 +184,7 @@ func (r *GitTargetReconciler) readApplier(ctx context.Context, s conditions.Targ
 	if err != nil {
 		return err
 	}
-	err = readAs(ctx, recentSpecs{in.Client, in.UID, r.specs, *s.Trigger.Reported()}, s.Trigger, target)
+	err = readAs(ctx, recentSpecs{in.Client, in.UID, r.specs, *s.Trigger.Reported(), s.Now}, s.Trigger, target)
 	if target.Fetcher != (mirror.Fetcher{}) {
 		target.Fetcher.Cluster = in
 	}

@@ -45,7 +45,7 @@ func (r *GitTargetReconciler) rejection(ctx context.Context, s conditions.Target
 	if r.specs == nil {
 		err = read()
 	} else {
-		err = recent(r.specs, fmt.Sprint("signatures/", s.Trigger.GetUID(), s.Provider.UID, s.Provider.Generation), &why, read)
+		err = recent(r.specs, fmt.Sprint("signatures/", s.Trigger.GetUID(), s.Provider.UID, s.Provider.Generation), specLasts, s.Now, &why, read)
 	}
 	return why, err
 }
