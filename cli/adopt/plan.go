@@ -150,6 +150,7 @@ type planner struct {
 	adoptions []*Adoption
 	providers []*provider
 	loans     []missingLoan
+	places    map[string]int // GitTargets, existing or planned, by repository
 }
 
 // Plan decides what becomes of each applier. It returns an error if a credential would reach more than the user can have meant,
@@ -160,7 +161,7 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 			return nil, fmt.Errorf("--include %s: %w", resource, err)
 		}
 	}
-	p := &planner{Cluster: c, Options: o}
+	p := &planner{Cluster: c, Options: o, places: c.targetsPerRepository()}
 	all := make([]*Adoption, len(appliers))
 	for _, i := range parentsFirst(appliers) {
 		a := &Adoption{Applier: appliers[i].String(), Outcome: Planned, applier: appliers[i]}
@@ -228,6 +229,9 @@ func (p *planner) plan(a *Adoption) {
 		a.WritesValues = len(applier.Released) > 0 && i < 0
 		p.planValues(a)
 		problem = cmp.Or(a.nothingMirrored(), p.collision(a))
+	}
+	if problem == nil {
+		problem = p.takePlace(a)
 	}
 	if problem != nil {
 		a.end(Skipped, problem)

@@ -1,0 +1,48 @@
+package adopt
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+func TestARepositoryGetsAThousandGitTargets(t *testing.T) {
+	for _, row := range []struct {
+		says     string
+		existing int
+		before   string // the URL of an applier that is planned first
+		want     Outcome
+	}{
+		{"the last place", 999, "", Planned},
+		{"no place", 1000, "", Skipped},
+		{"another applier has taken the last one", 999, fleet, Skipped},
+		{"the applier of another repository takes none", 999, "https://git.example/team/other.git", Planned},
+	} {
+		s := standard()
+		s.secondRun("flux-system", row.before)
+		if row.before == "" {
+			s.more = nil
+		}
+		for i := range row.existing {
+			name := fmt.Sprint("old-", i)
+			s.Targets = append(s.Targets, v1alpha1.GitTarget{
+				ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: name},
+				Spec:       v1alpha1.GitTargetSpec{GitProviderRef: v1alpha1.LocalReference{Name: "mine"}, Branch: "prod", Path: name},
+			})
+		}
+		all, err := Plan(append(s.more, OfKustomization(&s.k, nil, &s.g)), s.Cluster, s.Options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		last := all[len(all)-1]
+		if last.Outcome != row.want {
+			t.Errorf("%s: got %s, %v", row.says, last.Outcome, last.Problem)
+		} else if row.want == Skipped && !strings.Contains(last.Problem.Message, "more than 1000 GitTargets") {
+			t.Errorf("%s: the problem is %q", row.says, last.Problem.Message)
+		}
+	}
+}
