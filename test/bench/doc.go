@@ -36,8 +36,8 @@
 // # The cost for each trigger
 //
 // The part scale holds a tenth of -held triggers on one source, and then all of them. It divides the CPU time by their number:
-// for the hold with its first apply, for a push to one folder, and for a push to all. The holder and gitmirror are also shown
-// without the others, because each run of Flux unpacks the whole repository.
+// for the hold with its first apply, and for a push to one folder. The holder and gitmirror are also shown without the others,
+// because each run of Flux unpacks the whole repository. A push to all of -held folders is then compared as in the part shared.
 //
 // # Steady work
 //
@@ -115,6 +115,11 @@
 // users have made 5,000 objects. Another number of commits, or a commit without its user, is an error.
 //
 // BenchmarkManyEdits of gitmirror/branch has 1,000 commits among 10,000 files, without an API server. `make bench` runs it too.
+//
+// # Ten times the size
+//
+// The part check has the CPU time of `holdfast check`, with its child processes, in generated checkouts. The part records has that of
+// gitmirror for 1,000 and for 100 edits as in the part bulk, each among 1,000 files.
 //
 // # An edit among many Kustomizations
 //

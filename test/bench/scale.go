@@ -18,31 +18,50 @@ type share struct {
 }
 
 // scale compares the cost for each trigger of a source with that among a tenth of them. The sizes do not take turns, because
-// a scan of all triggers would then cost both the same.
+// a scan of all triggers would then cost both the same. At the end, the large fleet takes turns with one under Flux alone.
 func (b *bench) scale(ctx context.Context) error {
 	few := map[string]share{}
-	if err := b.shares(ctx, b.held/10, func(what string, s share) { few[what] = s }); err != nil {
+	if _, err := b.shares(ctx, b.held/10, func(what string, s share) { few[what] = s }); err != nil {
 		return err
 	}
 	if err := b.cleanUp(ctx); err != nil {
 		return err
 	}
-	return b.shares(ctx, b.held, func(what string, many share) {
-		const goal = 1.3
+	held, err := b.shares(ctx, b.held, func(what string, many share) {
+		const goal = 1.2
 		details := []string{compare("of it the holder and gitmirror", many.ofHoldfast(), few[what].ofHoldfast(), goal)}
 		b.table.add(compare("CPU for each trigger, "+what, many.ofAll(), few[what].ofAll(), goal), slices.Concat(details, many.lines(), few[what].lines())...)
 	})
-}
-
-// shares measures with n triggers on one source, and reports each result as soon as it is known.
-func (b *bench) shares(ctx context.Context, n int, report func(what string, s share)) error {
-	receiver, err := b.startHoldfast(ctx)
 	if err != nil {
 		return err
 	}
-	f, err := b.newFleet(ctx, fmt.Sprint("scale", n), n, receiver)
+	alone, err := b.newFleet(ctx, "scale-alone", b.held, "")
 	if err != nil {
 		return err
+	}
+	if err := alone.awaitFirstApplies(ctx); err != nil {
+		return err
+	}
+	if err := b.meter.calibrate(ctx, onePoll); err != nil {
+		return err
+	}
+	what := fmt.Sprintf("a push to all of %d folders", b.held)
+	p, err := b.meter.profileTurns(ctx, what, b.roundsOr(1), side{"held", held.pushToAll(1)}, side{"alone", alone.pushToAll(1)})
+	if err == nil {
+		b.table.addTurns(what, p, 1.5, 0)
+	}
+	return err
+}
+
+// shares measures with n triggers on one source, and reports each result as soon as it is known. It returns their fleet.
+func (b *bench) shares(ctx context.Context, n int, report func(what string, s share)) (*fleet, error) {
+	receiver, err := b.startHoldfast(ctx)
+	if err != nil {
+		return nil, err
+	}
+	f, err := b.newFleet(ctx, fmt.Sprint("scale", n), n, receiver)
+	if err != nil {
+		return nil, err
 	}
 	measure := func(what string, rounds int, run contestant) error {
 		p, err := b.meter.profileTurns(ctx, fmt.Sprintf("%d triggers, %s", n, what), rounds, side{run: run})
@@ -52,21 +71,18 @@ func (b *bench) shares(ctx context.Context, n int, report func(what string, s sh
 		return err
 	}
 	if err := b.meter.calibrate(ctx, briefly); err != nil {
-		return err
+		return nil, err
 	}
 	if err := measure("the hold and its first apply", 1, f.adopt); err != nil {
-		return err
+		return nil, err
 	}
 	if err := f.fillHistories(ctx); err != nil {
-		return err
+		return nil, err
 	}
 	if err := b.meter.calibrate(ctx, onePoll); err != nil {
-		return err
+		return nil, err
 	}
-	if err := measure("a push to one folder", b.roundsOr(1), f.pushToOne); err != nil {
-		return err
-	}
-	return measure("a push to all folders", b.roundsOr(1), f.pushToAll(1))
+	return f, measure("a push to one folder", b.roundsOr(1), f.pushToOne)
 }
 
 func (s share) name() string { return fmt.Sprint("among ", s.among) }

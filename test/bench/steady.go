@@ -120,13 +120,17 @@ func (f *fleet) sizes(ctx context.Context) (amounts, error) {
 		}
 		sizes[name] = float64(len(text)) / (1 << 10)
 	}
-	err := filepath.WalkDir(f.World.GitmirrorDataDir(), func(_ string, entry fs.DirEntry, err error) error {
+	err := filepath.WalkDir(f.World.GitmirrorDataDir(), func(path string, entry fs.DirEntry, err error) error {
 		var info fs.FileInfo
 		if err == nil && entry.Type().IsRegular() {
 			info, err = entry.Info()
 		}
 		if info != nil {
-			sizes["data folder KiB"] += float64(info.Size()) / (1 << 10)
+			kib := float64(info.Size()) / (1 << 10)
+			sizes["data folder KiB"] += kib
+			if !strings.Contains(path, "/objects/") {
+				sizes["data folder without Git's objects KiB"] += kib
+			}
 		}
 		if errors.Is(err, fs.ErrNotExist) { // gitmirror has just removed it
 			return nil
