@@ -7,6 +7,6 @@
 // cannot slow down the API server. If there are too many batches at once, the receiver answers 503 and the API server
 // sends them again. The size of the index limits the memory that a burst of events needs.
 //
-// The index and the waiting changes are lost when the process ends. Edits whose facts are lost are committed without an
-// author.
+// The index ends with the process; package authors passes its facts to the next one. Edits whose facts are lost are committed
+// without an author.
 package audit
