@@ -29,13 +29,17 @@ func (t Trigger) withNewest(op v1alpha1.Operation, history []v1alpha1.Operation)
 	return shorten(all, cmp.Or(t.HistoryLimit, MaxHistory))
 }
 
-// shorten returns the newest operations, up to limit. The last full run takes the place of the oldest one if it would be lost,
-// because it limits which objects a take-back may delete.
+// shorten drops the oldest operations, down to limit. Two stay however old they are. The last full run limits which objects a
+// take-back may delete, and the last resume by another client shows who contests the hold.
 func shorten(history []v1alpha1.Operation, limit int) []v1alpha1.Operation {
-	if i := slices.IndexFunc(history, isFullRun); i >= limit {
-		return slices.Concat(history[:limit-1], history[i:i+1])
+	lastRun := slices.IndexFunc(history, isFullRun)
+	lastResume := slices.IndexFunc(history, func(op v1alpha1.Operation) bool { return op.By != "" })
+	for i := len(history) - 1; len(history) > limit; i-- {
+		if i != lastRun && i != lastResume {
+			history = slices.Delete(history, i, i+1)
+		}
 	}
-	return history[:min(len(history), limit)]
+	return history
 }
 
 // LastFullRun returns when the newest operation was recorded that has applied all objects, or zero.

@@ -8,11 +8,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// operations returns one for each letter, which is its token. A capital is a full run, and each other one has failed.
+// operations returns one for each letter, which is its token. A capital is a full run, a digit is another client's resume, and each other
+// one has failed.
 func operations(letters string) (all []v1alpha1.Operation) {
 	for _, letter := range letters {
 		op := v1alpha1.Operation{Token: string(letter), Phase: v1alpha1.OperationFailed, StartedAt: &metav1.Time{}}
-		if letter <= 'Z' {
+		switch {
+		case letter <= '9':
+			op.Origin, op.By = v1alpha1.OriginExternal, "kustomize-controller (Apply)"
+		case letter <= 'Z':
 			op.Phase = v1alpha1.OperationSucceeded
 		}
 		all = append(all, op)
@@ -20,7 +24,7 @@ func operations(letters string) (all []v1alpha1.Operation) {
 	return all
 }
 
-func TestTheHistoryKeepsItsLimitAndTheLastFullRun(t *testing.T) {
+func TestTheHistoryKeepsItsLimitAndWhatLaterDecisionsNeed(t *testing.T) {
 	for _, row := range []struct {
 		says  string
 		limit int32
@@ -34,6 +38,9 @@ func TestTheHistoryKeepsItsLimitAndTheLastFullRun(t *testing.T) {
 		{"the last full run outlasts failures", 5, "abcdeF", "abcdF"},
 		{"an earlier full run does not", 5, "abcdEF", "abcdE"},
 		{"there was no full run", 5, "abcdef", "abcde"},
+		{"the last resume outlasts runs", 5, "ABCDE1", "ABCD1"},
+		{"an earlier resume does not", 5, "ABC1E2", "ABC1E"},
+		{"both outlast failures", 5, "abcd1F", "abc1F"},
 	} {
 		trigger := &v1alpha1.FluxTrigger{}
 		trigger.Spec.HistoryLimit = row.limit
