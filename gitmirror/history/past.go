@@ -84,13 +84,13 @@ func (r Reader) RenamedBy(tip string, id object.Identity) string {
 // Hidden returns the changes between two commits that have no effect, because the patch or the Helm value of a live edit
 // overrides their line. now is the folder at tip. Hidden also compares tip with the newest edit, which may be newer than before.
 func (r Reader) Hidden(before, tip string, now *render.Snapshot) ([]writeback.Note, error) {
-	if before == "" || r.OnlyEdits(before, tip) {
+	if before == "" {
 		return nil, nil
 	}
 	added, err := r.AddedValues(tip)
 	patched := slices.ContainsFunc(now.Objects, func(o *render.Object) bool { return !now.Plain(o) })
 	mayHide := patched || len(added) > 0
-	if err != nil || !mayHide {
+	if err != nil || !mayHide || r.OnlyEdits(before, tip) { // the last one reads the folder at each commit
 		return nil, err
 	}
 	edit, err := r.Newest(tip, before)
