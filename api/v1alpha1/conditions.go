@@ -194,7 +194,7 @@ const (
 	// ReasonWindowMismatch: only another user was editing.
 	ReasonWindowMismatch Reason = "WindowMismatch"
 
-	// ReasonAuthorUnresolved: no audit event names the user who created the request, so no edit is committed.
+	// ReasonAuthorUnresolved: no audit event or admission call names the creator of the request, so no edit is committed.
 	ReasonAuthorUnresolved Reason = "AuthorUnresolved"
 
 	// ReasonSaveInProgress: an earlier request of the same user is not over.

@@ -36,7 +36,7 @@ A warning names live edits of kinds that holdfast adopt has left out. For a GitT
 what would become of them. The rows of a namespace include the GitTargets that mirror it from another one.
 
 It also lists the releases, objects and files whose edits would not reach Git. If gitmirror lacks a host for a chart and you may
-read its Deployment, the command follows that chart from your machine, without credentials, and prints one remedy for all hosts.
+read its workload, the command follows that chart from your machine, without credentials, and prints one remedy for all hosts.
 
 Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 wrong arguments.`,
 		Example:           "  holdfast status -A\n  holdfast status -n team-a -o json",
