@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
-	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -45,7 +44,7 @@ func newHolder(ctx context.Context, mgr ctrl.Manager, s settings, flags resolved
 	if h.home, err = remote.UID(ctx, mgr.GetConfig()); err != nil {
 		return nil, err
 	}
-	if h.heartbeat, err = leader.NewHeartbeat(mgr.GetClient(), s.leaseNamespace(), s.identity, time.Now); err != nil {
+	if h.heartbeat, err = leader.NewHeartbeat(mgr.GetClient(), s.leaseNamespace(), s.identity, now); err != nil {
 		return nil, err
 	}
 	h.triggers = controller.Scoped(mgr.GetClient(), mgr.GetClient(), hold.Place{Home: h.home, Provider: s.provider})
@@ -101,7 +100,7 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 		Live:           controller.Scoped(remote.Split(liveHome, liveAway), cached, place),
 		ClusterUID:     h.home,
 		ApplierCluster: uid,
-		Now:            time.Now,
+		Now:            now,
 		NewToken:       controller.NewToken,
 		Metrics:        h.counts,
 		Heartbeat:      h.heartbeat.Name(),
@@ -111,7 +110,7 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 	if err := r.SetupWithManager(ctx, h.mgr, appliers); err != nil {
 		return fmt.Errorf("set up: %w", err)
 	}
-	keeping := &keeper.Keeper{Appliers: h.keptAppliers(r.Client, surveyor), Client: r.Client, Live: r.Live, Now: time.Now}
+	keeping := &keeper.Keeper{Appliers: h.keptAppliers(r.Client, surveyor), Client: r.Client, Live: r.Live, Now: now}
 	if err := keeping.SetupWithManager(h.mgr); err != nil {
 		return fmt.Errorf("set up: %w", err)
 	}

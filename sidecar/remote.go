@@ -28,7 +28,7 @@ func (h *holder) reach(ctx context.Context) error {
 			return err
 		}
 		if first {
-			r := &controller.Reconciler{Kind: h.kind, Client: h.triggers, Now: time.Now, Metrics: h.counts}
+			r := &controller.Reconciler{Kind: h.kind, Client: h.triggers, Now: now, Metrics: h.counts}
 			if err := (controller.Stranded{Reconciler: r, Unreachable: connection.Err}).SetupWithManager(h.mgr); err != nil {
 				return err
 			}

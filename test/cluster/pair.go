@@ -136,11 +136,15 @@ func (w *World) clockFlags(ahead time.Duration) ([]string, error) {
 	if ahead == 0 {
 		return nil, nil
 	}
+	original := filepath.Join(w.root, "sidecar", "now.go")
+	if _, err := os.Stat(original); err != nil { // go build would add the file, and nothing would call it
+		return nil, err
+	}
 	clock, overlay := w.path("tmp/now.go"), w.path("tmp/overlay.json")
 	text := fmt.Sprintf("package main\n\nimport \"time\"\n\nfunc now() time.Time { return time.Now().Add(%d) }\n", ahead)
 	if err := os.WriteFile(clock, []byte(text), 0o644); err != nil {
 		return nil, err
 	}
-	replace := fmt.Sprintf(`{"Replace": {%q: %q}}`, filepath.Join(w.root, "sidecar", "now.go"), clock)
+	replace := fmt.Sprintf(`{"Replace": {%q: %q}}`, original, clock)
 	return []string{"-overlay=" + overlay}, os.WriteFile(overlay, []byte(replace), 0o644)
 }
