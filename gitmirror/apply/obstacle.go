@@ -18,7 +18,7 @@ type Unfetched struct {
 	Err     string    // why it cannot
 	Commit  string    // that the applier's own source has, if it is newer than the Branch's tip; else ""
 	At      time.Time // when the source got it
-	Applied bool      // each edit that gitmirror has pushed was applied
+	Applied bool      // each edit that gitmirror has pushed was applied, or needs no run
 }
 
 // Follow returns b with the commit of the applier's own source as its tip. If a pushed edit is not applied yet, the old tip stays,

@@ -115,7 +115,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	branch := apply.Fold(targets.bound, targets.others, now.Add(-spec.MaxWait.Duration)).Follow(r.unfetched(st, targets))
+	branch := apply.Fold(targets.bound, targets.others, now.Add(-spec.MaxWait.Duration)).Follow(r.unfetched(t, targets))
 	lease := r.Lease(st.Holder)
 	mem := r.recall(t)
 	if len(targets.bound) > 0 {

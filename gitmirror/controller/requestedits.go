@@ -15,12 +15,11 @@ import (
 func planEdits(t v1alpha1.Trigger, of *targets, tip string, proven deploy.Proof) deploy.Plan {
 	seen := deploy.Seen{
 		Settings: deploy.SettingsOf(t), Status: t.Reported(), Git: of.commits, Proven: proven, Asked: of.deploys,
-		Commits: deploy.Range{To: tip, Writers: of.names}, InReview: of.requests.Objects(),
+		Commits: of.between("", tip), InReview: of.requests.Objects(),
 	}
 	_, seen.ArgoCD = t.(*v1alpha1.ArgoCDTrigger)
 	for _, report := range of.bound {
 		seen.Edits = append(seen.Edits, report.Undeployed...)
-		seen.Commits.Listed = append(seen.Commits.Listed, report.Trail.Committed...)
 	}
 	seen.Edits = append(seen.Edits, of.unmirrored...)
 	for _, id := range of.takeBacks.Objects(false) {
@@ -28,6 +27,15 @@ func planEdits(t v1alpha1.Trigger, of *targets, tip string, proven deploy.Proof)
 	}
 	of.takeBacks = append(of.takeBacks, takeback.OfUndeployed(seen.Edits)...)
 	return deploy.Decide(seen)
+}
+
+// between returns a range of commits, in which those of the targets are edits.
+func (of targets) between(from, to string) deploy.Range {
+	commits := deploy.Range{From: from, To: to, Writers: of.names}
+	for _, report := range of.bound {
+		commits.Listed = append(commits.Listed, report.Trail.Committed...)
+	}
+	return commits
 }
 
 // complete adds the edited objects to the request for a run.

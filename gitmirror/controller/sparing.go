@@ -91,15 +91,17 @@ func (r *RequestReconciler) addTrouble(target *v1alpha1.GitTarget, state core.Re
 }
 
 // unfetched returns what Branch.Follow needs, or nil if gitmirror can fetch the branch.
-func (r *RequestReconciler) unfetched(st *v1alpha1.TriggerStatus, of targets) *apply.Unfetched {
-	u := of.unfetched
+func (r *RequestReconciler) unfetched(t v1alpha1.Trigger, of targets) *apply.Unfetched {
+	u, st := of.unfetched, t.Reported()
 	if u == nil {
 		return nil
 	}
 	lacks := func(pushed string) bool { return !of.commits.Includes(st.AtRest.Commit, pushed) }
 	if u.Commit != "" && st.AtRest != nil {
 		tip := of.bound[len(of.bound)-1].Tip
-		u.Applied = of.commits.Same(st.AtRest.Commit, tip) || !slices.ContainsFunc(of.pushed, lacks)
+		defers := deploy.SettingsOf(t).OnEdit == v1alpha1.OnEditRunIfNeeded
+		isLive := defers && of.commits.AreEdits(of.between(st.AtRest.Commit, tip))
+		u.Applied = isLive || of.commits.Same(st.AtRest.Commit, tip) || !slices.ContainsFunc(of.pushed, lacks)
 	}
 	return u
 }

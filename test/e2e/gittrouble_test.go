@@ -49,6 +49,7 @@ func expiredToken(ctx context.Context, t *scene.Team, fetch func(commit string))
 	token := func(password string) {
 		patched(ctx, t.Name, "secret", "git", fmt.Sprintf(`{"stringData":{"password":%q}}`, password))
 	}
+	before := liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")
 	token("expired")
 	hotFix := pushLevel(ctx, t, "debug")
 	fetch(hotFix)
@@ -56,6 +57,7 @@ func expiredToken(ctx context.Context, t *scene.Team, fetch func(commit string))
 	Expect(err).NotTo(HaveOccurred())
 	Expect(op.Reason).To(Equal(v1alpha1.ApplyForeignCommit))
 	Expect(level(ctx, t)).To(Equal("debug"))
+	Expect(liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal(before))
 
 	By("while an edit waits, no push is applied, and the trigger says why")
 	kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=5")
@@ -123,6 +125,21 @@ var _ = Describe("Trouble with Git", Label("gittrouble"), func() {
 		runArgoCD(ctx)
 		t := team(ctx, scene.Options{Name: "trouble-sync", ArgoCD: true})
 		Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
+		expiredToken(ctx, t, func(string) { application{t.Name}.refresh(ctx) })
+	})
+
+	It("stops no push with an expired token after an edit that has needed no run", Label("flux"), storyBound, func(ctx SpecContext) {
+		t := team(ctx, scene.Options{Name: "trouble-live", Gentle: true, Prompt: true})
+		Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
+		Expect(t.AwaitPassed(ctx, committedBy(ctx, t, cluster.Bob, "scale", "deployment/web", "--replicas=3"))).To(Succeed())
+		expiredToken(ctx, t, func(commit string) { fetched(ctx, t, commit) })
+	})
+
+	It("stops no sync with an expired token after an edit that has needed no run", Label("argocd", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
+		runArgoCD(ctx)
+		t := team(ctx, scene.Options{Name: "trouble-live-sync", ArgoCD: true, Gentle: true, Prompt: true})
+		Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
+		Expect(t.AwaitPassed(ctx, committedBy(ctx, t, cluster.Bob, "scale", "deployment/web", "--replicas=3"))).To(Succeed())
 		expiredToken(ctx, t, func(string) { application{t.Name}.refresh(ctx) })
 	})
 
