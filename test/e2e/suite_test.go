@@ -88,7 +88,8 @@ func team(ctx context.Context, o scene.Options) *scene.Team {
 		web := metav1.ObjectMeta{Namespace: t.Name, Name: "web"}
 		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, &v1alpha1.WatchRule{ObjectMeta: web}))).To(Succeed())
 		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, &v1alpha1.GitTarget{ObjectMeta: web}))).To(Succeed())
-		if sharing != unshared {
+		// Hundreds of soak stories follow each other in one world. An applier that fails or waits would keep a worker of Flux.
+		if sharing != unshared || slices.Contains(CurrentSpecReport().Labels(), "soak") {
 			deleteApplier(ctx, t)
 		}
 	}, NodeTimeout(30*time.Second))
