@@ -83,9 +83,10 @@ var _ = Describe("Where kustomize-controller gives up a health check as soon as 
 		Expect(world.StartHolder(ctx)).To(Succeed())
 	})
 
-	It("a slow check runs to its end, a push waits, and the source is let go afterwards", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("a slow check runs to its end, a push that gitmirror has not seen waits, and the source is let go afterwards", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := slowTeam(ctx, "freeze-slow")
 		commit := checking(ctx, t, "debug")
+		stopGitmirror(true) // a push that it names ends the check, as without Holdfast
 		other := pushLevel(ctx, t, "trace")
 		by(ctx, t, "gitrepository", stamp)
 		stillChecking(ctx, t)
