@@ -41,7 +41,8 @@
 //
 // # Steady work
 //
-// The part steady has 50 Kustomizations on one source, for the time of -steady. One of them gets an edit every four seconds. Each
+// The part steady runs only if -only names it.
+// It has 50 Kustomizations on one source, for the time of -steady. One of them gets an edit every four seconds. Each
 // minute also has a push, a save with an apply, and a request for an apply. After each minute, bench reads the memory and the goroutines
 // of the holder and gitmirror, and the sizes of all triggers, all GitTargets and the data folder. A size is flat if its mean in the last
 // quarter is at most 1.1 times that in the third. At the end, the cluster must equal Git.
