@@ -94,9 +94,6 @@ func (l *Ledger) Saw(id ID, c capture.Candidate, held bool) (turned bool) {
 			})
 			return over
 		})
-		if r.end == v1alpha1.EditOverridden && !c.Initial && Touches(r.Commit, r.Commit.Document(), object.FieldsOf(in.Changes)) {
-			r.end = "" // it is from before the start
-		}
 		l.restate(r, c.Seen)
 	}
 	if c.Deployed() {
@@ -111,6 +108,16 @@ func (l *Ledger) Saw(id ID, c capture.Candidate, held bool) (turned bool) {
 		r.fields = append(r.fields, &field{change: changes[i]})
 	}
 	return turned
+}
+
+// EndOverrides takes a change since the start, before Saw. An edit that the status has called Overridden is no longer so if the change
+// touches it. A replayed change may be the override itself.
+func (l *Ledger) EndOverrides(in writeback.Intent) {
+	for _, r := range l.Of(in.Object) {
+		if r.end == v1alpha1.EditOverridden && Touches(r.Commit, r.Commit.Document(), object.FieldsOf(in.Changes)) {
+			r.end = ""
+		}
+	}
 }
 
 // recoverFields watches an edit from before the start, when an applier's write touches it before its own apply. The status has no

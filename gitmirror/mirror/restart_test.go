@@ -89,6 +89,14 @@ func TestARestartLosesNoEdit(t *testing.T) {
 	rows.Wait()
 }
 
+// The marks are older than the status then, so the replay has the edit and the apply that overrides it.
+func TestAReplayAfterAKillLeavesAnEditOverridden(t *testing.T) {
+	t.Parallel()
+	row := restartRow{v1alpha1.EditOverridden, "", "web", (*restart).override, inGitOnce}
+	r := restart{install: newInstall(t), restartRow: row, choices: choices{resumes: true, kills: true}}
+	r.play()
+}
+
 func TestAnUndoneEditThatIsMadeAgainDuringARestartIsCommitted(t *testing.T) {
 	t.Parallel()
 	r := restart{install: newInstall(t), restartRow: restartRow{object: "web"}}

@@ -55,7 +55,7 @@ func (e Changed) fold(s *State) {
 			s.endWatched(c, true)
 		}
 		if c.Deployed() || s.isUnpushed(c.Intent().Object, s.spec.idOfChange(c)) { // an apply may have undone an edit in hand
-			s.remember(c)
+			s.remember(e)
 		}
 		return
 	}
@@ -64,12 +64,12 @@ func (e Changed) fold(s *State) {
 		s.out.Skipped = e.Skip
 		s.out.News = s.out.News || s.sampled.refused // an apply may have undone a refused edit
 		if e.Skip == capture.PlacedByApplier && !c.Initial {
-			s.remember(c)
+			s.remember(e)
 			s.endWatched(c, true)
 		}
 		return
 	}
-	s.remember(c)
+	s.remember(e)
 	s.out.Await = &Change{Candidate: c, id: s.spec.idOfChange(c), inHand: c.Initial || !s.editors.Unlikely(c), old: e.Old, restores: restores}
 	if e.Resumed {
 		s.out.Await.resumed, s.out.Await.vanished = s.madeAt(e), e.Vanished

@@ -6,12 +6,15 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 )
 
 // remember records a change before its author is known. An apply that undoes an edit is thus found at once.
-func (s *State) remember(c capture.Candidate) {
+func (s *State) remember(e Changed) {
+	c := e.Candidate
+	if !c.Initial && !e.Resumed {
+		s.Ledger.EndOverrides(c.Intent())
+	}
 	if s.Ledger.Saw(s.spec.idOfChange(c), c, s.spec.Triggered && !s.spec.Watches) {
 		s.out.News = true
 	}
