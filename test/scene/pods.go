@@ -105,10 +105,12 @@ func rolledOut(d *appsv1.Deployment) appsv1.DeploymentStatus {
 
 func completed() batchv1.JobStatus {
 	now := metav1.Now()
-	return batchv1.JobStatus{StartTime: &now, CompletionTime: &now, Succeeded: 1, Conditions: []batchv1.JobCondition{
-		{Type: batchv1.JobSuccessCriteriaMet, Status: corev1.ConditionTrue},
-		{Type: batchv1.JobComplete, Status: corev1.ConditionTrue},
-	}}
+	status := batchv1.JobStatus{StartTime: &now, CompletionTime: &now, Succeeded: 1}
+	if !cluster.HasOldestVersions() { // Kubernetes 1.30 refuses this condition, and later ones require it
+		status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobSuccessCriteriaMet, Status: corev1.ConditionTrue}}
+	}
+	status.Conditions = append(status.Conditions, batchv1.JobCondition{Type: batchv1.JobComplete, Status: corev1.ConditionTrue})
+	return status
 }
 
 // follow calls see with each object of a kind in a namespace. After it has returned, see gets each later version, until ctx ends.
