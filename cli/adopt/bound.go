@@ -8,8 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
 
-// maxPerRepository is how many GitTargets one repository may get. Each push costs writes for each of them, and each needs about
-// half a MiB in gitmirror.
+// maxPerRepository is how many GitTargets one repository may get. Each push costs writes for each of them.
 const maxPerRepository = 1000
 
 // targetsPerRepository counts the GitTargets by the key of their repository.

@@ -90,7 +90,7 @@ func (r Reader) Hidden(before, tip string, now *render.Snapshot) ([]writeback.No
 	added, err := r.AddedValues(tip)
 	patched := slices.ContainsFunc(now.Objects, func(o *render.Object) bool { return !now.Plain(o) })
 	mayHide := patched || len(added) > 0
-	if err != nil || !mayHide || r.OnlyEdits(before, tip) { // the last one reads the folder at each commit
+	if err != nil || !mayHide || r.OnlyEdits(before, tip) { // OnlyEdits comes last, because it reads the folder at each commit
 		return nil, err
 	}
 	edit, err := r.Newest(tip, before)

@@ -110,8 +110,8 @@ func (l *Ledger) Saw(id ID, c capture.Candidate, held bool) (turned bool) {
 	return turned
 }
 
-// EndOverrides takes a change since the start, before Saw. An edit that the status has called Overridden is no longer so if the change
-// touches it. A replayed change may be the override itself.
+// EndOverrides clears the stored state Overridden of each edit that a change touches. Call it before Saw.
+// Pass no change from before the start, because that may be the override itself.
 func (l *Ledger) EndOverrides(in writeback.Intent) {
 	for _, r := range l.Of(in.Object) {
 		if r.end == v1alpha1.EditOverridden && Touches(r.Commit, r.Commit.Document(), object.FieldsOf(in.Changes)) {

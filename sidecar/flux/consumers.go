@@ -28,7 +28,7 @@ func (c Consumers) Equal(other Consumers) bool {
 	return c.AllHeld == other.AllHeld && slices.Equal(c.Others, other.Others)
 }
 
-// LastsBefore returns how long that many triggers report c at least, before they report next.
+// LastsBefore returns the least time between a report of c and a report of next. It grows with the number of triggers.
 func (c Consumers) LastsBefore(next Consumers, triggers int) time.Duration {
 	if len(c.Others) == 0 || len(next.Others) == 0 {
 		return 0
