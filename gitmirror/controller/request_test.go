@@ -51,6 +51,7 @@ type fakeMirror struct {
 	changed   map[string][]object.Identity // by the commit since which
 	unfetched *apply.Unfetched
 	unapplied bool // a pushed edit is not applied
+	onlyEdits bool // no push came since the applied commit
 }
 
 func (m *fakeMirror) Changed(c history.Comparison) ([]object.Identity, error) {
@@ -62,6 +63,8 @@ func (m *fakeMirror) Commits(types.NamespacedName) history.Commits { return m }
 func (m *fakeMirror) Unfetched(types.NamespacedName) *apply.Unfetched { return m.unfetched }
 
 func (m *fakeMirror) Includes(string, string) bool { return !m.unapplied }
+
+func (m *fakeMirror) AreEdits(deploy.Range) bool { return m.onlyEdits }
 
 func (m *fakeMirror) Set(t mirror.Target) error { m.set = append(m.set, t); return nil }
 

@@ -84,6 +84,32 @@ func TestWhatATriggerIsToldInTroubleWithGit(t *testing.T) {
 	}
 }
 
+func TestWithoutAFetchAPushWaitsOnlyForAnEditThatNeedsARun(t *testing.T) {
+	for _, row := range []struct {
+		rule      string
+		onEdit    v1alpha1.OnEdit
+		onlyEdits bool
+		waits     bool
+	}{
+		{rule: "an edit that starts no run holds nothing back", onEdit: v1alpha1.OnEditRunIfNeeded, onlyEdits: true},
+		{rule: "one behind a push is applied first", onEdit: v1alpha1.OnEditRunIfNeeded, waits: true},
+		{rule: "so is each edit that starts a run", onEdit: v1alpha1.OnEditRun, onlyEdits: true, waits: true},
+	} {
+		trigger := &v1alpha1.FluxTrigger{}
+		trigger.Spec.OnEdit = row.onEdit
+		trigger.Status.AtRest = &v1alpha1.Rest{Commit: "c0"}
+		of := targets{
+			commits:   &fakeMirror{unapplied: true, onlyEdits: row.onlyEdits},
+			bound:     []core.Report{{Branch: core.Branch{Tip: "c1"}}},
+			pushed:    []string{"c1"},
+			unfetched: &apply.Unfetched{Err: "status 401", Commit: "c2"},
+		}
+		if waits := !new(RequestReconciler).unfetched(trigger, of).Applied; waits != row.waits {
+			t.Errorf("%s: waits is %t", row.rule, waits)
+		}
+	}
+}
+
 func TestAWaitNamesTheRequestThatIsInTheWay(t *testing.T) {
 	web, db := v1alpha1.ObjectReference{Name: "web"}, v1alpha1.ObjectReference{Name: "db"}
 	request := func(o v1alpha1.ObjectReference, action v1alpha1.EditAction) proposal.Request {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -87,6 +88,23 @@ func TestEditsAreUndoneByTheApplierOnly(t *testing.T) {
 				t.Errorf("got %q, want %q", got, row.want)
 			}
 		})
+	}
+}
+
+func TestAChangeOfItsFieldEndsAnOverrideFromBeforeTheStart(t *testing.T) {
+	web := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: "web"}
+	for key, want := range map[string]v1alpha1.EditState{"edited": v1alpha1.EditCommitted, "other": v1alpha1.EditOverridden} {
+		var stored v1alpha1.GitTargetStatus
+		stored.Committed = []v1alpha1.CommittedEdit{{Object: web.Reference(), Commit: "c1", State: v1alpha1.EditOverridden}}
+		stored.Committed[0].Changed = &v1alpha1.ChangedFields{Fields: []string{"spec.edited"}}
+		w := newWatch(t)
+		w.Ledger = Open(stored)
+		change := object.Change{Path: object.Path{{Key: "spec"}, {Key: key}}, Value: "new"}
+		w.EndOverrides(writeback.Intent{Object: web, Changes: []object.Change{change}})
+		w.write("web", applier, map[string]any{key: "new"}, 1)
+		if got := w.Listed()[0].State; got != want {
+			t.Errorf("after a change of spec.%s: %s, want %s", key, got, want)
+		}
 	}
 }
 
