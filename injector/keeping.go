@@ -32,7 +32,7 @@ type keepHandler struct {
 	live client.Reader
 
 	mu    sync.Mutex
-	known map[types.UID]v1alpha1.Trigger // each has only its kind, namespace and name
+	known map[types.UID]v1alpha1.Trigger // each has only its kind, namespace, name and uid
 }
 
 func newKeepHandler(config *rest.Config) (*keepHandler, error) {
@@ -77,15 +77,15 @@ func (h *keepHandler) review(ctx context.Context, req admission.Request) ([]byte
 	if label == "" || keep.Excluded(req.Kind.Group, req.Kind.Kind, &stored) != "" {
 		return nil, nil
 	}
-	trigger, err := h.trigger(ctx, keep.TriggerOf(label))
+	trigger, err := h.named(ctx, keep.TriggerOf(label))
 	if trigger == nil {
 		return nil, err
 	}
 	if writer.Probes() {
-		labels := written.GetLabels()
-		labels[v1alpha1.KeptLabel] = keep.ProbeAnswer
-		written.SetLabels(labels)
-		return written.MarshalJSON()
+		return h.answerProbe(ctx, trigger, &written)
+	}
+	if found, err := h.read(ctx, trigger); !found {
+		return nil, err
 	}
 	record := keep.Bound(trigger, &stored)
 	if record == nil {
@@ -94,8 +94,29 @@ func (h *keepHandler) review(ctx context.Context, req admission.Request) ([]byte
 	return json.Marshal(keep.Restore(stored.Object, written.Object, record.Fields, writer.FieldManager))
 }
 
-// trigger reads the trigger with that uid. It returns nil if there is none.
-func (h *keepHandler) trigger(ctx context.Context, uid types.UID) (v1alpha1.Trigger, error) {
+// answerProbe returns the object with the answer, if the trigger can be read. It reads only metadata, from the API server's cache. A run
+// has a probe for each record in the status, so whole reads would cost by the square of their number.
+func (h *keepHandler) answerProbe(ctx context.Context, trigger v1alpha1.Trigger, written *unstructured.Unstructured) ([]byte, error) {
+	head := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: trigger.GetNamespace(), Name: trigger.GetName(), UID: trigger.GetUID()}}
+	head.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindOf(trigger)))
+	if found, err := h.read(ctx, head, &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: "0"}}); !found {
+		return nil, err
+	}
+	labels := written.GetLabels()
+	labels[v1alpha1.KeptLabel] = keep.ProbeAnswer
+	written.SetLabels(labels)
+	return written.MarshalJSON()
+}
+
+// read fills an object that has a name and a uid, and reports whether it still exists.
+func (h *keepHandler) read(ctx context.Context, o client.Object, options ...client.GetOption) (bool, error) {
+	uid := o.GetUID()
+	err := h.live.Get(ctx, client.ObjectKeyFromObject(o), o, options...)
+	return err == nil && o.GetUID() == uid, client.IgnoreNotFound(err)
+}
+
+// named returns a trigger that has only its kind, namespace, name and that uid. It returns nil if there is none.
+func (h *keepHandler) named(ctx context.Context, uid types.UID) (v1alpha1.Trigger, error) {
 	h.mu.Lock()
 	named := h.known[uid]
 	h.mu.Unlock()
@@ -109,11 +130,7 @@ func (h *keepHandler) trigger(ctx context.Context, uid types.UID) (v1alpha1.Trig
 		h.known = all
 		h.mu.Unlock()
 	}
-	trigger := named.DeepCopyObject().(v1alpha1.Trigger)
-	if err := h.live.Get(ctx, client.ObjectKeyFromObject(named), trigger); err != nil || trigger.GetUID() != uid {
-		return nil, client.IgnoreNotFound(err)
-	}
-	return trigger, nil
+	return named.DeepCopyObject().(v1alpha1.Trigger), nil
 }
 
 // listTriggers returns the names of all triggers, for which a label has no room.
@@ -129,6 +146,7 @@ func (h *keepHandler) listTriggers(ctx context.Context) (map[types.UID]v1alpha1.
 			named := empty.DeepCopyObject().(v1alpha1.Trigger)
 			named.SetNamespace(item.Namespace)
 			named.SetName(item.Name)
+			named.SetUID(item.UID)
 			all[item.UID] = named
 		}
 	}

@@ -55,6 +55,7 @@ func TestWhichWritesTheWebhookChanges(t *testing.T) {
 		{"a part of Flux", func(c *call) { c.partOf = "flux" }, ignored},
 		{"a trigger that cannot be read", func(c *call) { c.unreadable = true }, refused},
 		{"a probe", func(c *call) { c.FieldManager, c.DryRun = keep.ProbeManager, true }, answered},
+		{"a probe whose trigger cannot be read", func(c *call) { c.FieldManager, c.DryRun, c.unreadable = keep.ProbeManager, true, true }, refused},
 		{"a probe that is no dry run", func(c *call) { c.FieldManager = keep.ProbeManager }, ignored},
 		{"a probe for a replace", func(c *call) { c.User, c.FieldManager, c.DryRun = argoCD, keep.ReplaceProbeManager, true }, answered},
 		{"the same under impersonation", func(c *call) { c.FieldManager, c.DryRun = keep.ReplaceProbeManager, true }, ignored},
