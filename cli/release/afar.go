@@ -22,18 +22,18 @@ type OtherCluster struct {
 
 // handBackAfar hands back an applier in another cluster. An applier of the same name in this one is not touched. Without a way to
 // that cluster, only its holder can do it.
-func (r *Releaser) handBackAfar(ctx context.Context, h Held) (string, error) {
-	if r.other != nil && r.other.UID == h.Trigger.Reported().ApplierCluster {
+func (r *Releaser) handBackAfar(ctx context.Context, p *progress) (string, error) {
+	if r.other != nil && r.other.UID == p.Trigger.Reported().ApplierCluster {
 		there := *r
 		there.client, there.applier = remote.Split(r.client, r.other.Client), flux.New(r.other.Client)
-		return there.handBackHere(ctx, h)
+		return there.handBackHere(ctx, p)
 	}
-	if err := r.deleteTrigger(ctx, h.Trigger); err != nil {
+	if err := r.deleteTrigger(ctx, p.Trigger); err != nil {
 		return "", err
 	}
-	applier, provider := h.Trigger.Applier(), h.Trigger.Common().Cluster()
+	applier, provider := p.Trigger.Applier(), p.Trigger.Common().Cluster()
 	err := wait.PollUntilContextTimeout(ctx, access.PollEvery, r.timeout, true, func(ctx context.Context) (bool, error) {
-		_, exists, err := r.reread(ctx, h.Trigger)
+		_, exists, err := r.reread(ctx, p.Trigger)
 		return !exists, err
 	})
 	switch {

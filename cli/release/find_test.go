@@ -153,7 +153,7 @@ func TestAnInterruptionEndsTheWait(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	r := reaching(t, interceptor.Funcs{}, kustomization("left", "here/gone"))
-	_, err := r.handBack(ctx, Held{Trigger: triggerOf(client.ObjectKey{Namespace: "flux-system", Name: "left"}, "gone")})
+	_, err := r.handBack(ctx, &progress{Held: Held{Trigger: triggerOf(client.ObjectKey{Namespace: "flux-system", Name: "left"}, "gone")}})
 	if err == nil || !strings.Contains(err.Error(), "run this again") {
 		t.Errorf("it ends with %v", err)
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -77,16 +78,17 @@ func (r *Releaser) HandBackAll(ctx context.Context, out io.Writer, work []Held) 
 		line string
 		err  error
 	}
+	begun := r.beginAll(ctx, work)
 	outcomes := make([]chan outcome, len(work))
 	slots := make(chan struct{}, atOnce)
 	for i := range work {
 		outcomes[i] = make(chan outcome, 1)
 	}
 	go func() {
-		for i, h := range work {
+		for i, p := range begun {
 			slots <- struct{}{}
 			go func() {
-				line, err := r.handBack(ctx, h)
+				line, err := r.handBack(ctx, p)
 				outcomes[i] <- outcome{line, err}
 				<-slots
 			}()
@@ -124,16 +126,51 @@ func total(out io.Writer, work []Held, failed int, what string) error {
 // errDone ends a hand-back that is complete.
 var errDone = errors.New("nothing is left to hand back")
 
+// beginAll deletes all triggers before the command waits for any. A holder waits for the last edits of each applier, and the command
+// for a sign of a holder. These waits then run side by side.
+func (r *Releaser) beginAll(ctx context.Context, work []Held) []*progress {
+	begun := make([]*progress, len(work))
+	var running errgroup.Group
+	running.SetLimit(atOnce)
+	for i, h := range work {
+		begun[i] = &progress{Held: h}
+		running.Go(func() error { return r.begin(ctx, begun[i]) })
+	}
+	_ = running.Wait() // handBack meets each error again, and reports it
+	return begun
+}
+
+// begin marks a trigger as released. It also deletes the trigger, unless its applier is in another cluster.
+func (r *Releaser) begin(ctx context.Context, p *progress) error {
+	if p.Err != nil {
+		return p.Err
+	}
+	r.markReleased(ctx, p.Trigger)
+	if p.afar() || p.Trigger.GetName() == "" {
+		return nil
+	}
+	t, exists, _, err := r.look(ctx, p)
+	if err != nil || !exists {
+		return err
+	}
+	if err := r.deleteTrigger(ctx, t); err != nil {
+		return err
+	}
+	if t, exists, err = r.reread(ctx, t); exists {
+		p.noteDeletion(t, r.now())
+	}
+	return err
+}
+
 // handBack hands one applier or GitRepository back, and returns the text for its line.
-func (r *Releaser) handBack(ctx context.Context, h Held) (string, error) {
-	if h.Err != nil {
-		return "", h.Err
+func (r *Releaser) handBack(ctx context.Context, p *progress) (string, error) {
+	switch {
+	case p.Err != nil:
+		return "", p.Err
+	case p.afar():
+		return r.handBackAfar(ctx, p)
 	}
-	r.markReleased(ctx, h.Trigger)
-	if h.afar() {
-		return r.handBackAfar(ctx, h)
-	}
-	return r.handBackHere(ctx, h)
+	return r.handBackHere(ctx, p)
 }
 
 // markReleased tells the holder that a user asks for this hand-back, and not a commit. An Application can keep its fence
@@ -148,14 +185,13 @@ func (r *Releaser) markReleased(ctx context.Context, t v1alpha1.Trigger) {
 }
 
 // handBackHere is handBack for what r's client reaches.
-func (r *Releaser) handBackHere(ctx context.Context, h Held) (string, error) {
-	p := progress{Held: h}
+func (r *Releaser) handBackHere(ctx context.Context, p *progress) (string, error) {
 	lost := 0
 	err := wait.PollUntilContextCancel(ctx, access.PollEvery, true, func(ctx context.Context) (bool, error) {
-		acted, err := r.step(ctx, &p)
+		acted, err := r.step(ctx, p)
 		for acted && err == nil {
 			lost = 0
-			acted, err = r.step(ctx, &p)
+			acted, err = r.step(ctx, p)
 		}
 		if !errors.Is(err, applier.ErrMoved) && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
 			return false, err
@@ -198,17 +234,7 @@ func (r *Releaser) step(ctx context.Context, p *progress) (acted bool, err error
 	if p.source.Name != "" {
 		return r.thaw(ctx, p.source)
 	}
-	t, exists, err := r.reread(ctx, p.Trigger)
-	if err != nil {
-		return false, err
-	}
-	if exists {
-		p.Trigger = t.DeepCopyObject().(v1alpha1.Trigger)
-	}
-	var seen flux.Seen
-	if ofFlux, ok := t.(*v1alpha1.FluxTrigger); ok { // the summary says whether it was held, also if a holder hands it back
-		seen, err = r.observe(ctx, p, ofFlux)
-	}
+	t, exists, seen, err := r.look(ctx, p)
 	switch {
 	case err != nil:
 		return false, err
@@ -229,6 +255,20 @@ func (r *Releaser) step(ctx context.Context, p *progress) (acted bool, err error
 		return false, r.actForApplication(ctx, p, ofArgoCD, exists)
 	}
 	return r.actForKustomization(ctx, p, seen, exists)
+}
+
+// look is reread for the trigger of p. It also observes the Kustomization of a FluxTrigger.
+func (r *Releaser) look(ctx context.Context, p *progress) (t v1alpha1.Trigger, exists bool, seen flux.Seen, err error) {
+	if t, exists, err = r.reread(ctx, p.Trigger); err != nil {
+		return nil, false, seen, err
+	}
+	if exists {
+		p.Trigger = t.DeepCopyObject().(v1alpha1.Trigger)
+	}
+	if ofFlux, ok := t.(*v1alpha1.FluxTrigger); ok { // the summary says whether it was held, also if a holder hands it back
+		seen, err = r.observe(ctx, p, ofFlux)
+	}
+	return t, exists, seen, err
 }
 
 // unlabel removes the labels that keep edited fields, once. A label that stays does not stop the hand-back, because the injector
@@ -272,14 +312,19 @@ func (r *Releaser) deleteTrigger(ctx context.Context, t v1alpha1.Trigger) error 
 // holderMayAct reports whether it is the turn of a holder: for a moment, so that it can show that it runs, and then until
 // the timeout.
 func (r *Releaser) holderMayAct(p *progress, t v1alpha1.Trigger) bool {
-	if p.deletedAt.IsZero() {
-		p.deletedAt, p.version = r.now(), t.GetResourceVersion()
-	}
+	p.noteDeletion(t, r.now())
 	p.moved = p.moved || p.status == nil && p.version != t.GetResourceVersion()
 	if p.moved {
 		return r.now().Before(p.deletedAt.Add(r.timeout))
 	}
 	return r.now().Before(p.deletedAt.Add(holderActs))
+}
+
+// noteDeletion remembers when, and at which version, the trigger was first seen being deleted.
+func (p *progress) noteDeletion(t v1alpha1.Trigger, now time.Time) {
+	if p.deletedAt.IsZero() {
+		p.deletedAt, p.version = now, t.GetResourceVersion()
+	}
 }
 
 // summary says how the object is left, and whether a holder handed it back.

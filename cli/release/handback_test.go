@@ -2,7 +2,10 @@ package release
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -116,6 +119,34 @@ func TestWhenTheCommandActsAsTheHolder(t *testing.T) {
 				t.Errorf("it does %q (%v), want %q", did.did, err, tt.want)
 			}
 		})
+	}
+}
+
+func TestNoTriggerWaitsForTheHandBackOfAnother(t *testing.T) {
+	var objects []client.Object
+	var work []Held
+	for i := range 3 * atOnce {
+		name := fmt.Sprint("app", i)
+		f := trigger(name, name, name)
+		f.Finalizers = []string{v1alpha1.HoldFinalizer}
+		objects = append(objects, f, kustomization(name, "here/"+name))
+		work = append(work, Held{Trigger: f})
+	}
+	ctx, interrupt := context.WithTimeout(t.Context(), 10*time.Second)
+	defer interrupt()
+	var deleted atomic.Int32
+	r := reaching(t, interceptor.Funcs{
+		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.DeleteOption) error {
+			if int(deleted.Add(1)) == len(work) {
+				defer interrupt()
+			}
+			return c.Delete(ctx, o, options...)
+		},
+	}, objects...)
+	stopped := time.Now()
+	r.now = func() time.Time { return stopped } // so no wait for a holder ends
+	if err := r.HandBackAll(ctx, io.Discard, work); err == nil || int(deleted.Load()) != len(work) {
+		t.Errorf("%d of %d triggers are deleted: %v", deleted.Load(), len(work), err)
 	}
 }
 
