@@ -110,7 +110,7 @@ type Decision struct {
 
 // Decide returns the next action for a trigger. Edits that a run can spare do not count as in hand. The first matching rule wins:
 //
-//	a request waits, and an edit is newer                                      take it back, unless it is late
+//	a request waits, and an edit is newer or could go unseen                   take it back, unless it is late
 //	the trigger does not hold, the tip is unknown, edits could go unseen,
 //	or they are not written to Git                                             nothing
 //	gitmirror could not fetch the tip, and edits are not in Git                nothing
@@ -181,9 +181,10 @@ func Decide(s Seen) Decision {
 	return s.ask(s.reason())
 }
 
-// takeBack reports whether a request would start over a newer edit, and what to do about it.
+// takeBack reports whether a request could start over a newer edit, and what to do about it. A new gitmirror is blind at first, so it
+// takes back all that the last one has left.
 func (s Seen) takeBack() (Decision, bool) {
-	edited := s.Branch.Busy || s.Branch.EditedAt.After(s.Memory.askedAt)
+	edited := s.Branch.Busy || s.Branch.Blind || s.Branch.EditedAt.After(s.Memory.askedAt)
 	if !s.unanswered() || !edited || s.Started || s.Request.NoRun {
 		return Decision{}, false
 	}

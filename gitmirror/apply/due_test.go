@@ -42,6 +42,7 @@ func TestWhatIsNoCommitWaitsForASafeMomentToo(t *testing.T) {
 		{"a dependency has no growing pauses", due(askedFor(v1alpha1.OutcomeDeferred, 9, noon)), Decision{Wait: 15 * time.Second}},
 		{"an edit takes a request back", due(waiting, editing), Decision{TakeBack: true}},
 		{"also if it is pushed already", due(waiting, func(s *Seen) { s.Branch.EditedAt = noon }), Decision{TakeBack: true}},
+		{"or if it could go unseen", due(waiting, func(s *Seen) { s.Branch.Blind = true }), Decision{TakeBack: true}},
 		{"not one that has started", due(waiting, editing, func(s *Seen) { s.Started = true }), Decision{}},
 		{"nor a late one", due(waiting, editing, askedLate(0)), Decision{Wait: time.Minute}},
 		{"unless that waits for long", due(waiting, editing, askedLate(time.Minute)), Decision{TakeBack: true}},

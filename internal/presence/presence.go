@@ -3,6 +3,7 @@
 package presence
 
 import (
+	"cmp"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -27,6 +28,9 @@ const (
 
 	// presentAfter is how many reads in a row must find a renewal. A gitmirror that crashes soon after each start has fewer.
 	presentAfter = 3
+
+	// renewsWithin is how long after a renewal a leader that works sends the next.
+	renewsWithin = 3 * time.Second
 )
 
 // Verdict says whether a gitmirror works.
@@ -40,9 +44,24 @@ const (
 	Absent
 )
 
+// Silence is the newest gap in the renewals, until a gitmirror is Present again. The zero Silence is none.
+type Silence struct {
+	began time.Time // by the clock of gitmirror
+}
+
+// Orphans reports whether a request is from before the silence. Its gitmirror may have ended, and then sees no edit that the
+// apply would undo. The next one takes the request back.
+func (s Silence) Orphans(request v1alpha1.ApplyRequest) bool {
+	return request.RequestedAt.Time.Before(s.began)
+}
+
+// Equal reports whether s and o began at the same time.
+func (s Silence) Equal(o Silence) bool { return s.began.Equal(o.began) }
+
 // Reads sums up the reads of the Lease. The zero Reads has none.
 type Reads struct {
 	Verdict Verdict
+	Silence Silence
 
 	last    *coordinationv1.LeaseSpec
 	silent  int // reads without a renewal since gitmirror was present
@@ -62,10 +81,13 @@ func (r Reads) Add(lease *coordinationv1.LeaseSpec) Reads {
 	default:
 		r.renewed = 0
 		r.silent++
+		if at := cmp.Or(lease, r.last).RenewTime; at != nil {
+			r.Silence = Silence{at.Add(renewsWithin)}
+		}
 	}
 	switch {
 	case r.renewed >= presentAfter:
-		r.Verdict, r.silent = Present, 0
+		r.Verdict, r.Silence, r.silent = Present, Silence{}, 0
 	case r.silent >= absentAfter:
 		r.Verdict = Absent
 	}

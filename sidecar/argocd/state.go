@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -35,6 +36,9 @@ type Seen struct {
 
 	// GitmirrorAbsent reports whether no gitmirror renews its Lease.
 	GitmirrorAbsent bool
+
+	// GitmirrorSilence is a gap in those renewals, which may be too short for an absence.
+	GitmirrorSilence presence.Silence
 
 	// ComparedBefore reports whether this holder has lately seen Argo CD compare the operation's commit, as the tip of the branch.
 	ComparedBefore bool
@@ -126,7 +130,7 @@ func Observe(seen Seen) State {
 	s := State{Seen: seen, State: hold.State{
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin), Lease: seen.Lease,
 		Trigger: hold.TriggerOf(t, t.ObjectMeta),
-		Binding: seen.Binding, Gate: seen.Gate, GitmirrorAbsent: seen.GitmirrorAbsent,
+		Binding: seen.Binding, Gate: seen.Gate, GitmirrorAbsent: seen.GitmirrorAbsent, GitmirrorSilence: seen.GitmirrorSilence,
 		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
 		Applier: hold.Applier{Name: "Application " + ref.Namespace + "/" + ref.Name, Rest: v1alpha1.ReasonAutomatedSyncOff, Halted: "without automated sync"},
 	}}

@@ -77,7 +77,7 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 		return s, err
 	}
 	s.Trigger = trigger
-	s.GitmirrorAbsent = r.gitmirror.absent(trigger)
+	s.GitmirrorAbsent, s.GitmirrorSilence = r.gitmirror.absent(trigger), r.gitmirror.silence()
 	if s.Gate, err = r.gate(ctx, trigger); err != nil {
 		return s, err
 	}

@@ -146,7 +146,7 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 		return s, err
 	}
 	s.Trigger, s.Followed, s.Controller = trigger, r.memory.follows(trigger), f.controller(r, nil)
-	s.GitmirrorAbsent = r.gitmirror.absent(trigger)
+	s.GitmirrorAbsent, s.GitmirrorSilence = r.gitmirror.absent(trigger), r.gitmirror.silence()
 	if s.Gate, err = r.gate(ctx, trigger); err != nil {
 		return s, err
 	}

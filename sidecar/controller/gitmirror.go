@@ -23,7 +23,7 @@ type gitmirrorLease struct {
 	live      client.Reader
 	namespace string
 	gauge     prometheus.Gauge
-	turned    chan event.GenericEvent // has an event after the verdict has changed
+	turned    chan event.GenericEvent // has an event after the verdict or the silence has changed
 
 	mu    sync.Mutex
 	reads presence.Reads
@@ -44,7 +44,7 @@ func (g *gitmirrorLease) read(ctx context.Context) {
 
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	before := g.reads.Verdict
+	before := g.reads
 	switch {
 	case err == nil:
 		g.reads = g.reads.Add(&lease.Spec)
@@ -53,10 +53,10 @@ func (g *gitmirrorLease) read(ctx context.Context) {
 	case apierrors.IsForbidden(err): // a role of an earlier release
 		g.reads = presence.Reads{Verdict: presence.Unknown}
 	}
-	switch g.reads.Verdict {
-	case before:
+	switch {
+	case g.reads.Verdict == before.Verdict && g.reads.Silence.Equal(before.Silence):
 		return
-	case presence.Absent:
+	case g.reads.Verdict == presence.Absent:
 		g.gauge.Set(1)
 	default:
 		g.gauge.Set(0)
@@ -75,6 +75,12 @@ func (g *gitmirrorLease) absent(t v1alpha1.Trigger) bool {
 		return presence.Absence(t.Reported()) != nil
 	}
 	return g.reads.Verdict == presence.Absent
+}
+
+func (g *gitmirrorLease) silence() presence.Silence {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.reads.Silence
 }
 
 // tellAbsence writes an Event if the status of an action is the first to say that gitmirror is absent.

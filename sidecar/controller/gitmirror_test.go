@@ -11,9 +11,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/presence"
 )
+
+func timeOfRead(number int64) time.Time {
+	return time.Unix(0, 0).Add(time.Duration(number) * presence.ReadEvery)
+}
 
 // readsLease lets the holder read gitmirror's Lease once for each letter: r is renewed, x released, - unchanged, n not found,
 // f forbidden, and ? no answer. The times in the Lease are decades off.
@@ -24,7 +30,7 @@ func (s *stage) readsLease(letters string) {
 	failures := map[rune]error{'n': apierrors.NewNotFound(leases, ""), 'f': apierrors.NewForbidden(leases, "", nil), '?': context.DeadlineExceeded}
 	for i, letter := range letters {
 		if holder, written := map[rune]string{'r': "a", 'x': ""}[letter]; written {
-			spec = coordinationv1.LeaseSpec{HolderIdentity: &holder, RenewTime: new(metav1.NewMicroTime(time.Unix(int64(i), 0)))}
+			spec = coordinationv1.LeaseSpec{HolderIdentity: &holder, RenewTime: new(metav1.NewMicroTime(timeOfRead(int64(i))))}
 		}
 		g.live = interceptor.NewClient(s.store, interceptor.Funcs{
 			Get: func(_ context.Context, _ client.WithWatch, _ client.ObjectKey, o client.Object, _ ...client.GetOption) error {
@@ -58,6 +64,45 @@ func TestWhenGitmirrorIsAbsent(t *testing.T) {
 		if got := s.r.gitmirror.absent(s.trigger()); got != row.absent {
 			t.Errorf("%s: absent is %t", row.rule, got)
 		}
+	}
+}
+
+func TestWhenARequestWaitsForItsGitmirror(t *testing.T) {
+	for _, row := range []struct {
+		rule, reads string
+		madeAt      int64 // the number of a read
+		waits       bool
+	}{
+		{"from the first read without a renewal", "rrrr-", 3, true},
+		{"after a stop that has not taken it back", "rrrrx", 4, true},
+		{"while the next gitmirror begins", "rrrr----rr", 3, true},
+		{"in a crash loop", "rrrr----r-", 8, true},
+		{"not while the Lease is renewed", "rrrr", 0, false},
+		{"not if the next gitmirror has made it", "rrrr----r", 8, false},
+		{"not after renewals that were only late", "rrrr-rrr", 3, false},
+		{"not without a Lease", "nnnn", 0, false},
+		{"not without the right", "rrrr-f", 3, false},
+	} {
+		s := newStage(t)
+		s.readsLease(row.reads)
+		request := v1alpha1.ApplyRequest{RequestedAt: metav1.NewTime(timeOfRead(row.madeAt).Add(time.Second))}
+		if got := s.r.gitmirror.silence().Orphans(request); got != row.waits {
+			t.Errorf("%s: waits is %t", row.rule, got)
+		}
+	}
+}
+
+func TestARequestStartsWhenItsGitmirrorIsHeardAgain(t *testing.T) {
+	s := newStage(t)
+	s.hold()
+	s.request("first")
+	renewed := coordinationv1.LeaseSpec{HolderIdentity: new("a"), RenewTime: new(metav1.NewMicroTime(s.trigger().Status.Request.RequestedAt.Time))}
+	s.r.gitmirror.reads = presence.Reads{}.Add(&renewed).Add(&renewed)
+	s.wrote("silent")
+	s.r.gitmirror.turned = make(chan event.GenericEvent, 1)
+	s.readsLease("rrr")
+	if len(s.r.gitmirror.turned) == 0 || len(s.pass()) == 0 {
+		t.Error("the request still waits")
 	}
 }
 

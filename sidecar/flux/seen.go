@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
@@ -63,6 +64,9 @@ type Seen struct {
 
 	// GitmirrorAbsent reports whether no gitmirror renews its Lease.
 	GitmirrorAbsent bool
+
+	// GitmirrorSilence is a gap in those renewals, which may be too short for an absence.
+	GitmirrorSilence presence.Silence
 
 	// Followed: this process has followed the operation in flight before.
 	Followed bool

@@ -44,7 +44,8 @@ func Observe(seen Seen) State {
 	s := State{Seen: seen, State: hold.State{
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin),
 		Trigger: hold.TriggerOf(t, t.ObjectMeta),
-		Binding: seen.Binding, Gate: seen.Gate, GitmirrorAbsent: seen.GitmirrorAbsent, BehindFor: seen.BehindFor,
+		Binding: seen.Binding, Gate: seen.Gate, BehindFor: seen.BehindFor,
+		GitmirrorAbsent: seen.GitmirrorAbsent, GitmirrorSilence: seen.GitmirrorSilence,
 		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
 		Applier: hold.Applier{
 			Name: "Kustomization " + ref.Namespace + "/" + ref.Name, Tip: artifactRevision(g), Rest: v1alpha1.ReasonSuspended, Halted: "suspended",

@@ -35,7 +35,8 @@ func (s State) Pending() *v1alpha1.ApplyRequest {
 	return st.Request
 }
 
-// next returns what to apply next, or nil and how to wait. A user's annotation is before gitmirror's request.
+// next returns what to apply next, or nil and how to wait. A user's annotation is before gitmirror's request, which waits while
+// the gitmirror that made it is silent.
 func (s State) next() (*Ask, Action) {
 	act := Action{Reason: v1alpha1.ReasonSuspended, Report: s.Report()}
 	st := s.Trigger.Status
@@ -55,7 +56,7 @@ func (s State) next() (*Ask, Action) {
 			return ask, Action{}
 		}
 	}
-	if req := s.Pending(); req != nil {
+	if req := s.Pending(); req != nil && !s.GitmirrorSilence.Orphans(*req) {
 		return &Ask{ApplyRequest: *req, Origin: v1alpha1.OriginRequest}, Action{}
 	}
 	return nil, act

@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/presence"
 )
 
 // State is what the holder knows about one trigger and its applier. The package of the applier observes it.
@@ -36,6 +37,9 @@ type State struct {
 
 	// GitmirrorAbsent reports whether no gitmirror renews its Lease.
 	GitmirrorAbsent bool
+
+	// GitmirrorSilence is a gap in those renewals, which may be too short for an absence.
+	GitmirrorSilence presence.Silence
 }
 
 // Trigger is a trigger of any kind.

@@ -10,6 +10,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
@@ -223,6 +224,30 @@ var _ = Describe("With two gitmirrors and their default flags,", Ordered, Contin
 		Eventually(message, time.Minute).ShouldNot(BeEmpty())
 		Expect(gitmirrors.Start(ctx)).To(Succeed())
 		Eventually(views, time.Minute, time.Second).ShouldNot(ContainElement(saysAbsent))
+	})
+
+	It("a request that waits when both are killed is made anew, and undoes no edit of that time", storyBound, func(ctx SpecContext) {
+		t := settledTeam(ctx, scene.Options{Name: "both-killed"})
+		answered := request(ctx, t)
+		Expect(world.Kill(cluster.SourceController)).To(Succeed())
+		pushLevel(ctx, t, "debug")
+		Eventually(request, time.Minute).WithArguments(ctx, t).ShouldNot(Equal(answered))
+		orphan := request(ctx, t)
+		for _, replica := range gitmirrors.Replicas {
+			Expect(replica.Kill()).To(Succeed())
+		}
+		badEdit(ctx, t, "scale deployment/web --replicas=3")
+		replicas, err := t.Witness(ctx, appsv1.SchemeGroupVersion.WithKind("Deployment"), "web", "spec", "replicas")
+		Expect(err).NotTo(HaveOccurred())
+		awaitExactly(ctx, t, "fluxtrigger/web", `{.status.conditions[?(@.type=="Ready")].reason}`, string(v1alpha1.ReasonGitmirrorAbsent))
+
+		By("the source has the commit now")
+		Expect(world.Revive(ctx, cluster.SourceController)).To(Succeed())
+		Eventually(t.GitRepository, time.Minute).WithArguments(ctx).Should(HaveField("Status.Artifact.Revision", HaveSuffix(head(ctx, t))))
+		Expect(gitmirrors.Start(ctx)).To(Succeed())
+		Eventually(level, time.Minute).WithArguments(ctx, t).Should(Equal("debug"))
+		Expect(fieldOf(ctx, t.Name, "fluxtrigger/web", "{.status.history[*].requestID}")).NotTo(ContainSubstring(orphan))
+		Expect(replicas.Values()).To(HaveExactElements("3"))
 	})
 
 	// This story is the last, because it changes the install.
