@@ -658,8 +658,8 @@ type TriggerStatus struct {
 	ApplierCluster string `json:"applierCluster,omitempty"`
 
 	// History is the last operations that changed something or failed, newest first, up to spec.historyLimit. It always keeps the
-	// last one that applied all objects. If the spec has pushDelay or onPush, all but the newest lack before, generation, controller,
-	// specDigest, inputsDigest, sourceRef and freezeToken.
+	// last one that applied all objects, and the last resume by another client. If the spec has pushDelay or onPush, all but the
+	// newest lack before, generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	// +optional

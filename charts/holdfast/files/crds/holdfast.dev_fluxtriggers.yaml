@@ -751,8 +751,8 @@ spec:
               history:
                 description: |-
                   History is the last operations that changed something or failed, newest first, up to spec.historyLimit. It always keeps the
-                  last one that applied all objects. If the spec has pushDelay or onPush, all but the newest lack before, generation, controller,
-                  specDigest, inputsDigest, sourceRef and freezeToken.
+                  last one that applied all objects, and the last resume by another client. If the spec has pushDelay or onPush, all but the
+                  newest lack before, generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
                 items:
                   description: Operation is one apply. The holder records it before
                     it resumes the Kustomization.
