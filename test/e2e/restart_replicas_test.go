@@ -226,7 +226,7 @@ var _ = Describe("With two gitmirrors and their default flags,", Ordered, Contin
 		Eventually(views, time.Minute, time.Second).ShouldNot(ContainElement(saysAbsent))
 	})
 
-	It("a request that waits when both are killed is made anew, and undoes no edit of that time", storyBound, func(ctx SpecContext) {
+	It("a request that waits when both are killed is made anew, and undoes no edit of that time", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := settledTeam(ctx, scene.Options{Name: "both-killed"})
 		answered := request(ctx, t)
 		Expect(world.Kill(cluster.SourceController)).To(Succeed())
