@@ -112,6 +112,7 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 		}
 	}
 	r := release.New(reach, other, f.timeout)
+	r.Progress = func(line string) { printLine(cmd.ErrOrStderr(), line) }
 	var work []release.Held
 	if f.all {
 		work, err = r.Everything(ctx)
