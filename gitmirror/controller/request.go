@@ -221,7 +221,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		r.warn(ctx, v1alpha1.KindOf(t), t, next.Obstacle.Reason, next.Obstacle.Message)
 	}
 	if d.TakeBack {
-		ctrl.LoggerFrom(ctx).Info("request taken back because of a new edit", "request", st.Request.ID)
+		ctrl.LoggerFrom(ctx).Info("request taken back, because it could undo an edit", "request", st.Request.ID)
 	}
 	if runs && plan.Full {
 		r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsDeployed, fmt.Sprintf(
