@@ -208,6 +208,9 @@ type Doubts struct {
 func (l *Ledger) Doubts(at Moment) Doubts {
 	d := Doubts{Moment: at}
 	for _, r := range l.records {
+		if r.State == v1alpha1.EditFindingValues { // no commit can have it yet, and at.InHand leaves it out while its release is upgraded
+			continue
+		}
 		for _, f := range r.fields {
 			if f.undone.IsZero() || at.Applied == "" || f.judged == at {
 				continue

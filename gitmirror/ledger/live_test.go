@@ -91,6 +91,26 @@ func TestEditsAreUndoneByTheApplierOnly(t *testing.T) {
 	}
 }
 
+func TestAnEditThatIsUndoneWhileItWaitsForItsValuesIsOvertaken(t *testing.T) {
+	w := newWatch(t)
+	w.write("web", applier, map[string]any{"image": "old"}, 1)
+	w.write("web", "", map[string]any{"image": "edited"}, 2)
+	traced := Copies(w.records)[0].Edit
+	untraced := traced
+	untraced.Untraced = &Untraced{}
+	w.Accept(untraced, traced.Seen)
+	w.write("web", applier, map[string]any{"image": "pushed"}, 3)
+	says := func(commit string, _ []writeback.Intent) []bool { return []bool{commit == "with"} }
+	judge(w, Moment{Applied: "without", Ended: 3, Tip: "without"}, says)
+
+	w.Accept(traced, traced.Seen)
+	w.Settle(Outcome{Edit: traced, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: traced.Intent.Object.Reference(), Commit: "with"}})
+	undone := judge(w, Moment{Applied: "without", Ended: 3, Tip: "with"}, says)
+	if len(undone) != 1 || undone[0].Fate != v1alpha1.EditOvertaken || !undone[0].New {
+		t.Errorf("undone: %+v", undone)
+	}
+}
+
 func TestAChangeOfItsFieldEndsAnOverrideFromBeforeTheStart(t *testing.T) {
 	web := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: "web"}
 	for key, want := range map[string]v1alpha1.EditState{"edited": v1alpha1.EditCommitted, "other": v1alpha1.EditOverridden} {
