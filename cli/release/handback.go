@@ -126,8 +126,7 @@ func total(out io.Writer, work []Held, failed int, what string) error {
 // errDone ends a hand-back that is complete.
 var errDone = errors.New("nothing is left to hand back")
 
-// beginAll deletes all triggers before the command waits for any. A holder waits for the last edits of each applier, and the command
-// for a sign of a holder. These waits then run side by side.
+// beginAll deletes all triggers before the command waits for any. So the waits of all hand-backs run side by side.
 func (r *Releaser) beginAll(ctx context.Context, work []Held) []*progress {
 	begun := make([]*progress, len(work))
 	var running errgroup.Group
@@ -257,7 +256,7 @@ func (r *Releaser) step(ctx context.Context, p *progress) (acted bool, err error
 	return r.actForKustomization(ctx, p, seen, exists)
 }
 
-// look is reread for the trigger of p. It also observes the Kustomization of a FluxTrigger.
+// look returns the trigger of p as it is now, and whether it exists. For a FluxTrigger, it also reads the Kustomization.
 func (r *Releaser) look(ctx context.Context, p *progress) (t v1alpha1.Trigger, exists bool, seen flux.Seen, err error) {
 	if t, exists, err = r.reread(ctx, p.Trigger); err != nil {
 		return nil, false, seen, err

@@ -208,7 +208,8 @@ type Doubts struct {
 func (l *Ledger) Doubts(at Moment) Doubts {
 	d := Doubts{Moment: at}
 	for _, r := range l.records {
-		if r.State == v1alpha1.EditFindingValues { // no commit can have it yet, and at.InHand leaves it out while its release is upgraded
+		// No commit has such an edit yet. During an upgrade it is not in hand either, so Judge would call it Obsolete.
+		if r.State == v1alpha1.EditFindingValues {
 			continue
 		}
 		for _, f := range r.fields {

@@ -49,8 +49,8 @@ type Silence struct {
 	began time.Time // by the clock of gitmirror
 }
 
-// Orphans reports whether a request is from before the silence. Its gitmirror may have ended, and then sees no edit that the
-// apply would undo. The next one takes the request back.
+// Orphans reports whether a request is from before the silence. The gitmirror that made it may have ended. Nothing then takes
+// the request back after a new edit, until the next gitmirror starts.
 func (s Silence) Orphans(request v1alpha1.ApplyRequest) bool {
 	return request.RequestedAt.Time.Before(s.began)
 }
