@@ -330,12 +330,13 @@ configMapGenerator:
 	})
 
 	It("waits while source-controller is down", Label("soak"), releaseBound, func(ctx SpecContext) {
-		chart := scene.Chart("")
-		chart["README.md"] = "No other story has this archive, so gitmirror must download it.\n"
 		t := releasedTeam(ctx, scene.Options{Name: "helm-waits", Files: map[string]string{
-			"apps/charts.yaml": scene.HelmRepository(servedChart(chart).URL), releaseFile: scene.Release(scene.FromHelmRepository)}})
+			"apps/charts.yaml": scene.HelmRepository(servedChart(scene.Chart("")).URL), releaseFile: scene.Release(scene.FromHelmRepository)}})
 		before := head(ctx, t)
+		Expect(world.StopGitmirror(true)).To(Succeed()) // it may have the archive in memory
 		Expect(world.Kill(cluster.SourceController)).To(Succeed())
+		runGitmirror(ctx)
+		awaitExactly(ctx, t, "gittarget/web", "{.status.uneditable.parts[*].cause}", string(v1alpha1.UneditableChartUnavailable))
 		badEdit(ctx, t, "scale deployment/web --replicas=3")
 		message, err := t.AwaitEvent(ctx, v1alpha1.ReasonChartUnavailable, "web")
 		waiting := holdfast(ctx, cluster.Alice, "why", "-n", t.Name, "deployment/web").out

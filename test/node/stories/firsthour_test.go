@@ -170,7 +170,7 @@ func (f *firstHour) heldStories() {
 		before := f.pull(ctx)
 		Expect(f.gitea.RevokeToken(ctx, bot)).To(Succeed())
 		commit := f.pushLevel(ctx, "warn")
-		reconcile(ctx, "gitrepository/flux-system") // Flux alone would fetch within a minute
+		fetch(ctx) // Flux alone would fetch within a minute
 		appliesCommit(ctx, "team-a", commit)
 		Expect(liveField(ctx, "team-a", "configmap/settings", levelPath)).To(Equal("warn"))
 

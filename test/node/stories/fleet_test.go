@@ -265,9 +265,32 @@ func appliesCommit(ctx context.Context, name, commit string) {
 // reconcile asks a controller of Flux to reconcile an object of flux-system, as `flux reconcile` does, and waits for its success.
 func reconcile(ctx context.Context, object string) {
 	GinkgoHelper()
+	token := askToReconcile(ctx, object)
+	eventuallyField(ctx, cluster.FluxNamespace, object, handledAndReady).Should(Equal(token + " True"))
+}
+
+// fetch has source-controller fetch the repository, as `flux reconcile source git` does, and waits for its success.
+// The holder can replace the request with a later one of its own, which counts as well.
+func fetch(ctx context.Context) {
+	GinkgoHelper()
+	const source = "gitrepository/flux-system"
+	askToReconcile(ctx, source)
+	Eventually(ctx, func(g Gomega) {
+		newest, err := world.Field(ctx, cluster.FluxNamespace, source, `{.metadata.annotations.reconcile\.fluxcd\.io/requestedAt}`)
+		g.Expect(err).NotTo(HaveOccurred())
+		g.Expect(world.Field(ctx, cluster.FluxNamespace, source, handledAndReady)).To(Equal(newest + " True"))
+	}).WithTimeout(podBound).WithPolling(250 * time.Millisecond).Should(Succeed())
+}
+
+// handledAndReady is the jsonpath for the last request that a controller of Flux has handled, and for the status of Ready.
+var handledAndReady = "{.status.lastHandledReconcileAt} " + conditionStatus("Ready")
+
+// askToReconcile writes a new request on an object of flux-system, and returns it.
+func askToReconcile(ctx context.Context, object string) string {
+	GinkgoHelper()
 	token := time.Now().Format(time.RFC3339Nano)
 	kubectl(ctx, "-n", cluster.FluxNamespace, "annotate", "--overwrite", "--field-manager=flux", object, "reconcile.fluxcd.io/requestedAt="+token)
-	eventuallyField(ctx, cluster.FluxNamespace, object, "{.status.lastHandledReconcileAt} "+conditionStatus("Ready")).Should(Equal(token + " True"))
+	return token
 }
 
 // eventuallyField polls a field of an object, which need not exist yet.

@@ -32,7 +32,7 @@ func (f *fleet) uninstall(ctx context.Context) {
 
 	By("and leaves nothing once the edit is there")
 	Expect(f.gitea.Up(ctx)).To(Succeed())
-	reconcile(ctx, "gitrepository/flux-system")
+	fetch(ctx)
 	f.arrives(ctx, before, cluster.Alice+" M settings.yaml")
 	nothingWaits(ctx)
 	shell(ctx, command)
@@ -93,7 +93,7 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
 
 	By("the new holder applies a push, and spares the edit in review")
 	commit := f.pushLevel(ctx, "trace")
-	reconcile(ctx, "gitrepository/flux-system")
+	fetch(ctx)
 	appliesCommit(ctx, "team-a", commit)
 	Expect(liveField(ctx, "team-a", "configmap/settings", "{.data.level}")).To(Equal("trace"))
 	Expect(liveField(ctx, "team-a", "deployment/web", state)).To(Equal(edited))
@@ -103,7 +103,7 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
 	Eventually(ctx, func() error { // after a push, Gitea checks the request in the background
 		return f.gitea.Call(ctx, http.MethodPost, "/repos/"+cluster.GiteaUser+"/fleet/pulls/1/merge", `{"Do":"rebase"}`, nil)
 	}).WithTimeout(podBound).WithPolling(time.Second).Should(Succeed())
-	reconcile(ctx, "gitrepository/flux-system")
+	fetch(ctx)
 	f.arrives(ctx, before, colleague+" M settings.yaml", cluster.Alice+" M web.yaml",
 		MatchRegexp("^"+cluster.Bob+" A .*waiting"), cluster.Bob+" M kustomization.yaml")
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", "{.status.lastPullRequest.state}{.status.pullRequest}").Should(Equal("Merged"))

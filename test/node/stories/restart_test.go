@@ -127,7 +127,7 @@ func (f *fleet) deployFiles(ctx context.Context, files map[string]string) string
 	}
 	commit := f.commit(ctx, changed)
 	f.git(ctx, "push")
-	reconcile(ctx, "gitrepository/flux-system")
+	fetch(ctx)
 	appliesCommit(ctx, "team-a", commit)
 	f.settles(ctx)
 	return commit
@@ -167,7 +167,7 @@ func (f *fleet) editAcrossRestarts(ctx context.Context, registry string) {
 
 	By("the next push is applied, and undoes no edit")
 	commit := f.pushLevel(ctx, "notice")
-	reconcile(ctx, "gitrepository/flux-system")
+	fetch(ctx)
 	appliesCommit(ctx, "team-a", commit)
 	f.settles(ctx)
 	Expect(e.undone(ctx)).To(BeEmpty())
