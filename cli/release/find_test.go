@@ -149,6 +149,25 @@ func TestOneThatCannotBeHandedBackKeepsNoOther(t *testing.T) {
 	}
 }
 
+func TestASecondReleaseDoesNotDenyTheHold(t *testing.T) {
+	deleted := trigger("app", "t1", "app")
+	deleted.Finalizers, deleted.DeletionTimestamp = []string{"example.org/other"}, new(metav1.Now())
+	r := reaching(t, interceptor.Funcs{}, deleted, &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "app"}})
+	work, err := r.Named(t.Context(), []types.NamespacedName{client.ObjectKeyFromObject(deleted)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	deleted.Finalizers = nil // the holder ends the hand-back that the first command has begun
+	if err := r.client.Update(t.Context(), deleted); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	const want = "FluxTrigger team-a/app: its deletion had begun before; nothing of a hold is left on Kustomization flux-system/app\n"
+	if err := r.HandBackAll(t.Context(), &out, work); err != nil || out.String() != want {
+		t.Errorf("it prints %q, want %q: %v", out.String(), want, err)
+	}
+}
+
 func TestAnInterruptionEndsTheWait(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

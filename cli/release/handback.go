@@ -144,6 +144,7 @@ func (r *Releaser) begin(ctx context.Context, p *progress) error {
 	if p.Err != nil {
 		return p.Err
 	}
+	p.repeated = p.Trigger.GetName() != "" && !p.Trigger.GetDeletionTimestamp().IsZero()
 	r.markReleased(ctx, p.Trigger)
 	if p.afar() || p.Trigger.GetName() == "" {
 		return nil
@@ -221,6 +222,7 @@ type progress struct {
 	version   string                  // the resourceVersion of the trigger then
 	moved     bool                    // a holder has changed the trigger since
 	marked    bool                    // the Kustomization had a mark of the hold at some time
+	repeated  bool                    // the trigger was being deleted when the command found it
 	alone     bool                    // this command handed the Kustomization back, and not a holder
 	left      *kustomizev1.Kustomization
 
@@ -340,6 +342,8 @@ func (p *progress) summary() string {
 		return "handed back"
 	case ofArgoCD:
 		return fmt.Sprintf("%s is handed back", p.Trigger.Applier()) + p.warning()
+	case !p.marked && p.repeated:
+		return fmt.Sprintf("its deletion had begun before; nothing of a hold is left on Kustomization %s", name) + p.warning()
 	case !p.marked:
 		return fmt.Sprintf("deleted; it did not hold Kustomization %s", name) + p.warning()
 	case k == nil:
