@@ -232,7 +232,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		ctrl.LoggerFrom(ctx).Info("apply requested", "commit", d.Ask.Commit, "reason", d.Ask.Reason, "request", d.Ask.ID)
 		if names := endangered(targets.unpushed, d.Ask, kept.Safe); len(names) > 0 {
 			r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsNotPushed, fmt.Sprintf(
-				"commit %s is applied now (%s), although edits of %s could not be pushed. The apply may undo them. The status of their GitTarget says why they are not in Git",
+				"an apply of commit %s is requested (%s), although edits of %s could not be pushed. The apply may undo them. The status of their GitTarget says why they are not in Git",
 				d.Ask.Commit, d.Ask.Reason.Explained(), strings.Join(names, ", ")))
 		}
 	}
