@@ -212,7 +212,9 @@ func (s *synced) trace(ctx context.Context, q target.Trace, rules values.ArgoRul
 			return nil, err
 		}
 		defer r.Close()
-		return r.Trace(editOf(cmp.Or(before, &unstructured.Unstructured{Object: rendered}), q, capture.ArgoCDManager), rules)
+		edit, misfit := editOf(cmp.Or(before, &unstructured.Unstructured{Object: rendered}), q, capture.ArgoCDManager)
+		found, err := r.Trace(edit, rules)
+		return found, cmp.Or(err, misfit)
 	}
 	tracePast := func(at state) (*writeback.Values, error) {
 		found, err := traceAt(at, q.Before)

@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -13,8 +14,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // applicationOf returns the Application web, whose chart has the values file prod.yaml.
@@ -54,4 +57,39 @@ func TestWhichEditOfAnApplicationIsTriedAgain(t *testing.T) {
 			t.Errorf("%s: %+v, %v", row.rule, values, err)
 		}
 	}
+}
+
+// The values of the tests of a variable that a push removes.
+const (
+	envTemplate = "env: {{ toJson .Values.env }}"
+	withDebug   = "env: [{name: REGION, value: north}, {name: DEBUG, value: a}]"
+	otherDebug  = "env: [{name: REGION, value: north}, {name: DEBUG, value: b}]"
+	noDebug     = "env: [{name: REGION, value: north}]"
+)
+
+func expectNoPlace(t *testing.T, values *writeback.Values, err error) {
+	t.Helper()
+	if err != nil || values.Refusal == nil || values.Refusal.Code != writeback.NoPlace || !strings.Contains(values.Refusal.Message, "spec.env[DEBUG].value") {
+		t.Errorf("want a refusal that names the field, got %+v, %v", values, err)
+	}
+}
+
+func TestAnEditInAnElementThatAPushHasRemovedIsRefused(t *testing.T) {
+	chartWith := func(values string) rendertest.Files {
+		return rendertest.Files{"Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}", "templates/a.yaml": thing(envTemplate), "prod.yaml": values}
+	}
+	a := applicationOf(t, chartWith(noDebug))
+	a.Charts, a.Own = &Charts{renderer: chart.NewRenderer(os.Args[0])}, applicationOf(t, chartWith(withDebug)).Folder
+	q := editOfThing(t, withDebug, otherDebug)
+	q.Release = a.Name
+	values, err := a.Trace(t.Context(), q)
+	expectNoPlace(t, values, err)
+}
+
+func TestAnEditInAnElementThatAnUpgradeHasRemovedIsRefused(t *testing.T) {
+	releases := site{template: envTemplate, own: noDebug, objects: []string{thing(noDebug)}}.releases(t)
+	q := editOfThing(t, withDebug, otherDebug)
+	q.Intent.Object.Version = "v1"
+	values, err := releases.Trace(t.Context(), q)
+	expectNoPlace(t, values, err)
 }

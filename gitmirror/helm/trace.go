@@ -159,7 +159,7 @@ func (r Releases) trace(ctx context.Context, q target.Trace, from basis) (*write
 	}
 	defer o.close()
 	o.chart.IsExclusive = func(configMap string) (bool, error) { return isExclusive(ctx, r.Cluster, o.helmRelease, configMap) }
-	edit := editOf(q.Before, q, capture.HelmManager)
+	edit, _ := editOf(q.Before, q, capture.HelmManager) // the changes came from this object
 	found, err := o.chart.Trace(edit)
 	if differs(err) {
 		found, err = o.chart.Trace(o.chart.Upgraded(edit))
@@ -168,7 +168,9 @@ func (r Releases) trace(ctx context.Context, q target.Trace, from basis) (*write
 		var before *unstructured.Unstructured
 		before, err = beforeNow(ctx, r.Cluster, q)
 		if err == nil {
-			found, err = o.chart.Trace(editOf(before, q, capture.HelmManager))
+			now, misfit := editOf(before, q, capture.HelmManager)
+			found, err = o.chart.Trace(now)
+			err = cmp.Or(err, misfit)
 		}
 	}
 	if differs(err) && o.isBehind(digestOf(o.helmRelease, o.chart.Live)) {
@@ -194,13 +196,16 @@ func rejectsBasis(err error) bool {
 	return refused && refusal.Code == search.Rejected && len(refusal.Values) == 0
 }
 
-// editOf returns the edit of a Trace in a live object. manager is the field manager of its applier.
-func editOf(before *unstructured.Unstructured, q target.Trace, manager string) search.Edit {
+// editOf returns the edit of a Trace in a state of its object. manager is the field manager of its applier.
+// If that state has no place for a change, the edit lacks it, and misfit is the refusal for values that give the rest.
+func editOf(before *unstructured.Unstructured, q target.Trace, manager string) (edit search.Edit, misfit error) {
 	after := before.DeepCopy()
 	for _, c := range q.Intent.Changes {
-		_, _ = object.Apply(after.Object, c) // if an upgrade has removed its place, the search finds no value
+		if _, err := object.Apply(after.Object, c); err != nil {
+			misfit = writeback.NoPlace.In("", "newer values have removed the place of %s; change the values in Git", c.Path)
+		}
 	}
-	return search.Edit{Before: before.Object, After: after.Object, Manager: manager, Unwritten: q.Unwritten}
+	return search.Edit{Before: before.Object, After: after.Object, Manager: manager, Unwritten: q.Unwritten}, misfit
 }
 
 // beforeNow returns the object that the cluster has now, without the edit.
