@@ -130,14 +130,24 @@ func (f *fleet) awaitFirstApplies(ctx context.Context) error {
 	})
 }
 
-// remove deletes the fleet, and waits until its Kustomizations are gone.
+// remove deletes the fleet, and waits until its Kustomizations are gone. One request for hundreds of objects would exceed the API
+// server's time limit.
 func (f *fleet) remove(ctx context.Context) error {
-	in := client.InNamespace(f.Name)
-	for _, kind := range []client.Object{&kustomizev1.Kustomization{}, &v1alpha1.GitTarget{}, &v1alpha1.WatchRule{}, &v1alpha1.FluxTrigger{}} {
-		if err := f.admin.DeleteAllOf(ctx, kind, in); err != nil {
-			return err
+	err := f.each(func(child string) error {
+		name := metav1.ObjectMeta{Namespace: f.Name, Name: child}
+		for _, o := range []client.Object{
+			&kustomizev1.Kustomization{ObjectMeta: name}, &v1alpha1.GitTarget{ObjectMeta: name}, &v1alpha1.WatchRule{ObjectMeta: name}, f.trigger(child),
+		} {
+			if err := f.admin.Delete(ctx, o); client.IgnoreNotFound(err) != nil {
+				return err
+			}
 		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
+	in := client.InNamespace(f.Name)
 	return f.Within(f.bound()).Await(ctx, "the fleet is gone", func(ctx context.Context) (bool, string, error) {
 		var triggers v1alpha1.FluxTriggerList
 		left, err := f.Revisions(ctx)
