@@ -138,7 +138,7 @@ func (f *fleet) remove(ctx context.Context) error {
 		for _, o := range []client.Object{
 			&kustomizev1.Kustomization{ObjectMeta: name}, &v1alpha1.GitTarget{ObjectMeta: name}, &v1alpha1.WatchRule{ObjectMeta: name}, f.trigger(child),
 		} {
-			if err := f.admin.Delete(ctx, o); client.IgnoreNotFound(err) != nil {
+			if err := client.IgnoreNotFound(f.admin.Delete(ctx, o)); err != nil {
 				return err
 			}
 		}
