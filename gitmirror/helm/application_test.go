@@ -59,7 +59,7 @@ func TestWhichEditOfAnApplicationIsTriedAgain(t *testing.T) {
 	}
 }
 
-// The values of the tests of a variable that a push removes.
+// A user edits the variable DEBUG, and a push removes it.
 const (
 	envTemplate = "env: {{ toJson .Values.env }}"
 	withDebug   = "env: [{name: REGION, value: north}, {name: DEBUG, value: a}]"

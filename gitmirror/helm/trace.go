@@ -197,7 +197,7 @@ func rejectsBasis(err error) bool {
 }
 
 // editOf returns the edit of a Trace in a state of its object. manager is the field manager of its applier.
-// If that state has no place for a change, the edit lacks it, and misfit is the refusal for values that give the rest.
+// The edit leaves out a change that has no place in that state. misfit then names it, and the caller must not write the rest.
 func editOf(before *unstructured.Unstructured, q target.Trace, manager string) (edit search.Edit, misfit error) {
 	after := before.DeepCopy()
 	for _, c := range q.Intent.Changes {
