@@ -63,7 +63,7 @@ func (b *bench) adoptTeam(ctx context.Context, o scene.Options, objects int, rec
 	}
 	t := &adoptedTeam{pushedTeam: pushed, receiver: receiver}
 	b.afterPart(t.release)
-	if err := errors.Join(b.world.Apply(ctx, scene.HolderAsControllerIn(t.Name)), t.TakeNotices(ctx), t.AwaitHeld(ctx)); err != nil {
+	if err := errors.Join(t.TakeNotices(ctx), t.AwaitHeld(ctx)); err != nil {
 		return nil, err
 	}
 	tip, err := t.World.Git.Head(ctx, t.Name, "main")

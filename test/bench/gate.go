@@ -55,9 +55,6 @@ func (b *bench) gate(ctx context.Context) error {
 
 // gatedTeam returns a team whose gate has passed one push, and whose history is full.
 func (b *bench) gatedTeam(ctx context.Context, name string, objects int, receiver string) (*adoptedTeam, error) {
-	if err := b.world.Apply(ctx, scene.HolderAsController); err != nil {
-		return nil, err
-	}
 	t, err := b.adoptTeam(ctx, scene.Options{Name: name}, objects, receiver)
 	if err != nil {
 		return nil, err
