@@ -48,6 +48,20 @@ func (a amounts) list(format string, least float64) string {
 	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
+// idleUse returns the cores that each program used in its calmest span. The readings are processor times, a span apart. A mean
+// would count one garbage collection as steady use, and a long turn would then lose most of its cost.
+func idleUse(readings []amounts, span time.Duration) amounts {
+	idle := amounts{}
+	for name := range readings[0] {
+		var used []float64
+		for i, reading := range readings[1:] {
+			used = append(used, reading[name]-readings[i][name])
+		}
+		idle[name] = slices.Min(used) / span.Seconds()
+	}
+	return idle
+}
+
 func sum(costs []cost) cost {
 	all := cost{amounts{}, amounts{}}
 	for _, c := range costs {

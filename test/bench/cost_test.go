@@ -1,9 +1,11 @@
 package main
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestProcessorTimeIncludesTheKernelAndChildren(t *testing.T) {
@@ -13,6 +15,18 @@ func TestProcessorTimeIncludesTheKernelAndChildren(t *testing.T) {
 	}
 	if _, err := cpuIn("42 (holder) S 1"); err == nil {
 		t.Error("a line without times was accepted")
+	}
+}
+
+func TestABurstIsNotIdleUse(t *testing.T) {
+	readings := []amounts{
+		{"kube-apiserver": 10, "holder": 1},
+		{"kube-apiserver": 14, "holder": 1.25},
+		{"kube-apiserver": 14.5, "holder": 3},
+	}
+	want := amounts{"kube-apiserver": 0.25, "holder": 0.125}
+	if got := idleUse(readings, 2*time.Second); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 

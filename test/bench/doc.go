@@ -20,7 +20,8 @@
 //
 // Below a row are the CPU seconds of each program, and the API server's requests by verb and resource, as the mean of one turn.
 // CPU time is read from /proc, for the API server, etcd, Flux, Argo CD and Holdfast. A turn counts until these have used
-// less than a fifth of a core for two seconds, so it includes the work after the apply. Their idle use is subtracted.
+// less than a fifth of a core for two seconds, so it includes the work after the apply. Their idle use is subtracted:
+// for each program, the least of three samples from before the turns.
 // Requests are from the API server's metrics, without watches and Leases.
 //
 // # Pushes

@@ -24,6 +24,8 @@ const (
 	// How long idle use is sampled. Each poll of gitmirror wakes all GitTargets, so a sample with many of them needs a whole period.
 	briefly = 2 * time.Second
 	onePoll = 10 * time.Second
+
+	idleSpans = 3
 )
 
 // meter measures what the programs of a world spend, from outside of them.
@@ -40,22 +42,23 @@ func newMeter(w *cluster.World) (*meter, error) {
 	return &meter{world: w, http: c, apiServer: config.Host}, err
 }
 
-// calibrate waits until the world is calm, and notes what its programs use in the next span.
+// calibrate waits until the world is calm, and notes what its programs use in the next spans.
 func (m *meter) calibrate(ctx context.Context, span time.Duration) error {
-	before, err := m.awaitCalm(ctx)
+	cpu, err := m.awaitCalm(ctx)
 	if err != nil {
 		return err
 	}
-	if err := pause(ctx, span); err != nil {
-		return err
+	readings := []amounts{cpu}
+	for range idleSpans {
+		if err := pause(ctx, span); err != nil {
+			return err
+		}
+		if cpu, err = m.cpu(); err != nil {
+			return err
+		}
+		readings = append(readings, cpu)
 	}
-	after, err := m.cpu()
-	if err != nil {
-		return err
-	}
-	after.add(before, -1)
-	m.idle = amounts{}
-	m.idle.add(after, 1/span.Seconds())
+	m.idle = idleUse(readings, span)
 	return nil
 }
 
