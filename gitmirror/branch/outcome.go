@@ -169,11 +169,17 @@ func (s *State) unsettled() unsettled {
 
 // of returns those of a target, in the order in which they came.
 func (all unsettled) of(target types.NamespacedName) (edits []Edit) {
-	byNumber := func(a, b windowEdit) int { return cmp.Compare(a.number, b.number) }
-	for _, e := range slices.SortedFunc(slices.Values(slices.Concat(all...)), byNumber) {
-		if e.Target == target {
-			edits = append(edits, e.Edit)
+	var own []windowEdit
+	for _, group := range all {
+		for _, e := range group {
+			if e.Target == target {
+				own = append(own, e)
+			}
 		}
+	}
+	slices.SortFunc(own, func(a, b windowEdit) int { return cmp.Compare(a.number, b.number) })
+	for _, e := range own {
+		edits = append(edits, e.Edit)
 	}
 	return edits
 }

@@ -158,10 +158,13 @@ func (s State) inHand() map[types.NamespacedName]time.Time {
 		for _, in := range w.Intents {
 			at = later(at, before[targetObject{w.Target, in.Object}])
 		}
+		add(w.Target, at)
+		if at.IsZero() {
+			continue
+		}
 		for _, in := range w.Intents {
 			before[targetObject{w.Target, in.Object}] = at
 		}
-		add(w.Target, at)
 	}
 	for _, w := range s.windows {
 		add(w.target, s.obstacleSince(w.target, w.author))

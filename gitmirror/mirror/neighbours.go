@@ -8,13 +8,19 @@ import (
 
 // amongNeighbours returns an intent with what follows from the other targets that mirror its object, in the same cluster.
 func (r *running) amongNeighbours(t *setup, in writeback.Intent) writeback.Intent {
-	var others []target.Neighbour
+	return r.asNeighbour(t).Among(r.neighbours, in)
+}
+
+// neighbours yields the other targets of the namespace that can take an edit in this one's place.
+func (r *running) neighbours(yield func(target.Neighbour) bool) {
 	for _, other := range r.mirror.all() {
-		if other.name != r.name && other.name.Namespace == r.name.Namespace && r.mayLeaveTo(other) {
-			others = append(others, other.asNeighbour(other.target.Load()))
+		if other.name == r.name || other.name.Namespace != r.name.Namespace || !r.mayLeaveTo(other) {
+			continue
+		}
+		if !yield(other.asNeighbour(other.target.Load())) {
+			return
 		}
 	}
-	return r.asNeighbour(t).Among(others, in)
 }
 
 // mayLeaveTo reports whether another target can take an edit in this one's place. A target that only watches would lose it.

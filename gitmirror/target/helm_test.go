@@ -2,6 +2,7 @@ package target
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,10 +71,10 @@ func TestANewObjectGoesToANeighbourWithManifests(t *testing.T) {
 	}
 	older, newer, created := neighbour("a", true), neighbour("b", false), editOfWeb
 	created.Create = true
-	if older.Among([]Neighbour{newer}, created).Create || !newer.Among([]Neighbour{older}, created).Create {
+	if older.Among(slices.Values([]Neighbour{newer}), created).Create || !newer.Among(slices.Values([]Neighbour{older}), created).Create {
 		t.Error("the target of a chart takes the object")
 	}
-	if !older.Among([]Neighbour{neighbour("c", true)}, created).Create {
+	if !older.Among(slices.Values([]Neighbour{neighbour("c", true)}), created).Create {
 		t.Error("no target refuses the object")
 	}
 }

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -18,11 +19,16 @@ type Neighbour struct {
 
 // Among returns an intent of n with what follows from the others. It names the folders of those that write another part of what
 // the same applier applies.
-func (n Neighbour) Among(others []Neighbour, in writeback.Intent) writeback.Intent {
+func (n Neighbour) Among(neighbours iter.Seq[Neighbour], in writeback.Intent) writeback.Intent {
 	if n.Applier.Name == "" {
 		return in
 	}
-	others = slices.DeleteFunc(slices.Clone(others), func(other Neighbour) bool { return other.Applier.Name == "" || !other.Mirrors(in) })
+	var others []Neighbour
+	for other := range neighbours {
+		if other.Applier.Name != "" && other.Mirrors(in) {
+			others = append(others, other)
+		}
+	}
 	if in.Create && n.yields(others, in.Object) {
 		in.Create, in.Foreign = false, true
 	}
