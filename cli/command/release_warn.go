@@ -42,14 +42,22 @@ func warnWaiting(ctx context.Context, c client.Client, out io.Writer, work []rel
 				printLine(out, fmt.Sprintf("warning: once it is handed back, %s upgrades HelmRelease %s/%s with the values of live edits. "+
 					"That runs its hooks, and retries a version that was rolled back", t.Applier(), name.Namespace, name.Name))
 			}
-			ready := status.Get(target.Status.Conditions, v1alpha1.ConditionReady)
-			if target.Status.WaitingCount > 0 && ready != nil && ready.Reason != string(v1alpha1.ReasonSucceeded) {
+			if target.Status.WaitingCount > 0 {
 				printLine(out, fmt.Sprintf("warning: once it is handed back, %s may undo the edits that wait for Git: %d in GitTarget %s (%s)",
-					t.Applier(), target.Status.WaitingCount, client.ObjectKeyFromObject(&target), ready.Reason))
+					t.Applier(), target.Status.WaitingCount, client.ObjectKeyFromObject(&target), waitCause(target.Status)))
 			}
 		}
 	}
 	return inReview
+}
+
+// waitCause says why edits wait. A GitTarget whose Git host hangs is Ready until a request has timed out.
+func waitCause(st v1alpha1.GitTargetStatus) string {
+	ready := status.Get(st.Conditions, v1alpha1.ConditionReady)
+	if ready == nil || ready.Reason == string(v1alpha1.ReasonSucceeded) {
+		return "their push has not ended"
+	}
+	return ready.Reason
 }
 
 // undeployedReleases returns the HelmReleases with edits that Git has, and that no upgrade has had.

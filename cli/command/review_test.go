@@ -21,6 +21,12 @@ func withOpenRequest(t *testing.T) client.Client {
 	const text = `{metadata: {namespace: shop, name: fleet}, spec: {applyTriggerRef: {kind: FluxTrigger, name: web}},
 status: {pullRequest: {url: u7}, committed: [{commit: reviewed, review: {state: Open}}, {commit: pushed}],
   undeployed: [{state: NotDeployed, helmRelease: {namespace: shop, name: cart}}]}}`
+	return withTarget(t, text)
+}
+
+// withTarget returns a cluster with one GitTarget.
+func withTarget(t *testing.T, text string) client.Client {
+	t.Helper()
 	var target v1alpha1.GitTarget
 	if err := yaml.UnmarshalStrict([]byte(text), &target); err != nil {
 		t.Fatal(err)
@@ -42,6 +48,24 @@ func TestReleaseNamesOnlyThePullRequestsOfItsTriggers(t *testing.T) {
 		}
 		if strings.Contains(out.String(), "upgrades HelmRelease shop/cart") != want {
 			t.Errorf("%s: of the release, it says %q", name, &out)
+		}
+	}
+}
+
+func TestReleaseWarnsOfEachEditThatWaits(t *testing.T) {
+	const warning = "may undo the edits that wait for Git: 2 in GitTarget shop/fleet "
+	for status, want := range map[string]string{
+		`{waitingCount: 2, conditions: [{type: Ready, reason: TargetSuspended}]}`: warning + "(TargetSuspended)\n",
+		`{waitingCount: 2, conditions: [{type: Ready, reason: Succeeded}]}`:       warning + "(their push has not ended)\n",
+		`{waitingCount: 2}`: warning + "(their push has not ended)\n",
+		`{conditions: [{type: Ready, reason: TargetSuspended}]}`: "",
+	} {
+		c := withTarget(t, `{metadata: {namespace: shop, name: fleet}, spec: {applyTriggerRef: {kind: FluxTrigger, name: web}}, status: `+status+`}`)
+		trigger := &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}}
+		var out strings.Builder
+		warnWaiting(t.Context(), c, &out, []release.Held{{Trigger: trigger}})
+		if got := out.String(); !strings.HasSuffix(got, want) || want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", status, got, want)
 		}
 	}
 }
