@@ -103,7 +103,7 @@ func (r *Refusal) Error() string {
 		if len(r.Field) == 0 {
 			return "the chart does not render this object from the known values"
 		}
-		return fmt.Sprintf("the chart renders %s differently from the live object, as after a refused edit, or with values from a Secret", r.Field)
+		return fmt.Sprintf("the chart renders %s differently from the live object, as after a refused edit, before a push is applied, or with values from a Secret", r.Field)
 	case AddsTemplate:
 		if len(r.Values) == 0 && len(r.Field) == 0 {
 			return "the edit makes the chart run a new or changed {{ }} as a template"
