@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -33,7 +34,7 @@ const (
 	races = 20
 	// holderActs is how long a holder has to change a deleted trigger. If it does not, no holder runs.
 	holderActs = 5 * time.Second
-	// fluxActs is how long kustomize-controller has for the end of an operation or of a deletion. It may not run either.
+	// fluxActs is how long Flux has for a fetch, or for the end of an operation or of a deletion. It may not run either.
 	fluxActs = 10 * time.Second
 )
 
@@ -48,6 +49,7 @@ type Releaser struct {
 	other   *OtherCluster // nil without --applier-context
 	timeout time.Duration
 	now     func() time.Time
+	fetches sync.Map // a *sync.Once for the UID of each GitRepository
 }
 
 // New returns a Releaser. other may be nil. timeout is how long a holder that runs may take for one applier.

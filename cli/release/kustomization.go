@@ -142,6 +142,9 @@ func (r *Releaser) perform(ctx context.Context, seen flux.Seen, act hold.Action,
 			return adviseOnMarks(err)
 		}
 	}
+	if act.Verb == hold.Release {
+		r.fetchOnce(ctx, seen.GitRepository, seen.FreshToken+"-first")
+	}
 	if err := perform.Action(ctx, r.client, r.applier, seen, act); err != nil {
 		return r.explain(act.Verb, seen, err)
 	}

@@ -94,6 +94,7 @@ func TestAHandBackThatTheServerNeverTakesEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.missesGitmirror("status")
+	s.awaitsFetch("status")
 	s.before = func(write string) error {
 		if strings.HasPrefix(write, "release") {
 			return applier.ErrMoved // as for an object that the schema does not accept

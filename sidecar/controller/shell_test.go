@@ -313,6 +313,7 @@ func TestAnOperationIsFollowedAfterTheTriggerLosesItsGitTarget(t *testing.T) {
 	s.fluxWrites(handlesToken)
 	s.wrote("judged", "status Succeeded", "event Applied")
 	s.missesGitmirror("status Succeeded")
+	s.awaitsFetch("status Succeeded")
 	s.wrote("handed back", "fetch", "release guarded", "event Released", "status Succeeded", "status Succeeded")
 	if k := s.kustomization(); k.Spec.Suspend || len(k.Annotations) != 0 {
 		t.Errorf("suspend %v, annotations %v", k.Spec.Suspend, k.Annotations)
@@ -439,6 +440,7 @@ func TestAHandBackRemovesSuspendAnnotationsAndFinalizers(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.missesGitmirror("status")
+	s.awaitsFetch("status")
 	s.wrote("handed back, then deleted", "fetch", "release guarded", "event Released", "status", "finalizers")
 	k := s.kustomization()
 	if k.Spec.Suspend || len(k.Annotations) != 0 {

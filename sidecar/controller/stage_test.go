@@ -54,6 +54,8 @@ type stage struct {
 	stale *v1alpha1.FluxTrigger // the trigger in the cache, if the cache is old
 
 	before func(write string) error // called with each write before it happens
+
+	fetchToken string // of the newest request to the source
 }
 
 func newStage(t *testing.T) *stage {
@@ -231,7 +233,8 @@ func (a *stageApplier) Thaw(context.Context, applier.Target) error {
 	return (*stage)(a).note("thaw")
 }
 
-func (a *stageApplier) Fetch(context.Context, applier.Target, string) error {
+func (a *stageApplier) Fetch(_ context.Context, _ applier.Target, token string) error {
+	a.fetchToken = token
 	return (*stage)(a).note("fetch")
 }
 
@@ -285,6 +288,20 @@ func (s *stage) missesGitmirror(write string) {
 	s.t.Helper()
 	s.wrote("asked for clearance", write)
 	s.now = s.now.Add(10 * time.Second)
+}
+
+// awaitsFetch lets a hand-back ask for a fetch, which source-controller then handles. write is its only other write meanwhile.
+func (s *stage) awaitsFetch(write string) {
+	s.t.Helper()
+	s.wrote("asked for a fetch", "fetch", write)
+	var g sourcev1.GitRepository
+	if err := s.store.Get(s.t.Context(), client.ObjectKey{Namespace: key.Namespace, Name: "repo"}, &g); err != nil {
+		s.t.Fatal(err)
+	}
+	g.Status.LastHandledReconcileAt = s.fetchToken
+	if err := s.store.Status().Update(s.t.Context(), &g); err != nil {
+		s.t.Fatal(err)
+	}
 }
 
 func (s *stage) trigger() *v1alpha1.FluxTrigger {

@@ -139,6 +139,7 @@ func TestAUsersRequestAndAHandBackWaitForGitmirror(t *testing.T) {
 		"they are pushed":           {all(annotated("a"), fetchedFor("a"), asked(manualID("a"), 0, cleared)), hold.Fetch},
 		"a hand-back waits too":     {all(leavingFor(0), asked("hand-back", 0, edits)), hold.Wait},
 		"then it fetches":           {all(leavingFor(0), asked("hand-back", 0, cleared)), hold.Fetch},
+		"also without gitmirror":    {all(leavingFor(0), asked("hand-back", 15*time.Second, nil)), hold.Fetch},
 		"it does not wait for long": {all(leavingFor(0), asked("hand-back", time.Minute, edits)), hold.Release},
 	} {
 		if a := Decide(seen(held, row.edit)); a.Verb != row.want {

@@ -1,6 +1,8 @@
 package hold
 
 import (
+	"cmp"
+	"strconv"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -105,7 +107,8 @@ func (s State) LastEdits() LastEdits {
 	case waits:
 		act.RecheckWithin(last.Left)
 		last.Wait = &act
-	case token != "":
+	default: // also if gitmirror does not answer: the source may lack edits that it has pushed before
+		token = cmp.Or(token, strconv.FormatInt(asked.Since.Unix(), 10))
 		last.Fetch = &Ask{ApplyRequest: v1alpha1.ApplyRequest{ID: handBackID}, Clearance: token, Tip: true}
 	}
 	return last

@@ -65,3 +65,22 @@ var _ = Describe("An edit that is not in Git yet", Label("flux", "rounds"), func
 		Entry("of a deleted GitTarget", storyBound, "gittarget"),
 	)
 })
+
+var _ = DescribeTable("An edit that Git has and the source lacks is fetched before a hand-back", Label("flux", "rounds", "alone", "soak"),
+	func(ctx SpecContext, name string, holderRuns bool) {
+		t := stillTeam(ctx, name)
+		neverUndone := editWitnessed(ctx, t)
+		Eventually(func() map[string]string { return inGit(ctx, t, "apps/settings.yaml").Data }, time.Minute, 200*time.Millisecond).
+			Should(HaveKeyWithValue("level", "debug"))
+		stopGitmirror(false)
+		if !holderRuns {
+			crashHolder()
+		}
+		said := holdfast(ctx, cluster.Admin, "release", t.Name+"/web")
+		Expect(said.code).To(BeZero(), said.out+said.errs)
+		Expect(said.errs).NotTo(ContainSubstring("has not fetched"))
+		neverUndone()
+	},
+	Entry("while gitmirror does not run", storyBound, "fetch-holder", true),
+	Entry("while no program of Holdfast runs", storyBound, "fetch-command", false),
+)
