@@ -127,6 +127,7 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 	}
 	var warned strings.Builder
 	inReview := warnWaiting(ctx, reach, io.MultiWriter(cmd.ErrOrStderr(), &warned), work)
+	warnUnfetched(ctx, reach, cmd.ErrOrStderr(), work, false)
 	blocked := warnBlocked(cmd.ErrOrStderr(), work)
 	if f.dryRun {
 		return r.Preview(out, work)
@@ -143,13 +144,14 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 	if warned.Len() == 0 { // the status may lack an edit from just before the command
 		defer warnWaiting(ctx, reach, cmd.ErrOrStderr(), work)
 	}
-	if !f.all {
-		return r.HandBackAll(ctx, out, work)
-	}
-	if len(work) > 0 && !f.yes {
+	if f.all && len(work) > 0 && !f.yes {
 		if err := confirmed(ctx, cmd.InOrStdin(), cmd.ErrOrStderr(), len(work)); err != nil {
 			return err
 		}
+	}
+	defer warnUnfetched(ctx, reach, cmd.ErrOrStderr(), work, true)
+	if !f.all {
+		return r.HandBackAll(ctx, out, work)
 	}
 	return r.UntilNothingIsHeld(ctx, out, work)
 }

@@ -4,8 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"iter"
 	"slices"
 
+	fluxmeta "github.com/fluxcd/pkg/apis/meta"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -19,36 +23,69 @@ import (
 // warnWaiting names the GitTargets whose edits may not reach Git before their applier runs on its own again. It also names
 // their open pull requests, and reports whether there is one.
 func warnWaiting(ctx context.Context, c client.Client, out io.Writer, work []release.Held) (inReview bool) {
-	targets := map[string][]v1alpha1.GitTarget{} // by namespace
-	for _, h := range work {
-		t := h.Trigger
-		if t.GetName() == "" || h.Err != nil {
-			continue
+	for t, target := range targetsOf(ctx, c, work) {
+		for _, request := range target.Status.OpenPullRequests() {
+			printLine(out, fmt.Sprintf("warning: once it is handed back, %s undoes the edits that are in review, until the merge of %s", t.Applier(), request))
+			inReview = true
 		}
-		if _, listed := targets[t.GetNamespace()]; !listed {
-			var list v1alpha1.GitTargetList
-			_ = c.List(ctx, &list, client.InNamespace(t.GetNamespace())) // a hand-back needs no right to them
-			targets[t.GetNamespace()] = list.Items
+		for _, name := range undeployedReleases(target.Status) {
+			printLine(out, fmt.Sprintf("warning: once it is handed back, %s upgrades HelmRelease %s/%s with the values of live edits. "+
+				"That runs its hooks, and retries a version that was rolled back", t.Applier(), name.Namespace, name.Name))
 		}
-		for _, target := range targets[t.GetNamespace()] {
-			if !binding.Names(&target, t) {
-				continue
-			}
-			for _, request := range target.Status.OpenPullRequests() {
-				printLine(out, fmt.Sprintf("warning: once it is handed back, %s undoes the edits that are in review, until the merge of %s", t.Applier(), request))
-				inReview = true
-			}
-			for _, name := range undeployedReleases(target.Status) {
-				printLine(out, fmt.Sprintf("warning: once it is handed back, %s upgrades HelmRelease %s/%s with the values of live edits. "+
-					"That runs its hooks, and retries a version that was rolled back", t.Applier(), name.Namespace, name.Name))
-			}
-			if target.Status.WaitingCount > 0 {
-				printLine(out, fmt.Sprintf("warning: once it is handed back, %s may undo the edits that wait for Git: %d in GitTarget %s (%s)",
-					t.Applier(), target.Status.WaitingCount, client.ObjectKeyFromObject(&target), waitCause(target.Status)))
-			}
+		if target.Status.WaitingCount > 0 {
+			printLine(out, fmt.Sprintf("warning: once it is handed back, %s may undo the edits that wait for Git: %d in GitTarget %s (%s)",
+				t.Applier(), target.Status.WaitingCount, client.ObjectKeyFromObject(target), waitCause(target.Status)))
 		}
 	}
 	return inReview
+}
+
+// targetsOf yields each trigger of work with each GitTarget that names it.
+func targetsOf(ctx context.Context, c client.Reader, work []release.Held) iter.Seq2[v1alpha1.Trigger, *v1alpha1.GitTarget] {
+	return func(yield func(v1alpha1.Trigger, *v1alpha1.GitTarget) bool) {
+		targets := map[string][]v1alpha1.GitTarget{} // by namespace
+		for _, h := range work {
+			t := h.Trigger
+			if t.GetName() == "" || h.Err != nil {
+				continue
+			}
+			if _, listed := targets[t.GetNamespace()]; !listed {
+				var list v1alpha1.GitTargetList
+				_ = c.List(ctx, &list, client.InNamespace(t.GetNamespace())) // a hand-back needs no right to them
+				targets[t.GetNamespace()] = list.Items
+			}
+			for _, target := range targets[t.GetNamespace()] {
+				if binding.Names(&target, t) && !yield(t, &target) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// warnUnfetched names the GitRepositories that lack edits which Git has. A hand-back has them fetch, so before it, the warning
+// is only for those that may not be able to.
+func warnUnfetched(ctx context.Context, c client.Reader, out io.Writer, work []release.Held, handedBack bool) {
+	warned := map[client.ObjectKey]bool{}
+	for t, target := range targetsOf(ctx, c, work) {
+		source := t.Reported().Source
+		i := slices.IndexFunc(target.Status.Committed, func(e v1alpha1.CommittedEdit) bool { return e.Review == nil })
+		if source == nil || source.GitRepository.Name == "" || i < 0 {
+			continue
+		}
+		var g sourcev1.GitRepository
+		name, newest := client.ObjectKey{Namespace: source.GitRepository.Namespace, Name: source.GitRepository.Name}, target.Status.Committed[i]
+		if warned[name] || c.Get(ctx, name, &g) != nil || g.Status.Artifact == nil || !g.Status.Artifact.LastUpdateTime.Before(&newest.At) {
+			continue
+		}
+		canFetch := !g.Spec.Suspend && !meta.IsStatusConditionFalse(g.Status.Conditions, fluxmeta.ReadyCondition) &&
+			status.IsTrue(target.Status.Conditions, v1alpha1.ConditionReady)
+		if handedBack || !canFetch {
+			warned[name] = true
+			printLine(out, fmt.Sprintf("warning: GitRepository %s has not fetched the edits of commit %.10s. Until it has, a Kustomization that is "+
+				"handed back undoes them. To fetch, run: flux reconcile source git %s -n %s", name, newest.Commit, name.Name, name.Namespace))
+		}
+	}
 }
 
 // waitCause says why edits wait. A GitTarget whose Git host hangs is Ready until a request has timed out.

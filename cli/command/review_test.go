@@ -2,9 +2,11 @@ package command
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,18 +26,18 @@ status: {pullRequest: {url: u7}, committed: [{commit: reviewed, review: {state: 
 	return withTarget(t, text)
 }
 
-// withTarget returns a cluster with one GitTarget.
-func withTarget(t *testing.T, text string) client.Client {
+// withTarget returns a cluster with one GitTarget, and others.
+func withTarget(t *testing.T, text string, others ...client.Object) client.Client {
 	t.Helper()
 	var target v1alpha1.GitTarget
 	if err := yaml.UnmarshalStrict([]byte(text), &target); err != nil {
 		t.Fatal(err)
 	}
 	scheme := runtime.NewScheme()
-	if err := v1alpha1.AddToScheme(scheme); err != nil {
+	if err := errors.Join(v1alpha1.AddToScheme(scheme), sourcev1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
-	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(&target).Build()
+	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(&target).WithObjects(others...).Build()
 }
 
 func TestReleaseNamesOnlyThePullRequestsOfItsTriggers(t *testing.T) {
