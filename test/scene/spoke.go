@@ -59,19 +59,27 @@ func (t *Team) applierWorld() *cluster.World {
 // createFlux creates Flux's objects of the team, with a kubeconfig if they apply to another cluster.
 func (t *Team) createFlux(ctx context.Context) error {
 	objs := t.flux()
+	k := objs[len(objs)-1].(*kustomizev1.Kustomization)
+	if err := createIn(ctx, t.appliers, objs[:len(objs)-1]...); err != nil {
+		return err
+	}
+	// A Kustomization that finds no artifact runs again after 30 seconds, also if it has applied meanwhile.
+	if err := t.Await(ctx, "the source has fetched", func(ctx context.Context) (bool, string, error) {
+		g, err := t.GitRepository(ctx)
+		return err == nil && g.Status.Artifact != nil, "it has no artifact", err
+	}); err != nil {
+		return err
+	}
 	if t.Live() == t.applierWorld() {
-		return createIn(ctx, t.appliers, objs...)
+		return createIn(ctx, t.appliers, k)
 	}
 	kubeconfig, err := os.ReadFile(t.Live().Kubeconfig(cluster.Admin))
 	if err != nil {
 		return err
 	}
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.FluxNamespace, Name: t.Name + "-spoke"}, Data: map[string][]byte{"value": kubeconfig}}
-	objs[len(objs)-1].(*kustomizev1.Kustomization).Spec.KubeConfig = &meta.KubeConfigReference{SecretRef: &meta.SecretKeyReference{Name: secret.Name}}
-	if err := createIn(ctx, t.appliers, secret); err != nil {
-		return err
-	}
-	return createIn(ctx, t.appliers, objs...)
+	k.Spec.KubeConfig = &meta.KubeConfigReference{SecretRef: &meta.SecretKeyReference{Name: secret.Name}}
+	return createIn(ctx, t.appliers, secret, k)
 }
 
 // destination returns the server of the team's Application. It makes another cluster known to Argo CD.
