@@ -102,11 +102,13 @@ var _ = Describe("On a bad day, with a HelmRelease,", Label("badday", "helm", "a
 	It("a client-side upgrade ends refused edits of a default and of a list", Label("soak"), badDayBound, func(ctx SpecContext) {
 		d := newBadDay(ctx, scene.Options{Name: "day-three-way", Helm: true}, func(namespace string) map[string]string {
 			files := migratingRelease("ChartVersion")(namespace)
-			files[releaseFile] = strings.Replace(files[releaseFile], "upgrade: {", "install: {serverSideApply: false}\n  upgrade: {", 1)
+			if helmAppliesServerSide(ctx) {
+				files[releaseFile] = strings.Replace(files[releaseFile], "upgrade: {", "install: {serverSideApply: false}\n  upgrade: {", 1)
+			}
 			files["shop/templates/deployment.yaml"] += "          ports: [{containerPort: 80}]\n"
 			return files
 		})
-		Expect(d.field(ctx, "helmreleases/web", "{.spec.install.serverSideApply}")).To(Equal("false"))
+		Expect(d.field(ctx, "deployment/web", `{.metadata.managedFields[?(@.manager=="helm-controller")].operation}`)).To(Equal("Update"))
 		spec := d.field(ctx, "deployment/web", "{.spec}")
 		d.refuse(ctx, `patch deployment/web -p {"spec":{"strategy":{"type":"Recreate","rollingUpdate":null},"template":{"spec":{"containers":`+
 			`[{"name":"web","ports":[{"containerPort":90}],"readinessProbe":{"periodSeconds":3}}]}}}}`, "Helm")
