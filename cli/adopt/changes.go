@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -77,6 +78,11 @@ func (r Adopter) findLiveChanges(ctx context.Context, a *Adoption) {
 	for _, m := range a.Mirrored {
 		if len(a.applier.releases) > 0 { // an older HelmRelease has no inventory
 			kinds = append(kinds, AppliedKind{m.kind.GroupKind(), m.Namespace})
+		}
+	}
+	for _, k := range a.applier.Released {
+		if k.Namespace != "" { // without an inventory, no other list names the release's Secrets
+			kinds = append(kinds, AppliedKind{schema.GroupKind{Kind: "Secret"}, k.Namespace})
 		}
 	}
 	seen := map[AppliedKind]bool{}

@@ -1,9 +1,11 @@
 package adopt
 
 import (
+	"reflect"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
@@ -36,5 +38,29 @@ func TestLiveChangesAreListedUntilTheHoldBegins(t *testing.T) {
 		if a.NeedsChoice() != row.listed {
 			t.Errorf("%s: changed %v, warnings %v", row.rule, a.Changed, a.Warnings)
 		}
+	}
+}
+
+func TestAChangedSecretIsListedAlsoIfItsHelmReleaseHasNoInventory(t *testing.T) {
+	s := standard()
+	cluster := fake.NewClientBuilder().WithRESTMapper(s.Mapper).WithReturnManagedFields().Build()
+	live := &corev1.Secret{ObjectMeta: marked("shop", "login")}
+	live.Labels = map[string]string{"helm.toolkit.fluxcd.io/name": "cart", "helm.toolkit.fluxcd.io/namespace": "shop"}
+	if err := cluster.Create(t.Context(), live, client.FieldOwner("helm-controller")); err != nil {
+		t.Fatal(err)
+	}
+	live.Data = map[string][]byte{"password": []byte("new")}
+	if err := cluster.Update(t.Context(), live, client.FieldOwner("kubectl")); err != nil {
+		t.Fatal(err)
+	}
+	release := &unstructured.Unstructured{}
+	release.SetNamespace("shop")
+	a := s.planOne(t)
+	a.applier.Released, a.applier.releases = kindsOfRelease(release), []v1alpha1.NamespacedReference{{Namespace: "shop", Name: "cart"}}
+
+	Adopter{Client: cluster}.findChanges(t.Context(), a, s.Cluster)
+
+	if want := []Changed{{Object: "Secret shop/login", Unmirrored: true}}; !reflect.DeepEqual(a.Changed, want) {
+		t.Errorf("changed %v, warnings %v; want %v", a.Changed, a.Warnings, want)
 	}
 }
