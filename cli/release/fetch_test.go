@@ -9,8 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
-
-	fluxapplier "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 )
 
 func TestAllKustomizationsOfASourceWaitForOneFetch(t *testing.T) {
@@ -24,7 +22,7 @@ func TestAllKustomizationsOfASourceWaitForOneFetch(t *testing.T) {
 		}
 		return err
 	}}, g)
-	r.applier = fluxapplier.New(r.client)
+	r = New(r.client, nil, 0)
 
 	r.fetchOnce(t.Context(), g, "first")
 	r.fetchOnce(t.Context(), g, "second")

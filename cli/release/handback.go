@@ -49,12 +49,12 @@ type Releaser struct {
 	other   *OtherCluster // nil without --applier-context
 	timeout time.Duration
 	now     func() time.Time
-	fetches sync.Map // a *sync.Once for the UID of each GitRepository
+	fetches *sync.Map // a *sync.Once for the UID of each GitRepository
 }
 
 // New returns a Releaser. other may be nil. timeout is how long a holder that runs may take for one applier.
 func New(c client.Client, other *OtherCluster, timeout time.Duration) *Releaser {
-	return &Releaser{client: c, applier: fluxapplier.New(c), other: other, timeout: timeout, now: time.Now}
+	return &Releaser{client: c, applier: fluxapplier.New(c), other: other, timeout: timeout, now: time.Now, fetches: new(sync.Map)}
 }
 
 // Preview prints what HandBackAll would do.
