@@ -81,7 +81,7 @@ func (r Adopter) findLiveChanges(ctx context.Context, a *Adoption) {
 		}
 	}
 	for _, k := range a.applier.Released {
-		if k.Namespace != "" { // without an inventory, no other list names the release's Secrets
+		if k.Namespace != "" { // a HelmRelease without an inventory may have Secrets too
 			kinds = append(kinds, AppliedKind{schema.GroupKind{Kind: "Secret"}, k.Namespace})
 		}
 	}

@@ -63,8 +63,8 @@ func targetsOf(ctx context.Context, c client.Reader, work []release.Held) iter.S
 	}
 }
 
-// warnUnfetched names the GitRepositories that lack edits which Git has. A hand-back has them fetch, so before it, the warning
-// is only for those that may not be able to.
+// warnUnfetched names the GitRepositories that lack edits which Git has. A hand-back asks for a fetch. So before the hand-back,
+// it names a GitRepository only if that fetch is likely to fail.
 func warnUnfetched(ctx context.Context, c client.Reader, out io.Writer, work []release.Held, handedBack bool) {
 	warned := map[client.ObjectKey]bool{}
 	for t, target := range targetsOf(ctx, c, work) {

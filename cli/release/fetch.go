@@ -26,7 +26,7 @@ func (r *Releaser) fetchOnce(ctx context.Context, g *sourcev1.GitRepository, tok
 
 func (r *Releaser) fetch(ctx context.Context, g *sourcev1.GitRepository, token string) error {
 	source := applier.Target{NamespacedName: client.ObjectKeyFromObject(g), UID: g.UID}
-	if ownership.Round(g) != "" { // its holder is gone
+	if ownership.Round(g) != "" { // the holder of that round may be gone
 		if err := r.applier.Thaw(ctx, source); err != nil {
 			return err
 		}

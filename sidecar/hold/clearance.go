@@ -107,7 +107,7 @@ func (s State) LastEdits() LastEdits {
 	case waits:
 		act.RecheckWithin(last.Left)
 		last.Wait = &act
-	default: // also if gitmirror does not answer: the source may lack edits that it has pushed before
+	default: // also without an answer, because the source may lack gitmirror's earlier pushes
 		token = cmp.Or(token, strconv.FormatInt(asked.Since.Unix(), 10))
 		last.Fetch = &Ask{ApplyRequest: v1alpha1.ApplyRequest{ID: handBackID}, Clearance: token, Tip: true}
 	}
