@@ -194,6 +194,8 @@ func TestDecide(t *testing.T) {
 		{"but it may need no sync", seen(unchanged, spares), hold.Wait, "AutomatedSyncOff", `"outcome":"Current"`},
 		{"a request is recorded before the sync is written", seen(held, asked), Wake, "Applying", "recorded; to be synced"},
 		{"then the sync is written", seen(operating(false), compared(commit, argocd.ResourceStatus{Status: argocd.OutOfSync})), hold.Resume, "Applying", ""},
+		{"but not if gitmirror has taken the request back", seen(operating(false), differ("web"), func(s *Seen) { s.Trigger.Status.Request = nil }), hold.Wait, "AutomatedSyncOff", "took the request back"},
+		{"nor if it has made another before it saw the record", seen(operating(false), differ("web"), func(s *Seen) { s.Trigger.Status.Request.ID = "r2" }), hold.Wait, "AutomatedSyncOff", "took the request back"},
 		{"a sync that vanished before it began is written again", seen(operating(true), compared(commit, argocd.ResourceStatus{Status: argocd.OutOfSync})), hold.Resume, "Applying", ""},
 		{"the application-controller has time to begin the sync", seen(operating(true), written), hold.Wait, "Applying", "waiting for the application-controller"},
 		{"then it is woken", seen(operating(true), written, later(wakeAfter)), Wake, "Applying", "waiting for the application-controller"},

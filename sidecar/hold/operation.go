@@ -183,9 +183,12 @@ func (s State) Withdraw(op v1alpha1.Operation, answer v1alpha1.HandledRequest) A
 	return Action{Reason: v1alpha1.ReasonApplying, Report: r}
 }
 
-// TakenBack returns the answer to the request of op if gitmirror has taken that back, else nil.
+// TakenBack returns the answer to the request of op if gitmirror has taken that back, else nil. gitmirror may have made another
+// request before it saw the record of op.
 func (s State) TakenBack(op v1alpha1.Operation) *v1alpha1.HandledRequest {
-	if op.Origin != v1alpha1.OriginRequest || s.Trigger.Status.Request != nil && op.Abandoned != v1alpha1.ReasonTakenBack {
+	request := s.Trigger.Status.Request
+	stands := request != nil && request.ID == op.RequestID && op.Abandoned != v1alpha1.ReasonTakenBack
+	if op.Origin != v1alpha1.OriginRequest || stands {
 		return nil
 	}
 	return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "gitmirror took the request back"}

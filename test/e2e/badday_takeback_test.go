@@ -28,6 +28,14 @@ func putKey(ctx context.Context, t *scene.Team, user, manager, key string) {
 	Expect(c.Update(ctx, settings, client.FieldOwner(manager))).To(Succeed())
 }
 
+// suspend sets spec.suspend of the held side's trigger.
+func (d badDay) suspend(ctx context.Context, suspended bool) {
+	GinkgoHelper()
+	trigger, err := d.held.AnyTrigger(ctx)
+	Expect(err).NotTo(HaveOccurred())
+	patched(ctx, d.held.Name, v1alpha1.KindOf(trigger), trigger.GetName(), fmt.Sprintf(`{"spec":{"suspend":%t}}`, suspended))
+}
+
 // takeBackEachWay ends edits by a revert, by a force push and by a refusal. No run has had them before.
 func (d badDay) takeBackEachWay(ctx context.Context) {
 	const greeting = `patch deployment/web --type=json -p [{"op":"replace","path":"/spec/template/spec/containers/0/env/0","value":{"name":"GREETING",%s}}]`
@@ -46,12 +54,14 @@ func (d badDay) takeBackEachWay(ctx context.Context) {
 	}
 	Expect(d.held.AwaitNoRun(ctx, head(ctx, d.held))).To(Succeed())
 	Expect(d.runs(ctx)).To(BeZero())
+	d.suspend(ctx, true) // until the revert, the operator's value is drift, which self-heal may correct
 	for _, t := range d.both() {
 		putKey(ctx, t, cluster.Deployer, "operator", "leader")
 	}
 
 	By("git revert of them all")
 	d.revert(ctx, first+"..")
+	d.suspend(ctx, false)
 	reverted := head(ctx, d.held)
 	badEdit(ctx, d.alone, fmt.Sprintf(greeting, `"value":"hello"`))
 	d.applied(ctx)
