@@ -68,7 +68,7 @@ func reaching(t *testing.T, funcs interceptor.Funcs, objs ...client.Object) *Rel
 		}
 	}
 	c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objs...).WithInterceptorFuncs(funcs).WithReturnManagedFields().Build()
-	return &Releaser{client: c, applier: refusing{}, timeout: time.Minute, now: time.Now}
+	return &Releaser{client: c, applier: refusing{}, timeout: time.Minute, now: time.Now, appliers: new(appliers)}
 }
 
 // refusing is an applier whose writes always lose against another client.

@@ -50,11 +50,15 @@ type Releaser struct {
 	timeout time.Duration
 	now     func() time.Time
 	fetches *sync.Map // a *sync.Once for the UID of each GitRepository
+
+	appliers *appliers
 }
 
 // New returns a Releaser. other may be nil. timeout is how long a holder that runs may take for one applier.
 func New(c client.Client, other *OtherCluster, timeout time.Duration) *Releaser {
-	return &Releaser{client: c, applier: fluxapplier.New(c), other: other, timeout: timeout, now: time.Now, fetches: new(sync.Map)}
+	return &Releaser{
+		client: c, applier: fluxapplier.New(c), other: other, timeout: timeout, now: time.Now, fetches: new(sync.Map), appliers: new(appliers),
+	}
 }
 
 // Preview prints what HandBackAll would do.

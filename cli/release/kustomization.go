@@ -68,11 +68,9 @@ func (r *Releaser) observe(ctx context.Context, p *progress, t *v1alpha1.FluxTri
 	}
 	seen.Kustomization = &k
 	if !k.DeletionTimestamp.IsZero() {
-		var all kustomizev1.KustomizationList
-		if err := r.client.List(ctx, &all); err != nil {
+		if seen.Appliers, err = r.appliers.since(ctx, r.client, &k); err != nil {
 			return seen, access.Advise("list", kustomizations, "", err)
 		}
-		seen.Appliers = all.Items
 	}
 	p.marked = p.marked || ownership.Marked(&k)
 	if seen.Copy, err = applierflux.ReadCopy(ctx, r.client, &k); err != nil {

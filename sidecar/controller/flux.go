@@ -171,11 +171,9 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 	}
 	s.Kustomization = flux.Visible(s, named)
 	if k := s.Kustomization; k != nil && !k.DeletionTimestamp.IsZero() && ownership.Finalized(k) {
-		var all kustomizev1.KustomizationList
-		if err := read.List(ctx, &all); err != nil {
+		if s.Appliers, err = appliersSince(ctx, r, k); err != nil {
 			return s, fmt.Errorf("list Kustomizations that may apply the same objects: %w", err)
 		}
-		s.Appliers = all.Items
 	}
 	// The Lease must be read after the suspend was handled; only then does it say which controller handled it. If the Lease
 	// cannot be read, the leader is unknown. Decide then ends no operation, but still suspends.
@@ -222,6 +220,16 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 		s.Others = append(s.Others, o)
 	}
 	return s, nil
+}
+
+// appliersSince returns all Kustomizations, as they are at the deletion of k or later. The caller must not change them.
+func appliersSince(ctx context.Context, r *Reconciler, k *kustomizev1.Kustomization) ([]kustomizev1.Kustomization, error) {
+	var cached, live kustomizev1.KustomizationList
+	if err := r.Client.List(ctx, &cached, client.UnsafeDisableDeepCopy); err != nil || flux.ShowsDeletion(cached.Items, k) {
+		return cached.Items, err
+	}
+	err := r.Live.List(ctx, &live)
+	return live.Items, err
 }
 
 // mayHold adds to s what decides whether its trigger may hold the applier.

@@ -91,6 +91,17 @@ func (s State) whyOrphan() string {
 	return s.appliedElsewhere()
 }
 
+// ShowsDeletion reports whether a list is from the deletion of k or later. It then has each Kustomization that was created before,
+// also if it is from a cache, because a watch keeps the order. So many deletions can share one list.
+func ShowsDeletion(all []kustomizev1.Kustomization, k *kustomizev1.Kustomization) bool {
+	for i := range all {
+		if all[i].UID == k.UID {
+			return !all[i].DeletionTimestamp.IsZero()
+		}
+	}
+	return false
+}
+
 // appliedElsewhere names another Kustomization that applies the same objects, or returns "". There is one if a commit gave
 // the Kustomization another name or namespace. The new one has no inventory before its first apply; until then, its folder
 // counts. The folder also counts if the old one has no inventory, because its first apply may still end before the prune.

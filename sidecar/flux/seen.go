@@ -35,7 +35,7 @@ type Seen struct {
 	// Others are the other triggers that name the same Kustomization. Each has what decides whether it may hold it.
 	Others []Seen
 
-	// Appliers are all Kustomizations if this one is being deleted, else nil.
+	// Appliers are all Kustomizations if this one is being deleted, else nil. ShowsDeletion says which list is new enough.
 	Appliers []kustomizev1.Kustomization
 
 	// Turn is what the round on the source lets the trigger do.
