@@ -28,6 +28,7 @@ type fleet struct {
 	admin    client.WithWatch
 	receiver string // of gitmirror's push webhooks; "" if Flux is alone
 	changes  int    // how many pushes and edits were made
+	isHeld   bool
 }
 
 // newFleet creates n Kustomizations with one ConfigMap each, for one part. If there is a receiver, they are to be held. They are
@@ -107,6 +108,7 @@ func (f *fleet) adopt(ctx context.Context) (time.Duration, error) {
 
 // hold creates the objects of Holdfast, and waits until each trigger has finished an operation.
 func (f *fleet) hold(ctx context.Context, trigger v1alpha1.TriggerSpec, commit v1alpha1.GitTargetCommit) error {
+	f.isHeld = true
 	create := func() error { return f.Hold(ctx, trigger, commit, f.Children...) }
 	_, err := awaitObjects(ctx, f, &v1alpha1.FluxTriggerList{}, len(f.Children), create, func(t *v1alpha1.FluxTrigger) bool {
 		return len(t.Status.History) > 0 && t.Status.History[0].Phase == v1alpha1.OperationSucceeded
@@ -130,14 +132,16 @@ func (f *fleet) awaitFirstApplies(ctx context.Context) error {
 	})
 }
 
-// remove deletes the fleet, and waits until its Kustomizations are gone. One request for hundreds of objects would exceed the API
-// server's time limit.
+// remove deletes the fleet, and waits until its Kustomizations and triggers are gone. One request for hundreds of objects would exceed
+// the API server's time limit.
 func (f *fleet) remove(ctx context.Context) error {
 	err := f.each(func(child string) error {
 		name := metav1.ObjectMeta{Namespace: f.Name, Name: child}
-		for _, o := range []client.Object{
-			&kustomizev1.Kustomization{ObjectMeta: name}, &v1alpha1.GitTarget{ObjectMeta: name}, &v1alpha1.WatchRule{ObjectMeta: name}, f.trigger(child),
-		} {
+		objects := []client.Object{&kustomizev1.Kustomization{ObjectMeta: name}}
+		if f.isHeld {
+			objects = append(objects, &v1alpha1.GitTarget{ObjectMeta: name}, &v1alpha1.WatchRule{ObjectMeta: name}, f.trigger(child))
+		}
+		for _, o := range objects {
 			if err := client.IgnoreNotFound(f.admin.Delete(ctx, o)); err != nil {
 				return err
 			}
@@ -147,13 +151,20 @@ func (f *fleet) remove(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	in := client.InNamespace(f.Name)
+	in, one := client.InNamespace(f.Name), client.Limit(1)
 	return f.Within(f.bound()).Await(ctx, "the fleet is gone", func(ctx context.Context) (bool, string, error) {
+		var appliers kustomizev1.KustomizationList
 		var triggers v1alpha1.FluxTriggerList
-		left, err := f.Revisions(ctx)
-		err = errors.Join(err, f.admin.List(ctx, &triggers, in))
-		return len(left)+len(triggers.Items) == 0, fmt.Sprintf("%d Kustomizations, %d triggers", len(left), len(triggers.Items)), err
+		err := errors.Join(f.admin.List(ctx, &appliers, in, one), f.admin.List(ctx, &triggers, in, one))
+		return len(appliers.Items)+len(triggers.Items) == 0, "a Kustomization or a trigger is left", err
 	})
+}
+
+// timeRemoval is remove as a contestant.
+func (f *fleet) timeRemoval(ctx context.Context) (time.Duration, error) {
+	begin := time.Now()
+	err := f.remove(ctx)
+	return time.Since(begin), err
 }
 
 func mergePatch(ctx context.Context, c client.Client, o client.Object, patch string) error {

@@ -47,8 +47,13 @@ func (b *bench) scale(ctx context.Context) error {
 	}
 	what := fmt.Sprintf("a push to all of %d folders", b.held)
 	p, err := b.meter.profileTurns(ctx, what, b.roundsOr(1), side{"held", held.pushToAll(1)}, side{"alone", alone.pushToAll(1)})
-	if err == nil {
-		b.table.addTurns(what, p, 1.5, 0)
+	if err != nil {
+		return err
+	}
+	b.table.addTurns(what, p, 1.5, 0)
+	what = fmt.Sprintf("the deletion of %d Kustomizations", b.held)
+	if p, err = b.meter.profileTurns(ctx, what, 1, side{"held", held.timeRemoval}, side{"alone", alone.timeRemoval}); err == nil {
+		b.table.addTurns(what, p, 0, 0)
 	}
 	return err
 }
