@@ -141,7 +141,7 @@ func (r *Releaser) perform(ctx context.Context, seen flux.Seen, act hold.Action,
 		}
 	}
 	if act.Verb == hold.Release {
-		r.fetchOnce(ctx, seen.GitRepository, seen.FreshToken+"-first")
+		r.fetchOnce(ctx, seen.GitRepository, seen.FreshToken)
 	}
 	if err := perform.Action(ctx, r.client, r.applier, seen, act); err != nil {
 		return r.explain(act.Verb, seen, err)
