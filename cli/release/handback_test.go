@@ -34,6 +34,7 @@ func (r *recorder) Resume(context.Context, applier.Target, applier.Hold) error {
 }
 func (r *recorder) Release(context.Context, applier.Target) error { r.did = "release"; return nil }
 func (r *recorder) GiveUp(context.Context, applier.Target) error  { r.did = "give up"; return nil }
+func (r *recorder) Halt(context.Context, applier.Target) error    { r.did = "halt"; return nil }
 
 // The rules of the hand-back are those of the holder, and package flux tests them. These are the command's own.
 func TestWhenTheCommandActsAsTheHolder(t *testing.T) {
@@ -71,12 +72,12 @@ func TestWhenTheCommandActsAsTheHolder(t *testing.T) {
 		{"does not resume a Kustomization that is being deleted if another one is about to apply its folder", func(_ *v1alpha1.FluxTrigger, k *kustomizev1.Kustomization) {
 			k.DeletionTimestamp, k.Finalizers = &metav1.Time{Time: noon}, []string{v1alpha1.HoldFinalizer}
 			k.Annotations["reconcile.fluxcd.io/requestedAt"] = "t1"
-		}, []time.Duration{0, holderActs}, false, []client.Object{&kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "renamed", UID: "k2"}}}, "give up"},
+		}, []time.Duration{0, holderActs}, false, []client.Object{&kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "renamed", UID: "k2"}}}, "halt"},
 		{"does not count the time that a holder has taken before", func(f *v1alpha1.FluxTrigger, k *kustomizev1.Kustomization) {
 			f.Status.ReleasingSince = &metav1.Time{Time: noon.Add(-time.Hour)}
 			f.Spec.OnDelete, k.DeletionTimestamp, k.Finalizers = v1alpha1.OnDeleteOrphan, &metav1.Time{Time: noon}, []string{v1alpha1.HoldFinalizer}
 			k.Annotations["reconcile.fluxcd.io/requestedAt"] = "t1"
-		}, []time.Duration{0, holderActs}, false, nil, "give up"},
+		}, []time.Duration{0, holderActs}, false, nil, "halt"},
 		{"keeps what must not be pruned suspended, and says what to do", func(f *v1alpha1.FluxTrigger, k *kustomizev1.Kustomization) {
 			f.Spec.OnDelete, k.DeletionTimestamp = v1alpha1.OnDeleteOrphan, &metav1.Time{Time: noon}
 			k.Finalizers = []string{kustomizev1.KustomizationFinalizer, v1alpha1.HoldFinalizer}

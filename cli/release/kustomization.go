@@ -38,9 +38,13 @@ func (r *Releaser) actForKustomization(ctx context.Context, p *progress, seen fl
 	if err := r.perform(ctx, seen, act, exists); err != nil {
 		return false, err
 	}
-	p.alone = p.alone || act.Verb == hold.Release || act.Verb == hold.GiveUp
+	p.alone = p.alone || endsHold(act)
 	p.status = cmp.Or(act.Status, p.status)
 	return act.Verb != hold.Wait || act.Again, nil
+}
+
+func endsHold(act hold.Action) bool {
+	return act.Verb == hold.Release || act.Verb == hold.GiveUp || act.Verb == flux.Orphan
 }
 
 // observe reads the Kustomization of a trigger, and its sources.
@@ -135,7 +139,7 @@ func (r *Releaser) perform(ctx context.Context, seen flux.Seen, act hold.Action,
 		}
 		return adviseOnMarks(err)
 	}
-	if !exists && (act.Verb == hold.Release || act.Verb == hold.GiveUp) && k.Spec.KubeConfig == nil {
+	if !exists && endsHold(act) && k.Spec.KubeConfig == nil {
 		if err := perform.UnmarkInventory(ctx, r.client, k); err != nil {
 			return adviseOnMarks(err)
 		}

@@ -51,7 +51,7 @@ func TestOnDeleteOrphanPreventsThePrune(t *testing.T) {
 	const gone = "Ready=False/ApplierNotFound Held=False/NotConfigured"
 	check(t, []row{
 		{"waits until Flux removes its finalizer", seen(going), "Wait | " + gone},
-		{"removes the holder's finalizer after that", seen(going, kDeleting(ours)), "GiveUp guarded event ApplierDeleted"},
+		{"removes the holder's finalizer after that", seen(going, kDeleting(ours)), "Orphan guarded event ApplierDeleted"},
 		{"suspends again after a foreign resume", seen(going, resumedBy("flux")), "Suspend fresh | " + gone},
 		{"suspends during a run", seen(going, operation("Running"), resumedWith(t1), progressing(8)), "Suspend fresh | Ready=False/ApplierNotFound Held=True/Applying | Request Settling fresh"},
 		{"suspends before a run starts, because Flux would prune", seen(going, operation("Running"), resumedWith(t1)), "Suspend fresh | Ready=False/ApplierNotFound Held=True/Applying | Request Settling fresh"},
@@ -71,7 +71,7 @@ func TestFluxDoesNotPruneObjectsOfAnotherKustomization(t *testing.T) {
 	}
 	going := all(held, kDeleting(ours), inventory("team_a__ConfigMap", "team_b__ConfigMap"))
 	prunes := "Wait again | Ready=False/ApplierNotFound Held=True/Applying | Deletion Requested"
-	leaves := "GiveUp guarded event ApplierDeleted"
+	leaves := "Orphan guarded event ApplierDeleted"
 	check(t, []row{
 		{"one shared object prevents the prune", seen(going, moved(inventory("team_b__ConfigMap"))), leaves},
 		{"other objects do not prevent the prune", seen(going, moved(inventory("team_c__ConfigMap"))), prunes},

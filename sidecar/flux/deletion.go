@@ -12,6 +12,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
+// Orphan lets a Kustomization go that is being deleted, and leaves of its hold only spec.suspend. Another finalizer may keep it, and
+// Flux prunes a resumed one also after it has removed its own finalizer.
+const Orphan hold.Verb = "Orphan"
+
 // delete decides about a held Kustomization that is being deleted. Flux does not prune a suspended Kustomization, and
 // removes its own finalizer at once. The holder's finalizer delays the deletion, so that the holder can do what
 // spec.onDelete of the trigger says.
@@ -40,7 +44,7 @@ func (s State) orphan(why string) hold.Action {
 		return hold.Action{Reason: v1alpha1.ReasonApplierDeleted, Report: r}
 	}
 	return hold.Action{
-		Verb:    hold.GiveUp,
+		Verb:    Orphan,
 		Guarded: true,
 		Reason:  v1alpha1.ReasonApplierDeleted,
 		Event:   hold.Warn(v1alpha1.ReasonApplierDeleted, "%s", s.deleted("they are left in place ("+why+")")),

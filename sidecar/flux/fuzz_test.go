@@ -113,7 +113,7 @@ func checkEffect(t *testing.T, s State, a hold.Action) {
 	if (a.Verb == hold.Release || a.Verb == hold.RemoveFinalizer) && s.InFlight() && !s.Overdue() {
 		t.Error("handed back during an operation")
 	}
-	if (a.Verb == hold.Release || a.Verb == hold.GiveUp) && !s.InFlight() && ownership.Holder(s.Seen.Kustomization) == other {
+	if (a.Verb == hold.Release || a.Verb == hold.GiveUp || a.Verb == Orphan) && !s.InFlight() && ownership.Holder(s.Seen.Kustomization) == other {
 		t.Error("handed back a Kustomization that another trigger holds")
 	}
 	if a.Verb == hold.Release && s.Seen.Trigger.Spec.OnDelete == v1alpha1.OnDeleteOrphan && !s.Seen.Kustomization.DeletionTimestamp.IsZero() {
@@ -252,8 +252,8 @@ func (w *world) perform(a hold.Action) {
 		if len(keeps) > 1 {
 			k.Finalizers = keeps
 		}
-	case hold.Release, hold.GiveUp:
-		k.Finalizers, k.ManagedFields, k.Annotations, k.Spec.Suspend = drop(k.Finalizers, ours), nil, map[string]string{}, false
+	case hold.Release, hold.GiveUp, Orphan:
+		k.Finalizers, k.ManagedFields, k.Annotations, k.Spec.Suspend = drop(k.Finalizers, ours), nil, map[string]string{}, a.Verb == Orphan
 	case hold.Freeze:
 		frozen(false)(&w.Seen)
 		source(a.Token, "")(&w.Seen)

@@ -49,6 +49,8 @@ func Action(ctx context.Context, c client.Client, to applier.Applier, s flux.See
 		return to.Release(ctx, target(s.Kustomization, a))
 	case hold.GiveUp:
 		return to.GiveUp(ctx, target(s.Kustomization, a))
+	case flux.Orphan:
+		return to.Halt(ctx, target(s.Kustomization, a))
 	case flux.Halt:
 		if err := to.Halt(ctx, target(s.Kustomization, a)); err != nil {
 			return err

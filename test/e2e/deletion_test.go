@@ -109,6 +109,28 @@ var _ = Describe("A Kustomization that is deleted while it is held", Label("flux
 		}
 	})
 
+	It("leaves what the trigger says to leave, also while the finalizer of another controller keeps it", storyBound, func(ctx SpecContext) {
+		const others = "example.com/backup"
+		t := stillTeam(ctx, "delete-kept")
+		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"onDelete":"Orphan"}}`)
+		patch := func(operations string) {
+			GinkgoHelper()
+			kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--type=json", "-p", operations)
+		}
+		patch(fmt.Sprintf(`[{"op":"add","path":"/metadata/finalizers/-","value":%q},{"op":"add","path":"/spec/prune","value":true}]`, others))
+		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "delete", "kustomization", t.Name, "--wait=false")
+		deletions(ctx, t, 1)
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "fluxtrigger", "web", "--timeout=60s")
+
+		k := kustomization(ctx, t)
+		Expect(k.Finalizers).To(ConsistOf(others))
+		Expect(k.Spec.Suspend).To(BeTrue(), "Flux prunes a resumed one, also without its own finalizer")
+		patch(`[{"op":"remove","path":"/metadata/finalizers"}]`)
+		vanishes(ctx, t)
+		Expect(remains(ctx, t)).To(HaveLen(2))
+		Expect(deletions(ctx, t, 1)).To(ConsistOf(ContainSubstring("left in place")))
+	})
+
 	It("goes, and prunes, also when its trigger is deleted with it", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "delete-both")
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "delete", "kustomization", t.Name, "--wait=false")

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -147,7 +148,7 @@ func TestEveryCrashPointOfEveryEffect(t *testing.T) {
 	}
 	for _, verb := range []hold.Verb{
 		hold.AddFinalizer, hold.Suspend, hold.Fetch, hold.Freeze, hold.Thaw, hold.Mark, hold.Unmark, hold.Give, hold.Sweep,
-		hold.Resume, hold.Release, hold.GiveUp, hold.RemoveFinalizer,
+		hold.Resume, hold.Release, hold.GiveUp, flux.Orphan, hold.RemoveFinalizer,
 	} {
 		if v.Verbs[verb] == 0 {
 			t.Errorf("no story has the holder %s", verb)

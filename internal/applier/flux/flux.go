@@ -56,22 +56,26 @@ func (a Applier) Release(ctx context.Context, t applier.Target) error {
 	return a.GiveUp(ctx, t)
 }
 
-// GiveUp applies nothing, which gives up every field. A finalizer that somebody else applied too would stay, and keep the
-// Kustomization from ever being deleted; it is taken out.
+// GiveUp applies nothing, which gives up every field.
 func (a Applier) GiveUp(ctx context.Context, t applier.Target) error {
-	left, err := a.apply(ctx, "give up", kustomizationKind, t, fields{})
+	return a.endHold(ctx, "give up", t, fields{})
+}
+
+// Halt applies only spec.suspend true.
+func (a Applier) Halt(ctx context.Context, t applier.Target) error {
+	return a.endHold(ctx, "halt", t, fields{suspend: new(true)})
+}
+
+// endHold applies only the fields that stay. A finalizer that somebody else applied too would stay, and keep the
+// Kustomization from ever being deleted; it is taken out.
+func (a Applier) endHold(ctx context.Context, step string, t applier.Target, stay fields) error {
+	left, err := a.apply(ctx, step, kustomizationKind, t, stay)
 	if err != nil || !slices.Contains(left.GetFinalizers(), v1alpha1.HoldFinalizer) {
 		return err
 	}
 	patch := client.MergeFromWithOptions(left.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	left.SetFinalizers(slices.DeleteFunc(left.GetFinalizers(), func(f string) bool { return f == v1alpha1.HoldFinalizer }))
 	return wrap("take the finalizer off Kustomization", t, a.client.Patch(ctx, left, patch, client.FieldOwner(v1alpha1.HolderFieldManager)))
-}
-
-// Halt applies only spec.suspend true.
-func (a Applier) Halt(ctx context.Context, t applier.Target) error {
-	_, err := a.apply(ctx, "halt", kustomizationKind, t, fields{suspend: new(true)})
-	return err
 }
 
 // Freeze applies spec.suspend true, the mark and the token to a GitRepository.

@@ -115,6 +115,10 @@ func TestWrites(t *testing.T) {
 			[]any{kustomization(map[string]any{}, nil)},
 		},
 		{
+			"a halt keeps only the suspend", func(a Applier) error { return a.Halt(t.Context(), target) },
+			[]any{kustomization(map[string]any{}, map[string]any{"suspend": true})},
+		},
+		{
 			"a freeze suspends the source", func(a Applier) error { return a.Freeze(t.Context(), guarded, "", "F1") },
 			[]any{gitRepository(map[string]any{"annotations": map[string]any{"reconcile.fluxcd.io/requestedAt": "F1"}, "resourceVersion": "42"}, map[string]any{"suspend": true})},
 		},
