@@ -126,7 +126,7 @@ func (r *Releaser) Everything(ctx context.Context) ([]Held, error) {
 	cluster := ""
 	for i := range all.Items {
 		k := &all.Items[i]
-		if !ownership.Marked(k) {
+		if !ownership.Marked(k) || ownership.Lost(k) {
 			continue
 		}
 		of, uid, _ := strings.Cut(ownership.Holder(k), "/")

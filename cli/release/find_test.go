@@ -83,7 +83,9 @@ func TestAllFindsEveryTriggerAndWhatTriggersThatAreGoneLeftBehind(t *testing.T) 
 	bare.Annotations, bare.ManagedFields, bare.Finalizers = nil, nil, []string{v1alpha1.HoldFinalizer}
 	forged := kustomization("forged", "here/gone")
 	forged.ManagedFields[0].Manager = "other"
-	r := reaching(t, interceptor.Funcs{}, kubeSystem, trigger("app", "t1", "app"),
+	going := kustomization("going", "")
+	going.DeletionTimestamp, going.Finalizers = new(metav1.Now()), []string{"example.com/backup"}
+	r := reaching(t, interceptor.Funcs{}, kubeSystem, trigger("app", "t1", "app"), going,
 		kustomization("app", "here/t1"), kustomization("left", "here/gone"), kustomization("far", "there/t9"), bare, forged, frozen("theirs", "other"), frozen("app", "holdfast"),
 		&kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "free"}, Spec: kustomizev1.KustomizationSpec{Suspend: true}},
 		&application.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "argocd", Name: "left", Annotations: map[string]string{v1alpha1.AutomatedSyncAnnotation: "null"}}},

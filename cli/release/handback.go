@@ -354,6 +354,8 @@ func (p *progress) summary() string {
 		return fmt.Sprintf("deleted; it did not hold Kustomization %s", name) + p.warning()
 	case k == nil:
 		return fmt.Sprintf("Kustomization %s is gone", name) + by + p.warning()
+	case ownership.Lost(k):
+		return fmt.Sprintf("Kustomization %s is being deleted, and waits for finalizers of others (%s)", name, strings.Join(k.Finalizers, ", ")) + by + p.warning()
 	case !k.Spec.Suspend:
 		return fmt.Sprintf("Kustomization %s is handed back and applies on its own", name) + by + p.warning()
 	case ownership.Holder(k) != "":

@@ -34,8 +34,7 @@ const handBackWithin = 10 * time.Minute
 
 // Observe returns the state of a trigger that exists.
 func Observe(seen Seen) State {
-	// Without the finalizer, the holder cannot delay a deletion.
-	if k := seen.Kustomization; k != nil && !k.DeletionTimestamp.IsZero() && !ownership.Finalized(k) {
+	if k := seen.Kustomization; k != nil && ownership.Lost(k) {
 		seen.Kustomization = nil
 	}
 	seen.Kustomization = withCommits(seen.Kustomization, seen.Copy)
