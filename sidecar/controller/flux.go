@@ -175,6 +175,13 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 			return s, fmt.Errorf("list Kustomizations that may apply the same objects: %w", err)
 		}
 	}
+	if s.Kustomization != nil && r.ApplierCluster == "" { // else the cache has only the namespaces of the triggers' cluster
+		ns, err := get(ctx, r.Client, types.NamespacedName{Name: applier.Namespace}, namespaceMetadata())
+		if err != nil {
+			return s, err
+		}
+		s.NamespaceDeleted = ns != nil && !ns.DeletionTimestamp.IsZero()
+	}
 	// The Lease must be read after the suspend was handled; only then does it say which controller handled it. If the Lease
 	// cannot be read, the leader is unknown. Decide then ends no operation, but still suspends.
 	known := true

@@ -61,6 +61,24 @@ func TestOnDeleteOrphanPreventsThePrune(t *testing.T) {
 	})
 }
 
+func TestNoKustomizationIsHandedBackJustBeforeItsNamespaceDeletesIt(t *testing.T) {
+	doomed := func(s *Seen) { s.NamespaceDeleted, s.Trigger.Spec.OnDelete = true, v1alpha1.OnDeleteOrphan }
+	for _, row := range []struct {
+		rule string
+		seen Seen
+		verb hold.Verb
+	}{
+		{"the trigger goes first", seen(held, doomed, deleting), hold.Wait},
+		{"the GitTarget goes first", seen(held, doomed, verdict(v1alpha1.ReasonNotReferenced)), hold.Wait},
+		{"then onDelete counts", seen(held, doomed, deleting, kDeleting(ours)), Orphan},
+		{"the wait has the limit of a hand-back", seen(held, doomed, leavingFor(10*time.Minute)), hold.Release},
+	} {
+		if act := Decide(row.seen); act.Verb != row.verb {
+			t.Errorf("%s: verb %q, want %q", row.rule, act.Verb, row.verb)
+		}
+	}
+}
+
 func TestFluxDoesNotPruneObjectsOfAnotherKustomization(t *testing.T) {
 	// moved adds a copy of the Kustomization with another name, changed by the edits.
 	moved := func(edits ...edit) edit {

@@ -84,7 +84,11 @@ func (s State) deleted(outcome string) string {
 	if inv := s.Seen.Kustomization.Status.Inventory; inv != nil {
 		n = len(inv.Entries)
 	}
-	return fmt.Sprintf("%s was deleted while it was held. It had applied %d objects: %s", s.Applier.Name, n, outcome)
+	objects := fmt.Sprintf("%d objects", n)
+	if n == 1 {
+		objects = "1 object"
+	}
+	return fmt.Sprintf("%s was deleted while it was held. It had applied %s: %s", s.Applier.Name, objects, outcome)
 }
 
 // whyOrphan returns why the objects of a Kustomization that is being deleted must stay. It is empty if Flux may prune them.

@@ -17,6 +17,11 @@ func (s State) leave() hold.Action {
 	if why := s.mustStay(); why != "" {
 		return s.giveUp("it is being deleted and kept suspended (" + why + "), and kustomize-controller does not remove its finalizer")
 	}
+	if s.Seen.NamespaceDeleted && s.Marked() && !s.Overdue() { // the trigger may go first, and would take onDelete with it
+		r := s.Report()
+		r.Progress = "waiting until " + s.Applier.Name + " is deleted with its namespace"
+		return hold.Action{Reason: v1alpha1.ReasonReleasing, Report: r, Recheck: unwatched}
+	}
 	if last, g := s.LastEdits(), s.Seen.GitRepository; last.Fetch != nil && g != nil &&
 		!s.Seen.Turn.Fetched && g.Status.LastHandledReconcileAt != fetchToken(last.Fetch) {
 		act := s.fetch(last.Fetch)

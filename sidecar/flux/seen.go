@@ -38,6 +38,9 @@ type Seen struct {
 	// Appliers are all Kustomizations if this one is being deleted, else nil. ShowsDeletion says which list is new enough.
 	Appliers []kustomizev1.Kustomization
 
+	// NamespaceDeleted: the namespace of the Kustomization is being deleted.
+	NamespaceDeleted bool
+
 	// Turn is what the round on the source lets the trigger do.
 	Turn round.Turn
 

@@ -212,4 +212,25 @@ var _ = Describe("A Kustomization that is deleted while it is held", Label("flux
 		reaches(ctx, t, "r1", v1alpha1.OperationSucceeded)
 		kubectl(ctx, cluster.Admin, "delete", "namespace", t.Name, "--timeout=60s")
 	})
+
+	It("with its namespace leaves what the trigger says to leave, also if that goes first", Label("soak"), storyBound, func(ctx SpecContext) {
+		const home = "delete-home"
+		t := team(ctx, scene.Options{Name: "delete-away-ns", NoHold: true, Quiet: time.Hour})
+		k := &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: home, Name: t.Name}, Spec: kustomization(ctx, t).Spec}
+		k.Spec.Prune, k.Spec.SourceRef.Namespace = true, cluster.FluxNamespace
+		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "delete", "kustomization", t.Name, "--timeout=30s")
+		Expect(world.CreateNamespace(ctx, home)).To(Succeed())
+		Expect(t.Client.Create(ctx, k)).To(Succeed())
+		kubectl(ctx, cluster.Admin, "-n", home, "wait", "--for=condition=Ready", "kustomization/"+k.Name, "--timeout=60s")
+		create(ctx, t, func(objs []client.Object) {
+			spec := &part[*v1alpha1.FluxTrigger](objs).Spec
+			spec.KustomizationRef.Namespace, spec.OnDelete = home, v1alpha1.OnDeleteOrphan
+		})
+		Expect(t.AwaitHeld(ctx)).To(Succeed())
+
+		kubectl(ctx, cluster.Admin, "delete", "namespace", home, "--wait=false") // it deletes its objects five seconds later
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "fluxtrigger", "web", "--timeout=60s")
+		Expect(deletions(ctx, t, 1)).To(ConsistOf(ContainSubstring("left in place")))
+		Expect(remains(ctx, t)).To(HaveLen(2))
+	})
 })
