@@ -56,7 +56,7 @@ func Finalized(o metav1.Object) bool {
 	return slices.Contains(o.GetFinalizers(), v1alpha1.HoldFinalizer)
 }
 
-// Lost reports whether o is being deleted, and Holdfast cannot delay that. Its marks then mean nothing.
+// Lost reports whether o is being deleted, and lacks Holdfast's finalizer. The marks on o then mean nothing.
 func Lost(o metav1.Object) bool { return !o.GetDeletionTimestamp().IsZero() && !Finalized(o) }
 
 // Marked reports whether o has a mark of any trigger's hold.

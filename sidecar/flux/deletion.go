@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-// Orphan lets a Kustomization go that is being deleted, and leaves of its hold only spec.suspend. Another finalizer may keep it, and
-// Flux prunes a resumed one also after it has removed its own finalizer.
+// Orphan ends the hold of a Kustomization that is being deleted, and keeps spec.suspend. Another finalizer may delay the deletion.
+// Flux would then prune a resumed Kustomization, also without its own finalizer.
 const Orphan hold.Verb = "Orphan"
 
 // delete decides about a held Kustomization that is being deleted. Flux does not prune a suspended Kustomization, and
@@ -99,8 +99,8 @@ func (s State) whyOrphan() string {
 	return s.appliedElsewhere()
 }
 
-// ShowsDeletion reports whether a list is from the deletion of k or later. It then has each Kustomization that was created before,
-// also if it is from a cache, because a watch keeps the order. So many deletions can share one list.
+// ShowsDeletion reports whether a list is from the deletion of k or later. Such a list has each Kustomization that was created
+// before the deletion. That also holds for a cache, because a watch keeps the order of changes.
 func ShowsDeletion(all []kustomizev1.Kustomization, k *kustomizev1.Kustomization) bool {
 	for i := range all {
 		if all[i].UID == k.UID {
