@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/gitmirror/secrets"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture/secrets"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/secrets"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture/secrets"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 )

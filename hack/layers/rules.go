@@ -96,7 +96,7 @@ var Holdfast = Rules{
 		"gitmirror/peer/record.go",
 		"gitmirror/proposal",
 		"gitmirror/helm/helmrelease.go",
-		"gitmirror/secrets",
+		"gitmirror/capture/secrets",
 		"gitmirror/takeback",
 		"gitmirror/target",
 		"gitmirror/trailer",
