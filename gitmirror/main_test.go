@@ -9,9 +9,9 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
 )
 
 func TestAReceiverNeedsItsFilesAndNoReceiverNone(t *testing.T) {

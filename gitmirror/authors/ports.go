@@ -11,8 +11,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
 )
 

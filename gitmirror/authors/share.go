@@ -11,8 +11,8 @@ import (
 
 	admissionv1 "k8s.io/api/admission/v1"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
 )
 

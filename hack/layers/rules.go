@@ -63,7 +63,7 @@ var Holdfast = Rules{
 		"cli/pull/record.go",
 		"cli/pull/self.go",
 		"cli/why",
-		"gitmirror/admission/ledger.go",
+		"gitmirror/authors/admission/ledger.go",
 		"gitmirror/advice",
 		"gitmirror/apply",
 		"gitmirror/audit/fact",
