@@ -13,7 +13,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
-	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
 )
 
 // remoteIndexSize bounds the facts of another cluster, to about 9 MB.

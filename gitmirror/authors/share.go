@@ -13,7 +13,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
-	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
 )
 
 const (

@@ -30,7 +30,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
-	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
 

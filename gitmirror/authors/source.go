@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
-	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
 )
 
 // Audit is what a Source needs of an audit.Index.

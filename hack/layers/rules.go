@@ -93,7 +93,7 @@ var Holdfast = Rules{
 		"gitmirror/editable",
 		"gitmirror/ledger",
 		"gitmirror/mark",
-		"gitmirror/peer/record.go",
+		"gitmirror/authors/peer/record.go",
 		"gitmirror/proposal",
 		"gitmirror/helm/helmrelease.go",
 		"gitmirror/capture/secrets",

@@ -18,7 +18,7 @@ import (
 	registration "k8s.io/api/admissionregistration/v1"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
 )
 
 // The ValidatingWebhookConfigurations that gitmirror fills. They must exist, so that it needs no right to create one.
