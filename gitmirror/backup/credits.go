@@ -3,7 +3,7 @@ package backup
 import (
 	"context"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/credit"
 )
 
 // creditsKey is the key in the Secret; see docs/reference/formats.md.

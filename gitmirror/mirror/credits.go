@@ -5,7 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/credit"
+	"github.com/holdfast-gitops/holdfast/gitmirror/authors/credit"
 )
 
 // credits has the authors of watched edits. It belongs to no target, because holdfast adopt replaces the one that has watched.

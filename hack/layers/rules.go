@@ -88,7 +88,7 @@ var Holdfast = Rules{
 		"gitmirror/branch/window.go",
 		"gitmirror/capture",
 		"gitmirror/conditions",
-		"gitmirror/credit",
+		"gitmirror/authors/credit",
 		"gitmirror/deploy",
 		"gitmirror/editable",
 		"gitmirror/ledger",
