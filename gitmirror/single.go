@@ -15,7 +15,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
-	"github.com/holdfast-gitops/holdfast/gitmirror/lease"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster/lease"
 	"github.com/holdfast-gitops/holdfast/internal/presence"
 )
 
