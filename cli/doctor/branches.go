@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 // branches judges what the Git hosts say. A refused token is only a warning, because a host may refuse the user's machine and
@@ -25,7 +25,7 @@ func (f Facts) branches() Check {
 		case problem != nil:
 			c.add(withReaders(problem, v1alpha1.ReasonPushFailed, target.Namespace))
 			c.Verdict = cmp.Or(c.Verdict, Warning)
-			if reported != nil || answer.Protection == pullrequest.Protected || answer.Blocker != "" {
+			if reported != nil || answer.Protection == request.Protected || answer.Blocker != "" {
 				c.Verdict = Failed
 			}
 		case answer.Err == nil:
@@ -60,7 +60,7 @@ func (f Facts) trial() Check {
 	c := Check{Summary: fmt.Sprintf("the credential of GitTarget %s has opened and closed %s, and its branch is deleted", t.Target, t.Request.URL)}
 	if t.Err != nil {
 		remedy := "mend that, and run this again"
-		if errors.Is(t.Err, pullrequest.ErrRefused) || errors.Is(t.Err, pullrequest.ErrNoAPI) {
+		if errors.Is(t.Err, request.ErrRefused) || errors.Is(t.Err, request.ErrNoAPI) {
 			remedy = install.TokenRemedy
 		}
 		c.add(install.Problemf("GitTarget %s: %v", t.Target, t.Err).Mend(remedy))

@@ -9,7 +9,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {
@@ -25,20 +25,20 @@ func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {
 		verdict Verdict
 		want    string
 	}{
-		{"an unprotected branch", answers{{Protection: pullrequest.Unprotected}, {Err: down}}, OK, "1 of 2"},
-		{"a protected one", answers{{Protection: pullrequest.Protected}}, Failed, "--pull-requests"},
-		{"unknown rules", answers{{Protection: pullrequest.PossiblyProtected}}, Warning, "if they do"},
-		{"unknown rules after a push", answers{{Target: pushed, Protection: pullrequest.PossiblyProtected}}, OK, ""},
-		{"a warning hides no failure", answers{{Protection: pullrequest.Protected}, {Protection: pullrequest.PossiblyProtected}}, Failed, ""},
+		{"an unprotected branch", answers{{Protection: request.Unprotected}, {Err: down}}, OK, "1 of 2"},
+		{"a protected one", answers{{Protection: request.Protected}}, Failed, "--pull-requests"},
+		{"unknown rules", answers{{Protection: request.PossiblyProtected}}, Warning, "if they do"},
+		{"unknown rules after a push", answers{{Target: pushed, Protection: request.PossiblyProtected}}, OK, ""},
+		{"a warning hides no failure", answers{{Protection: request.Protected}, {Protection: request.PossiblyProtected}}, Failed, ""},
 		{"a host that is down", answers{{Target: reviewed, Err: down}}, Skipped, "down"},
-		{"pushes need no API", answers{{Err: pullrequest.ErrNoAPI}, {Err: pullrequest.ErrRefused}}, Skipped, "only GitHub"},
-		{"pull requests do", answers{{Target: reviewed, Err: pullrequest.ErrNoAPI}}, Warning, "spec.api.kind"},
-		{"a refused token", answers{{Target: reviewed, Err: pullrequest.ErrRefused}}, Warning, "can read the credential"},
+		{"pushes need no API", answers{{Err: request.ErrNoAPI}, {Err: request.ErrRefused}}, Skipped, "only GitHub"},
+		{"pull requests do", answers{{Target: reviewed, Err: request.ErrNoAPI}}, Warning, "spec.api.kind"},
+		{"a refused token", answers{{Target: reviewed, Err: request.ErrRefused}}, Warning, "can read the credential"},
 		{"a branch in the way", answers{{Target: reviewed, Blocker: "holdfast"}}, Failed, "rename that branch"},
-		{"a pattern for names", answers{{Target: reviewed, Rules: pullrequest.Rules{RefusesName: true}}}, Warning, "branchPrefix"},
-		{"a ruleset for all branches", answers{{Target: reviewed, Rules: pullrequest.Rules{RefusesPushes: true}}}, Warning, "bypass"},
-		{"signatures without a key", answers{{Rules: pullrequest.Rules{NeedsSignatures: true}}}, Warning, "signingKey"},
-		{"and with one", answers{{Rules: pullrequest.Rules{NeedsSignatures: true}, Signs: true}}, OK, ""},
+		{"a pattern for names", answers{{Target: reviewed, Rules: request.Rules{RefusesName: true}}}, Warning, "branchPrefix"},
+		{"a ruleset for all branches", answers{{Target: reviewed, Rules: request.Rules{RefusesPushes: true}}}, Warning, "bypass"},
+		{"signatures without a key", answers{{Rules: request.Rules{NeedsSignatures: true}}}, Warning, "signingKey"},
+		{"and with one", answers{{Rules: request.Rules{NeedsSignatures: true}, Signs: true}}, OK, ""},
 		{"a bearer token for Git", answers{{BearerRefused: true, Err: down}}, Warning, "remove bearerToken"},
 		{"gitmirror's report needs no answer", answers{{Target: failing, Err: down}}, Failed, "as gitmirror says"},
 	} {
@@ -53,12 +53,12 @@ func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {
 }
 
 func TestWhatATrialMeans(t *testing.T) {
-	warned := pullrequest.Request{Warning: "no such label"}
+	warned := request.Request{Warning: "no such label"}
 	for trial, want := range map[install.Trial]Verdict{
-		{}:                            OK,
-		{Request: warned}:             Warning,
-		{Err: pullrequest.ErrRefused}: Failed,
-		{Request: warned, Left: pullrequest.ErrRefused}: Failed,
+		{}:                        OK,
+		{Request: warned}:         Warning,
+		{Err: request.ErrRefused}: Failed,
+		{Request: warned, Left: request.ErrRefused}: Failed,
 	} {
 		f := healthy()
 		f.Trial = &trial

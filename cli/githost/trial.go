@@ -14,8 +14,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
 
 const (
@@ -49,7 +49,7 @@ func try(ctx context.Context, cluster client.Reader, name client.ObjectKey, resu
 		return err
 	}
 	defer h.close()
-	draft := pullrequest.Draft{
+	draft := request.Draft{
 		Branch: install.ReviewFolder(target) + "trial-" + strings.ToLower(rand.Text()[:8]), Base: target.Spec.Branch,
 		Title: trialSubject, Body: trialBody, Labels: settings.Labels, Reviewers: settings.Reviewers,
 	}
@@ -100,7 +100,7 @@ func (h *host) emptyCommit(ctx context.Context, cluster client.Reader, target v1
 }
 
 // closeTrial looks for the request if its opening has failed, because only the answer may have been lost.
-func (h *host) closeTrial(ctx context.Context, draft pullrequest.Draft, request pullrequest.Request) error {
+func (h *host) closeTrial(ctx context.Context, draft request.Draft, request request.Request) error {
 	if request.Number == 0 {
 		found, err := h.api.Find(ctx, draft.Branch, draft.Base)
 		if err != nil {

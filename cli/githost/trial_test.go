@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
 
 // reviewed is a GitTarget with pull requests, on a real Git server with a part of GitHub's API.
@@ -73,10 +73,10 @@ func TestRulesAreReadWithPullRequests(t *testing.T) {
 	other := w.target.DeepCopy()
 	other.Spec.PullRequest.BranchPrefix = "fix/"
 	answers := Ask(t.Context(), w.cluster, []v1alpha1.GitTarget{w.target, *other})
-	if a := answers[0]; a.Blocker != "holdfast" || a.Rules != (pullrequest.Rules{NeedsSignatures: true, RefusesName: true}) {
+	if a := answers[0]; a.Blocker != "holdfast" || a.Rules != (request.Rules{NeedsSignatures: true, RefusesName: true}) {
 		t.Errorf("the default prefix: %q, %+v, %v", a.Blocker, a.Rules, a.Err)
 	}
-	if a := answers[1]; a.Blocker != "" || a.Rules != (pullrequest.Rules{NeedsSignatures: true}) {
+	if a := answers[1]; a.Blocker != "" || a.Rules != (request.Rules{NeedsSignatures: true}) {
 		t.Errorf("another prefix: %q, %+v, %v", a.Blocker, a.Rules, a.Err)
 	}
 	if w.opened.Load() != 0 {

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -19,21 +19,21 @@ const TokenRemedy = "https://github.com/holdfast-gitops/holdfast/blob/main/docs/
 // BranchAnswer is what a Git host says about the branch of a GitTarget.
 type BranchAnswer struct {
 	Target     v1alpha1.GitTarget
-	Protection pullrequest.Protection // "" if the GitTarget uses pull requests
-	Err        error                  // why the host was not asked, or has not answered
+	Protection request.Protection // "" if the GitTarget uses pull requests
+	Err        error              // why the host was not asked, or has not answered
 
-	Rules         pullrequest.Rules // for the commits of edits, and with pull requests for a review branch
-	Signs         bool              // the GitProvider has a signing key
-	Blocker       string            // a branch whose name is a folder of the review branches; may be ""
-	BearerRefused bool              // the host refuses Git over HTTP, which sends the Secret's bearerToken
+	Rules         request.Rules // for the commits of edits, and with pull requests for a review branch
+	Signs         bool          // the GitProvider has a signing key
+	Blocker       string        // a branch whose name is a folder of the review branches; may be ""
+	BearerRefused bool          // the host refuses Git over HTTP, which sends the Secret's bearerToken
 }
 
 // Trial is the result of a trial request.
 type Trial struct {
-	Target  string              // as namespace/name
-	Request pullrequest.Request // zero if none was opened
-	Err     error               // of the push or the opening
-	Left    error               // names what could not be removed
+	Target  string          // as namespace/name
+	Request request.Request // zero if none was opened
+	Err     error           // of the push or the opening
+	Left    error           // names what could not be removed
 }
 
 // ReviewFolder returns how the names of a GitTarget's review branches begin. gitmirror adds a number, and ignores other endings.
@@ -50,9 +50,9 @@ func (a BranchAnswer) Problem() *Problem {
 	name := "GitTarget " + target.Namespace + "/" + target.Name
 	hasPushed := slices.ContainsFunc(target.Status.Committed, func(edit v1alpha1.CommittedEdit) bool { return edit.Review == nil })
 	switch {
-	case target.Spec.PullRequest != nil && (errors.Is(a.Err, pullrequest.ErrNoAPI) || errors.Is(a.Err, pullrequest.ErrRefused)):
+	case target.Spec.PullRequest != nil && (errors.Is(a.Err, request.ErrNoAPI) || errors.Is(a.Err, request.ErrRefused)):
 		return Problemf("%s: %v", name, a.Err).Mend(TokenRemedy)
-	case a.Protection == pullrequest.Protected:
+	case a.Protection == request.Protected:
 		return Problemf("%s: branch %s is protected, so no edit can be pushed", name, target.Spec.Branch).
 			Mend(remedy, SetPullRequest(target, v1alpha1.GitTargetPullRequest{}))
 	case a.BearerRefused:
@@ -70,7 +70,7 @@ func (a BranchAnswer) Problem() *Problem {
 	case a.Rules.NeedsSignatures && !a.Signs:
 		return Problemf("%s: the host requires signed commits, and the GitProvider has no signing key", name).
 			Mend("set spec.commit.signingKey of the GitProvider, and add the public key to the committer's account at the host")
-	case a.Protection == pullrequest.PossiblyProtected && !hasPushed:
+	case a.Protection == request.PossiblyProtected && !hasPushed:
 		return Problemf("%s: branch %s has protection rules, and the host does not say whether they stop this credential", name, target.Spec.Branch).
 			Mend("if they do, "+remedy, SetPullRequest(target, v1alpha1.GitTargetPullRequest{}))
 	}
@@ -87,7 +87,7 @@ func SetPullRequest(target v1alpha1.GitTarget, settings v1alpha1.GitTargetPullRe
 
 // Gap words Err, which must not be nil, for a user who may not want pull requests at all.
 func (a BranchAnswer) Gap() string {
-	if errors.Is(a.Err, pullrequest.ErrNoAPI) {
+	if errors.Is(a.Err, request.ErrNoAPI) {
 		return "only GitHub, GitLab and Gitea can be asked, and only with a token"
 	}
 	return a.Err.Error()

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -37,7 +37,7 @@ func (r retry) waits(now time.Time) bool { return r.err != nil && now.Before(r.a
 
 func (r retry) failed(now time.Time, err error) retry {
 	next := retry{err: err, failures: r.failures + 1, at: now.Add(min(firstRetry<<min(r.failures, 10), askEvery))}
-	if limit, ok := errors.AsType[*pullrequest.LimitError](err); ok && limit.Until.After(next.at) {
+	if limit, ok := errors.AsType[*request.LimitError](err); ok && limit.Until.After(next.at) {
 		next.at = limit.Until
 	}
 	return next
@@ -47,7 +47,7 @@ func (r retry) failed(now time.Time, err error) retry {
 type call struct {
 	retry
 	due      bool // something has happened since the last answer
-	request  pullrequest.Request
+	request  request.Request
 	endedAt  time.Time // when the host first said that the request is over, and the grace period was too
 	warning  string
 	noAPI    error
@@ -55,9 +55,9 @@ type call struct {
 	askedAt  time.Time
 	approved bool
 
-	obsolete bool                // gitmirror has found nothing left to merge, and no request is open
-	offered  map[string]bool     // the writes that the branch had while the request was open
-	written  pullrequest.Summary // what the request was last told
+	obsolete bool            // gitmirror has found nothing left to merge, and no request is open
+	offered  map[string]bool // the writes that the branch had while the request was open
+	written  request.Summary // what the request was last told
 }
 
 // askHost opens, reads, updates or closes the request if that is due. It reports whether it has learnt of the request's end.
@@ -72,7 +72,7 @@ func (l *look) askHost() bool {
 	}
 	err := l.call(l.exchange)
 	c.noAPI = nil
-	if errors.Is(err, pullrequest.ErrNoAPI) && r.status.Number == 0 {
+	if errors.Is(err, request.ErrNoAPI) && r.status.Number == 0 {
 		c.noAPI, err = err, nil
 	}
 	if err != nil {
@@ -125,7 +125,7 @@ func (l *look) tellClosed() {
 	}
 	summary := l.summary()
 	summary.Closed = true
-	title, body := pullrequest.Text(c.request, summary)
+	title, body := request.Text(c.request, summary)
 	_ = l.call(func() error { return l.host.Edit(l.ctx, c.request.Number, title, body) }) // a text must not delay the take-back
 }
 
@@ -168,25 +168,25 @@ func (l *look) exchange() error {
 			return err
 		}
 	}
-	request, err := l.request()
-	if err != nil || request == nil {
+	pull, err := l.request()
+	if err != nil || pull == nil {
 		return err
 	}
-	c.request, r.status.Number, r.status.URL = *request, request.Number, request.URL
-	c.warning = cmp.Or(request.Warning, c.warning)
-	if request.State != v1alpha1.ReviewOpen || r.seen.remote == "" {
+	c.request, r.status.Number, r.status.URL = *pull, pull.Number, pull.URL
+	c.warning = cmp.Or(pull.Warning, c.warning)
+	if pull.State != v1alpha1.ReviewOpen || r.seen.remote == "" {
 		return nil
 	}
 	c.offered = writesOf(r.seen.commits)
-	title, body := pullrequest.Text(*request, l.summary())
-	differs := title != "" || body != request.Body
+	title, body := request.Text(*pull, l.summary())
+	differs := title != "" || body != pull.Body
 	if differs && len(r.objects)+len(r.superseded) > 0 {
-		if err := l.host.Edit(l.ctx, request.Number, title, body); err != nil {
+		if err := l.host.Edit(l.ctx, pull.Number, title, body); err != nil {
 			return err
 		}
 	}
 	if l.nothingLeft() {
-		return l.host.Close(l.ctx, request.Number)
+		return l.host.Close(l.ctx, pull.Number)
 	}
 	return nil
 }
@@ -214,7 +214,7 @@ func (l *look) askApprovals() {
 }
 
 // request returns the request of the branch, and opens it if necessary. It returns nil if there is none, and nothing to propose.
-func (l *look) request() (*pullrequest.Request, error) {
+func (l *look) request() (*request.Request, error) {
 	r := l.open
 	if r.status.Number != 0 {
 		request, err := l.host.Get(l.ctx, r.status.Number)
@@ -226,8 +226,8 @@ func (l *look) request() (*pullrequest.Request, error) {
 	if found != nil || err != nil || len(r.objects) == 0 || r.seen.remote == "" || !hasOwn(r.seen.commits) {
 		return found, err
 	}
-	title, body := pullrequest.Text(pullrequest.Request{}, l.summary())
-	opened, err := l.host.Open(l.ctx, pullrequest.Draft{
+	title, body := request.Text(request.Request{}, l.summary())
+	opened, err := l.host.Open(l.ctx, request.Draft{
 		Branch: r.status.Branch, Base: l.origin.Base, Labels: l.Settings.Labels, Reviewers: l.Settings.Reviewers,
 		Title: title, Body: body,
 	})

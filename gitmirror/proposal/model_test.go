@@ -12,8 +12,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -51,7 +51,7 @@ type commit struct {
 type site struct {
 	commits  []commit
 	heads    map[string]string
-	requests []pullrequest.Request
+	requests []request.Request
 	final    map[string]string // by Request.HeadRef
 
 	apiErr     error
@@ -239,19 +239,19 @@ func (s *site) deleteBranch(branch string) {
 	delete(s.heads, branch)
 }
 
-func (s *site) finish(r *pullrequest.Request, state v1alpha1.ReviewState) {
+func (s *site) finish(r *request.Request, state v1alpha1.ReviewState) {
 	r.State, s.final[r.HeadRef] = state, s.heads[r.Branch]
 }
 
 // opened returns the newest request if it is open, or nil.
-func (s *site) opened() *pullrequest.Request {
+func (s *site) opened() *request.Request {
 	if last := len(s.requests) - 1; last >= 0 && s.requests[last].State == v1alpha1.ReviewOpen {
 		return &s.requests[last]
 	}
 	return nil
 }
 
-func (s *site) allOpen() (open []*pullrequest.Request) {
+func (s *site) allOpen() (open []*request.Request) {
 	for i, r := range s.requests {
 		if r.State == v1alpha1.ReviewOpen {
 			open = append(open, &s.requests[i])
@@ -261,7 +261,7 @@ func (s *site) allOpen() (open []*pullrequest.Request) {
 }
 
 // openOn returns the open request of a branch, or nil.
-func (s *site) openOn(branch string) *pullrequest.Request {
+func (s *site) openOn(branch string) *request.Request {
 	for _, r := range s.allOpen() {
 		if r.Branch == branch {
 			return r
@@ -277,23 +277,23 @@ func (s *site) call() error {
 	return s.apiErr
 }
 
-func (s *site) Find(_ context.Context, branch, _ string) (*pullrequest.Request, error) {
-	i := slices.IndexFunc(s.requests, func(r pullrequest.Request) bool { return r.Branch == branch })
+func (s *site) Find(_ context.Context, branch, _ string) (*request.Request, error) {
+	i := slices.IndexFunc(s.requests, func(r request.Request) bool { return r.Branch == branch })
 	if err := s.call(); err != nil || i < 0 {
 		return nil, err
 	}
 	return new(s.requests[i]), nil
 }
 
-func (s *site) Open(_ context.Context, d pullrequest.Draft) (pullrequest.Request, error) {
+func (s *site) Open(_ context.Context, d request.Draft) (request.Request, error) {
 	if err := s.call(); err != nil {
-		return pullrequest.Request{}, err
+		return request.Request{}, err
 	}
-	if slices.ContainsFunc(s.requests, func(r pullrequest.Request) bool { return r.Branch == d.Branch }) {
+	if slices.ContainsFunc(s.requests, func(r request.Request) bool { return r.Branch == d.Branch }) {
 		s.faults = append(s.faults, "a branch has two requests")
 	}
 	n := int64(len(s.requests) + 1)
-	s.requests = append(s.requests, pullrequest.Request{
+	s.requests = append(s.requests, request.Request{
 		Number: n, URL: fmt.Sprint("https://git.example/pulls/", n), HeadRef: fmt.Sprintf("refs/pull/%d/head", n),
 		Branch: d.Branch, State: v1alpha1.ReviewOpen, Title: d.Title, Body: d.Body,
 	})
@@ -301,7 +301,7 @@ func (s *site) Open(_ context.Context, d pullrequest.Draft) (pullrequest.Request
 	return s.requests[n-1], nil
 }
 
-func (s *site) Get(_ context.Context, number int64) (pullrequest.Request, error) {
+func (s *site) Get(_ context.Context, number int64) (request.Request, error) {
 	return s.requests[number-1], s.call()
 }
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -69,9 +69,9 @@ type Git interface {
 
 // Host is the API of the Git host. forge.Client explains the methods.
 type Host interface {
-	Find(ctx context.Context, branch, base string) (*pullrequest.Request, error)
-	Open(context.Context, pullrequest.Draft) (pullrequest.Request, error)
-	Get(ctx context.Context, number int64) (pullrequest.Request, error)
+	Find(ctx context.Context, branch, base string) (*request.Request, error)
+	Open(context.Context, request.Draft) (request.Request, error)
+	Get(ctx context.Context, number int64) (request.Request, error)
 	StillOpen(ctx context.Context, number int64, since time.Time) (bool, error)
 	Approved(ctx context.Context, number int64) (bool, error)
 	Edit(ctx context.Context, number int64, title, body string) error

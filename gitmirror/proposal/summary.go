@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 // Save is a save with a message.
@@ -38,9 +38,9 @@ func (l *look) takeSaves() {
 }
 
 // summary returns what the request in hand must say. Each change of it causes a call of the host.
-func (l *look) summary() pullrequest.Summary {
+func (l *look) summary() request.Summary {
 	r := l.open
-	s := pullrequest.Summary{
+	s := request.Summary{
 		Target: l.origin.Target.String(), Folder: l.origin.Folder,
 		Cluster: cmp.Or(l.Settings.ClusterName, l.Site.Cluster), Applier: l.Site.Applier,
 		TitleTemplate: l.Settings.TitleTemplate, GracePeriod: l.grace(),
@@ -49,7 +49,7 @@ func (l *look) summary() pullrequest.Summary {
 		UndoesPush: len(r.superseded) > 0 && !r.mayReplace(),
 	}
 	for _, c := range r.withDropped(r.seen.commits) {
-		named := pullrequest.Commit{Author: c.Author, Name: c.Name, Email: c.Email, At: c.At.UTC(), Subject: pullrequest.Subject(c.Message)}
+		named := request.Commit{Author: c.Author, Name: c.Name, Email: c.Email, At: c.At.UTC(), Subject: request.Subject(c.Message)}
 		switch {
 		case c.Personal, len(c.Parts) == 0:
 		case slices.ContainsFunc(r.objects, func(o Object) bool { return slices.ContainsFunc(c.Parts, o.needs) }):
@@ -62,15 +62,15 @@ func (l *look) summary() pullrequest.Summary {
 }
 
 // saves returns the saves that commits have, and those that the host has yet to get, oldest first.
-func (r *review) saves() (all []pullrequest.Save) {
+func (r *review) saves() (all []request.Save) {
 	for _, c := range r.withDropped(r.seen.commits) {
 		isNew := slices.ContainsFunc(r.call.saves, func(save Save) bool { return save.Write == c.Write })
 		if c.Reason != "" && !isNew {
-			all = append(all, pullrequest.Save{Author: c.Author, Message: c.Reason})
+			all = append(all, request.Save{Author: c.Author, Message: c.Reason})
 		}
 	}
 	for _, save := range r.call.saves {
-		all = append(all, pullrequest.Save{Author: save.Author, Message: save.Message})
+		all = append(all, request.Save{Author: save.Author, Message: save.Message})
 	}
 	return all
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 const (
@@ -142,7 +142,7 @@ func TestWhatBecomesOfAnEditInReview(t *testing.T) {
 		t.Run(row.rule, func(t *testing.T) {
 			w := newWorld(t.Fatalf)
 			if row.noAPI {
-				w.apiErr = pullrequest.ErrNoAPI
+				w.apiErr = request.ErrNoAPI
 			}
 			w.edit(webSize, "3")
 			for _, do := range row.acts {
@@ -198,7 +198,7 @@ func TestHowOftenTheHostIsCalledInTenMinutes(t *testing.T) {
 		{"and to other fields", func(w *world) { w.push("main", webImage, w.now.String()) }, 10},
 		{"for each webhook about a request", func(w *world) { w.why.Noticed = w.now }, 60},
 		{"less and less often after failures", fails, 13},
-		{"not before the time that it names", func(w *world) { w.apiErr = &pullrequest.LimitError{Until: w.now.Add(time.Hour)} }, 1},
+		{"not before the time that it names", func(w *world) { w.apiErr = &request.LimitError{Until: w.now.Add(time.Hour)} }, 1},
 	} {
 		w := newWorld(t.Fatalf)
 		w.edit(webSize, "3")
@@ -228,7 +228,7 @@ func TestOnlyAnAuthorOfTheRequestGivesItATitle(t *testing.T) {
 
 func TestAStatusCannotPointToAnotherRequest(t *testing.T) {
 	w := newWorld(t.Fatalf)
-	w.requests = []pullrequest.Request{{Number: 1, Branch: "feature", State: v1alpha1.ReviewMerged}}
+	w.requests = []request.Request{{Number: 1, Branch: "feature", State: v1alpha1.ReviewMerged}}
 	w.edit(webSize, "3")
 	w.state.Open[0].Number = 1
 	w.restart()

@@ -118,7 +118,7 @@ var Holdfast = Rules{
 		"internal/object",
 		"internal/postbuild",
 		"internal/presence",
-		"internal/pullrequest",
+		"internal/forge/request",
 		"internal/render",
 		"internal/writeback",
 		"internal/yamledit",

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 var (
@@ -25,23 +25,23 @@ type site struct {
 //
 // The reported URL counts if it is plain and names this request. It may name another server, because gitmirror often reaches a
 // host under a name or a port that browsers do not.
-func (s site) checked(request pullrequest.Request, folder string) (pullrequest.Request, error) {
-	if request.Number <= 0 || request.State == "" {
-		return pullrequest.Request{}, errUnexpected
+func (s site) checked(pull request.Request, folder string) (request.Request, error) {
+	if pull.Number <= 0 || pull.State == "" {
+		return request.Request{}, errUnexpected
 	}
-	page := fmt.Sprintf("/%s/%d", folder, request.Number)
-	if !plainURL.MatchString(request.URL) || !strings.HasSuffix(strings.ToLower(request.URL), strings.ToLower("/"+s.project+page)) {
-		request.URL = s.url + page
+	page := fmt.Sprintf("/%s/%d", folder, pull.Number)
+	if !plainURL.MatchString(pull.URL) || !strings.HasSuffix(strings.ToLower(pull.URL), strings.ToLower("/"+s.project+page)) {
+		pull.URL = s.url + page
 	}
-	if request.State != v1alpha1.ReviewMerged || !commitHash.MatchString(request.MergeCommit) {
-		request.MergeCommit = "" // before a merge, GitHub names a test commit
+	if pull.State != v1alpha1.ReviewMerged || !commitHash.MatchString(pull.MergeCommit) {
+		pull.MergeCommit = "" // before a merge, GitHub names a test commit
 	}
-	return request, nil
+	return pull, nil
 }
 
 // convertAll converts each answer of a list.
-func convertAll[T any](answers []T, convert func(T) (pullrequest.Request, error)) ([]pullrequest.Request, error) {
-	var requests []pullrequest.Request
+func convertAll[T any](answers []T, convert func(T) (request.Request, error)) ([]request.Request, error) {
+	var requests []request.Request
 	for _, answer := range answers {
 		request, err := convert(answer)
 		if err != nil {
@@ -67,14 +67,14 @@ func checkTaken(field string, wanted, taken []string) error {
 }
 
 // protectionOf reads the answer of a host that says whether this account can push. A missing field is nil.
-func protectionOf(protected, canPush *bool) (pullrequest.Protection, error) {
+func protectionOf(protected, canPush *bool) (request.Protection, error) {
 	switch {
 	case protected == nil || canPush == nil:
 		return "", errUnexpected
 	case *protected && !*canPush:
-		return pullrequest.Protected, nil
+		return request.Protected, nil
 	}
-	return pullrequest.Unprotected, nil
+	return request.Unprotected, nil
 }
 
 // namePattern is a host's rule for the names of branches. GitHub and GitLab read a regex as RE2, like Go.

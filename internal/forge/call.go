@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
 
 const (
@@ -55,7 +55,7 @@ func (e *statusError) Error() string {
 func (e *statusError) Unwrap() error {
 	switch e.code {
 	case http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound:
-		return pullrequest.ErrRefused
+		return request.ErrRefused
 	}
 	return nil
 }

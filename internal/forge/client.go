@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
 
 // timeout bounds each method of a Client but OpenAndWait, with all its requests.
@@ -23,15 +23,15 @@ const timeout = 10 * time.Second
 // host is the API of one product, for one repository.
 type host interface {
 	// find returns the requests from branch to base, newest first, without those of forks.
-	find(ctx context.Context, branch, base string) ([]pullrequest.Request, error)
-	open(ctx context.Context, draft pullrequest.Draft) (pullrequest.Request, error)
+	find(ctx context.Context, branch, base string) ([]request.Request, error)
+	open(ctx context.Context, draft request.Draft) (request.Request, error)
 	addLabels(ctx context.Context, number int64, labels []string) error
 	addReviewers(ctx context.Context, number int64, reviewers []string) error
-	get(ctx context.Context, number int64) (pullrequest.Request, error)
+	get(ctx context.Context, number int64) (request.Request, error)
 	edit(ctx context.Context, number int64, title, body string) error
 	close(ctx context.Context, number int64) error
-	protection(ctx context.Context, branch string) (pullrequest.Protection, error)
-	rules(ctx context.Context, branch string) (pullrequest.Rules, error)
+	protection(ctx context.Context, branch string) (request.Protection, error)
+	rules(ctx context.Context, branch string) (request.Rules, error)
 	approved(ctx context.Context, number int64) (bool, error)
 	// changed returns the requests that have changed last. It may leave out the open ones.
 	changed(ctx context.Context, last page) (page, error)
@@ -40,7 +40,7 @@ type host interface {
 }
 
 // Client calls the API of one repository's host. It is safe for concurrent use. The error of each method can wrap
-// pullrequest.ErrNoAPI, a *pullrequest.LimitError or pullrequest.ErrRefused.
+// request.ErrNoAPI, a *request.LimitError or request.ErrRefused.
 type Client struct {
 	address  address
 	api      *gitstore.API
@@ -58,7 +58,7 @@ func New(repo *gitstore.Repository, api v1alpha1.HostAPI) *Client { return NewPo
 
 // Find returns the request from a branch of this repository to base, or nil. It prefers an open request. If that was opened
 // after Open had timed out, it has the Warning.
-func (c *Client) Find(ctx context.Context, branch, base string) (found *pullrequest.Request, err error) {
+func (c *Client) Find(ctx context.Context, branch, base string) (found *request.Request, err error) {
 	warning, err := c.lateWarning(branch)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (c *Client) Find(ctx context.Context, branch, base string) (found *pullrequ
 	return found, err
 }
 
-func (c *Client) findBest(ctx context.Context, h host, branch, base string) (*pullrequest.Request, error) {
+func (c *Client) findBest(ctx context.Context, h host, branch, base string) (*request.Request, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	requests, err := h.find(ctx, branch, base)
@@ -92,7 +92,7 @@ func (c *Client) findBest(ctx context.Context, h host, branch, base string) (*pu
 }
 
 // Get reads a request. That takes one call, once the kind of the host is known.
-func (c *Client) Get(ctx context.Context, number int64) (request pullrequest.Request, err error) {
+func (c *Client) Get(ctx context.Context, number int64) (request request.Request, err error) {
 	err = c.run(ctx, fmt.Sprintf("read pull request %d", number), func(ctx context.Context, s session) (err error) {
 		asked := c.now()
 		request, err = s.get(ctx, number)
@@ -112,13 +112,13 @@ func (c *Client) Edit(ctx context.Context, number int64, title, body string) err
 // Close closes a request without a merge. A host may refuse that for a request that has ended.
 func (c *Client) Close(ctx context.Context, number int64) error {
 	return c.run(ctx, fmt.Sprintf("close pull request %d", number), func(ctx context.Context, s session) error {
-		s.listing.note(pullrequest.Request{Number: number, State: v1alpha1.ReviewClosed}, c.now())
+		s.listing.note(request.Request{Number: number, State: v1alpha1.ReviewClosed}, c.now())
 		return s.close(ctx, number)
 	})
 }
 
 // Protection asks whether the rules of a branch keep these credentials from pushing to it.
-func (c *Client) Protection(ctx context.Context, branch string) (protection pullrequest.Protection, err error) {
+func (c *Client) Protection(ctx context.Context, branch string) (protection request.Protection, err error) {
 	err = c.run(ctx, "ask whether "+branch+" is protected", func(ctx context.Context, s session) (err error) {
 		protection, err = s.protection(ctx, branch)
 		return err
@@ -127,7 +127,7 @@ func (c *Client) Protection(ctx context.Context, branch string) (protection pull
 }
 
 // Rules returns what the host demands of pushes to a branch, which need not exist.
-func (c *Client) Rules(ctx context.Context, branch string) (rules pullrequest.Rules, err error) {
+func (c *Client) Rules(ctx context.Context, branch string) (rules request.Rules, err error) {
 	err = c.run(ctx, "read the rules for "+branch, func(ctx context.Context, s session) (err error) {
 		rules, err = s.rules(ctx, branch)
 		return err
@@ -164,8 +164,8 @@ func (c *Client) runWithin(ctx context.Context, within time.Duration, step strin
 	err := c.perform(ctx, act)
 	switch {
 	case errors.Is(err, gitstore.ErrNoAPIToken):
-		return fmt.Errorf("%w: %w", pullrequest.ErrNoAPI, gitstore.ErrNoAPIToken)
-	case err == nil, errors.Is(err, pullrequest.ErrNoAPI):
+		return fmt.Errorf("%w: %w", request.ErrNoAPI, gitstore.ErrNoAPIToken)
+	case err == nil, errors.Is(err, request.ErrNoAPI):
 		return err
 	case ctx.Err() != nil && !errors.Is(err, ctx.Err()):
 		return fmt.Errorf("%s: %w: %w", step, err, ctx.Err())

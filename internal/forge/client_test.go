@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
 
 func TestWhereTheAPIIs(t *testing.T) {
@@ -55,7 +55,7 @@ func TestAHostIsAskedForItsKindOnce(t *testing.T) {
 		{"Gitea", twice, "/pulls/7", []step{isGitea, pull, pull}},
 		{"GitLab", twice, "/merge_requests/7", []step{missing, refused, {"GET /api/v4/version", 200, `{"version":"18","revision":"a"}`}, mergeRequest, mergeRequest}},
 		{"GitHub", twice, "apps/pull/7", []step{missing, missing, {"GET /api/v3/meta", 200, `{"verifiable_password_authentication":false}`}, pull, pull}},
-		{"a plain Git server", twice, pullrequest.ErrNoAPI.Error(), []step{missing, {"", 200, "<html>"}, missing}},
+		{"a plain Git server", twice, request.ErrNoAPI.Error(), []step{missing, {"", 200, "<html>"}, missing}},
 		{"which is asked again later", later, "Number:7", []step{missing, missing, missing, isGitea, pull}},
 		{"a failure is not remembered", twice, "Number:7", []step{{"", 502, ""}, missing, missing, isGitea, pull}},
 		{"a refused token is not a missing API", callGet, "401", []step{missing, refused, refused, missing}},
@@ -98,10 +98,10 @@ func TestNoCallIsMadeDuringARateLimit(t *testing.T) {
 			repo, now := f.repository(t), time.Unix(1000, 0)
 			c := New(repo, f.api)
 			c.now = func() time.Time { return now }
-			if _, limited := errors.AsType[*pullrequest.LimitError](c.Close(t.Context(), 7)); limited == (row.answer.code == 200) {
+			if _, limited := errors.AsType[*request.LimitError](c.Close(t.Context(), 7)); limited == (row.answer.code == 200) {
 				t.Errorf("the first call is limited: %t", limited)
 			}
-			limit, ok := errors.AsType[*pullrequest.LimitError](c.Close(t.Context(), 7))
+			limit, ok := errors.AsType[*request.LimitError](c.Close(t.Context(), 7))
 			if !ok || limit.Until.Sub(now) != row.pause {
 				t.Fatalf("the limit is %#v", limit)
 			}
@@ -134,7 +134,7 @@ func TestWhichCredentialIsSent(t *testing.T) {
 		{"to Gitea with its user", func(f *fixture) { f.api.Kind = v1alpha1.HostGitea }, "Basic Ym90OnMzY3JldA==", []step{done}},
 		{"the token of an App", asApp, "Bearer of-app", []step{{"", 201, `{"token":"of-app"}`}, done}},
 		{"a token beside a key", withToken, "Bearer t", []step{done}},
-		{"never the password of a key", overSSH, pullrequest.ErrNoAPI.Error() + ": the GitProvider has no token", nil},
+		{"never the password of a key", overSSH, request.ErrNoAPI.Error() + ": the GitProvider has no token", nil},
 		{"only to allowed hosts", func(f *fixture) { withToken(f); f.hosts, _ = OwnHosts(f.url) }, "allowed hosts lacks a host: 127.0.0.1", nil},
 		{"only with a trusted certificate", func(f *fixture) { f.creds.Authorities, f.api.Kind = "", "" }, "cannot be reached", nil},
 		{"only to a plain path", func(f *fixture) { f.api.URL = f.server.URL + "/a/../b" }, "spec.api.url", nil},

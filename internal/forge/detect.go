@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
 
@@ -50,7 +50,7 @@ func (c *Client) host(ctx context.Context, conn connection, newName string) (hos
 		api.url = root
 		return gitLab{api: api, site: site, project: "/projects/" + url.PathEscape(name)}, nil
 	}
-	return nil, fmt.Errorf("%w: it is not known as GitHub, GitLab or Gitea; if it is one of them, set spec.api of the GitProvider", pullrequest.ErrNoAPI)
+	return nil, fmt.Errorf("%w: it is not known as GitHub, GitLab or Gitea; if it is one of them, set spec.api of the GitProvider", request.ErrNoAPI)
 }
 
 // kind returns the kind of the host. It asks the host only if neither the GitProvider nor an earlier answer says it.

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 // gitea is the API of Gitea and Forgejo.
@@ -15,7 +15,7 @@ type gitea struct{ pulls }
 
 // find avoids the list of all requests, which is slow and has no filter for the head. The look-up by branches returns only the
 // oldest request, so a later one may hide behind one that has ended.
-func (g gitea) find(ctx context.Context, branch, base string) ([]pullrequest.Request, error) {
+func (g gitea) find(ctx context.Context, branch, base string) ([]request.Request, error) {
 	var answer pull
 	err := g.api.get(ctx, "/pulls/"+url.PathEscape(base)+"/"+escapePath(branch), &answer)
 	if hasStatus(err, http.StatusNotFound) { // Gitea answers the same if it hides the repository or its requests
@@ -39,7 +39,7 @@ func (g gitea) find(ctx context.Context, branch, base string) ([]pullrequest.Req
 	return convertAll(ended, g.convert)
 }
 
-func (g gitea) protection(ctx context.Context, branch string) (pullrequest.Protection, error) {
+func (g gitea) protection(ctx context.Context, branch string) (request.Protection, error) {
 	var answer struct {
 		Protected *bool `json:"protected"`
 		CanPush   *bool `json:"user_can_push"`
@@ -51,8 +51,8 @@ func (g gitea) protection(ctx context.Context, branch string) (pullrequest.Prote
 }
 
 // rules knows none, because Gitea shows them only to the administrators of a repository.
-func (gitea) rules(context.Context, string) (pullrequest.Rules, error) {
-	return pullrequest.Rules{}, nil
+func (gitea) rules(context.Context, string) (request.Rules, error) {
+	return request.Rules{}, nil
 }
 
 func (g gitea) changed(ctx context.Context, last page) (page, error) {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 // gitHub is the REST API of github.com and GitHub Enterprise.
@@ -17,7 +17,7 @@ type gitHub struct {
 	name string // such as team/apps
 }
 
-func (g gitHub) find(ctx context.Context, branch, base string) ([]pullrequest.Request, error) {
+func (g gitHub) find(ctx context.Context, branch, base string) ([]request.Request, error) {
 	owner, _, _ := strings.Cut(g.name, "/")
 	g.api.needsName = true
 	return g.search(ctx, url.Values{"state": {"all"}, "head": {owner + ":" + branch}, "base": {base}}, branch, base)
@@ -27,9 +27,9 @@ func (g gitHub) changed(ctx context.Context, last page) (page, error) {
 	return readPage(ctx, g.api, fmt.Sprintf("/pulls?state=closed&sort=updated&direction=desc&per_page=%d", listedRequests), last)
 }
 
-func (g gitHub) protection(ctx context.Context, branch string) (pullrequest.Protection, error) {
+func (g gitHub) protection(ctx context.Context, branch string) (request.Protection, error) {
 	byRulesets, err := g.rulesetProtection(ctx, branch)
-	if err != nil || byRulesets != pullrequest.Unprotected {
+	if err != nil || byRulesets != request.Unprotected {
 		return byRulesets, err
 	}
 	var answer struct{ Protection struct{ Enabled bool } }
@@ -37,9 +37,9 @@ func (g gitHub) protection(ctx context.Context, branch string) (pullrequest.Prot
 		return "", err
 	}
 	if answer.Protection.Enabled { // a classic rule, whose settings only administrators can read
-		return pullrequest.PossiblyProtected, nil
+		return request.PossiblyProtected, nil
 	}
-	return pullrequest.Unprotected, nil
+	return request.Unprotected, nil
 }
 
 // gitHubRule is an active rule of a ruleset.
@@ -63,43 +63,43 @@ func (g gitHub) activeRules(ctx context.Context, branch string, keep func(gitHub
 }
 
 // enforcement asks whether a rule binds this account.
-func (g gitHub) enforcement(ctx context.Context, rule gitHubRule) pullrequest.Protection {
+func (g gitHub) enforcement(ctx context.Context, rule gitHubRule) request.Protection {
 	var ruleset struct {
 		Bypass string `json:"current_user_can_bypass"`
 	}
 	err := g.api.get(ctx, fmt.Sprintf("/rulesets/%d", rule.Ruleset), &ruleset)
 	switch {
 	case err != nil, ruleset.Bypass == "":
-		return pullrequest.PossiblyProtected
+		return request.PossiblyProtected
 	case ruleset.Bypass == "always", ruleset.Bypass == "exempt":
-		return pullrequest.Unprotected
+		return request.Unprotected
 	}
-	return pullrequest.Protected
+	return request.Protected
 }
 
-func (g gitHub) rulesetProtection(ctx context.Context, branch string) (pullrequest.Protection, error) {
+func (g gitHub) rulesetProtection(ctx context.Context, branch string) (request.Protection, error) {
 	rules, err := g.activeRules(ctx, branch, gitHubRule.stopsPush)
 	if err != nil {
 		return "", err
 	}
-	protection := pullrequest.Unprotected
+	protection := request.Unprotected
 	for _, rule := range rules {
 		switch g.enforcement(ctx, rule) {
-		case pullrequest.PossiblyProtected:
-			protection = pullrequest.PossiblyProtected
-		case pullrequest.Protected:
-			return pullrequest.Protected, nil
+		case request.PossiblyProtected:
+			protection = request.PossiblyProtected
+		case request.Protected:
+			return request.Protected, nil
 		}
 	}
 	return protection, nil
 }
 
-func (g gitHub) rules(ctx context.Context, branch string) (pullrequest.Rules, error) {
+func (g gitHub) rules(ctx context.Context, branch string) (request.Rules, error) {
 	active, err := g.activeRules(ctx, branch, func(gitHubRule) bool { return true })
 	binds := func(is func(gitHubRule) bool) bool {
-		return slices.ContainsFunc(active, func(r gitHubRule) bool { return is(r) && g.enforcement(ctx, r) != pullrequest.Unprotected })
+		return slices.ContainsFunc(active, func(r gitHubRule) bool { return is(r) && g.enforcement(ctx, r) != request.Unprotected })
 	}
-	return pullrequest.Rules{
+	return request.Rules{
 		NeedsSignatures: binds(func(r gitHubRule) bool { return r.Type == "required_signatures" }),
 		RefusesName:     binds(func(r gitHubRule) bool { return r.Type == "branch_name_pattern" && r.Parameters.refuses(branch) }),
 		RefusesPushes:   binds(func(r gitHubRule) bool { return r.Type == "creation" || r.stopsPush() }),

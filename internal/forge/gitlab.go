@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 // gitLab is the REST API of GitLab.
@@ -58,8 +58,8 @@ var gitLabStates = map[string]v1alpha1.ReviewState{
 	"closed": v1alpha1.ReviewClosed,
 }
 
-func (g gitLab) convert(answer mergeRequest) (pullrequest.Request, error) {
-	return g.site.checked(pullrequest.Request{
+func (g gitLab) convert(answer mergeRequest) (request.Request, error) {
+	return g.site.checked(request.Request{
 		Number: answer.Number, URL: answer.URL, Branch: answer.SourceBranch, State: gitLabStates[answer.State],
 		Title: answer.Title, Body: answer.Description,
 		HeadRef:     fmt.Sprintf("refs/merge-requests/%d/head", answer.Number),
@@ -71,7 +71,7 @@ func (g gitLab) path(number int64) string {
 	return fmt.Sprintf("%s/merge_requests/%d", g.project, number)
 }
 
-func (g gitLab) find(ctx context.Context, branch, base string) ([]pullrequest.Request, error) {
+func (g gitLab) find(ctx context.Context, branch, base string) ([]request.Request, error) {
 	query := url.Values{"state": {"all"}, "source_branch": {branch}, "target_branch": {base}}
 	answers, err := list(ctx, g.api, g.project+"/merge_requests", query, func(answer mergeRequest) bool {
 		return answer.SourceBranch == branch && answer.TargetBranch == base && answer.SourceProject == answer.TargetProject
@@ -82,19 +82,19 @@ func (g gitLab) find(ctx context.Context, branch, base string) ([]pullrequest.Re
 	return convertAll(answers, g.convert)
 }
 
-func (g gitLab) open(ctx context.Context, draft pullrequest.Draft) (pullrequest.Request, error) {
+func (g gitLab) open(ctx context.Context, draft request.Draft) (request.Request, error) {
 	var answer mergeRequest
 	change := mergeRequestChange{SourceBranch: draft.Branch, TargetBranch: draft.Base, Title: draft.Title, Description: &draft.Body}
 	if err := g.api.send(ctx, http.MethodPost, g.project+"/merge_requests", change, &answer); err != nil {
-		return pullrequest.Request{}, err
+		return request.Request{}, err
 	}
 	return g.convert(answer)
 }
 
-func (g gitLab) get(ctx context.Context, number int64) (pullrequest.Request, error) {
+func (g gitLab) get(ctx context.Context, number int64) (request.Request, error) {
 	var answer mergeRequest
 	if err := g.api.get(ctx, g.path(number), &answer); err != nil {
-		return pullrequest.Request{}, err
+		return request.Request{}, err
 	}
 	return g.convert(answer)
 }
@@ -140,7 +140,7 @@ func (g gitLab) addReviewers(ctx context.Context, number int64, reviewers []stri
 	return checkTaken("reviewers", reviewers, taken)
 }
 
-func (g gitLab) protection(ctx context.Context, branch string) (pullrequest.Protection, error) {
+func (g gitLab) protection(ctx context.Context, branch string) (request.Protection, error) {
 	var answer struct {
 		Protected *bool `json:"protected"`
 		CanPush   *bool `json:"can_push"`
@@ -152,17 +152,17 @@ func (g gitLab) protection(ctx context.Context, branch string) (pullrequest.Prot
 }
 
 // rules reads the push rules. The free tier has none, and a role may be too low to see them.
-func (g gitLab) rules(ctx context.Context, branch string) (pullrequest.Rules, error) {
+func (g gitLab) rules(ctx context.Context, branch string) (request.Rules, error) {
 	var answer struct {
 		Names      string `json:"branch_name_regex"`
 		Signatures bool   `json:"reject_unsigned_commits"`
 	}
 	err := g.api.get(ctx, g.project+"/push_rule", &answer)
 	if err != nil && !hasStatus(err, http.StatusForbidden, http.StatusNotFound) {
-		return pullrequest.Rules{}, err
+		return request.Rules{}, err
 	}
 	names := namePattern{Operator: "regex", Pattern: answer.Names}
-	return pullrequest.Rules{NeedsSignatures: answer.Signatures, RefusesName: names.refuses(branch)}, nil
+	return request.Rules{NeedsSignatures: answer.Signatures, RefusesName: names.refuses(branch)}, nil
 }
 
 // approved ignores the field of that name, which is true if no rule demands an approval.

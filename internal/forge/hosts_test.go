@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 const (
@@ -29,7 +29,7 @@ func callProtection(ctx context.Context, c *Client) (any, error) {
 }
 
 func callOpen(ctx context.Context, c *Client) (any, error) {
-	return c.Open(ctx, pullrequest.Draft{Branch: "h/1", Base: "main", Title: "T", Body: "B", Labels: []string{"live"}, Reviewers: []string{"bob", "team/ops"}})
+	return c.Open(ctx, request.Draft{Branch: "h/1", Base: "main", Title: "T", Body: "B", Labels: []string{"live"}, Reviewers: []string{"bob", "team/ops"}})
 }
 
 type hostRule struct {

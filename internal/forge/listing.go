@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 const (
@@ -74,7 +74,7 @@ func (l *listing) has(number int64) bool {
 }
 
 // note records the answer to a call that began at asked. A page that has come since then may have shown the request's end.
-func (l *listing) note(request pullrequest.Request, asked time.Time) {
+func (l *listing) note(request request.Request, asked time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
 
 const (
@@ -24,15 +24,15 @@ var errOpening = fmt.Errorf("the host is slow, and is still opening the pull req
 // opening is a call of OpenAndWait in the background. Its result may be read once done is closed.
 type opening struct {
 	done    chan struct{}
-	request pullrequest.Request
+	request request.Request
 	err     error
 }
 
 // Open is OpenAndWait within the usual timeout. A slow host is not interrupted, because it would open the request all the
 // same, without labels and reviewers. Until it has answered, Open and Find fail for that branch. Then Find returns the request.
-func (c *Client) Open(ctx context.Context, draft pullrequest.Draft) (pullrequest.Request, error) {
+func (c *Client) Open(ctx context.Context, draft request.Draft) (request.Request, error) {
 	if err := ctx.Err(); err != nil {
-		return pullrequest.Request{}, err
+		return request.Request{}, err
 	}
 	o := c.beginOpening(context.WithoutCancel(ctx), draft)
 	select {
@@ -40,14 +40,14 @@ func (c *Client) Open(ctx context.Context, draft pullrequest.Draft) (pullrequest
 		c.forgetOpening(draft.Branch)
 		return o.request, o.err
 	case <-time.After(c.timeout):
-		return pullrequest.Request{}, errOpening
+		return request.Request{}, errOpening
 	case <-ctx.Done():
-		return pullrequest.Request{}, ctx.Err()
+		return request.Request{}, ctx.Err()
 	}
 }
 
 // beginOpening returns the opening of a branch, and starts it if there is none.
-func (c *Client) beginOpening(ctx context.Context, draft pullrequest.Draft) *opening {
+func (c *Client) beginOpening(ctx context.Context, draft request.Draft) *opening {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if o := c.openings[draft.Branch]; o != nil {
@@ -86,7 +86,7 @@ func (c *Client) lateWarning(branch string) (string, error) {
 
 // OpenAndWait opens a request, and waits some minutes for a slow host. If the branch has a request already, in any state, it
 // returns that one unchanged.
-func (c *Client) OpenAndWait(ctx context.Context, draft pullrequest.Draft) (request pullrequest.Request, err error) {
+func (c *Client) OpenAndWait(ctx context.Context, draft request.Draft) (request request.Request, err error) {
 	err = c.runWithin(ctx, openWithin, "open a pull request", func(ctx context.Context, s session) (err error) {
 		asked := c.now()
 		request, err = c.openOnce(ctx, s, draft)
@@ -97,10 +97,10 @@ func (c *Client) OpenAndWait(ctx context.Context, draft pullrequest.Draft) (requ
 }
 
 // openOnce looks first, because all hosts would open a second request for a branch whose request a reviewer has closed.
-func (c *Client) openOnce(ctx context.Context, h host, draft pullrequest.Draft) (pullrequest.Request, error) {
+func (c *Client) openOnce(ctx context.Context, h host, draft request.Draft) (request.Request, error) {
 	existing, err := c.findBest(ctx, h, draft.Branch, draft.Base)
 	if err != nil {
-		return pullrequest.Request{}, err
+		return request.Request{}, err
 	}
 	if existing != nil {
 		return *existing, nil
@@ -124,7 +124,7 @@ func (c *Client) openOnce(ctx context.Context, h host, draft pullrequest.Draft) 
 }
 
 // awaitRequest returns the request that a host opens after its proxy has given up, or nil.
-func (c *Client) awaitRequest(ctx context.Context, h host, draft pullrequest.Draft) *pullrequest.Request {
+func (c *Client) awaitRequest(ctx context.Context, h host, draft request.Draft) *request.Request {
 	for range searches {
 		if found, _ := c.findBest(ctx, h, draft.Branch, draft.Base); found != nil {
 			return found
@@ -139,7 +139,7 @@ func (c *Client) awaitRequest(ctx context.Context, h host, draft pullrequest.Dra
 }
 
 // decorate sets the labels and reviewers of a new request. It returns what has failed, or "".
-func decorate(ctx context.Context, h host, number int64, draft pullrequest.Draft) string {
+func decorate(ctx context.Context, h host, number int64, draft request.Draft) string {
 	var failures []error
 	if len(draft.Labels) > 0 {
 		failures = append(failures, h.addLabels(ctx, number, draft.Labels))

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
 )
 
 const (
@@ -50,7 +50,7 @@ func (p *pause) check(now time.Time) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if now.Before(p.until) {
-		return &pullrequest.LimitError{Until: p.until}
+		return &request.LimitError{Until: p.until}
 	}
 	return nil
 }

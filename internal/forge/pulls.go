@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 // pulls is the part of GitHub's API that Gitea has too.
@@ -68,8 +68,8 @@ func (p pulls) proposes(answer pull, branch, base string) bool {
 	return p.branchOf(answer) == branch && answer.Base.Ref == base && answer.Head.Repo.ID == answer.Base.Repo.ID
 }
 
-func (p pulls) convert(answer pull) (pullrequest.Request, error) {
-	request := pullrequest.Request{
+func (p pulls) convert(answer pull) (request.Request, error) {
+	request := request.Request{
 		Number: answer.Number, URL: answer.URL, Branch: p.branchOf(answer), Title: answer.Title, Body: answer.Body,
 		HeadRef: fmt.Sprintf("refs/pull/%d/head", answer.Number), MergeCommit: answer.MergeCommit,
 	}
@@ -85,7 +85,7 @@ func (p pulls) convert(answer pull) (pullrequest.Request, error) {
 }
 
 // search returns the requests from branch to base among those that a query lists.
-func (p pulls) search(ctx context.Context, query url.Values, branch, base string) ([]pullrequest.Request, error) {
+func (p pulls) search(ctx context.Context, query url.Values, branch, base string) ([]request.Request, error) {
 	answers, err := list(ctx, p.api, "/pulls", query, func(answer pull) bool { return p.proposes(answer, branch, base) })
 	if err != nil {
 		return nil, err
@@ -93,19 +93,19 @@ func (p pulls) search(ctx context.Context, query url.Values, branch, base string
 	return convertAll(answers, p.convert)
 }
 
-func (p pulls) open(ctx context.Context, draft pullrequest.Draft) (pullrequest.Request, error) {
+func (p pulls) open(ctx context.Context, draft request.Draft) (request.Request, error) {
 	var answer pull
 	change := pullChange{Head: draft.Branch, Base: draft.Base, Title: draft.Title, Body: &draft.Body}
 	if err := p.api.send(ctx, http.MethodPost, "/pulls", change, &answer); err != nil {
-		return pullrequest.Request{}, err
+		return request.Request{}, err
 	}
 	return p.convert(answer)
 }
 
-func (p pulls) get(ctx context.Context, number int64) (pullrequest.Request, error) {
+func (p pulls) get(ctx context.Context, number int64) (request.Request, error) {
 	var answer pull
 	if err := p.api.get(ctx, pullPath(number), &answer); err != nil {
-		return pullrequest.Request{}, err
+		return request.Request{}, err
 	}
 	return p.convert(answer)
 }

@@ -1,5 +1,5 @@
-// Package pullrequest says what a pull request is on every host, and words its title and text. It calls no host; package forge does.
-package pullrequest
+// Package request says what a pull request is on every host, and words its title and text. It calls no host; package forge does.
+package request
 
 import (
 	"errors"

@@ -1,4 +1,4 @@
-package pullrequest
+package request
 
 // Protection says whether the rules of a branch keep an account from pushing to it. The zero value means that it is not known.
 type Protection string
