@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -17,13 +17,13 @@ import (
 )
 
 // adviseProposed returns the advice for an edit that goes to a pull request.
-func (t Target) adviseProposed(p proposal.State, in writeback.Intent, w Write, now time.Time) advice {
+func (t Target) adviseProposed(p pullrequest.State, in writeback.Intent, w Write, now time.Time) advice {
 	documents, valuesKind := t.documentsOf(in.Object, w.Old)
-	request := p.Route(t.Grouping, proposal.Fix{Author: ledger.Printable(w.By.Username), At: now, Objects: documents})
+	request := p.Route(t.Grouping, pullrequest.Fix{Author: ledger.Printable(w.By.Username), At: now, Objects: documents})
 	// Otherwise an approval may yet send the edit to a new request.
 	certain := t.Grouping != v1alpha1.GroupingPerFix || slices.ContainsFunc(documents, p.Has)
-	mayBlock := func(r proposal.Request) bool {
-		return r.Blocked() && slices.ContainsFunc(r.Edited, func(o proposal.Object) bool { return o.Object.Kind == valuesKind })
+	mayBlock := func(r pullrequest.Request) bool {
+		return r.Blocked() && slices.ContainsFunc(r.Edited, func(o pullrequest.Object) bool { return o.Object.Kind == valuesKind })
 	}
 	where := "; holdfast why shows where"
 	if request.URL != "" {
@@ -70,8 +70,8 @@ func (t Target) documentsOf(id object.Identity, live *unstructured.Unstructured)
 	return documents, ""
 }
 
-func creates(r proposal.Request, id object.Identity) bool {
-	return slices.ContainsFunc(r.Edited, func(o proposal.Object) bool {
+func creates(r pullrequest.Request, id object.Identity) bool {
+	return slices.ContainsFunc(r.Edited, func(o pullrequest.Object) bool {
 		return o.Action == v1alpha1.EditCreate && render.SameObject(o.Object, id.Reference())
 	})
 }

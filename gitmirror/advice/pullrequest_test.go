@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -19,18 +19,18 @@ import (
 
 func TestAWarningIsAboutTheRequestOfTheEdit(t *testing.T) {
 	named := func(name string) object.Identity { return object.Identity{Kind: "ConfigMap", Name: name} }
-	request := func(id object.Identity) proposal.Request {
-		return proposal.Request{
-			PullRequest: v1alpha1.PullRequest{URL: "u/" + id.Name}, Edited: proposal.Named([]v1alpha1.ReviewedObject{{Object: id.Reference()}}),
+	request := func(id object.Identity) pullrequest.Request {
+		return pullrequest.Request{
+			PullRequest: v1alpha1.PullRequest{URL: "u/" + id.Name}, Edited: pullrequest.Named([]v1alpha1.ReviewedObject{{Object: id.Reference()}}),
 		}
 	}
 	created, closed, queued, conflicting := request(named("created")), request(named("closed")), request(named("queued")), request(named("conflicting"))
 	created.Edited[0].Action = v1alpha1.EditCreate
 	closed.ClosedAt = metav1.Now()
 	queued.Queued = true
-	conflicting.Conflict = proposal.ErrConflict
+	conflicting.Conflict = pullrequest.ErrConflict
 	release := request(target.HelmRelease(v1alpha1.NamespacedReference{Namespace: "shop", Name: "cart"}))
-	p := proposal.State{Open: []proposal.Request{request(named("web")), release, created, closed, queued, conflicting}}
+	p := pullrequest.State{Open: []pullrequest.Request{request(named("web")), release, created, closed, queued, conflicting}}
 	for _, row := range []struct {
 		rule, name, release, want string
 		together, gone            bool

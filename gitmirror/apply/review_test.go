@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
@@ -68,8 +68,8 @@ func TestAUsersRequestNeverUndoesAnEditInReview(t *testing.T) {
 }
 
 func TestAnApplyWaitsForAMergeThatOnlyAnotherTargetHasSeen(t *testing.T) {
-	merged := target.Report{Branch: target.Branch{Tip: tip, MovedAt: noon, Proposal: new(proposal.State)}}
-	behind := target.Report{Branch: target.Branch{Tip: old, MovedAt: noon.Add(-time.Hour), Proposal: new(proposal.State)}}
+	merged := target.Report{Branch: target.Branch{Tip: tip, MovedAt: noon, Proposal: new(pullrequest.State)}}
+	behind := target.Report{Branch: target.Branch{Tip: old, MovedAt: noon.Add(-time.Hour), Proposal: new(pullrequest.State)}}
 	if !Fold([]target.Report{merged, behind}, nil, noon).Busy || Fold([]target.Report{behind, merged}, nil, noon).Busy {
 		t.Error("only the apply of the older tip must wait")
 	}

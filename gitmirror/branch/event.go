@@ -7,7 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -95,7 +95,7 @@ type Synced struct {
 	// OnlyEdits reports whether workers of this process made all commits since Sync.Judged.
 	OnlyEdits bool
 	// Proposal answers Sync.Look.
-	Proposal *proposal.State
+	Proposal *pullrequest.State
 	Err      error
 }
 

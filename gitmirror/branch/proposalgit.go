@@ -9,14 +9,14 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// proposalGit implements proposal.Git for one Look. That interface explains the methods.
+// proposalGit implements pullrequest.Git for one Look. That interface explains the methods.
 type proposalGit struct {
 	*proposer
 	ctx       context.Context
@@ -67,21 +67,21 @@ func (g proposalGit) Has(commit string) bool {
 
 func (g proposalGit) Reaches(tip, commit string) (bool, error) { return g.Store.Reaches(tip, commit) }
 
-func (g proposalGit) Ahead(branch, head, tip string) ([]proposal.Commit, string, error) {
+func (g proposalGit) Ahead(branch, head, tip string) ([]pullrequest.Commit, string, error) {
 	log, base, err := g.Store.Ahead(head, tip)
 	if err != nil && !g.follows(branch, head) { // another user's unreadable branch must not stop the requests
 		base, err = "", nil
 	}
 	if err != nil || base == "" {
-		return []proposal.Commit{{Hash: head, Personal: true}}, "", err
+		return []pullrequest.Commit{{Hash: head, Personal: true}}, "", err
 	}
 	own, err := g.proven(branch, tip, log)
 	if err != nil {
 		return nil, "", err
 	}
-	var commits []proposal.Commit
+	var commits []pullrequest.Commit
 	for _, logged := range log {
-		c := proposal.Commit{Hash: logged.Hash, Personal: !own[logged.Hash], Write: trailer.Write.Of(logged.Message)}
+		c := pullrequest.Commit{Hash: logged.Hash, Personal: !own[logged.Hash], Write: trailer.Write.Of(logged.Message)}
 		if !c.Personal && c.Write != "" && len(logged.Parents) == 1 {
 			c.Author, c.At, c.Message = trailer.User.Of(logged.Message), logged.Author.When, logged.Message
 			c.Name, c.Email, c.Reason = logged.Author.Name, logged.Author.Email, savedText(logged.Message)
@@ -91,7 +91,7 @@ func (g proposalGit) Ahead(branch, head, tip string) ([]proposal.Commit, string,
 			}
 		}
 		if c.Personal && g.onlyUpdates(logged, tip) {
-			c = proposal.Commit{Hash: logged.Hash}
+			c = pullrequest.Commit{Hash: logged.Hash}
 		}
 		commits = append(commits, c)
 	}
@@ -176,7 +176,7 @@ func (g proposalGit) Overlap(base, head, tip string) (bool, error) {
 	return merged.Overlap, err
 }
 
-func (g proposalGit) Replay(branch string, c proposal.Commit, onto string) (string, error) {
+func (g proposalGit) Replay(branch string, c pullrequest.Commit, onto string) (string, error) {
 	old, err := g.Store.Log(c.Hash)
 	if err != nil {
 		return "", err
@@ -192,7 +192,7 @@ func (g proposalGit) Replay(branch string, c proposal.Commit, onto string) (stri
 	files, err := g.Planner.Replay(g.target.Folder, reading, now, trees, c.Parts)
 	switch {
 	case errors.Is(err, writeback.ErrNoPlace):
-		return "", fmt.Errorf("%w: %w", proposal.ErrConflict, err)
+		return "", fmt.Errorf("%w: %w", pullrequest.ErrConflict, err)
 	case err != nil, len(files) == 0:
 		return onto, err
 	}
@@ -202,7 +202,7 @@ func (g proposalGit) Replay(branch string, c proposal.Commit, onto string) (stri
 func (g proposalGit) Update(branch, base, head, tip string) (string, error) {
 	merged, err := g.Store.Merge(base, head, tip)
 	if errors.Is(err, gitstore.ErrConflict) {
-		return "", fmt.Errorf("%w, and gitmirror may not replace its commits", proposal.ErrConflict)
+		return "", fmt.Errorf("%w, and gitmirror may not replace its commits", pullrequest.ErrConflict)
 	}
 	if err != nil {
 		return "", err
@@ -221,7 +221,7 @@ func (g proposalGit) commit(branch string, change gitstore.Change) (_ string, er
 	}
 	made, err := g.performer.commitProven(g.ctx, branch, change)
 	if errors.Is(err, gitstore.ErrPath) {
-		return "", fmt.Errorf("%w: %w", proposal.ErrConflict, err)
+		return "", fmt.Errorf("%w: %w", pullrequest.ErrConflict, err)
 	}
 	if err == nil {
 		g.local[made.Hash] = made
@@ -233,9 +233,9 @@ func (g proposalGit) Push(branch, old, head string) error {
 	err := g.push(g.ctx, branch, old, head)
 	switch {
 	case errors.As(err, new(*gitstore.MovedError)):
-		return proposal.ErrMoved
+		return pullrequest.ErrMoved
 	case errors.As(err, new(*gitstore.RejectedError)):
-		return fmt.Errorf("%w: %w", proposal.ErrRejected, err)
+		return fmt.Errorf("%w: %w", pullrequest.ErrRejected, err)
 	}
 	return err
 }

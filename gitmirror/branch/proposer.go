@@ -10,7 +10,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/forge"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -21,7 +21,7 @@ const renderedVersions = 3
 
 // ProposalOptions make a worker propose the edits of its one target in pull requests. All fields but Forges are required.
 type ProposalOptions struct {
-	Origin  proposal.Origin
+	Origin  pullrequest.Origin
 	Store   *gitstore.Repository
 	Planner writeback.Planner
 	// Key returns the key that proves commits. It is called each time the key is needed.
@@ -35,9 +35,9 @@ type ProposalOptions struct {
 // proposer is the part of a performer that works with review branches.
 type proposer struct {
 	ProposalOptions
-	tracker *proposal.Tracker
-	state   proposal.State // of the newest Look
-	listing uint64         // the number of the newest gitstore.Listing
+	tracker *pullrequest.Tracker
+	state   pullrequest.State // of the newest Look
+	listing uint64            // the number of the newest gitstore.Listing
 	local   map[string]gitstore.Commit
 
 	api    v1alpha1.HostAPI
@@ -51,7 +51,7 @@ type proposer struct {
 
 func newProposer(o ProposalOptions) *proposer {
 	p := &proposer{ProposalOptions: o, local: map[string]gitstore.Commit{}}
-	p.tracker, p.state = proposal.New(o.Origin)
+	p.tracker, p.state = pullrequest.New(o.Origin)
 	p.versions, _ = lru.New[string, writeback.Contents](renderedVersions) // only a size of 0 fails
 	return p
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -28,7 +28,7 @@ func propose(t *testing.T, files map[string]string) proposing {
 	var w proposing
 	w.world = start(t, files, func(o *branch.Options) {
 		w.options = branch.ProposalOptions{
-			Origin: proposal.Origin{Target: name("apps"), UID: "1a2b3c4d", Base: "main", Folder: "apps"},
+			Origin: pullrequest.Origin{Target: name("apps"), UID: "1a2b3c4d", Base: "main", Folder: "apps"},
 			Store:  o.Repository.(*gitstore.Repository), Planner: o.Planner.(writeback.Planner), Pushed: func(int, error) {}, Key: fixedKey,
 		}
 		o.Proposal = &w.options

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -18,22 +18,22 @@ import (
 type ProposalSettings struct {
 	Request v1alpha1.GitTargetPullRequest
 	API     v1alpha1.HostAPI
-	Site    proposal.Site
+	Site    pullrequest.Site
 }
 
 // Look is what a Sync needs to look at a pull request.
 type Look struct {
-	proposal.Occasion
+	pullrequest.Occasion
 	Target TargetSettings
 }
 
 // proposing is what the core knows of the pull request.
 type proposing struct {
-	proposal.State
+	pullrequest.State
 	noticed time.Time
-	saves   []proposal.Save
-	routed  uint64           // up to this number, a Look has known of the writes
-	to      proposal.Request // of the newest Commit
+	saves   []pullrequest.Save
+	routed  uint64              // up to this number, a Look has known of the writes
+	to      pullrequest.Request // of the newest Commit
 
 	// State is out of date until a Sync has ended that began after the newest push or save. These count them.
 	changes, changesAtStart, changesSeen int
@@ -50,7 +50,7 @@ func (s State) look() *Look {
 	if p == nil {
 		return nil
 	}
-	l := &Look{Occasion: proposal.Occasion{Noticed: p.noticed, Saves: p.saves}}
+	l := &Look{Occasion: pullrequest.Occasion{Noticed: p.noticed, Saves: p.saves}}
 	l.Fresh = s.news || !s.tipKnown || s.err != nil || len(s.writes) > 0 || p.outdated() || p.Failing() != nil
 	for _, t := range s.targets {
 		l.Target, l.Settings, l.Suspended = t.settings, t.settings.Proposal.Request, t.settings.Suspended
@@ -66,7 +66,7 @@ func (s State) look() *Look {
 }
 
 // looked takes the result of a Look.
-func (s State) looked(now time.Time, next proposal.State) State {
+func (s State) looked(now time.Time, next pullrequest.State) State {
 	p := s.proposing
 	if p.Head != "" && next.Head != p.Head && next.Tip == p.Tip && !p.outdated() {
 		s.foreignMoves++ // a reviewer has changed or ended a request
@@ -100,7 +100,7 @@ func (s State) takeSaves() {
 		v.told = true
 		s.proposing.changes++
 		if v.Undo == nil && v.Message != "" {
-			s.proposing.saves = append(s.proposing.saves, proposal.Save{Write: v.ID, Author: loggedUser(v.Author), Message: s.framed(v.Save)})
+			s.proposing.saves = append(s.proposing.saves, pullrequest.Save{Write: v.ID, Author: loggedUser(v.Author), Message: s.framed(v.Save)})
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (s State) framed(v Save) string {
 		w.Style, w.Folder = t.settings.Style, t.settings.Folder
 	}
 	var plan writeback.Result
-	for _, o := range cmp.Or(s.proposing.OfSave(v.ID, loggedUser(v.Author)), &proposal.Request{}).Edited {
+	for _, o := range cmp.Or(s.proposing.OfSave(v.ID, loggedUser(v.Author)), &pullrequest.Request{}).Edited {
 		id := object.Referred(o.Object)
 		plan.Written = append(plan.Written, id)
 		switch o.Action {

@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 )
 
 func TestAnApplyThatBeginsToWaitCausesALook(t *testing.T) {
 	set := TargetSet{Now: time.Now()}
-	s, _ := Step(NewState(Config{Poll: time.Hour, Proposal: &proposal.State{}}), set)
-	s, _ = Step(s, Synced{Now: set.Now, Tip: "a", Proposal: &proposal.State{Tip: "a", Head: "a"}})
+	s, _ := Step(NewState(Config{Poll: time.Hour, Proposal: &pullrequest.State{}}), set)
+	s, _ = Step(s, Synced{Now: set.Now, Tip: "a", Proposal: &pullrequest.State{Tip: "a", Head: "a"}})
 	s, effects := Step(s, set)
 	if slices.ContainsFunc(effects, isSync) {
 		t.Fatalf("the same settings cause %+v", effects)

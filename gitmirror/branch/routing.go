@@ -6,12 +6,12 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 )
 
 // fix returns what decides the pull request of a write.
-func (w Write) fix() proposal.Fix {
-	fix := proposal.Fix{Author: loggedUser(w.Author), At: w.Made}
+func (w Write) fix() pullrequest.Fix {
+	fix := pullrequest.Fix{Author: loggedUser(w.Author), At: w.Made}
 	for _, in := range w.Intents {
 		fix.Objects = append(fix.Objects, in.InGit().Object.Reference())
 	}
@@ -32,9 +32,9 @@ func loggedUser(a Author) string {
 }
 
 // requestOf returns the pull request for a write. It is zero if the worker pushes to its branch.
-func (s State) requestOf(w *pending) proposal.Request {
+func (s State) requestOf(w *pending) pullrequest.Request {
 	if s.proposing == nil {
-		return proposal.Request{}
+		return pullrequest.Request{}
 	}
 	return s.proposing.Route(s.targets[w.Target].settings.Proposal.Request.Grouping, w.fix())
 }
@@ -100,10 +100,10 @@ func (w *pending) drop(leaves func(windowEdit) bool) {
 }
 
 // proposed returns a write for a pull request. A later push wins over it.
-func (s State) proposed(w Write, request proposal.Request) Write {
+func (s State) proposed(w Write, request pullrequest.Request) Write {
 	w.Review, w.Parent, w.Empty = request.Branch, "", false
 	w.Reading.ForReview = true
-	isDeleted := func(o proposal.Object) bool {
+	isDeleted := func(o pullrequest.Object) bool {
 		return o.Action == v1alpha1.EditDelete && slices.Contains(w.fix().Objects, o.Object)
 	}
 	recreates := slices.ContainsFunc(request.Edited, isDeleted) // the plan would take that deletion for a push

@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 )
 
 const secondBranch = "holdfast/team-a/apps-1a2b3c4d/2"
@@ -60,7 +60,7 @@ func TestAConflictStopsOnlyTheEditsOfItsRequest(t *testing.T) {
 	w.worker.Push()
 	s := w.until("only a stuck edit", func(s branch.Snapshot) bool { return !s.StuckSince.IsZero() })
 	w.expectOn(secondBranch, "carol apps/db.yaml carol apps/db.yaml")
-	if queue := s.Targets[name("apps")]; queue.Pending != 1 || !errors.Is(s.Proposal.On(reviewBranch).Conflict, proposal.ErrConflict) {
+	if queue := s.Targets[name("apps")]; queue.Pending != 1 || !errors.Is(s.Proposal.On(reviewBranch).Conflict, pullrequest.ErrConflict) {
 		t.Errorf("the queue is %+v", queue)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -47,7 +47,7 @@ type Snapshot struct {
 	// FetchFails reports whether Err is that of a fetch.
 	FetchFails bool
 	// Proposal is the state of the pull requests; nil if the worker pushes to its branch.
-	Proposal *proposal.State
+	Proposal *pullrequest.State
 	// Outdated reports whether Proposal lacks the newest push to the review branch.
 	Outdated bool
 

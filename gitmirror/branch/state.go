@@ -7,7 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -152,7 +152,7 @@ type Config struct {
 	Pace   time.Duration // as in Options
 	Edits  uint64        // number of the newest edit in the journal
 
-	Proposal *proposal.State // as it is before the first sync; nil: the worker pushes to its branch
+	Proposal *pullrequest.State // as it is before the first sync; nil: the worker pushes to its branch
 }
 
 // State is everything the core knows. Step consumes it.

@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -224,7 +224,7 @@ func TestAnUndoAfterASquashLeavesTheOtherValuesOfARelease(t *testing.T) {
 	tip := w.server.Push("main", "dave", "squash", map[string]string{"apps/shop.yaml": release + "    level:\n      db: warn\n      web: debug\n"})
 	reader := readerOf(t, w.server, history.NewCache())
 	choice := takeback.Choice{Folder: takeback.Folder{Store: reader.Repository, Planner: writeback.Planner{Renderer: reader.Renderer}, Path: "apps"}}
-	choice.Branch.Proposal = &proposal.State{Tip: tip}
+	choice.Branch.Proposal = &pullrequest.State{Tip: tip}
 	for i, name := range []string{"db", "web"} {
 		ref := v1alpha1.ObjectReference{Kind: "ConfigMap", Namespace: "team-a", Name: name}
 		choice.Committed = append(choice.Committed, v1alpha1.CommittedEdit{

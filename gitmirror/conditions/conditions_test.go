@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -102,7 +102,7 @@ func TestTargetSaysWhatStopsIt(t *testing.T) {
 			v1alpha1.ReasonPushFailed, stalled, "hook says no"},
 		{"an edit waits for a request with a conflict", working(func(s *TargetSeen) {
 			s.Pending, s.StuckSince = 1, s.Now
-			s.Proposal = &proposal.State{Open: []proposal.Request{{}, {Conflict: proposal.ErrConflict}}}
+			s.Proposal = &pullrequest.State{Open: []pullrequest.Request{{}, {Conflict: pullrequest.ErrConflict}}}
 		}), v1alpha1.ReasonPullRequestFailed, stalled, "conflicts"},
 		{"edits that wait a moment leave it ready", working(func(s *TargetSeen) { s.Pending = 1 }),
 			v1alpha1.ReasonSucceeded, "", "mirrored"},

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/presence"
@@ -102,11 +102,11 @@ func (s TargetSeen) WithRecords(st v1alpha1.GitTargetStatus) v1alpha1.GitTargetS
 }
 
 // pullRequests returns the requests. The last one stays if they are turned off, so that no name of a branch is used again.
-func (s TargetSeen) pullRequests() proposal.State {
+func (s TargetSeen) pullRequests() pullrequest.State {
 	if s.Proposal != nil {
 		return *s.Proposal
 	}
-	before := proposal.Stored(s.Target.Status)
+	before := pullrequest.Stored(s.Target.Status)
 	if s.Target.Spec.PullRequest == nil {
 		before.Open = nil
 	}

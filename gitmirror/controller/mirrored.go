@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -59,7 +59,7 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []core.Res
 		t.Parent = spec.ParentBranch
 	}
 	if st := s.Target.Status; spec.PullRequest != nil {
-		t.Proposes = &proposal.Origin{Target: t.Name, UID: s.Target.UID, Base: spec.Branch, Folder: spec.Path, Before: proposal.Stored(st)}
+		t.Proposes = &pullrequest.Origin{Target: t.Name, UID: s.Target.UID, Base: spec.Branch, Folder: spec.Path, Before: pullrequest.Stored(st)}
 		t.Proposal = branch.ProposalSettings{Request: *spec.PullRequest, API: s.Provider.Spec.API, Site: site(s)}
 		t.Grouping = spec.PullRequest.Grouping
 	}
@@ -74,8 +74,8 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []core.Res
 }
 
 // site returns what the target's pull requests say of the cluster.
-func site(s conditions.TargetSeen) proposal.Site {
-	out := proposal.Site{Cluster: s.KubeProvider.Name}
+func site(s conditions.TargetSeen) pullrequest.Site {
+	out := pullrequest.Site{Cluster: s.KubeProvider.Name}
 	if s.Trigger == nil {
 		return out
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
@@ -38,13 +38,13 @@ type targets struct {
 	boundNames []types.NamespacedName
 	stuck      []ledger.StuckObject // the edited objects of those that can push nothing
 	inReview   []ledger.StuckObject
-	requests   proposal.State      // has the open ones of all
-	blocked    *proposal.Request   // one that takes no edit while edits are stuck; may be nil
-	unmirrored []ledger.Undeployed // the edits in review of the bound ones that do not run
-	merges     []proposal.Arrival  // the newest of each that has pull requests
-	arrivals   []proposal.Arrival  // all of them
-	pushed     []string            // the newest commit of each; "" if it has made none
-	unfetched  *apply.Unfetched    // nil if that one can fetch its branch
+	requests   pullrequest.State     // has the open ones of all
+	blocked    *pullrequest.Request  // one that takes no edit while edits are stuck; may be nil
+	unmirrored []ledger.Undeployed   // the edits in review of the bound ones that do not run
+	merges     []pullrequest.Arrival // the newest of each that has pull requests
+	arrivals   []pullrequest.Arrival // all of them
+	pushed     []string              // the newest commit of each; "" if it has made none
+	unfetched  *apply.Unfetched      // nil if that one can fetch its branch
 
 	starting      bool      // a bound one is not mirrored yet
 	hurry         bool      // a CommitRequest waits for the apply of its commit

@@ -5,18 +5,18 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // addProposal notes the edits of a target that are in review. p may be nil. stuck reports whether it has edits that it cannot push.
-func (found *targets) addProposal(p *proposal.State, stuck bool) {
+func (found *targets) addProposal(p *pullrequest.State, stuck bool) {
 	if p == nil {
 		return
 	}
 	found.requests.Open = append(found.requests.Open, p.Open...)
-	if i := slices.IndexFunc(p.Open, proposal.Request.Blocked); i >= 0 && stuck {
+	if i := slices.IndexFunc(p.Open, pullrequest.Request.Blocked); i >= 0 && stuck {
 		found.blocked = &p.Open[i]
 	}
 	found.arrivals = append(found.arrivals, p.Arrivals...)
@@ -33,7 +33,7 @@ func (found *targets) addUnmirrored(t *v1alpha1.GitTarget, bound bool) {
 	if t.Spec.PullRequest == nil || t.Status.PullRequest == nil {
 		return
 	}
-	p := new(proposal.Stored(t.Status))
+	p := new(pullrequest.Stored(t.Status))
 	found.addProposal(p, false)
 	for _, u := range ledger.Open(t.Status).Undeployed(nil) {
 		if bound && u.State == v1alpha1.EditInReview {

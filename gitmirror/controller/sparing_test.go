@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -112,26 +112,26 @@ func TestWithoutAFetchAPushWaitsOnlyForAnEditThatNeedsARun(t *testing.T) {
 
 func TestAWaitNamesTheRequestThatIsInTheWay(t *testing.T) {
 	web, db := v1alpha1.ObjectReference{Name: "web"}, v1alpha1.ObjectReference{Name: "db"}
-	request := func(o v1alpha1.ObjectReference, action v1alpha1.EditAction) proposal.Request {
-		edited := proposal.Named([]v1alpha1.ReviewedObject{{Object: o, Action: action}})
-		return proposal.Request{PullRequest: v1alpha1.PullRequest{Branch: o.Name, ObjectCount: 1}, Edited: edited}
+	request := func(o v1alpha1.ObjectReference, action v1alpha1.EditAction) pullrequest.Request {
+		edited := pullrequest.Named([]v1alpha1.ReviewedObject{{Object: o, Action: action}})
+		return pullrequest.Request{PullRequest: v1alpha1.PullRequest{Branch: o.Name, ObjectCount: 1}, Edited: edited}
 	}
-	fix, queued := request(web, v1alpha1.EditUpdate), proposal.Request{PullRequest: v1alpha1.PullRequest{Branch: "queued"}, Queued: true}
+	fix, queued := request(web, v1alpha1.EditUpdate), pullrequest.Request{PullRequest: v1alpha1.PullRequest{Branch: "queued"}, Queued: true}
 	for _, row := range []struct {
 		rule          string
-		open          []proposal.Request
+		open          []pullrequest.Request
 		spares, stuck bool
 		waitsFor      string
 	}{
-		{"kept fields are in no way", []proposal.Request{fix}, false, false, ""},
-		{"an object with unknown fields is spared", []proposal.Request{fix, request(db, v1alpha1.EditUpdate)}, true, false, ""},
-		{"if the applier can", []proposal.Request{fix, request(db, v1alpha1.EditUpdate)}, false, false, "db"},
-		{"a deletion waits", []proposal.Request{fix, request(db, v1alpha1.EditDelete)}, true, false, "db"},
-		{"a rejected one only for maxWait", []proposal.Request{fix}, true, true, ""},
-		{"one for a blocked request beyond that", []proposal.Request{fix, queued}, true, true, "queued"},
-		{"also if nothing else is in review", []proposal.Request{queued}, true, true, "queued"},
+		{"kept fields are in no way", []pullrequest.Request{fix}, false, false, ""},
+		{"an object with unknown fields is spared", []pullrequest.Request{fix, request(db, v1alpha1.EditUpdate)}, true, false, ""},
+		{"if the applier can", []pullrequest.Request{fix, request(db, v1alpha1.EditUpdate)}, false, false, "db"},
+		{"a deletion waits", []pullrequest.Request{fix, request(db, v1alpha1.EditDelete)}, true, false, "db"},
+		{"a rejected one only for maxWait", []pullrequest.Request{fix}, true, true, ""},
+		{"one for a blocked request beyond that", []pullrequest.Request{fix, queued}, true, true, "queued"},
+		{"also if nothing else is in review", []pullrequest.Request{queued}, true, true, "queued"},
 	} {
-		of := targets{commits: &fakeMirror{}, bound: []core.Report{{Branch: core.Branch{Tip: "c1", Proposal: &proposal.State{Open: row.open}}}}}
+		of := targets{commits: &fakeMirror{}, bound: []core.Report{{Branch: core.Branch{Tip: "c1", Proposal: &pullrequest.State{Open: row.open}}}}}
 		if row.stuck {
 			of.bound[0].Queue = core.Queue{Busy: true, StuckSince: noon.Add(-time.Hour)}
 			of.stuck = []ledger.StuckObject{{Object: object.Referred(db), Gone: true}}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -70,7 +70,7 @@ type Seen struct {
 	Meant []v1alpha1.ObjectReference // objects whose refused edits a run is to end
 	Asked bool                       // a user waits for the deploy of the tip
 
-	InReview []proposal.Object // of all open requests
+	InReview []pullrequest.Object // of all open requests
 }
 
 // Proof says that the commits after that of the last run, up to To, need no run.

@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -22,14 +22,14 @@ type reviews struct {
 	used       bool
 	sum        writeback.Transition
 	superseded []v1alpha1.ReviewedObject
-	ended      []proposal.Ended
+	ended      []pullrequest.Ended
 }
 
 func (r reviews) branch() string { return fmt.Sprint(len(r.ended)) }
 
-func reviewed(sum writeback.Transition) proposal.Object {
+func reviewed(sum writeback.Transition) pullrequest.Object {
 	named := v1alpha1.ReviewedObject{Object: sum.Object.Reference(), Action: sum.Action(), ChangedFields: object.FieldsOf(sum.Changes)}
-	return proposal.Object{ReviewedObject: named, Sum: sum, First: proposal.Commit{Hash: "first"}}
+	return pullrequest.Object{ReviewedObject: named, Sum: sum, First: pullrequest.Commit{Hash: "first"}}
 }
 
 func (w *world) document(id object.Identity) map[string]any {
@@ -54,7 +54,7 @@ func (w *world) playReview(verb, name, keys string) {
 	case "crash":
 		w.open(v1alpha1.EditTrail{})
 	case "end":
-		ended := proposal.Ended{PullRequest: v1alpha1.PullRequest{Branch: r.branch(), State: v1alpha1.ReviewState(name), Commit: w.tip, Superseded: r.superseded}}
+		ended := pullrequest.Ended{PullRequest: v1alpha1.PullRequest{Branch: r.branch(), State: v1alpha1.ReviewState(name), Commit: w.tip, Superseded: r.superseded}}
 		*r = reviews{used: true, ended: append(r.ended, ended)}
 	default:
 		w.Fatalf("unknown step %q", verb)
@@ -116,18 +116,18 @@ func (w *world) follow() {
 	if !r.used {
 		return
 	}
-	open, now := proposal.Request{}, w.document(r.sum.Object)
+	open, now := pullrequest.Request{}, w.document(r.sum.Object)
 	if lacking, lacks := r.sum.Lacking(now); lacks {
 		stays, lost := lacking.Superseded([]writeback.Transition{r.sum}, r.sum.Before, now)
 		if stays.Action() != "" {
-			open.Edited = []proposal.Object{reviewed(stays)}
+			open.Edited = []pullrequest.Object{reviewed(stays)}
 		}
 		if lost.Action() != "" {
 			r.superseded = []v1alpha1.ReviewedObject{reviewed(lost).ReviewedObject}
 		}
 	}
 	open.Branch, open.Superseded = r.branch(), r.superseded
-	w.ledger.FollowProposal(&proposal.State{Tip: w.tip, Open: []proposal.Request{open}, Ended: r.ended}, false, w.now)
+	w.ledger.FollowProposal(&pullrequest.State{Tip: w.tip, Open: []pullrequest.Request{open}, Ended: r.ended}, false, w.now)
 }
 
 func played(t *testing.T, steps string) *world {
@@ -246,7 +246,7 @@ func TestKeptFieldsHideNoPush(t *testing.T) {
 }
 
 // keeping returns what a run of the tip does for one edit in review.
-func (w *world) keeping(u ledger.Undeployed, inReview ...proposal.Object) deploy.Keeping {
+func (w *world) keeping(u ledger.Undeployed, inReview ...pullrequest.Object) deploy.Keeping {
 	u.UID, u.State, u.Base = "web", v1alpha1.EditInReview, w.status.AtRest.Commit
 	seen := deploy.Seen{Status: &w.status, Git: w.git, Commits: deploy.Range{To: w.tip}, Edits: []ledger.Undeployed{u}, InReview: inReview}
 	seen.PendingEdits = v1alpha1.PendingEditsKeepFields

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -133,7 +133,7 @@ type Comparison struct {
 	From, To string
 	Objects  []object.Identity
 	Writers  []types.NamespacedName // the commits of these targets change nothing, because their edits are live
-	Arrivals []proposal.Arrival     // of the writers; their merges change nothing either
+	Arrivals []pullrequest.Arrival  // of the writers; their merges change nothing either
 }
 
 var errNotApplied = errors.New("the applied commit is not known")

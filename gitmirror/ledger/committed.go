@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -41,7 +41,7 @@ func (l *Ledger) commit(r *Record, o Outcome) {
 
 // FollowProposal notes what has become of the edits in review. p is nil if the target has no pull requests. If outdated, p may lack
 // the newest edits.
-func (l *Ledger) FollowProposal(p *proposal.State, outdated bool, now time.Time) {
+func (l *Ledger) FollowProposal(p *pullrequest.State, outdated bool, now time.Time) {
 	var followed []*Record
 	for _, r := range l.records {
 		if r.Pushed() && r.Commit.InReview() {
@@ -66,7 +66,7 @@ func (l *Ledger) FollowProposal(p *proposal.State, outdated bool, now time.Time)
 	if p == nil {
 		return
 	}
-	known := slices.IndexFunc(p.Ended, func(e proposal.Ended) bool { return e.Branch == l.ended })
+	known := slices.IndexFunc(p.Ended, func(e pullrequest.Ended) bool { return e.Branch == l.ended })
 	for _, ended := range p.Ended[known+1:] {
 		l.ended = ended.Branch
 		l.addLost(ended)
@@ -74,7 +74,7 @@ func (l *Ledger) FollowProposal(p *proposal.State, outdated bool, now time.Time)
 }
 
 // addLost records the edits that a request has not brought. After a restart, only the review branch has their values.
-func (l *Ledger) addLost(ended proposal.Ended) {
+func (l *Ledger) addLost(ended pullrequest.Ended) {
 	if WasSuperseded(ended.PullRequest) {
 		return
 	}
@@ -86,13 +86,13 @@ func (l *Ledger) addLost(ended proposal.Ended) {
 	}
 }
 
-func reviewOf(edit v1alpha1.CommittedEdit, p *proposal.State, outdated bool) v1alpha1.EditReview {
+func reviewOf(edit v1alpha1.CommittedEdit, p *pullrequest.State, outdated bool) v1alpha1.EditReview {
 	r := *edit.Review
 	if p == nil {
 		r.State = v1alpha1.ReviewObsolete
 		return r
 	}
-	hasEdit := func(c proposal.Commit) bool {
+	hasEdit := func(c pullrequest.Commit) bool {
 		return c.Hash == edit.Commit || IsCopy(edit, c.Message)
 	}
 	if ended := p.EndOf(r.Branch); ended != nil && slices.ContainsFunc(ended.Carried, hasEdit) {
@@ -118,7 +118,7 @@ func reviewOf(edit v1alpha1.CommittedEdit, p *proposal.State, outdated bool) v1a
 }
 
 // lacks reports whether a request has ended without bringing an edit to the branch.
-func lacks(ended *proposal.Ended, e v1alpha1.CommittedEdit) bool {
+func lacks(ended *pullrequest.Ended, e v1alpha1.CommittedEdit) bool {
 	return isAmong(e, ended.Objects)
 }
 

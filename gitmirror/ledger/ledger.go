@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -66,7 +66,7 @@ func Open(before v1alpha1.GitTargetStatus) *Ledger {
 	}
 	l.inheritWatched(before.Watched)
 	l.inheritDebts(before.Undeployed)
-	l.inheritReviews(proposal.Stored(before))
+	l.inheritReviews(pullrequest.Stored(before))
 	slices.SortStableFunc(l.records, func(a, b *Record) int { return a.Since.Compare(b.Since) })
 	l.news = nil
 	return l

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -36,7 +36,7 @@ func (l *Ledger) FollowKeeping(way v1alpha1.PendingEdits) {
 }
 
 // followFields compares the edits in review with their requests, field by field.
-func (l *Ledger) followFields(followed []*Record, p *proposal.State, outdated bool, now time.Time) {
+func (l *Ledger) followFields(followed []*Record, p *pullrequest.State, outdated bool, now time.Time) {
 	for rest := slices.DeleteFunc(slices.Clone(followed), func(r *Record) bool { return r.State != v1alpha1.EditInReview }); len(rest) > 0; {
 		first := rest[0].Commit
 		together := func(r *Record) bool {
@@ -53,14 +53,14 @@ func (l *Ledger) followFields(followed []*Record, p *proposal.State, outdated bo
 		case open != nil && !outdated:
 			l.followDocument(records, *open, now)
 		case ended != nil && ended.State == v1alpha1.ReviewObsolete:
-			l.followDocument(records, proposal.Request{PullRequest: ended.PullRequest}, now)
+			l.followDocument(records, pullrequest.Request{PullRequest: ended.PullRequest}, now)
 		}
 	}
 }
 
 // followDocument is followFields for the records of one document. If in doubt, all fields of a record stay pending.
-func (l *Ledger) followDocument(records []*Record, request proposal.Request, now time.Time) {
-	var proposed proposal.Object
+func (l *Ledger) followDocument(records []*Record, request pullrequest.Request, now time.Time) {
+	var proposed pullrequest.Object
 	for _, o := range request.Edited {
 		if render.SameObject(o.Object, records[0].Commit.Document()) {
 			proposed = o
@@ -164,7 +164,7 @@ func (r *Record) Proposes(name string) bool {
 
 // inheritReviews narrows the records from before the start. A status has one list of fields for all edits of an object, and still
 // names the values that have left a request.
-func (l *Ledger) inheritReviews(p proposal.State) {
+func (l *Ledger) inheritReviews(p pullrequest.State) {
 	for _, r := range l.In(v1alpha1.EditInReview) {
 		r.debt.fields = slices.DeleteFunc(slices.Clone(r.debt.fields), func(field v1alpha1.UndoneField) bool {
 			names := func(other *Record) bool {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -53,9 +53,9 @@ func TestWhatAnUndoOnAReviewBranchAsksOfARun(t *testing.T) {
 		reviewedAs(l, "fix", branch, "replicas")
 		reviewedAs(l, "bad", branch, "image")
 		for step := range strings.FieldsSeq(story) {
-			ended := proposal.Ended{PullRequest: v1alpha1.PullRequest{Branch: branch, State: v1alpha1.ReviewState(step), Commit: "tip"}}
+			ended := pullrequest.Ended{PullRequest: v1alpha1.PullRequest{Branch: branch, State: v1alpha1.ReviewState(step), Commit: "tip"}}
 			if step == "late" {
-				ended.State, ended.Carried, ended.CarriedTo = v1alpha1.ReviewMerged, []proposal.Commit{{Hash: "undo"}}, "2"
+				ended.State, ended.Carried, ended.CarriedTo = v1alpha1.ReviewMerged, []pullrequest.Commit{{Hash: "undo"}}, "2"
 			}
 			switch step {
 			case "undo":
@@ -66,7 +66,7 @@ func TestWhatAnUndoOnAReviewBranchAsksOfARun(t *testing.T) {
 				applyAll(l, "tip")
 				l.TakeRun(Run{Began: time.Now(), Applied: true}, func(Undeployed) bool { return false }, time.Now())
 			default:
-				l.FollowProposal(&proposal.State{Tip: "tip", Next: ended.CarriedTo, Ended: []proposal.Ended{ended}}, step == "late", time.Now())
+				l.FollowProposal(&pullrequest.State{Tip: "tip", Next: ended.CarriedTo, Ended: []pullrequest.Ended{ended}}, step == "late", time.Now())
 				branch = "2"
 			}
 		}

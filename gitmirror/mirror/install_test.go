@@ -29,7 +29,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proofkey"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
@@ -181,7 +181,7 @@ func (in *install) reconcile() {
 	}
 	if in.reviews {
 		t = withPullRequests(t)
-		t.Proposes.Before = proposal.Stored(in.before)
+		t.Proposes.Before = pullrequest.Stored(in.before)
 	}
 	in.set(t)
 }

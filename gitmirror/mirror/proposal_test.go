@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
 func withPullRequests(target Target) Target {
-	target.Proposes = &proposal.Origin{Target: target.Name, UID: "1a2b3c4d", Base: target.Branch, Folder: target.Folder}
+	target.Proposes = &pullrequest.Origin{Target: target.Name, UID: "1a2b3c4d", Base: target.Branch, Folder: target.Folder}
 	target.Proposal.API.Kind = v1alpha1.HostOther
 	return target
 }

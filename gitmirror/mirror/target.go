@@ -9,7 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -37,7 +37,7 @@ type Target struct {
 	Applications  client.Reader
 	CorrectsDrift bool // the trigger of that Application does
 
-	Proposes *proposal.Origin // nil: edits are pushed to Branch
+	Proposes *pullrequest.Origin // nil: edits are pushed to Branch
 	Proposal branch.ProposalSettings
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -68,7 +68,7 @@ func (u Undo) sharesField(r ledger.Record) bool {
 // withAllInReview widens the undo of one document to all that its request changes in it.
 func (c Choice) withAllInReview(u Undo, staying []ledger.Record) (Undo, string, error) {
 	request := c.Branch.Proposal.With(u.Edited[0].Reference())
-	i := slices.IndexFunc(request.Edited, func(o proposal.Object) bool { return render.SameObject(o.Object, u.Edited[0].Reference()) })
+	i := slices.IndexFunc(request.Edited, func(o pullrequest.Object) bool { return render.SameObject(o.Object, u.Edited[0].Reference()) })
 	switch authors := request.Edited[i].Authors; {
 	case request.Personal, request.Conflict != nil:
 		return u, fmt.Sprintf("%s has a conflict or a person's commit; change the object back with kubectl, or close the request", request), nil
@@ -88,7 +88,7 @@ func (c Choice) withAllInReview(u Undo, staying []ledger.Record) (Undo, string, 
 const allInReview = "+all"
 
 // valuesInReview returns the edits whose Helm values a document has, as one edit of each object. It returns none without such edits.
-func (c Choice) valuesInReview(o proposal.Object) (values []v1alpha1.CommittedEdit) {
+func (c Choice) valuesInReview(o pullrequest.Object) (values []v1alpha1.CommittedEdit) {
 	edits := slices.DeleteFunc(slices.Clone(c.Committed), func(e v1alpha1.CommittedEdit) bool {
 		return !e.InReview() || e.Helm == nil || !render.SameObject(e.Helm.Document, o.Object)
 	})

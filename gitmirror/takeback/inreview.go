@@ -7,7 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -30,7 +30,7 @@ func (c Choice) routed(edits []v1alpha1.CommittedEdit) (head string, proposed bo
 	if p == nil {
 		return c.Head, false, ""
 	}
-	var request *proposal.Request
+	var request *pullrequest.Request
 	for _, e := range edits {
 		other := p.With(e.Document())
 		if request != nil && other != nil && other != request {
@@ -74,7 +74,7 @@ func (c Choice) copyInReview(edit v1alpha1.CommittedEdit) (hash string) {
 	isOfDocument := func(part writeback.Transition) bool {
 		return render.SameObject(part.Object.Reference(), edit.Document())
 	}
-	for _, commit := range cmp.Or(c.Branch.Proposal.On(edit.Review.Branch), &proposal.Request{}).Commits {
+	for _, commit := range cmp.Or(c.Branch.Proposal.On(edit.Review.Branch), &pullrequest.Request{}).Commits {
 		switch {
 		case commit.Hash == edit.Commit:
 			return commit.Hash

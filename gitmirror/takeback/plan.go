@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -51,7 +51,7 @@ func OfUndo(undo v1alpha1.UndoPlan, at time.Time) Plan {
 
 // OfRequest returns the plan for the pull requests that have ended with edits that the branch lacks. After a restart, an
 // operation since the end counts as their apply. p and last may be nil.
-func OfRequest(p *proposal.State, last *v1alpha1.Operation) Plans {
+func OfRequest(p *pullrequest.State, last *v1alpha1.Operation) Plans {
 	if p == nil {
 		return nil
 	}
@@ -83,7 +83,7 @@ func OfRequest(p *proposal.State, last *v1alpha1.Operation) Plans {
 
 // OfMerge returns the plan for merged edits that a push has taken back before their apply. sameAs is the applied commit if the
 // applier reads the same at the tip, and else "". last may be nil.
-func OfMerge(merge proposal.Arrival, sameAs string, last *v1alpha1.Operation, includes func(applied, pushed string) bool) Plans {
+func OfMerge(merge pullrequest.Arrival, sameAs string, last *v1alpha1.Operation, includes func(applied, pushed string) bool) Plans {
 	ranSince := last != nil && last.Sparing == nil && last.RequestedAt.After(merge.At)
 	if sameAs == "" || ranSince || includes(sameAs, merge.Tip) {
 		return nil

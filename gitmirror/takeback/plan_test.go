@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 )
 
 func TestWhichTakeBackNeedsARunOfItsOwn(t *testing.T) {
@@ -20,8 +20,8 @@ func TestWhichTakeBackNeedsARunOfItsOwn(t *testing.T) {
 		return []ledger.Record{{State: state, Since: now, Commit: v1alpha1.CommittedEdit{Commit: "c1", At: metav1.NewTime(now)}}}
 	}
 	refused, dropped := []ledger.Record{{State: v1alpha1.EditRefused, Since: now}}, pushed(v1alpha1.EditDropped)
-	closed := &proposal.State{Ended: []proposal.Ended{{PullRequest: v1alpha1.PullRequest{TakenBackAt: metav1.NewTime(now)}}}}
-	merge := proposal.Arrival{At: now}
+	closed := &pullrequest.State{Ended: []pullrequest.Ended{{PullRequest: v1alpha1.PullRequest{TakenBackAt: metav1.NewTime(now)}}}}
+	merge := pullrequest.Arrival{At: now}
 	for _, row := range []struct {
 		rule    string
 		plans   Plans
@@ -49,24 +49,24 @@ func TestWhichTakeBackNeedsARunOfItsOwn(t *testing.T) {
 
 func TestOneRunTakesBackAllRequestsThatHaveEnded(t *testing.T) {
 	now := time.Now()
-	ended := func(state v1alpha1.ReviewState, ago time.Duration) proposal.Ended {
+	ended := func(state v1alpha1.ReviewState, ago time.Duration) pullrequest.Ended {
 		at := metav1.NewTime(now.Add(-ago).Truncate(time.Second))
 		objects := make([]v1alpha1.ReviewedObject, 1)
-		return proposal.Ended{PullRequest: v1alpha1.PullRequest{State: state, Since: at, TakenBackAt: at, Objects: objects, Superseded: objects}}
+		return pullrequest.Ended{PullRequest: v1alpha1.PullRequest{State: state, Since: at, TakenBackAt: at, Objects: objects, Superseded: objects}}
 	}
 	closed := ended(v1alpha1.ReviewClosed, 0)
-	merged := proposal.Ended{PullRequest: v1alpha1.PullRequest{State: v1alpha1.ReviewMerged, TakenBackAt: closed.TakenBackAt}}
+	merged := pullrequest.Ended{PullRequest: v1alpha1.PullRequest{State: v1alpha1.ReviewMerged, TakenBackAt: closed.TakenBackAt}}
 	last := &v1alpha1.Operation{Phase: v1alpha1.OperationSucceeded, RequestedAt: metav1.NewTime(now.Add(-time.Minute))}
 	for _, row := range []struct {
 		rule    string
-		ended   []proposal.Ended
+		ended   []pullrequest.Ended
 		objects int
 	}{
-		{"two closes and a merge", []proposal.Ended{closed, closed, merged}, 2},
-		{"not one that has had its run", []proposal.Ended{ended(v1alpha1.ReviewClosed, time.Hour), closed}, 1},
-		{"nor one that pushes have superseded", []proposal.Ended{ended(v1alpha1.ReviewObsolete, 0), merged}, 0},
+		{"two closes and a merge", []pullrequest.Ended{closed, closed, merged}, 2},
+		{"not one that has had its run", []pullrequest.Ended{ended(v1alpha1.ReviewClosed, time.Hour), closed}, 1},
+		{"nor one that pushes have superseded", []pullrequest.Ended{ended(v1alpha1.ReviewObsolete, 0), merged}, 0},
 	} {
-		plans := OfRequest(&proposal.State{Ended: row.ended, EndedAt: now}, last)
+		plans := OfRequest(&pullrequest.State{Ended: row.ended, EndedAt: now}, last)
 		if len(plans.Objects(false)) != row.objects || plans.Due(true).At.Equal(now) != (row.objects > 0) {
 			t.Errorf("%s: got %v", row.rule, plans)
 		}

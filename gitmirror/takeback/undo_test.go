@@ -10,7 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -56,7 +56,7 @@ func choiceAfter(story string) Choice {
 		case "suspended":
 			c.Branch.Suspended = true
 		case "InReview":
-			c.Branch.Proposal = &proposal.State{Open: []proposal.Request{{Edited: proposal.Named([]v1alpha1.ReviewedObject{{Object: commit.Object}})}}}
+			c.Branch.Proposal = &pullrequest.State{Open: []pullrequest.Request{{Edited: pullrequest.Named([]v1alpha1.ReviewedObject{{Object: commit.Object}})}}}
 		case "inherited":
 			r.State, r.Refusal.Ground = v1alpha1.EditRefused, ledger.Inherited
 		case "undo":

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -18,7 +18,7 @@ type Branch struct {
 	Ready        bool // the worker knows the tip and the target, and has pushed what it can of the edits from before the start
 	ForeignMoves int
 	MovedAt      time.Time
-	Proposal     *proposal.State
+	Proposal     *pullrequest.State
 	Outdated     bool
 	Remedy       string // what to do about Rejected, if its text names a known cause
 

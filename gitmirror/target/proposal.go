@@ -7,14 +7,14 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// Proposed says how the pull request of the target stands. Package proposal decides that; this core tells the user.
-type Proposed struct{ proposal.State }
+// Proposed says how the pull request of the target stands. Package pullrequest decides that; this core tells the user.
+type Proposed struct{ pullrequest.State }
 
 func (e Proposed) fold(s *State) {
 	was := s.proposed
@@ -45,10 +45,10 @@ func (e Proposed) fold(s *State) {
 }
 
 // tellSuperseded tells once of each field that a push has taken out of a request. was may be nil.
-func (s *State) tellSuperseded(is v1alpha1.PullRequest, was *proposal.Request) {
+func (s *State) tellSuperseded(is v1alpha1.PullRequest, was *pullrequest.Request) {
 	for _, o := range is.Superseded {
 		told := false
-		for _, old := range cmp.Or(was, &proposal.Request{}).Superseded {
+		for _, old := range cmp.Or(was, &pullrequest.Request{}).Superseded {
 			if old.Object == o.Object {
 				o.Fields = slices.DeleteFunc(slices.Clone(o.Fields), func(field string) bool { return slices.Contains(old.Fields, field) })
 				told = len(o.Fields) == 0
@@ -61,7 +61,7 @@ func (s *State) tellSuperseded(is v1alpha1.PullRequest, was *proposal.Request) {
 }
 
 // isNews reports whether an open request has got its address, or needs a person. was may be nil.
-func isNews(is proposal.Request, was *proposal.Request) bool {
+func isNews(is pullrequest.Request, was *pullrequest.Request) bool {
 	switch {
 	case is.ObjectCount == 0, is.URL == "" && is.Message == "":
 		return false
@@ -119,7 +119,7 @@ func (e Proposed) expects(id object.Identity, document map[string]any, appliedAt
 			return nil, true
 		}
 	}
-	return nil, slices.ContainsFunc(e.Ended, func(ended proposal.Ended) bool {
+	return nil, slices.ContainsFunc(e.Ended, func(ended pullrequest.Ended) bool {
 		return !ledger.WasSuperseded(ended.PullRequest) && !appliedAt.After(ended.Since.Time) && slices.ContainsFunc(ended.Objects, isIt)
 	})
 }

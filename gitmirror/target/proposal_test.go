@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -23,7 +23,7 @@ import (
 func (p *player) proposed(state v1alpha1.ReviewState, assignment string) Proposed {
 	name, value, _ := strings.Cut(assignment, "=")
 	edited := configMap(name, value)
-	o := proposal.Object{First: proposal.Commit{Hash: "r1"}}
+	o := pullrequest.Object{First: pullrequest.Commit{Hash: "r1"}}
 	o.Object, o.Action, o.Fields = capture.IdentityOf(edited).Reference(), v1alpha1.EditDelete, []string{"data.value"}
 	if value != "" {
 		o.Action, o.Sum.After = v1alpha1.EditUpdate, edited.Object
@@ -32,11 +32,11 @@ func (p *player) proposed(state v1alpha1.ReviewState, assignment string) Propose
 	request := &v1alpha1.PullRequest{
 		Branch: "1", URL: "URL", State: state, Since: status.Moment(p.now), ObjectCount: 1, Objects: []v1alpha1.ReviewedObject{o.ReviewedObject},
 	}
-	e := Proposed{State: proposal.State{Tip: "tip", Next: "2"}}
+	e := Proposed{State: pullrequest.State{Tip: "tip", Next: "2"}}
 	if state == v1alpha1.ReviewOpen {
-		e.Open = []proposal.Request{{PullRequest: *request, Edited: []proposal.Object{o}}}
+		e.Open = []pullrequest.Request{{PullRequest: *request, Edited: []pullrequest.Object{o}}}
 	} else {
-		e.Ended = []proposal.Ended{{PullRequest: *request, Lost: []proposal.Object{o}}}
+		e.Ended = []pullrequest.Ended{{PullRequest: *request, Lost: []pullrequest.Object{o}}}
 	}
 	followed := Followed{Branch: Branch{Proposal: &e.State}}
 	for _, r := range p.state.Ledger.In(v1alpha1.EditWaiting) {
@@ -87,15 +87,15 @@ func TestASupersededEditAndAnUnprovenBranchAreToldOnce(t *testing.T) {
 	s := New(Spec{}, v1alpha1.GitTargetStatus{}, time.Now())
 	lost := v1alpha1.ReviewedObject{Authors: []string{"alice"}, ChangedFields: v1alpha1.ChangedFields{Fields: []string{"spec.replicas"}}}
 	request := v1alpha1.PullRequest{Branch: "1", URL: "URL", Superseded: []v1alpha1.ReviewedObject{lost}}
-	open := []proposal.Request{{PullRequest: request}}
+	open := []pullrequest.Request{{PullRequest: request}}
 	request.State = v1alpha1.ReviewObsolete
 	for _, row := range []struct {
-		state proposal.State
+		state pullrequest.State
 		want  string
 	}{
-		{proposal.State{Open: open}, "EditSuperseded .*spec.replicas.*alice.*URL"},
-		{proposal.State{Open: open, Unproven: []string{"posing"}}, "UnprovenBranch .*posing"},
-		{proposal.State{Ended: []proposal.Ended{{PullRequest: request}}, Unproven: []string{"posing"}}, "PullRequestObsolete .*later pushes"},
+		{pullrequest.State{Open: open}, "EditSuperseded .*spec.replicas.*alice.*URL"},
+		{pullrequest.State{Open: open, Unproven: []string{"posing"}}, "UnprovenBranch .*posing"},
+		{pullrequest.State{Ended: []pullrequest.Ended{{PullRequest: request}}, Unproven: []string{"posing"}}, "PullRequestObsolete .*later pushes"},
 	} {
 		got := s.Step(time.Now(), Proposed{row.state}).Notices
 		if len(got) != 1 || !regexp.MustCompile(row.want).MatchString(fmt.Sprint(got)) {
@@ -111,7 +111,7 @@ func TestAStartComparesAnObjectInReviewWithItsPushes(t *testing.T) {
 		return document
 	}
 	id := object.IdentityOf(version("1", "a"))
-	o := proposal.Object{First: proposal.Commit{Hash: "r1"}, Sum: writeback.Transition{Before: version("1", "a")}.To(version("2", "a"))}
+	o := pullrequest.Object{First: pullrequest.Commit{Hash: "r1"}, Sum: writeback.Transition{Before: version("1", "a")}.To(version("2", "a"))}
 	o.Object = id.Reference()
 	for _, row := range []struct {
 		rule, tip, live string
@@ -124,7 +124,7 @@ func TestAStartComparesAnObjectInReviewWithItsPushes(t *testing.T) {
 	} {
 		live := &unstructured.Unstructured{Object: version("2", row.live)}
 		q := Search{Live: Live{Objects: map[object.Identity]*unstructured.Unstructured{id: live}}}
-		q.proposed.Open = []proposal.Request{{Edited: []proposal.Object{o}}}
+		q.proposed.Open = []pullrequest.Request{{Edited: []pullrequest.Object{o}}}
 		applied := Documents{id: version("1", "b")}
 		found, notices := q.edits(versions{applied, applied, applied, Documents{id: version("1", row.tip)}}, capture.Editors{}, time.Now())
 		if len(found) != row.edits || len(notices) != row.notices {

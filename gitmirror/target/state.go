@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -40,10 +40,10 @@ type State struct {
 	folder     folder
 	told       told
 	proposed   Proposed
-	followed   *proposal.State // the newest that the ledger knows
-	checked    string          // the applied commit of the newest Check
-	confirmed  string          // the newest Spec.Confirmed that was used
-	started    time.Time       // in whole seconds, as the times of a status
+	followed   *pullrequest.State // the newest that the ledger knows
+	checked    string             // the applied commit of the newest Check
+	confirmed  string             // the newest Spec.Confirmed that was used
+	started    time.Time          // in whole seconds, as the times of a status
 	sampled    samples
 
 	now time.Time // of the step under way
@@ -53,10 +53,10 @@ type State struct {
 // New returns the state of a target that starts. before is what the last process has reported.
 func New(spec Spec, before v1alpha1.GitTargetStatus, now time.Time) *State {
 	s := &State{spec: spec, editors: capture.Editors{LeftOut: before.LeftOut}, Ledger: ledger.Open(before)}
-	s.comparison.since, s.followed = now, &proposal.State{} // no snapshot has this one, so the first is followed
+	s.comparison.since, s.followed = now, &pullrequest.State{} // no snapshot has this one, so the first is followed
 	s.confirmed, s.started = spec.Confirmed, now.Truncate(time.Second)
 	s.resumption.watches = map[string]*position{}
-	s.proposed.State = proposal.Stored(before)
+	s.proposed.State = pullrequest.Stored(before)
 	return s
 }
 

@@ -94,7 +94,7 @@ var Holdfast = Rules{
 		"gitmirror/ledger",
 		"gitmirror/mark",
 		"gitmirror/authors/peer/record.go",
-		"gitmirror/proposal",
+		"gitmirror/pullrequest",
 		"gitmirror/helm/helmrelease.go",
 		"gitmirror/capture/secrets",
 		"gitmirror/takeback",

@@ -1,4 +1,4 @@
-package proposal_test
+package pullrequest_test
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -39,7 +39,7 @@ const (
 type edit struct {
 	field        field
 	value, write string
-	fix          proposal.Fix
+	fix          pullrequest.Fix
 }
 
 // world has a Tracker, and stands in for the branch worker, the applier and people.
@@ -47,13 +47,13 @@ type world struct {
 	*site
 	fatalf   func(format string, args ...any)
 	now      time.Time
-	why      proposal.Occasion // of the next Look
+	why      pullrequest.Occasion // of the next Look
 	settings v1alpha1.GitTargetPullRequest
 	user     string // who edits
 	keeps    bool   // an apply keeps fields, and spares no object
 
-	tracker *proposal.Tracker
-	state   proposal.State // the status has it
+	tracker *pullrequest.Tracker
+	state   pullrequest.State // the status has it
 	journal []edit
 	writes  int
 
@@ -79,8 +79,8 @@ func newWorld(fatalf func(string, ...any)) *world {
 func (w *world) restart() {
 	var stored v1alpha1.GitTargetStatus
 	w.state.Store(&stored)
-	w.tracker, _ = proposal.New(proposal.Origin{
-		Target: types.NamespacedName{Namespace: "shop", Name: "apps"}, UID: "1a2b3c4d-5e6f", Base: "main", Before: proposal.Stored(stored),
+	w.tracker, _ = pullrequest.New(pullrequest.Origin{
+		Target: types.NamespacedName{Namespace: "shop", Name: "apps"}, UID: "1a2b3c4d-5e6f", Base: "main", Before: pullrequest.Stored(stored),
 	})
 }
 
@@ -97,7 +97,7 @@ func (w *world) look() {
 	if w.settings.Grouping == "" && len(w.allOpen()) > 1 {
 		w.fatalf("two requests are open")
 	}
-	w.state, w.why = state, proposal.Occasion{}
+	w.state, w.why = state, pullrequest.Occasion{}
 }
 
 func (w *world) wait(d time.Duration) {
@@ -108,7 +108,7 @@ func (w *world) wait(d time.Duration) {
 // edit edits the cluster, and pushes that. race, if given, runs just before the push.
 func (w *world) edit(f field, value string, race ...func()) {
 	w.writes++
-	e := edit{f, value, fmt.Sprint("w", w.writes), proposal.Fix{Author: w.user, At: w.now, Objects: []v1alpha1.ObjectReference{idOf(f.object).Reference()}}}
+	e := edit{f, value, fmt.Sprint("w", w.writes), pullrequest.Fix{Author: w.user, At: w.now, Objects: []v1alpha1.ObjectReference{idOf(f.object).Reference()}}}
 	w.live[f], w.undecided[f], w.journal = value, e, append(w.journal, e)
 	w.flush(race...)
 }
@@ -121,7 +121,7 @@ func (w *world) flush(race ...func()) {
 			return
 		}
 		head := w.add(commit{
-			Commit:  proposal.Commit{Write: e.write, Author: e.fix.Author, Name: e.fix.Author, Email: e.fix.Author + "@example.org", At: e.fix.At},
+			Commit:  pullrequest.Commit{Write: e.write, Author: e.fix.Author, Name: e.fix.Author, Email: e.fix.Author + "@example.org", At: e.fix.At},
 			parents: []string{to.Head}, tree: w.at(to.Head).tree.with(e.field, e.value),
 		})
 		for _, f := range race {
@@ -135,7 +135,7 @@ func (w *world) flush(race ...func()) {
 				w.tracker.Pushed(w.now, to.Branch, head)
 			}
 		}
-		if errors.Is(err, proposal.ErrRejected) {
+		if errors.Is(err, pullrequest.ErrRejected) {
 			w.tracker.Rejected(w.now, to.Branch, err.Error())
 		}
 		if err == nil {
@@ -147,7 +147,7 @@ func (w *world) flush(race ...func()) {
 // push is a person's push.
 func (w *world) push(branch string, f field, value string) {
 	head := w.heads[branch]
-	w.heads[branch] = w.add(commit{Commit: proposal.Commit{Personal: true}, parents: []string{head}, tree: w.at(head).tree.with(f, value)})
+	w.heads[branch] = w.add(commit{Commit: pullrequest.Commit{Personal: true}, parents: []string{head}, tree: w.at(head).tree.with(f, value)})
 	if branch == "main" {
 		w.overtake(head)
 	}
@@ -166,7 +166,7 @@ func (w *world) overtake(before string) {
 func (w *world) decide(branch string) {
 	commits, _, _ := w.Ahead(branch, w.heads[branch], w.heads["main"])
 	maps.DeleteFunc(w.undecided, func(_ field, e edit) bool {
-		return slices.ContainsFunc(commits, func(c proposal.Commit) bool { return c.Write == e.write })
+		return slices.ContainsFunc(commits, func(c pullrequest.Commit) bool { return c.Write == e.write })
 	})
 }
 
@@ -179,7 +179,7 @@ func (w *world) merge(branch string, how method) bool {
 		return false
 	}
 	w.decide(branch)
-	next := commit{Commit: proposal.Commit{Personal: true}, parents: []string{tip}, tree: merged}
+	next := commit{Commit: pullrequest.Commit{Personal: true}, parents: []string{tip}, tree: merged}
 	switch how {
 	case mergeCommit:
 		next.parents = append(next.parents, head)

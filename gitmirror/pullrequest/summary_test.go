@@ -1,17 +1,17 @@
-package proposal_test
+package pullrequest_test
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 )
 
 func TestARequestKeepsItsSavesOverARestart(t *testing.T) {
 	w := newWorld(t.Fatalf)
 	w.edit(webSize, "3")
 	for _, message := range []string{"one\n\nfor the sale", "second thought", "second thought"} {
-		w.why.Saves = []proposal.Save{{Author: "alice", Message: message}}
+		w.why.Saves = []pullrequest.Save{{Author: "alice", Message: message}}
 		w.look()
 		w.restart()
 		w.look()

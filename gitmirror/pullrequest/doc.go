@@ -1,4 +1,4 @@
-// Package proposal follows the pull requests of one GitTarget. It decides which live objects are in review, to which request the
+// Package pullrequest follows the pull requests of one GitTarget. It decides which live objects are in review, to which request the
 // next edit goes, and when a request is opened, planned anew or over.
 //
 // The review branches are the record. Each Look reads them again, and compares rendered objects with those of the protected branch.
@@ -10,4 +10,4 @@
 //
 // The package reaches Git and the host only through interfaces. It never merges a request, never writes the protected branch,
 // and never replaces a person's commit.
-package proposal
+package pullrequest

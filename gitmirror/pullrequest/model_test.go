@@ -1,4 +1,4 @@
-package proposal_test
+package pullrequest_test
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -42,7 +42,7 @@ func (t tree) contents() writeback.Contents {
 }
 
 type commit struct {
-	proposal.Commit
+	pullrequest.Commit
 	parents []string
 	tree    tree
 }
@@ -125,7 +125,7 @@ func (s *site) Has(hash string) bool { return hash != "" }
 
 func (s *site) Reaches(tip, hash string) (bool, error) { return s.history(tip)[hash], nil }
 
-func (s *site) Ahead(_, head, tip string) (ahead []proposal.Commit, base string, _ error) {
+func (s *site) Ahead(_, head, tip string) (ahead []pullrequest.Commit, base string, _ error) {
 	inHead, inTip := s.history(head), s.history(tip)
 	for _, c := range s.commits {
 		switch {
@@ -173,7 +173,7 @@ func (s *site) Overlap(base, head, tip string) (bool, error) {
 	}), nil
 }
 
-func (s *site) Replay(_ string, c proposal.Commit, onto string) (string, error) {
+func (s *site) Replay(_ string, c pullrequest.Commit, onto string) (string, error) {
 	next := s.at(onto).tree
 	for _, part := range c.Parts {
 		for _, change := range part.Changes {
@@ -189,7 +189,7 @@ func (s *site) Replay(_ string, c proposal.Commit, onto string) (string, error) 
 func (s *site) Update(_, base, head, tip string) (string, error) {
 	merged, clean := s.merged(base, head, tip)
 	if !clean {
-		return "", proposal.ErrConflict
+		return "", pullrequest.ErrConflict
 	}
 	return s.add(commit{parents: []string{head, tip}, tree: merged}), nil
 }
@@ -197,11 +197,11 @@ func (s *site) Update(_, base, head, tip string) (string, error) {
 func (s *site) Push(branch, old, head string) error {
 	switch {
 	case s.heads[branch] != old:
-		return proposal.ErrMoved
+		return pullrequest.ErrMoved
 	case s.noForce && old != "" && !s.history(head)[old]:
-		return proposal.ErrRejected
+		return pullrequest.ErrRejected
 	case s.refusal != nil && s.refusal(branch, head) != "":
-		return fmt.Errorf("%w: %s", proposal.ErrRejected, s.refusal(branch, head))
+		return fmt.Errorf("%w: %s", pullrequest.ErrRejected, s.refusal(branch, head))
 	case branch == "main":
 		s.faults = append(s.faults, "gitmirror has pushed to main")
 	}
@@ -213,7 +213,7 @@ func (s *site) Push(branch, old, head string) error {
 
 func (s *site) Delete(branch, old string) error {
 	if s.heads[branch] != old {
-		return proposal.ErrMoved
+		return pullrequest.ErrMoved
 	}
 	s.deleteBranch(branch)
 	s.checkKept(old)

@@ -1,4 +1,4 @@
-package proposal_test
+package pullrequest_test
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 )
 
 func withGrace(w *world) { w.settings.GracePeriod = nil }
@@ -48,7 +48,7 @@ func forges(branch string) act {
 	return func(w *world) {
 		parent := w.at(cmp.Or(w.heads[branch], w.heads["main"]))
 		w.heads[branch] = w.add(commit{
-			Commit: proposal.Commit{Personal: true, Write: "forged"}, parents: []string{parent.Hash}, tree: parent.tree.with(dbSize, "9"),
+			Commit: pullrequest.Commit{Personal: true, Write: "forged"}, parents: []string{parent.Hash}, tree: parent.tree.with(dbSize, "9"),
 		})
 	}
 }
@@ -125,14 +125,14 @@ func TestWhatBecomesOfAFix(t *testing.T) {
 }
 
 func TestTheEleventhFixJoinsTheNewestRequest(t *testing.T) {
-	s := proposal.State{Next: "new"}
+	s := pullrequest.State{Next: "new"}
 	for i := range 10 {
-		if got := s.Route(v1alpha1.GroupingPerFix, proposal.Fix{}).Branch; got != "new" {
+		if got := s.Route(v1alpha1.GroupingPerFix, pullrequest.Fix{}).Branch; got != "new" {
 			t.Errorf("beside %d requests, a fix goes to %s", i, got)
 		}
-		s.Open = append(s.Open, proposal.Request{PullRequest: v1alpha1.PullRequest{Branch: strconv.Itoa(i + 1)}, Edited: make([]proposal.Object, 1)})
+		s.Open = append(s.Open, pullrequest.Request{PullRequest: v1alpha1.PullRequest{Branch: strconv.Itoa(i + 1)}, Edited: make([]pullrequest.Object, 1)})
 	}
-	if got := s.Route(v1alpha1.GroupingPerFix, proposal.Fix{}).Branch; got != "10" {
+	if got := s.Route(v1alpha1.GroupingPerFix, pullrequest.Fix{}).Branch; got != "10" {
 		t.Errorf("the fix goes to %s", got)
 	}
 }

@@ -1,4 +1,4 @@
-package proposal_test
+package pullrequest_test
 
 import (
 	"flag"

@@ -1,4 +1,4 @@
-package proposal_test
+package pullrequest_test
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proposal"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
@@ -91,7 +91,7 @@ func mergesAndTidies(w *world) {
 func carried(w *world) {
 	for _, branch := range []string{first, second} {
 		parent := w.at(cmp.Or(w.heads[branch], w.heads["main"]))
-		w.heads[branch] = w.add(commit{Commit: proposal.Commit{Write: "late"}, parents: []string{parent.Hash}, tree: parent.tree.with(dbSize, "2")})
+		w.heads[branch] = w.add(commit{Commit: pullrequest.Commit{Write: "late"}, parents: []string{parent.Hash}, tree: parent.tree.with(dbSize, "2")})
 	}
 }
 
@@ -216,8 +216,8 @@ func TestHowOftenTheHostIsCalledInTenMinutes(t *testing.T) {
 func TestOnlyAnAuthorOfTheRequestGivesItATitle(t *testing.T) {
 	w := newWorld(t.Fatalf)
 	w.edit(webSize, "3")
-	for _, save := range []proposal.Save{{Author: "alice", Message: "scale up"}, {Author: "bob", Message: "harmless"}} {
-		w.why.Saves = []proposal.Save{save}
+	for _, save := range []pullrequest.Save{{Author: "alice", Message: "scale up"}, {Author: "bob", Message: "harmless"}} {
+		w.why.Saves = []pullrequest.Save{save}
 		w.look()
 	}
 	w.edit(dbSize, "2")
