@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/trailer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )

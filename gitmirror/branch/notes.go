@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/trailer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"

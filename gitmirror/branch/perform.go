@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
-	"github.com/holdfast-gitops/holdfast/gitmirror/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/gitmirror/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"

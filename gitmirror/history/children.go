@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/trailer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 	"github.com/holdfast-gitops/holdfast/internal/object"

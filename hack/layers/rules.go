@@ -99,7 +99,7 @@ var Holdfast = Rules{
 		"gitmirror/capture/secrets",
 		"gitmirror/takeback",
 		"gitmirror/target",
-		"gitmirror/trailer",
+		"gitmirror/ledger/trailer",
 		"gitmirror/watch/backlog.go",
 		"injector/inject",
 		"internal/argocd",
