@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 )
 
 const (
@@ -28,19 +28,19 @@ const (
 
 // storedMarks is the value of marksKey. Its keys are stored in users' clusters, so they never change.
 type storedMarks struct {
-	Folder  string              `json:"Folder"`  // the id of the writer's data folder
-	Targets map[string]mark.Set `json:"Targets"` // by namespace/name
+	Folder  string                  `json:"Folder"`  // the id of the writer's data folder
+	Targets map[string]bookmark.Set `json:"Targets"` // by namespace/name
 }
 
 // marks is what a Secret knows of them.
 type marks struct {
 	storedMarks
-	unclaimed map[string]mark.Set // of the last process
-	since     time.Time           // when those were read
+	unclaimed map[string]bookmark.Set // of the last process
+	since     time.Time               // when those were read
 }
 
 // TakeMarks returns, once, the marks that the last process has stored for a target. It waits until the Secret is read, or ctx ends.
-func (s *Secret) TakeMarks(ctx context.Context, target types.NamespacedName) mark.Set {
+func (s *Secret) TakeMarks(ctx context.Context, target types.NamespacedName) bookmark.Set {
 	select {
 	case <-s.loaded:
 	case <-ctx.Done():
@@ -53,7 +53,7 @@ func (s *Secret) TakeMarks(ctx context.Context, target types.NamespacedName) mar
 }
 
 // StoreMarks replaces the marks of a target. The zero Set removes them. It does not block.
-func (s *Secret) StoreMarks(target types.NamespacedName, set mark.Set) {
+func (s *Secret) StoreMarks(target types.NamespacedName, set bookmark.Set) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.journals == nil {
@@ -63,7 +63,7 @@ func (s *Secret) StoreMarks(target types.NamespacedName, set mark.Set) {
 	s.marks.Targets[target.String()] = set
 	if len(set.Watches) == 0 {
 		delete(s.marks.Targets, target.String())
-		set = mark.Set{}
+		set = bookmark.Set{}
 	}
 	if was.Steps != set.Steps || was.Compared != set.Compared || was.Owner != set.Owner {
 		s.changed()
@@ -96,7 +96,7 @@ func (s *Secret) loadMarks(data []byte) marks {
 	if err != nil {
 		s.opts.Log.Error(err, "the data folder may have edits that another pod has dealt with")
 	}
-	loaded := marks{storedMarks: storedMarks{Folder: folder, Targets: map[string]mark.Set{}}, unclaimed: stored.Targets, since: time.Now()}
+	loaded := marks{storedMarks: storedMarks{Folder: folder, Targets: map[string]bookmark.Set{}}, unclaimed: stored.Targets, since: time.Now()}
 	maps.Copy(loaded.Targets, stored.Targets)
 	return loaded
 }

@@ -17,21 +17,21 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 )
 
 var apps = types.NamespacedName{Namespace: "shop", Name: "apps"}
 
 // marksAt returns the marks of one watch. Each open change has its version as its id.
-func marksAt(version string, open ...int) mark.Set {
-	m := mark.Mark{Version: version}
+func marksAt(version string, open ...int) bookmark.Set {
+	m := bookmark.Mark{Version: version}
 	for _, at := range open {
-		m.Open = append(m.Open, mark.Change{ID: ledger.ID(strconv.Itoa(at)), After: strconv.Itoa(at - 1)})
+		m.Open = append(m.Open, bookmark.Change{ID: ledger.ID(strconv.Itoa(at)), After: strconv.Itoa(at - 1)})
 	}
-	return mark.Set{Watches: map[string]mark.Mark{"v1/configmaps/shop": m}, Steps: 1}
+	return bookmark.Set{Watches: map[string]bookmark.Mark{"v1/configmaps/shop": m}, Steps: 1}
 }
 
-func nextMark(t *testing.T, c client.Client) (m mark.Mark) {
+func nextMark(t *testing.T, c client.Client) (m bookmark.Mark) {
 	process(t, c, func(s *Secret) { m = s.TakeMarks(t.Context(), apps).Watches["v1/configmaps/shop"] })
 	return m
 }
@@ -87,7 +87,7 @@ func TestStoredMarksOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := newSecret(t, nil, nil)
-	want := mark.Set{Owner: "o", At: time.Time{}.Add(time.Second), Compared: true, Watches: marksAt("9", 7).Watches}
+	want := bookmark.Set{Owner: "o", At: time.Time{}.Add(time.Second), Compared: true, Watches: marksAt("9", 7).Watches}
 	if got := s.loadMarks(data.Bytes()).unclaimed["shop/apps"]; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
@@ -43,7 +43,7 @@ type Mirror interface {
 	// State returns the state of a target, and false if it is not mirrored.
 	State(name types.NamespacedName) (core.Report, bool)
 	// Reported says that the status of a target has the records of the Report with these marks.
-	Reported(name types.NamespacedName, marks mark.Set)
+	Reported(name types.NamespacedName, marks bookmark.Set)
 	// Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or
 	// empty during an operation.
 	Undone(name types.NamespacedName, applied string, ended time.Time) []ledger.Undone

@@ -25,7 +25,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -92,7 +92,7 @@ func (m *fakeMirror) Edited([]types.NamespacedName, string, string) ([]object.Id
 
 func (m *fakeMirror) Pause(name types.NamespacedName) { m.paused = append(m.paused, name) }
 
-func (m *fakeMirror) Reported(types.NamespacedName, mark.Set) {}
+func (m *fakeMirror) Reported(types.NamespacedName, bookmark.Set) {}
 
 func (m *fakeMirror) HasEdits(name types.NamespacedName) bool { return m.states[name.Name].Busy }
 

@@ -19,7 +19,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/bases"
@@ -243,7 +243,7 @@ func (m *Mirror) Remove(name types.NamespacedName) {
 	defer m.mu.Unlock()
 	if r := m.targets[name]; r != nil {
 		m.remove(name, r)
-		m.Reported(name, mark.Set{})
+		m.Reported(name, bookmark.Set{})
 	}
 }
 

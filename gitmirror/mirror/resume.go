@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
@@ -21,9 +21,9 @@ type Backup interface {
 	// Of returns the backup of the journal whose file has that name.
 	Of(journal string) branch.Backup
 	// TakeMarks returns, once, the marks that the last process has stored for a target. It may block.
-	TakeMarks(ctx context.Context, target types.NamespacedName) mark.Set
+	TakeMarks(ctx context.Context, target types.NamespacedName) bookmark.Set
 	// StoreMarks replaces the marks of a target. The zero Set removes them.
-	StoreMarks(target types.NamespacedName, marks mark.Set)
+	StoreMarks(target types.NamespacedName, marks bookmark.Set)
 	// Credits returns the authors of watched edits. It may block.
 	Credits(ctx context.Context) []credit.Object
 	// StoreCredits replaces them.
@@ -31,15 +31,15 @@ type Backup interface {
 }
 
 // Reported says that the status of a target has the records of the Report with these marks.
-func (m *Mirror) Reported(name types.NamespacedName, marks mark.Set) {
+func (m *Mirror) Reported(name types.NamespacedName, marks bookmark.Set) {
 	if m.opts.Backup != nil {
 		m.opts.Backup.StoreMarks(name, marks)
 	}
 }
 
-func (m *Mirror) takeMarks(name types.NamespacedName) mark.Set {
+func (m *Mirror) takeMarks(name types.NamespacedName) bookmark.Set {
 	if m.opts.Backup == nil {
-		return mark.Set{}
+		return bookmark.Set{}
 	}
 	return m.opts.Backup.TakeMarks(m.ctx, name)
 }

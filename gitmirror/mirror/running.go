@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
@@ -73,7 +73,7 @@ type setup struct {
 }
 
 // newRunning starts a target without subscriptions.
-func (m *Mirror) newRunning(t Target, b *owned, marks mark.Set) *running {
+func (m *Mirror) newRunning(t Target, b *owned, marks bookmark.Set) *running {
 	if t.Proposes == nil {
 		t.Before.PullRequest, t.Before.LastPullRequest = nil, nil
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -105,8 +105,8 @@ type Report struct {
 
 	Uneditable *v1alpha1.Uneditable // the shell sets it; nil: it has not looked yet
 
-	Resuming bool     // edits from before the start are about to reach the branch worker
-	Marks    mark.Set // to store after the status
+	Resuming bool         // edits from before the start are about to reach the branch worker
+	Marks    bookmark.Set // to store after the status
 }
 
 // blind reports whether gitmirror may miss edits.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/mark"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -28,8 +28,8 @@ const (
 
 // resumption is how far the watches of a target are.
 type resumption struct {
-	owner    ledger.ID // as in mark.Set
-	before   mark.Set  // of the last process, without the watches that have begun
+	owner    ledger.ID    // as in mark.Set
+	before   bookmark.Set // of the last process, without the watches that have begun
 	watches  map[string]*position
 	inHand   int // number of resumed changes between their watch and the branch worker
 	steps    int // as in mark.Set
@@ -38,7 +38,7 @@ type resumption struct {
 
 // position is how far one watch is.
 type position struct {
-	before   mark.Mark // zero if it has not resumed
+	before   bookmark.Mark // zero if it has not resumed
 	caughtUp bool
 	version  string
 	open     []openChange
@@ -46,7 +46,7 @@ type position struct {
 }
 
 type openChange struct {
-	mark.Change
+	bookmark.Change
 	object object.Identity
 	made   time.Time
 	likely bool // it may well be an edit
@@ -57,7 +57,7 @@ func (res Resource) markName() string {
 }
 
 // Inherit takes the marks of the last process. Call it before the first step. journal names where waiting edits are stored.
-func (s *State) Inherit(marks mark.Set, journal string) {
+func (s *State) Inherit(marks bookmark.Set, journal string) {
 	s.resumption.owner = ledger.NewID(s.spec.Created.UTC().String(), s.spec.ClusterUID, s.spec.Folder, journal)
 	if marks.Owner == s.resumption.owner {
 		marks.Watches = maps.Clone(marks.Watches)
@@ -66,7 +66,7 @@ func (s *State) Inherit(marks mark.Set, journal string) {
 }
 
 // BeginWatch returns where a new watch resumes. The mark is zero if it begins with the present.
-func (s *State) BeginWatch(res Resource) mark.Mark {
+func (s *State) BeginWatch(res Resource) bookmark.Mark {
 	r, name := &s.resumption, res.markName()
 	before := r.before.Watches[name]
 	delete(r.before.Watches, name)
@@ -84,7 +84,7 @@ type Progressed struct {
 func (e Progressed) fold(s *State) {
 	p := s.positionOf(e.Watch)
 	if e.Expired {
-		p.before = mark.Mark{}
+		p.before = bookmark.Mark{}
 	}
 	if !p.caughtUp {
 		p.caughtUp, s.out.News = true, true
@@ -119,7 +119,7 @@ func (s *State) pass(e Changed) (seenBefore bool) {
 		return false
 	}
 	id, obj := s.spec.idOfChange(c), c.Intent().Object
-	p.open = append(p.open, openChange{Change: mark.Change{ID: id, After: p.version}, object: obj, made: s.madeAt(e), likely: !s.editors.Unlikely(c)})
+	p.open = append(p.open, openChange{Change: bookmark.Change{ID: id, After: p.version}, object: obj, made: s.madeAt(e), likely: !s.editors.Unlikely(c)})
 	if !e.Resumed {
 		return false
 	}
@@ -186,10 +186,10 @@ func (s *State) hasNoGap() bool {
 }
 
 // marks returns how far the watches are settled, once a status has the ledger's records.
-func (s *State) marks(now time.Time) mark.Set {
+func (s *State) marks(now time.Time) bookmark.Set {
 	r := &s.resumption
 	r.reported = now
-	set := mark.Set{Owner: r.owner, At: now.UTC().Truncate(time.Second), Watches: map[string]mark.Mark{}}
+	set := bookmark.Set{Owner: r.owner, At: now.UTC().Truncate(time.Second), Watches: map[string]bookmark.Mark{}}
 	if s.replays() {
 		set.At = r.before.At
 	}
@@ -213,8 +213,8 @@ func (s *State) marks(now time.Time) mark.Set {
 }
 
 // settle forgets the changes of a watch that are settled, and returns its mark.
-func (s *State) settle(p *position) mark.Mark {
-	m := mark.Mark{Version: p.version}
+func (s *State) settle(p *position) bookmark.Mark {
+	m := bookmark.Mark{Version: p.version}
 	var open []openChange
 	for _, c := range p.open {
 		switch {

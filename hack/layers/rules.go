@@ -92,7 +92,7 @@ var Holdfast = Rules{
 		"gitmirror/deploy",
 		"gitmirror/editable",
 		"gitmirror/ledger",
-		"gitmirror/mark",
+		"gitmirror/ledger/bookmark",
 		"gitmirror/authors/peer/record.go",
 		"gitmirror/pullrequest",
 		"gitmirror/helm/helmrelease.go",

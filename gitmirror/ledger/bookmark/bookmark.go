@@ -1,8 +1,8 @@
-// Package mark says how far the watches of a GitTarget are settled, so that the next process can replay the rest.
+// Package bookmark says how far the watches of a GitTarget are settled, so that the next process can replay the rest.
 //
 // A change is settled if it is no edit, or if its edit is stored where another pod finds it: in Git and the status, or in the
 // journal's Secret. Package target moves the marks, and package backup stores them.
-package mark
+package bookmark
 
 import (
 	"slices"
