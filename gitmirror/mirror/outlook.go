@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/advice"
+	"github.com/holdfast-gitops/holdfast/gitmirror/warning"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -37,7 +37,7 @@ type lookout struct {
 
 // outlook is what is prepared for the warnings of a target. It is never changed.
 type outlook struct {
-	advice.Outlook
+	warning.Outlook
 	target     *setup // as it was when the forecast was made
 	commit     string // of the forecast
 	unmirrored []watch.Scope
@@ -102,7 +102,7 @@ func (l *lookout) refresh() bool {
 	if snap.Tip == "" || l.cluster.Err() != nil {
 		return false
 	}
-	next := &outlook{target: t, commit: snap.Head(), Outlook: advice.Outlook{ForeignMoves: snap.ForeignMoves, PushedAt: snap.Targets[l.name].PushedAt}}
+	next := &outlook{target: t, commit: snap.Head(), Outlook: warning.Outlook{ForeignMoves: snap.ForeignMoves, PushedAt: snap.Targets[l.name].PushedAt}}
 	if old != nil && old.isFor(t) && l.commits(t).OfFolder().Same(old.commit, next.commit) {
 		next.Forecast, next.unmirrored = old.Forecast, old.unmirrored
 		l.outlook.Store(next)
@@ -130,13 +130,13 @@ func (o *outlook) isFor(t *setup) bool {
 	return old == t || old.URL == t.URL && old.Folder == t.Folder && slices.Equal(old.Resources, t.Resources) && reflect.DeepEqual(old.Reading, t.Reading)
 }
 
-// unmirrored is advice.Unmirrored with the resources of the target's cluster.
+// unmirrored is warning.Unmirrored with the resources of the target's cluster.
 func (t *Target) unmirrored(objects []object.Identity) (scopes []watch.Scope) {
 	mapper, err := t.Cluster.Mapper.Get(time.Now())
 	if err != nil {
 		return nil
 	}
-	for _, res := range advice.Unmirrored(t.Spec, objects, mapper) {
+	for _, res := range warning.Unmirrored(t.Spec, objects, mapper) {
 		scopes = append(scopes, scopeOf(res))
 	}
 	return scopes

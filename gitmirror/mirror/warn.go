@@ -7,23 +7,23 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/advice"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/gitmirror/warning"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // Warning returns what to tell the user of a write, or "" if a target may commit it.
 func (a *Adviser) Warning(in *admission.Receiver, w admission.Write) string {
-	var targets []advice.Target
+	var targets []warning.Target
 	for _, l := range *a.lookouts.Load() {
 		if l.isIn(in) {
 			targets = append(targets, l.advised())
 		}
 	}
-	return advice.Warning(targets, advice.Write(w), time.Now())
+	return warning.Warning(targets, warning.Write(w), time.Now())
 }
 
 // Unmirrored returns the resources that the folders of a cluster's targets have, and that those targets do not watch.
@@ -41,17 +41,17 @@ func (l *lookout) isIn(in *admission.Receiver) bool {
 	return l.cluster.Authors.Admission == in && l.ctx.Err() == nil
 }
 
-// advised returns the target as package advice needs it.
-func (l *lookout) advised() advice.Target {
+// advised returns the target as package warning needs it.
+func (l *lookout) advised() warning.Target {
 	t := l.target.Load()
-	look := func() (target.Branch, *advice.Outlook) {
+	look := func() (target.Branch, *warning.Outlook) {
 		b := l.branchOf(l.branchState())
 		if o := l.outlook.Load(); o != nil && o.isFor(t) {
 			return b, &o.Outlook
 		}
 		return b, nil
 	}
-	return advice.Target{Spec: t.Spec, Snapshot: *l.snapshot.Load(), Uneditable: l.inspection.list.Load(), Live: t.object, Records: l.records, Look: look}
+	return warning.Target{Spec: t.Spec, Snapshot: *l.snapshot.Load(), Uneditable: l.inspection.list.Load(), Live: t.object, Records: l.records, Look: look}
 }
 
 // records returns the edits of an object. The owner waits for no other part, so it answers at once.

@@ -64,7 +64,7 @@ var Holdfast = Rules{
 		"cli/pull/self.go",
 		"cli/why",
 		"gitmirror/authors/admission/ledger.go",
-		"gitmirror/advice",
+		"gitmirror/warning",
 		"gitmirror/apply",
 		"gitmirror/audit/fact",
 		"gitmirror/audit/waiting.go",

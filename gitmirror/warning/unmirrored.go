@@ -1,4 +1,4 @@
-package advice
+package warning
 
 import (
 	"k8s.io/apimachinery/pkg/api/meta"
