@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/editable"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/gitmirror/warning/editable"
 	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
 	"github.com/holdfast-gitops/holdfast/internal/helm/pull"
 	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"

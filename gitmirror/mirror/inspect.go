@@ -13,9 +13,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/gitmirror/editable"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
+	"github.com/holdfast-gitops/holdfast/gitmirror/warning/editable"
 	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -29,7 +29,7 @@ const (
 	inspectWithin = 5 * time.Minute
 )
 
-// inspection is what a target knows in advance about the edits that would not reach Git. It is the shell of gitmirror/editable.
+// inspection is what a target knows in advance about the edits that would not reach Git. It is the shell of gitmirror/warning/editable.
 // Its builds and charts belong to child.Background, so no edit and no apply waits for them.
 type inspection struct {
 	changes atomic.Int64                  // of watched objects

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/editable"
+	"github.com/holdfast-gitops/holdfast/gitmirror/warning/editable"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )

@@ -90,7 +90,7 @@ var Holdfast = Rules{
 		"gitmirror/conditions",
 		"gitmirror/authors/credit",
 		"gitmirror/deploy",
-		"gitmirror/editable",
+		"gitmirror/warning/editable",
 		"gitmirror/ledger",
 		"gitmirror/ledger/bookmark",
 		"gitmirror/authors/peer/record.go",
