@@ -8,11 +8,11 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
@@ -65,7 +65,7 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []core.Res
 	}
 	t.Unheld = s.Trigger == nil
 	if s.Trigger != nil {
-		settings := deploy.SettingsOf(s.Trigger)
+		settings := run.SettingsOf(s.Trigger)
 		t.OnEdit, t.OnTakeBack, t.PendingEdits = settings.OnEdit, settings.OnTakeBack, settings.PendingEdits
 		lastApply(s.Trigger, &t)
 	}
@@ -132,7 +132,7 @@ func lastApply(trigger v1alpha1.Trigger, t *mirror.Target) {
 	case op != nil && op.AppliedRevision != "" && held:
 		t.Compare, t.AppliedAt = true, op.RequestedAt.Time
 		t.Applied, _ = applied(op)
-		t.Spared = deploy.RunOf(&st).Spared
+		t.Spared = run.RunOf(&st).Spared
 		if st.Request != nil && !st.Request.NoRun && apply.Settled(st, st.Request.Commit) && st.Request.RequestedAt.After(t.AppliedAt) {
 			t.Settled = st.Request.Commit
 		}

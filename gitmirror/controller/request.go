@@ -22,8 +22,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -59,7 +59,7 @@ type remembered struct {
 	trigger    types.UID
 	targets    []types.NamespacedName // the last that bound or overlapped it; a hand-back waits for their edits
 	repairOwed bool                   // a Repair was pending at the start, and the tip is not applied yet
-	proof      deploy.Proof
+	proof      run.Proof
 	apply.Memory
 }
 

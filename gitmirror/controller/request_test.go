@@ -22,7 +22,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
@@ -39,7 +39,7 @@ var (
 
 // fakeMirror says what a test wants, and remembers what it was told.
 type fakeMirror struct {
-	deploy.Git
+	run.Git
 	states  map[string]core.Report // by target
 	set     []mirror.Target
 	paused  []types.NamespacedName
@@ -64,7 +64,7 @@ func (m *fakeMirror) Unfetched(types.NamespacedName) *apply.Unfetched { return m
 
 func (m *fakeMirror) Includes(string, string) bool { return !m.unapplied }
 
-func (m *fakeMirror) AreEdits(deploy.Range) bool { return m.onlyEdits }
+func (m *fakeMirror) AreEdits(run.Range) bool { return m.onlyEdits }
 
 func (m *fakeMirror) Set(t mirror.Target) error { m.set = append(m.set, t); return nil }
 

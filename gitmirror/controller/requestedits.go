@@ -6,15 +6,15 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // planEdits returns what the edits that no run has dealt with mean for the tip. It adds their take-backs to the targets.
-func planEdits(t v1alpha1.Trigger, of *targets, tip string, proven deploy.Proof) deploy.Plan {
-	seen := deploy.Seen{
-		Settings: deploy.SettingsOf(t), Status: t.Reported(), Git: of.commits, Proven: proven, Asked: of.deploys,
+func planEdits(t v1alpha1.Trigger, of *targets, tip string, proven run.Proof) run.Plan {
+	seen := run.Seen{
+		Settings: run.SettingsOf(t), Status: t.Reported(), Git: of.commits, Proven: proven, Asked: of.deploys,
 		Commits: of.between("", tip), InReview: of.requests.Objects(),
 	}
 	_, seen.ArgoCD = t.(*v1alpha1.ArgoCDTrigger)
@@ -26,12 +26,12 @@ func planEdits(t v1alpha1.Trigger, of *targets, tip string, proven deploy.Proof)
 		seen.Meant = append(seen.Meant, id.Reference())
 	}
 	of.takeBacks = append(of.takeBacks, takeback.OfUndeployed(seen.Edits)...)
-	return deploy.Decide(seen)
+	return run.Decide(seen)
 }
 
 // between returns a range of commits, in which those of the targets are edits.
-func (of targets) between(from, to string) deploy.Range {
-	commits := deploy.Range{From: from, To: to, Writers: of.names}
+func (of targets) between(from, to string) run.Range {
+	commits := run.Range{From: from, To: to, Writers: of.names}
 	for _, report := range of.bound {
 		commits.Listed = append(commits.Listed, report.Trail.Committed...)
 	}
@@ -39,7 +39,7 @@ func (of targets) between(from, to string) deploy.Range {
 }
 
 // complete adds the edited objects to the request for a run.
-func (r *RequestReconciler) complete(ask *v1alpha1.ApplyRequest, seen apply.Seen, st *v1alpha1.TriggerStatus, of targets, plan deploy.Plan) {
+func (r *RequestReconciler) complete(ask *v1alpha1.ApplyRequest, seen apply.Seen, st *v1alpha1.TriggerStatus, of targets, plan run.Plan) {
 	correctsDrift := plan.Live && ask.Reason == v1alpha1.ApplyDrift
 	if seen.ArgoCD && !correctsDrift {
 		r.nameObjects(ask, of, st.AtRest.Commit)

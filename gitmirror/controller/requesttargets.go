@@ -14,8 +14,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
@@ -78,7 +78,7 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 		}
 		name := client.ObjectKeyFromObject(target)
 		if into == &found.bound && last != nil && last.Phase.Final() {
-			r.Mirror.Ran(name, deploy.RunOf(t.Reported()))
+			r.Mirror.Ran(name, run.RunOf(t.Reported()))
 		}
 		state, ok := r.Mirror.State(name)
 		if !ok {

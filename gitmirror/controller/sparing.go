@@ -10,8 +10,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
@@ -20,7 +20,7 @@ import (
 
 // sparing returns how an apply of b's tip can keep the edits in hand. It returns nil if there are none, or if one can be pushed.
 // It also returns b's Review, with the request that is in the way.
-func (r *RequestReconciler) sparing(st *v1alpha1.TriggerStatus, of targets, b apply.Branch, kept deploy.Keeping, now time.Time) (*apply.Sparing, apply.Review) {
+func (r *RequestReconciler) sparing(st *v1alpha1.TriggerStatus, of targets, b apply.Branch, kept run.Keeping, now time.Time) (*apply.Sparing, apply.Review) {
 	if atOnce := apply.Fold(of.bound, of.others, now); atOnce.Busy || len(of.stuck)+len(of.inReview) == 0 || b.Suspended || st.Source == nil || st.AtRest == nil {
 		return nil, b.Review
 	}
@@ -99,7 +99,7 @@ func (r *RequestReconciler) unfetched(t v1alpha1.Trigger, of targets) *apply.Unf
 	lacks := func(pushed string) bool { return !of.commits.Includes(st.AtRest.Commit, pushed) }
 	if u.Commit != "" && st.AtRest != nil {
 		tip := of.bound[len(of.bound)-1].Tip
-		defers := deploy.SettingsOf(t).OnEdit == v1alpha1.OnEditRunIfNeeded
+		defers := run.SettingsOf(t).OnEdit == v1alpha1.OnEditRunIfNeeded
 		isLive := defers && of.commits.AreEdits(of.between(st.AtRest.Commit, tip))
 		u.Applied = isLive || of.commits.Same(st.AtRest.Commit, tip) || !slices.ContainsFunc(of.pushed, lacks)
 	}

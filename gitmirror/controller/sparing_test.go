@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
@@ -139,7 +139,7 @@ func TestAWaitNamesTheRequestThatIsInTheWay(t *testing.T) {
 		of.addProposal(of.bound[0].Proposal, row.stuck)
 		st := &v1alpha1.TriggerStatus{Source: &v1alpha1.TriggerSource{Spares: row.spares}, AtRest: &v1alpha1.Rest{Commit: "c0"}}
 		seen := apply.Seen{Now: noon, Held: true, Branch: apply.Fold(of.bound, nil, noon)}
-		seen.Sparing, seen.Branch.Review = new(RequestReconciler).sparing(st, of, seen.Branch, deploy.Keeping{SafeInReview: []v1alpha1.ObjectReference{web}}, noon)
+		seen.Sparing, seen.Branch.Review = new(RequestReconciler).sparing(st, of, seen.Branch, run.Keeping{SafeInReview: []v1alpha1.ObjectReference{web}}, noon)
 		d := apply.Decide(seen)
 		obstacle, _ := apply.Explain(seen, d)
 		if (d.Ask == nil) != (row.waitsFor != "") || cmp.Or(obstacle, &v1alpha1.Obstacle{}).ReviewBranch != row.waitsFor {

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -49,7 +49,7 @@ type Commits interface {
 	ChildrenIn(commit string) []object.Identity
 	Edited(writers []types.NamespacedName, from, to string) (objects []object.Identity, only bool)
 	Changed(Comparison) ([]object.Identity, error)
-	deploy.Git
+	run.Git
 }
 
 // Walker is the part of a gitstore.Repository that walks commits.

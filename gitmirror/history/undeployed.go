@@ -3,13 +3,13 @@ package history
 import (
 	"slices"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // isEdit reports whether a commit is one of the edits that a range expects.
-func (r Reader) isEdit(in deploy.Range, commit string) bool {
+func (r Reader) isEdit(in run.Range, commit string) bool {
 	made, isOwn := r.Cache.made.Peek(commit)
 	isOwn = isOwn && slices.Contains(in.Writers, made.target)
 	for _, e := range in.Listed {
@@ -26,7 +26,7 @@ func (r Reader) isEdit(in deploy.Range, commit string) bool {
 }
 
 // touching returns the spans of a range that are no edits, and that may change what the applier reads.
-func (r Reader) touching(in deploy.Range) []span {
+func (r Reader) touching(in run.Range) []span {
 	if r.Same(in.From, in.To) {
 		return nil
 	}
@@ -38,13 +38,13 @@ func (r Reader) touching(in deploy.Range) []span {
 	return slices.DeleteFunc(pushes, func(s span) bool { return r.Same(s.from, s.to) })
 }
 
-// AreEdits implements deploy.Git.
-func (r Reader) AreEdits(in deploy.Range) bool {
+// AreEdits implements run.Git.
+func (r Reader) AreEdits(in run.Range) bool {
 	return r.root() != "" && in.From != "" && in.To != "" && len(r.touching(in)) == 0
 }
 
-// Pushed implements deploy.Git.
-func (r Reader) Pushed(in deploy.Range, id object.Identity) (changes []object.Change, err error) {
+// Pushed implements run.Git.
+func (r Reader) Pushed(in run.Range, id object.Identity) (changes []object.Change, err error) {
 	if r.root() == "" || in.From == "" {
 		return nil, errNotApplied
 	}
@@ -65,7 +65,7 @@ func (r Reader) Pushed(in deploy.Range, id object.Identity) (changes []object.Ch
 	return changes, nil
 }
 
-// Differing implements deploy.Git.
+// Differing implements run.Git.
 func (r Reader) Differing(from, to string) (objects []object.Identity, err error) {
 	if r.Same(from, to) {
 		return nil, nil

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
@@ -37,7 +37,7 @@ func (r *running) report() target.Report {
 	}
 	if len(s.Undeployed) > 0 {
 		target.WithoutSecrets(s.Undeployed, r.memory.substitutes.Values(r.target.Load().applier()))
-		s.Trail.Undeployed = deploy.Listed(s.Undeployed)
+		s.Trail.Undeployed = run.Listed(s.Undeployed)
 	}
 	return s
 }

@@ -89,7 +89,7 @@ var Holdfast = Rules{
 		"gitmirror/capture",
 		"gitmirror/conditions",
 		"gitmirror/authors/credit",
-		"gitmirror/deploy",
+		"gitmirror/apply/run",
 		"gitmirror/warning/editable",
 		"gitmirror/ledger",
 		"gitmirror/ledger/bookmark",

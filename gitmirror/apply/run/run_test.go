@@ -1,4 +1,4 @@
-package deploy_test
+package run_test
 
 import (
 	"fmt"
@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -99,7 +99,7 @@ func TestManyFieldsAndSecretKeysAreNamedByTheFieldAbove(t *testing.T) {
 			edits[0].Fields = append(edits[0].Fields, v1alpha1.UndoneField{Path: object.Through("data", fmt.Sprint(says, i)).Steps()})
 		}
 		target.WithoutSecrets(edits, []postbuild.Substitute{{Value: "secret"}})
-		if got := deploy.Listed(edits)[0].Fields; len(got) != 1 || object.PathOf(got[0]).String() != "data" {
+		if got := run.Listed(edits)[0].Fields; len(got) != 1 || object.PathOf(got[0]).String() != "data" {
 			t.Errorf("%s: got %v", says, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package deploy
+package run
 
 import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"

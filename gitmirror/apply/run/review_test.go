@@ -1,4 +1,4 @@
-package deploy_test
+package run_test
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -200,8 +200,8 @@ func TestARequestFromBeforeAMergeKeepsItsFields(t *testing.T) {
 func TestAnEditOnItsWayToARequestIsKept(t *testing.T) {
 	w := played(t, "propose chart b; start")
 	w.edit("web", "b")
-	seen := deploy.Seen{Settings: deploy.Settings{PendingEdits: v1alpha1.PendingEditsKeepFields}, Status: &w.status, Edits: w.ledger.InHand("")}
-	if deploy.Decide(seen).Keeping(nil).Keep == nil {
+	seen := run.Seen{Settings: run.Settings{PendingEdits: v1alpha1.PendingEditsKeepFields}, Status: &w.status, Edits: w.ledger.InHand("")}
+	if run.Decide(seen).Keeping(nil).Keep == nil {
 		t.Error("the run in flight can undo it")
 	}
 }
@@ -237,20 +237,20 @@ func TestKeptFieldsHideNoPush(t *testing.T) {
 		u.UID, u.State = "web", v1alpha1.EditInReview
 		u.Pending = ledger.Pending{Document: u.ObjectReference, Action: v1alpha1.EditUpdate, Fields: []v1alpha1.UndoneField{{Path: object.Through("data", "b").Steps()}}}
 		w.commit(map[string]string{"apps/" + row.file: row.after})
-		seen := deploy.Seen{Status: &w.status, Git: w.git, Commits: deploy.Range{To: w.tip}, Edits: []ledger.Undeployed{u}}
+		seen := run.Seen{Status: &w.status, Git: w.git, Commits: run.Range{To: w.tip}, Edits: []ledger.Undeployed{u}}
 		seen.PendingEdits = v1alpha1.PendingEditsKeepFields
-		if got := deploy.Decide(seen).Keeping(nil).SafeInReview; (len(got) > 0) != row.safe {
+		if got := run.Decide(seen).Keeping(nil).SafeInReview; (len(got) > 0) != row.safe {
 			t.Errorf("%s: safe are %v", row.says, got)
 		}
 	}
 }
 
 // keeping returns what a run of the tip does for one edit in review.
-func (w *world) keeping(u ledger.Undeployed, inReview ...pullrequest.Object) deploy.Keeping {
+func (w *world) keeping(u ledger.Undeployed, inReview ...pullrequest.Object) run.Keeping {
 	u.UID, u.State, u.Base = "web", v1alpha1.EditInReview, w.status.AtRest.Commit
-	seen := deploy.Seen{Status: &w.status, Git: w.git, Commits: deploy.Range{To: w.tip}, Edits: []ledger.Undeployed{u}, InReview: inReview}
+	seen := run.Seen{Status: &w.status, Git: w.git, Commits: run.Range{To: w.tip}, Edits: []ledger.Undeployed{u}, InReview: inReview}
 	seen.PendingEdits = v1alpha1.PendingEditsKeepFields
-	return deploy.Decide(seen).Keeping(nil)
+	return run.Decide(seen).Keeping(nil)
 }
 
 func TestNoRunPrunesWhatAnEditInReviewNames(t *testing.T) {

@@ -1,9 +1,9 @@
-// Package deploy answers three questions about the edits that no run has dealt with: whether the applier must run at all
+// Package run answers three questions about the edits that no run has dealt with: whether the applier must run at all
 // (deploy.go, release.go), what it must be given so that it can remove it (run.go), and which fields must stay (keep.go).
 //
 // The answers name objects and paths, never values. gitmirror/apply decides when to ask. The package only reads. If Git cannot
 // tell, a commit counts as a push.
-package deploy
+package run
 
 import (
 	"cmp"

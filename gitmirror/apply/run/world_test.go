@@ -1,4 +1,4 @@
-package deploy_test
+package run_test
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/deploy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
@@ -37,7 +37,7 @@ type world struct {
 	git     history.Reader
 	ledger  *ledger.Ledger
 	status  v1alpha1.TriggerStatus
-	proof   deploy.Proof
+	proof   run.Proof
 	now     time.Time
 	tip     string
 	argoCD  bool
@@ -65,7 +65,7 @@ func newWorld(t *testing.T) *world {
 }
 
 func (w *world) open(trail v1alpha1.EditTrail) {
-	w.ledger, w.proof = ledger.Open(v1alpha1.GitTargetStatus{EditTrail: trail}), deploy.Proof{}
+	w.ledger, w.proof = ledger.Open(v1alpha1.GitTargetStatus{EditTrail: trail}), run.Proof{}
 	w.ledger.FollowKeeping(v1alpha1.PendingEditsKeepFields)
 	w.ledger.Follow(v1alpha1.OnEditRunIfNeeded, true, w.now)
 }
@@ -147,7 +147,7 @@ func (w *world) play(step string) {
 	case "unkept":
 		w.status.Kept = &v1alpha1.Kept{Failed: w.plan().Keeping(nil).Needed}
 	case "restart":
-		w.open(v1alpha1.EditTrail{Committed: w.ledger.Listed(), Undeployed: deploy.Listed(w.ledger.Undeployed(nil))})
+		w.open(v1alpha1.EditTrail{Committed: w.ledger.Listed(), Undeployed: run.Listed(w.ledger.Undeployed(nil))})
 	case "ask":
 		w.asked = true
 	case "apply":
@@ -186,7 +186,7 @@ func (w *world) run(failure string) {
 	if failure == "BuildFailed" || failure == "ReconciliationFailed" {
 		op.HandOver.State = v1alpha1.HandOverGiven
 	}
-	w.ledger.TakeRun(deploy.RunOf(&w.status), func(ledger.Undeployed) bool { return true }, w.now)
+	w.ledger.TakeRun(run.RunOf(&w.status), func(ledger.Undeployed) bool { return true }, w.now)
 	if failure != "" {
 		op.Phase, op.Result, op.Retry = v1alpha1.OperationFailed, v1alpha1.ReasonNotReady, &v1alpha1.Retry{}
 		return
@@ -196,11 +196,11 @@ func (w *world) run(failure string) {
 	w.ledger.TakeApply(w.tip, sought, sought, w.now, ask.Spare...)
 }
 
-func (w *world) plan() deploy.Plan {
-	p := deploy.Decide(deploy.Seen{
-		Settings: deploy.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
+func (w *world) plan() run.Plan {
+	p := run.Decide(run.Seen{
+		Settings: run.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
 		ArgoCD:   w.argoCD, Asked: w.asked,
-		Status: &w.status, Git: w.git, Proven: w.proof, Commits: deploy.Range{To: w.tip, Listed: w.ledger.Listed()},
+		Status: &w.status, Git: w.git, Proven: w.proof, Commits: run.Range{To: w.tip, Listed: w.ledger.Listed()},
 		Edits: append(w.ledger.Undeployed(ledger.Copies(w.ledger.In(v1alpha1.EditRefused))), w.ledger.InHand(w.tip)...),
 	})
 	w.proof = p.Proof
@@ -208,7 +208,7 @@ func (w *world) plan() deploy.Plan {
 	return p
 }
 
-func (w *world) request(p deploy.Plan, reason v1alpha1.ApplyReason) *v1alpha1.ApplyRequest {
+func (w *world) request(p run.Plan, reason v1alpha1.ApplyReason) *v1alpha1.ApplyRequest {
 	ask := &v1alpha1.ApplyRequest{ID: "next", Commit: w.tip, Reason: reason, OrNewer: true}
 	p.Complete(ask, true)
 	return ask
