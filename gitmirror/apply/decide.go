@@ -51,7 +51,7 @@ type Branch struct {
 	OfSource bool   // Tip is the commit of the applier's own source, which gitmirror has not fetched
 }
 
-// TakeBack says that a run must undo live edits, whether the tip is applied or not. gitmirror/takeback plans it.
+// TakeBack says that a run must undo live edits, whether the tip is applied or not. gitmirror/undo plans it.
 type TakeBack struct {
 	Cause v1alpha1.EditState
 	At    time.Time

@@ -9,7 +9,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -133,7 +133,7 @@ func (s *State) TakeOutcomes() []ledger.Outcome {
 // objects returns the live objects that a write is about.
 func (w Write) objects() (objects []object.Identity) {
 	if w.Undo != nil {
-		return takeback.OfUndo(w.Undo.UndoPlan, w.Made).Objects
+		return undo.OfUndo(w.Undo.UndoPlan, w.Made).Objects
 	}
 	for _, in := range w.Intents {
 		objects = append(objects, in.Object)

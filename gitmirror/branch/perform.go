@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -25,14 +25,14 @@ type Repository interface {
 	Push(ctx context.Context, branch, old string, commits []gitstore.Commit) error
 	Tree(commit, folder string) (*gitstore.Tree, error)
 	Log(hash string) (gitstore.Logged, error)
-	takeback.Store
+	undo.Store
 }
 
 // Planner turns intents into files; a writeback.Planner does.
 type Planner interface {
 	Plan(folder string, r writeback.Reading, t, since render.Tree, intents []writeback.Intent) (writeback.Result, error)
 	Open(folder string, settings render.Settings, t render.Tree) (*writeback.Folder, error)
-	takeback.Reverter
+	undo.Reverter
 }
 
 // performer runs effects, one at a time.
@@ -195,7 +195,7 @@ func (p *performer) commitOne(ctx context.Context, parent, tip string, w Write, 
 	}
 	plan, err := p.plan(w, now, since, w.Intents)
 	if w.Undo != nil {
-		plan, err = takeback.Folder{Store: p.repo, Planner: p.planner, Path: w.Folder, Reading: w.Reading}.Files(parent, *w.Undo)
+		plan, err = undo.Folder{Store: p.repo, Planner: p.planner, Path: w.Folder, Reading: w.Reading}.Files(parent, *w.Undo)
 	}
 	rest, held, deletions := holdDeletions(w, plan.Removed)
 	if len(held) > 0 {

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 )
 
 // Save is the wish of a user to have their edits committed now, with a message of their own.
@@ -33,7 +33,7 @@ type Save struct {
 	// Again reports whether the request was taken before gitmirror started. Then the branch may have its commit already.
 	Again bool `json:"Again,omitempty"`
 	// Undo is the edit to take back, instead of committing edits; nil: there is none.
-	Undo *takeback.Undo `json:"-"`
+	Undo *undo.Undo `json:"-"`
 }
 
 // Result is how a Save ended.

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -63,10 +63,10 @@ type Write struct {
 	Evidence fact.Evidence
 	Style    Style
 	Reading  writeback.Reading
-	Message  string         // of a Save; "": as Style says
-	Empty    bool           // a commit is made even if nothing changes
-	Review   string         // the review branch that gets the commit; "": the worker's branch does
-	Undo     *takeback.Undo // the commit to take back; then there are no Intents
+	Message  string     // of a Save; "": as Style says
+	Empty    bool       // a commit is made even if nothing changes
+	Review   string     // the review branch that gets the commit; "": the worker's branch does
+	Undo     *undo.Undo // the commit to take back; then there are no Intents
 
 	Confirmed []object.Identity // the objects whose deletion a user has confirmed
 	Recent    Deletions         // of the target, before this write

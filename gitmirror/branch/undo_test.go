@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -29,16 +29,16 @@ func editedTo(t *testing.T, values ...string) *world {
 }
 
 // planUndo plans a request on the server's tip.
-func (w *world) planUndo(asked v1alpha1.UndoRequest) (takeback.Undo, string) {
+func (w *world) planUndo(asked v1alpha1.UndoRequest) (undo.Undo, string) {
 	w.Helper()
 	repo := open(w, w.server)
 	tip, err := repo.Fetch(w.Context(), "main")
 	if err != nil {
 		w.Fatal(err)
 	}
-	folder := takeback.Folder{Store: repo, Planner: writeback.Planner{Renderer: render.New(10, kustomize.Build)}, Path: "apps"}
+	folder := undo.Folder{Store: repo, Planner: writeback.Planner{Renderer: render.New(10, kustomize.Build)}, Path: "apps"}
 	folder.Reading.Secrets = noSecrets{}
-	choice := takeback.Choice{Folder: folder, Head: tip, Records: w.records().ByObject(), Committed: w.records().Committed()}
+	choice := undo.Choice{Folder: folder, Head: tip, Records: w.records().ByObject(), Committed: w.records().Committed()}
 	u, refusal, err := choice.Plan(asked, false)
 	if err != nil {
 		w.Fatal(err)
@@ -47,7 +47,7 @@ func (w *world) planUndo(asked v1alpha1.UndoRequest) (takeback.Undo, string) {
 }
 
 // undo has carol ask for an Undo, and returns its end.
-func (w *world) undo(u takeback.Undo) branch.Saved {
+func (w *world) undo(u undo.Undo) branch.Saved {
 	w.Helper()
 	id := "undo-" + u.Edit
 	w.worker.Save(branch.Save{ID: id, Target: name("apps"), Author: ledger.AuthorOf("carol"), Undo: &u})
@@ -141,7 +141,7 @@ func TestAnEditThatGitMayHaveIsNotWithdrawn(t *testing.T) {
 	w.edit("apps", "alice", "web", "3")
 	w.until("the failure", func(s branch.Snapshot) bool { return s.Err != nil })
 	plan := v1alpha1.UndoPlan{Objects: []v1alpha1.UndoneObject{{Object: webRef}}}
-	if ended := w.undo(takeback.Undo{UndoPlan: plan, Withdraws: w.records().In(v1alpha1.EditWaiting)[0].ID}); ended.Result != branch.UndoRefused || !strings.Contains(ended.Text, "may have the edit") {
+	if ended := w.undo(undo.Undo{UndoPlan: plan, Withdraws: w.records().In(v1alpha1.EditWaiting)[0].ID}); ended.Result != branch.UndoRefused || !strings.Contains(ended.Text, "may have the edit") {
 		t.Errorf("%+v", ended)
 	}
 }

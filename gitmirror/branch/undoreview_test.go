@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -50,9 +50,9 @@ func (w reviewed) follow() branch.Snapshot {
 }
 
 // choice plans with a new store and the ledger of a status, if restarted.
-func (w reviewed) choice(restarted bool) takeback.Choice {
+func (w reviewed) choice(restarted bool) undo.Choice {
 	s := w.follow()
-	folder := takeback.Folder{Store: w.options.Store, Planner: w.options.Planner, Path: "apps"}
+	folder := undo.Folder{Store: w.options.Store, Planner: w.options.Planner, Path: "apps"}
 	if restarted {
 		w.ledger = ledger.Open(v1alpha1.GitTargetStatus{EditTrail: v1alpha1.EditTrail{Committed: w.ledger.Listed()}})
 		store := open(w, w.server)
@@ -63,11 +63,11 @@ func (w reviewed) choice(restarted bool) takeback.Choice {
 		}
 		folder.Store = store
 	}
-	return takeback.Choice{Folder: folder, Head: s.Head(), Branch: s.Of(name("apps")), Records: w.ledger.ByObject(), Committed: w.ledger.Committed()}
+	return undo.Choice{Folder: folder, Head: s.Head(), Branch: s.Of(name("apps")), Records: w.ledger.ByObject(), Committed: w.ledger.Committed()}
 }
 
 // undoesTo checks what web has after an undo.
-func (w reviewed) undoesTo(u takeback.Undo, digits string) {
+func (w reviewed) undoesTo(u undo.Undo, digits string) {
 	w.Helper()
 	saved := w.undo(u)
 	if saved.Result != branch.SaveCommitted {
@@ -223,7 +223,7 @@ func TestAnUndoAfterASquashLeavesTheOtherValuesOfARelease(t *testing.T) {
 	w := start(t, map[string]string{"apps/shop.yaml": release})
 	tip := w.server.Push("main", "dave", "squash", map[string]string{"apps/shop.yaml": release + "    level:\n      db: warn\n      web: debug\n"})
 	reader := readerOf(t, w.server, history.NewCache())
-	choice := takeback.Choice{Folder: takeback.Folder{Store: reader.Repository, Planner: writeback.Planner{Renderer: reader.Renderer}, Path: "apps"}}
+	choice := undo.Choice{Folder: undo.Folder{Store: reader.Repository, Planner: writeback.Planner{Renderer: reader.Renderer}, Path: "apps"}}
 	choice.Branch.Proposal = &pullrequest.State{Tip: tip}
 	for i, name := range []string{"db", "web"} {
 		ref := v1alpha1.ObjectReference{Kind: "ConfigMap", Namespace: "team-a", Name: name}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -62,7 +62,7 @@ func undoOfValues(document object.Identity, plan writeback.Result, intents []wri
 		case v == nil, slices.ContainsFunc(all, func(o v1alpha1.UndoneObject) bool { return o.Object == in.Object.Reference() }):
 			continue
 		}
-		undone, _ := takeback.Withdrawal(slices.DeleteFunc(slices.Clone(intents), func(other writeback.Intent) bool {
+		undone, _ := undo.Withdrawal(slices.DeleteFunc(slices.Clone(intents), func(other writeback.Intent) bool {
 			return other.Object != in.Object || isRefused(other, plan.Refused)
 		}))
 		all, fields = append(all, undone), fields+len(undone.Fields)

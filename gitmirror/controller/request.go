@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -170,7 +170,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	}
 	_, seen.ArgoCD = t.(*v1alpha1.ArgoCDTrigger)
 	for _, merge := range targets.merges {
-		targets.takeBacks = append(targets.takeBacks, takeback.OfMerge(merge, seen.SameAs, st.Operation, targets.commits.Includes)...)
+		targets.takeBacks = append(targets.takeBacks, undo.OfMerge(merge, seen.SameAs, st.Operation, targets.commits.Includes)...)
 	}
 	seen.Branch.TakeBack = targets.takeBacks.Due(apply.Settled(*st, branch.Tip))
 	mem.proof, seen.Owed = plan.Proof, plan.Owed(!seen.Sparing.OnlyKeeps())

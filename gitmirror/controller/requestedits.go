@@ -7,7 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -25,7 +25,7 @@ func planEdits(t v1alpha1.Trigger, of *targets, tip string, proven run.Proof) ru
 	for _, id := range of.takeBacks.Objects(false) {
 		seen.Meant = append(seen.Meant, id.Reference())
 	}
-	of.takeBacks = append(of.takeBacks, takeback.OfUndeployed(seen.Edits)...)
+	of.takeBacks = append(of.takeBacks, undo.OfUndeployed(seen.Edits)...)
 	return run.Decide(seen)
 }
 

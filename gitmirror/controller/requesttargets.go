@@ -19,8 +19,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -32,7 +32,7 @@ type targets struct {
 	others    []core.Report
 	names     []types.NamespacedName // of all these GitTargets
 	commits   history.Commits        // of one of the bound ones
-	takeBacks takeback.Plans         // of the bound ones
+	takeBacks undo.Plans             // of the bound ones
 	unpushed  []v1alpha1.WaitingEdit // objects with edits that are not in Git yet
 
 	boundNames []types.NamespacedName
@@ -92,7 +92,7 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 				state.Blind = true
 			}
 			found.commits, found.boundNames = r.Mirror.Commits(name), append(found.boundNames, name)
-			found.takeBacks = slices.Concat(found.takeBacks, takeback.OfRecords(state.Unwanted, target.Spec.OnRefusal, last), takeback.OfRequest(state.Proposal, last))
+			found.takeBacks = slices.Concat(found.takeBacks, undo.OfRecords(state.Unwanted, target.Spec.OnRefusal, last), undo.OfRequest(state.Proposal, last))
 		}
 		state.Name, state.Suspended = target.Spec.Branch, paused(target, state)
 		found.addProposal(state.Proposal, len(state.Stuck) > 0)
@@ -112,7 +112,7 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 				}
 				found.saving = found.saving || !conditions.Finished(c.Status)
 				if c.Status.Undo != nil && conditions.AwaitsApply(&c) {
-					found.takeBacks = append(found.takeBacks, takeback.OfUndo(*c.Status.Undo, conditions.EndedAt(c.Status)))
+					found.takeBacks = append(found.takeBacks, undo.OfUndo(*c.Status.Undo, conditions.EndedAt(c.Status)))
 				}
 			}
 		}

@@ -16,13 +16,13 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/restore/seal"
 )
 
 // Undoer plans how edits are taken back; a mirror.Mirror does.
 type Undoer interface {
-	PlanUndo(target types.NamespacedName, asked v1alpha1.UndoRequest, patient bool) (takeback.Undo, string, error)
+	PlanUndo(target types.NamespacedName, asked v1alpha1.UndoRequest, patient bool) (undo.Undo, string, error)
 	EndUndo(target types.NamespacedName, request string, result branch.Result)
 }
 
@@ -128,10 +128,10 @@ func (r *CommitRequestReconciler) beginUndo(ctx context.Context, key requestKey,
 	}
 	plan, obstacle, err := r.Undoer.PlanUndo(target, asked, age < undoPatience)
 	switch {
-	case errors.Is(err, takeback.ErrUnsettled) && age < undoWithin:
+	case errors.Is(err, undo.ErrUnsettled) && age < undoWithin:
 		seen.Phase = v1alpha1.ReasonWaitingForWorker
 		return ""
-	case errors.Is(err, takeback.ErrUnsettled):
+	case errors.Is(err, undo.ErrUnsettled):
 		return fmt.Sprintf("GitTarget %s is not mirrored, or cannot read its branch; its status says why", target.Name)
 	case err != nil: // it may quote a file
 		ctrl.LoggerFrom(ctx).Error(err, "an undo cannot be planned")
@@ -157,7 +157,7 @@ func (r *CommitRequestReconciler) beginUndo(ctx context.Context, key requestKey,
 	case obstacle != "":
 		return obstacle
 	case plan.Parked() && plan.Sealed == "":
-		return takeback.WaitsForChart
+		return undo.WaitsForChart
 	case len(plan.Writes) > 0 && plan.Sealed == "" && !u.byRun && seen.Target.Spec.PullRequest != nil:
 		u.byRun = true
 		return r.beginUndo(ctx, key, cluster, u, seen)

@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -123,8 +123,8 @@ type planned struct {
 	edit ledger.Edit
 }
 
-func (p planned) PlanUndo(types.NamespacedName, v1alpha1.UndoRequest, bool) (takeback.Undo, string, error) {
-	return takeback.Undo{Edits: []ledger.Record{{Edit: p.edit}}}, "", nil
+func (p planned) PlanUndo(types.NamespacedName, v1alpha1.UndoRequest, bool) (undo.Undo, string, error) {
+	return undo.Undo{Edits: []ledger.Record{{Edit: p.edit}}}, "", nil
 }
 
 func TestANewLeaderUndoesOnlyWhatTheUserMeant(t *testing.T) {

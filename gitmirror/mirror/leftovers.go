@@ -4,8 +4,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -23,7 +23,7 @@ func (r *running) checkApply(t *setup, check target.Check) {
 	get := func(res target.Resource, id object.Identity) (*unstructured.Unstructured, error) {
 		return r.cluster.Objects.Resource(res.GroupVersionResource).Namespace(id.Namespace).Get(r.ctx, id.Name, metav1.GetOptions{})
 	}
-	notices, err := takeback.Leftovers(check, r.commits(t), r.snapshot.Load().Editors, get)
+	notices, err := undo.Leftovers(check, r.commits(t), r.snapshot.Load().Editors, get)
 	r.notify(r.ctx, notices)
 	if err != nil {
 		r.mirror.opts.Log.Error(err, "cannot check for fields that stay live", "target", r.name, "commit", check.Applied)

@@ -11,22 +11,22 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 )
 
-// PlanUndo returns the Undo for a request, as takeback.Choice.Plan does. It has the edits pushed that the plan waits for.
-func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest, patient bool) (takeback.Undo, string, error) {
+// PlanUndo returns the Undo for a request, as undo.Choice.Plan does. It has the edits pushed that the plan waits for.
+func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest, patient bool) (undo.Undo, string, error) {
 	r := m.running(name)
 	if r == nil {
-		return takeback.Undo{}, "", takeback.ErrUnsettled
+		return undo.Undo{}, "", undo.ErrUnsettled
 	}
 	t := r.target.Load()
-	choice := takeback.Choice{Folder: takeback.Folder{Store: t.repo, Planner: m.planner(name), Path: t.Folder, Reading: t.Reading}}
+	choice := undo.Choice{Folder: undo.Folder{Store: t.repo, Planner: m.planner(name), Path: t.Folder, Reading: t.Reading}}
 	choice.Reading.Secrets = r
 	choice.Restores = asked.PublicKey != "" && t.Restores()
 	choice.Keeps = t.PendingEdits == v1alpha1.PendingEditsKeepFields
-	old := takeback.OldValues{Folder: choice.Folder, Live: target.World{Live: t.live}.Lookup(), Documents: r.commits(t).Documents}
+	old := undo.OldValues{Folder: choice.Folder, Live: target.World{Live: t.live}.Lookup(), Documents: r.commits(t).Documents}
 	var snap branch.Snapshot
 	var waits, resuming bool
 	r.own(func() {
@@ -39,10 +39,10 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 	})
 	waits = waits && patient
 	if waits || resuming || !snap.TipKnown || snap.Outdated {
-		return takeback.Undo{}, "", takeback.ErrUnsettled
+		return undo.Undo{}, "", undo.ErrUnsettled
 	}
 	u, refusal, err := choice.Plan(asked, patient)
-	if errors.Is(err, takeback.ErrUnsettled) {
+	if errors.Is(err, undo.ErrUnsettled) {
 		r.branch.worker.Push()
 	}
 	if err != nil || refusal != "" {
@@ -62,7 +62,7 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 // undoRenderWithin is how long an undo waits for a chart. Other requests wait meanwhile.
 const undoRenderWithin = 5 * time.Second
 
-// renderedFromClearText is takeback.OldValues.Rendered.
+// renderedFromClearText is undo.OldValues.Rendered.
 func (r *running) renderedFromClearText(commit string, live *unstructured.Unstructured) map[string]any {
 	ctx, cancel := context.WithTimeout(r.ctx, undoRenderWithin)
 	defer cancel()
@@ -82,7 +82,7 @@ func (r *running) renderedFromClearText(commit string, live *unstructured.Unstru
 }
 
 // beginUndo tells the core what the user of an undo may write. It reports false if the undo must be planned again.
-func (r *running) beginUndo(request string, u *takeback.Undo) bool {
+func (r *running) beginUndo(request string, u *undo.Undo) bool {
 	if u.Sealed == "" {
 		r.send(target.UndoAsked{Objects: u.Objects, Edits: u.Edits})
 		return true

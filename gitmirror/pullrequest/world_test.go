@@ -15,7 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/gitmirror/takeback"
+	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -209,7 +209,7 @@ func (w *world) close(branch string) {
 
 // apply runs the applier if that is due, or for drift, unless it cannot spare the edits.
 func (w *world) apply(drift bool) {
-	tip, takenBack := w.state.Tip, takeback.OfRequest(&w.state, nil).Due(false).At
+	tip, takenBack := w.state.Tip, undo.OfRequest(&w.state, nil).Due(false).At
 	if !drift && tip == w.applied && !takenBack.After(w.takenBack) {
 		return
 	}

@@ -47,7 +47,7 @@ func (e Judged) fold(s *State) {
 	s.out.News = !slices.Equal(overridden, s.Ledger.Overridden()) || slices.ContainsFunc(s.out.Undone, func(u ledger.Undone) bool { return u.New })
 }
 
-// Check asks what an apply has left of the edits that were taken back. The shell calls takeback.Leftovers.
+// Check asks what an apply has left of the edits that were taken back. The shell calls undo.Leftovers.
 type Check struct {
 	Before, Applied string
 	Live            Live

@@ -97,7 +97,7 @@ var Holdfast = Rules{
 		"gitmirror/pullrequest",
 		"gitmirror/helm/helmrelease.go",
 		"gitmirror/capture/secrets",
-		"gitmirror/takeback",
+		"gitmirror/undo",
 		"gitmirror/target",
 		"gitmirror/ledger/trailer",
 		"gitmirror/watch/backlog.go",

@@ -1,8 +1,8 @@
-// Package takeback plans each way back of an edit: an undo, the end of a refusal, a close, a revert and a force push.
+// Package undo plans each way back of an edit: an undo, the end of a refusal, a close, a revert and a force push.
 //
 // Only an undo needs a commit (undo.go). All need the same run of the applier (plan.go), and an Event names what that leaves
 // (leftovers.go). The package only reads.
-package takeback
+package undo
 
 import (
 	"time"

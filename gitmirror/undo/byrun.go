@@ -1,4 +1,4 @@
-package takeback
+package undo
 
 import (
 	"cmp"
