@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
-	"github.com/holdfast-gitops/holdfast/gitmirror/history"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
 	"github.com/holdfast-gitops/holdfast/internal/render"

@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/history"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
