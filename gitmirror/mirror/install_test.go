@@ -25,7 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/backup"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch/backup"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/proofkey"
