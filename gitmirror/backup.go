@@ -8,8 +8,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch/backup"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch/proofkey"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proofkey"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )

@@ -26,9 +26,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch/backup"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch/proofkey"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
-	"github.com/holdfast-gitops/holdfast/gitmirror/proofkey"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
