@@ -18,12 +18,12 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch/webhook"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster/lease"
 	"github.com/holdfast-gitops/holdfast/gitmirror/controller"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
-	"github.com/holdfast-gitops/holdfast/gitmirror/notice"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/child"
@@ -139,7 +139,7 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 		toLeader := func(provider types.NamespacedName, ofRequest bool) {
 			ports.Notice(authors.Notice{Provider: provider, OfRequest: ofRequest})
 		}
-		receiver := notice.NewReceiver(toLeader, func(ctx context.Context, provider types.NamespacedName) ([]byte, error) {
+		receiver := webhook.NewReceiver(toLeader, func(ctx context.Context, provider types.NamespacedName) ([]byte, error) {
 			return controller.NoticeToken(ctx, mgr.GetClient(), mgr.GetAPIReader(), provider)
 		})
 		ports.Add(receiver.Server(s.notices))

@@ -1,7 +1,7 @@
-// Package notice receives the push webhooks of GitHub, GitLab, Gitea, Bitbucket and Azure DevOps.
+// Package webhook receives the push webhooks of GitHub, GitLab, Gitea, Bitbucket and Azure DevOps.
 //
 // A notice only causes a fetch, and a look at open pull requests. So the package checks who sent it, and never reads its body.
-package notice
+package webhook
 
 import (
 	"context"

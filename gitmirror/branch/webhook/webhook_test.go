@@ -1,4 +1,4 @@
-package notice_test
+package webhook_test
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/notice"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch/webhook"
 )
 
 // The secret, the bodies and their signatures are the examples in the documentation of GitHub and Bitbucket.
@@ -33,7 +33,7 @@ type host struct {
 
 func newHost() *host {
 	h := &host{}
-	h.Handler = notice.NewReceiver(func(p types.NamespacedName, ofRequest bool) {
+	h.Handler = webhook.NewReceiver(func(p types.NamespacedName, ofRequest bool) {
 		h.noticed, h.ofRequest = append(h.noticed, p.String()), ofRequest
 	}, func(_ context.Context, p types.NamespacedName) ([]byte, error) {
 		switch h.reads++; p.String() {
