@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Manager is the field manager of the label and of the restart.
@@ -25,7 +25,7 @@ func Label(namespace string) string {
 
 // LabelRemover returns the program whose next apply of a namespace removes its InjectLabel, or "".
 func LabelRemover(namespace metav1.Object) string {
-	owners := fields.Owners(namespace, "metadata", "labels", v1alpha1.InjectLabel)
+	owners := managed.Owners(namespace, "metadata", "labels", v1alpha1.InjectLabel)
 	for _, owner := range owners {
 		if !strings.HasPrefix(owner.Manager, "kubectl") && owner.Manager != "before-first-apply" {
 			return ""

@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -72,7 +72,7 @@ func NoKubeProvider(r Release) *Problem {
 func Lend(p *v1alpha1.KubeProvider, loans []v1alpha1.AllowedGitTarget) string {
 	list, _ := json.Marshal(loans) // they have only strings
 	isHelm := func(owner metav1.ManagedFieldsEntry) bool { return strings.HasPrefix(owner.Manager, "helm") }
-	if slices.ContainsFunc(fields.Owners(p, "spec", "allowedGitTargets"), isHelm) {
+	if slices.ContainsFunc(managed.Owners(p, "spec", "allowedGitTargets"), isHelm) {
 		return ReleaseOf(p).Upgrade() + " --set-json " + status.ShellWord("kubeProvider.default.allowedGitTargets="+string(list))
 	}
 	patch := fmt.Sprintf(`{"spec":{"allowedGitTargets":%s}}`, list)

@@ -6,8 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // programNames matches the field managers of most controllers. Before a hold, gitmirror has not seen which accounts use them.
@@ -15,7 +15,7 @@ var programNames = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(mana
 
 // SetByPerson reports whether the tool of a person owns a field of a live object, or one below it.
 func SetByPerson(live *unstructured.Unstructured, field object.Path) bool {
-	return slices.ContainsFunc(fields.Of(live.Object), func(entry fields.Entry) bool {
+	return slices.ContainsFunc(managed.Of(live.Object), func(entry managed.Entry) bool {
 		return Editors{}.mayEdit(entry) && !programNames.MatchString(entry.Manager) && has(live, entry, field)
 	})
 }

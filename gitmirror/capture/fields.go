@@ -5,12 +5,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // has reports whether an entry of live's managedFields has the field at p or one below it.
-func has(live *unstructured.Unstructured, entry fields.Entry, p object.Path) bool {
+func has(live *unstructured.Unstructured, entry managed.Entry, p object.Path) bool {
 	set, found := fieldsAt(entry.Set, live.Object, p)
 	if !found || set != nil || len(p) == 0 {
 		return found
@@ -21,14 +21,14 @@ func has(live *unstructured.Unstructured, entry fields.Entry, p object.Path) boo
 
 // hasOwnedKeys reports whether managedFields name a field below p, so that the map at p is not atomic.
 func hasOwnedKeys(live *unstructured.Unstructured, p object.Path) bool {
-	return slices.ContainsFunc(fields.Of(live.Object), func(entry fields.Entry) bool {
+	return slices.ContainsFunc(managed.Of(live.Object), func(entry managed.Entry) bool {
 		below, _ := fieldsAt(entry.Set, live.Object, p)
 		return len(below) > 0
 	})
 }
 
 // fieldsAt returns what a set of fields of value has below p, and whether it has that field.
-func fieldsAt(set fields.Set, value any, p object.Path) (fields.Set, bool) {
+func fieldsAt(set managed.Set, value any, p object.Path) (managed.Set, bool) {
 	for _, step := range p {
 		if len(set) == 0 {
 			return nil, set != nil // an element without fields is owned as a whole
@@ -51,7 +51,7 @@ func fieldsAt(set fields.Set, value any, p object.Path) (fields.Set, bool) {
 // managedFields, for custom resources too.
 func listKeys(live *unstructured.Unstructured, p object.Path) []string {
 	var keys []string
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		elements, _ := fieldsAt(entry.Set, live.Object, p)
 		keys = append(keys, elements.ListKeys()...)
 	}

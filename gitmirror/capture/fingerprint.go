@@ -8,8 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Fingerprint changes when a live object is written, apart from its status. It is made of versions and times alone, so it
@@ -27,7 +27,7 @@ func Fingerprint(live *unstructured.Unstructured) string {
 
 // writeTimes returns when each field manager wrote last, sorted.
 func writeTimes(live *unstructured.Unstructured) (times []string) {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Subresource != "status" {
 			times = append(times, fmt.Sprint(entry.EntryKey, entry.Raw["time"])) // statuses store the hash of this text
 		}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -102,7 +102,7 @@ func LostVariable(last Last, live *unstructured.Unstructured, edits []object.Cha
 
 // appliedEmpty reports whether an applier owns a field that live lacks. The API server drops most empty values.
 func appliedEmpty(live *unstructured.Unstructured, p object.Path) bool {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if field, _ := fieldsAt(entry.Set, live.Object, p); field != nil && appliers[entry.Manager] {
 			return true
 		}
@@ -177,7 +177,7 @@ func authorOf(c object.Change, patches []fact.Reading, bodies []any) *fact.Fact 
 // WrittenAt returns when a user or a program has written an object last, or now if that is not known.
 func WrittenAt(live *unstructured.Unstructured, now time.Time) time.Time {
 	var last time.Time
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Subresource == "status" || appliers[entry.Manager] || bookkeeping[entry.Manager] {
 			continue
 		}
@@ -195,7 +195,7 @@ func WrittenAt(live *unstructured.Unstructured, now time.Time) time.Time {
 // lastSynced returns the object that Argo CD applied last, if a client-side apply noted it on the object; else nil. Other clients note
 // there what they applied.
 func lastSynced(live *unstructured.Unstructured) map[string]any {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Manager != ArgoCDManager || entry.Set.At("metadata", "annotations", lastApplied) == nil {
 			continue
 		}
@@ -238,7 +238,7 @@ func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 	}
 	_, isList := c.Value.([]any)
 	owned := false
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Subresource == "status" || !has(live, entry, c.Path) {
 			continue
 		}
@@ -253,7 +253,7 @@ func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 // addedSince reports whether a user or a program owns the field that c adds, and has written the object since then. What nobody owns is a
 // default.
 func addedSince(live *unstructured.Unstructured, c object.Change, then time.Time) bool {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Subresource == "status" || entry.Manager == "kube-controller-manager" || bookkeeping[entry.Manager] {
 			continue
 		}
@@ -265,6 +265,6 @@ func addedSince(live *unstructured.Unstructured, c object.Change, then time.Time
 }
 
 // mayHaveWrittenSince reports whether a field manager may have written at or after a time. The entry of a scale has no time.
-func mayHaveWrittenSince(entry fields.Entry, then time.Time) bool {
+func mayHaveWrittenSince(entry managed.Entry, then time.Time) bool {
 	return entry.Time == "" || entry.Time >= then.UTC().Format(time.RFC3339)
 }

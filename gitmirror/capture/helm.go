@@ -13,9 +13,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -62,12 +62,12 @@ func TrackedBy(live *unstructured.Unstructured, application v1alpha1.NamespacedR
 // ownedBy returns a function that reports whether a manager owns a field of live, or one below it. It returns nil if the
 // manager has no entry in live.
 func ownedBy(manager string, live *unstructured.Unstructured) func(object.Path) bool {
-	found := slices.DeleteFunc(fields.Of(live.Object), func(e fields.Entry) bool { return e.Manager != manager || e.Subresource != "" })
+	found := slices.DeleteFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager != manager || e.Subresource != "" })
 	if len(found) == 0 {
 		return nil
 	}
 	return func(p object.Path) bool {
-		return slices.ContainsFunc(found, func(entry fields.Entry) bool { return has(live, entry, p) })
+		return slices.ContainsFunc(found, func(entry managed.Entry) bool { return has(live, entry, p) })
 	}
 }
 
@@ -111,7 +111,7 @@ func MayEndUnseen(refused writeback.Intent, live *unstructured.Unstructured) boo
 // PatchedByHelm reports whether helm-controller applies an object client-side, as it does for each release from before Flux 2.8.
 // It then takes over no field that has its value already.
 func PatchedByHelm(live *unstructured.Unstructured) bool {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Manager == HelmManager && entry.Operation == "Update" {
 			return true
 		}
@@ -145,8 +145,8 @@ func (e Editors) EditedSince(live *unstructured.Unstructured, then time.Time) bo
 }
 
 // editorsSince returns the entries of managedFields of those managers.
-func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (found []fields.Entry) {
-	for _, entry := range fields.Of(live.Object) {
+func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (found []managed.Entry) {
+	for _, entry := range managed.Of(live.Object) {
 		if e.mayEdit(entry) && mayHaveWrittenSince(entry, then) {
 			found = append(found, entry)
 		}
@@ -155,7 +155,7 @@ func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (
 }
 
 // mayEdit reports whether an entry of managedFields may be that of an editor.
-func (e Editors) mayEdit(entry fields.Entry) bool {
+func (e Editors) mayEdit(entry managed.Entry) bool {
 	return entry.Subresource != "status" && !appliers[entry.Manager] && !bookkeeping[entry.Manager] && !e.excludesManager(entry.Manager)
 }
 
@@ -169,7 +169,7 @@ func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unst
 		added, isMap := c.Value.(map[string]any)
 		switch {
 		case c.Remove, object.Identifies(c.Path), object.Contains(c.Path, c.Value, c.Old) && c.Old != nil && !isList:
-		case !slices.ContainsFunc(editors, func(entry fields.Entry) bool { return has(live, entry, c.Path) }):
+		case !slices.ContainsFunc(editors, func(entry managed.Entry) bool { return has(live, entry, c.Path) }):
 		case isMap && OwnedByChart(live, c.Path):
 			for _, part := range object.Diff(map[string]any{}, added) {
 				part.Path = slices.Concat(c.Path, part.Path)
@@ -188,19 +188,19 @@ func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unst
 // HandedToHelm returns the managedFields of a live object in which editors share no field with helm-controller. It reports
 // whether they shared one. A server-side apply removes only the fields that have no other owner, so a shared field would
 // outlast its value.
-func (e Editors) HandedToHelm(live *unstructured.Unstructured) (managed []any, shared bool) {
-	var applied fields.Set
-	for _, entry := range fields.Of(live.Object) {
-		if entry.EntryKey == (fields.EntryKey{Manager: HelmManager, Operation: "Apply", APIVersion: live.GetAPIVersion()}) {
+func (e Editors) HandedToHelm(live *unstructured.Unstructured) (entries []any, shared bool) {
+	var applied managed.Set
+	for _, entry := range managed.Of(live.Object) {
+		if entry.EntryKey == (managed.EntryKey{Manager: HelmManager, Operation: "Apply", APIVersion: live.GetAPIVersion()}) {
 			applied = entry.Set
 		}
 	}
 	if applied == nil {
 		return nil, false
 	}
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if !e.mayEdit(entry) || entry.APIVersion != live.GetAPIVersion() {
-			managed = append(managed, entry.Raw)
+			entries = append(entries, entry.Raw)
 			continue
 		}
 		rest, changed := entry.Set.Without(applied)
@@ -208,10 +208,10 @@ func (e Editors) HandedToHelm(live *unstructured.Unstructured) (managed []any, s
 		if len(rest) > 0 {
 			raw := maps.Clone(entry.Raw)
 			raw["fieldsV1"] = rest
-			managed = append(managed, raw)
+			entries = append(entries, raw)
 		}
 	}
-	return managed, shared
+	return entries, shared
 }
 
 // duplicatePort finds the API server's refusal of a Service with two ports of one name, or of none. A port's

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Selects reports whether an entry of the ignored fields is about the object. Its group and kind may be patterns, such as "*".
@@ -19,12 +19,12 @@ func Selects(i v1alpha1.IgnoredFields, object object.Identity) bool {
 }
 
 // ignoredSets returns the sets of fields that i selects in live.
-func ignoredSets(i v1alpha1.IgnoredFields, live *unstructured.Unstructured) []fields.Set {
-	var sets []fields.Set
+func ignoredSets(i v1alpha1.IgnoredFields, live *unstructured.Unstructured) []managed.Set {
+	var sets []managed.Set
 	for _, pointer := range i.JSONPointers {
-		sets = append(sets, fields.OfPointer(pointer))
+		sets = append(sets, managed.OfPointer(pointer))
 	}
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if slices.Contains(i.ManagedFieldsManagers, entry.Manager) {
 			sets = append(sets, entry.Set)
 		}
@@ -41,7 +41,7 @@ func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ig
 			changes[i].Keys = listKeys(live, c.Path)
 		}
 	}
-	var sets []fields.Set
+	var sets []managed.Set
 	for _, i := range ignored {
 		if Selects(i, IdentityOf(live)) {
 			sets = append(sets, ignoredSets(i, live)...)

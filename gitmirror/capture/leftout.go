@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Admit returns the part of an edit that an editor has made, or the reason why there is none. Decide has made the edit of
@@ -69,7 +69,7 @@ func (e Editors) Unlikely(c Candidate) bool {
 func (e Editors) foreign(live *unstructured.Unstructured, doubt bool) Skip {
 	var ofContent, ofRest Skip
 	editor := false
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Subresource != "" || appliers[entry.Manager] || bookkeeping[entry.Manager] {
 			continue
 		}
@@ -113,7 +113,7 @@ func (e Editors) skipOf(manager string) Skip {
 
 // withoutExcluded returns a copy of a sanitized object without the fields that operators own in live.
 func (e Editors) withoutExcluded(whole map[string]any, live *unstructured.Unstructured) map[string]any {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		switch {
 		case reportsStatus(entry):
 			whole = withoutMetadataOf(entry, whole)
@@ -166,7 +166,7 @@ func ManagerOf(c object.Change, live *unstructured.Unstructured) string {
 
 // ownersOf returns the field managers, other than appliers, that own what c has set in live. A removal has none.
 func ownersOf(c object.Change, live *unstructured.Unstructured) (managers []string) {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if !c.Remove && entry.Subresource != "status" && !appliers[entry.Manager] && has(live, entry, c.Path) {
 			managers = append(managers, entry.Manager)
 		}

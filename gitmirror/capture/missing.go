@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Missing is a value or a list element that a document has, and that its live object lacks.
@@ -107,7 +107,7 @@ func removedElements(c object.Change, wasRemoved func(Missing) bool) (removed []
 
 // DeployedAfter reports whether an applier or helm-controller has changed an object in a later second than then.
 func DeployedAfter(live *unstructured.Unstructured, then time.Time) bool {
-	return slices.ContainsFunc(fields.Of(live.Object), func(entry fields.Entry) bool {
+	return slices.ContainsFunc(managed.Of(live.Object), func(entry managed.Entry) bool {
 		deploys := appliers[entry.Manager] || entry.Manager == HelmManager
 		return deploys && entry.Subresource != "status" && entry.Time > then.UTC().Format(time.RFC3339)
 	})

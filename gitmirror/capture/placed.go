@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // placed reports whether obj has the marks of an object that an applier placed. A user's copy can have them too, except for the
@@ -65,7 +65,7 @@ func NamesApplier(obj *unstructured.Unstructured, applier v1alpha1.ApplierRefere
 // labelled reports whether an applier set the label app.kubernetes.io/instance of obj. Argo CD can track objects by it alone, but
 // users and Helm set it too.
 func labelled(obj *unstructured.Unstructured) bool {
-	for _, entry := range fields.Of(obj.Object) {
+	for _, entry := range managed.Of(obj.Object) {
 		if appliers[entry.Manager] && entry.Set.At("metadata", "labels", marks.InstanceLabel) != nil {
 			return true
 		}

@@ -6,8 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // ofControlPlane reports whether a username is that of a part of Kubernetes or of its host, and no service account.
@@ -40,13 +40,13 @@ func matchesUser(pattern, username string) bool {
 
 // reportsStatus reports whether the entry is that of a program which writes through /status. For built-in kinds, such a
 // write can set labels and annotations too.
-func reportsStatus(entry fields.Entry) bool {
+func reportsStatus(entry managed.Entry) bool {
 	return entry.Subresource == "status" && !isKubectl(entry.Manager)
 }
 
 // writtenWithStatus reports whether a program has set what c has set in live, through /status.
 func writtenWithStatus(c object.Change, live *unstructured.Unstructured) bool {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if reportsStatus(entry) && !c.Remove && has(live, entry, c.Path) {
 			return true
 		}
@@ -55,7 +55,7 @@ func writtenWithStatus(c object.Change, live *unstructured.Unstructured) bool {
 }
 
 // withoutMetadataOf returns a sanitized object without the labels and annotations that an entry of managedFields has.
-func withoutMetadataOf(entry fields.Entry, whole map[string]any) map[string]any {
+func withoutMetadataOf(entry managed.Entry, whole map[string]any) map[string]any {
 	owned := entry.Set.At("metadata")
 	if owned == nil {
 		return whole

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // An apply does not always make the live object agree with Git. What it leaves is no edit.
@@ -65,7 +65,7 @@ func HasEditor(live *unstructured.Unstructured) bool { return editorOf(live, nil
 
 // editorOf returns such a manager of the field, or "".
 func editorOf(live *unstructured.Unstructured, field object.Path) (manager string) {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Subresource != "status" && !appliers[entry.Manager] && !bookkeeping[entry.Manager] && has(live, entry, field) {
 			manager = max(manager, entry.Manager)
 		}

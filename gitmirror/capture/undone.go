@@ -6,8 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -42,7 +42,7 @@ func (c Candidate) Keeps(earlier object.Change) bool {
 
 // SetAfter reports whether the field managers prove that a field was written after a time. The entry of a scale has no time.
 func SetAfter(live *unstructured.Unstructured, field object.Path, then time.Time) bool {
-	return slices.ContainsFunc(fields.Of(live.Object), func(entry fields.Entry) bool {
+	return slices.ContainsFunc(managed.Of(live.Object), func(entry managed.Entry) bool {
 		return entry.Time > then.UTC().Format(time.RFC3339) && has(live, entry, field)
 	})
 }

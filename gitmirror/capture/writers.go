@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // appliers are the field managers and user agents of kustomize-controller and of Argo CD's application-controller. Argo CD writes as
@@ -32,7 +32,7 @@ func (w writers) onlyAppliers() bool {
 }
 
 // ofAutoscaler reports whether the entry is the HorizontalPodAutoscaler's, which scales from within kube-controller-manager.
-func ofAutoscaler(entry fields.Entry) bool {
+func ofAutoscaler(entry managed.Entry) bool {
 	return entry.Manager == "kube-controller-manager" && entry.Subresource == "scale"
 }
 
@@ -44,15 +44,15 @@ func ofAutoscaler(entry fields.Entry) bool {
 // The result can be empty, because some writes leave no trace. One is an update that only removes fields, as an undo does.
 // Another is a second update by one manager in the same second, because times are whole seconds.
 func writersBetween(old, new *unstructured.Unstructured) writers {
-	before, applied := map[fields.EntryKey]fields.Entry{}, false
+	before, applied := map[managed.EntryKey]managed.Entry{}, false
 	if old != nil {
-		for _, entry := range fields.Of(old.Object) {
+		for _, entry := range managed.Of(old.Object) {
 			before[entry.EntryKey] = entry
 		}
 		applied = old.GetAnnotations()[lastApplied] != new.GetAnnotations()[lastApplied]
 	}
 	found := map[string]bool{}
-	for _, entry := range fields.Of(new.Object) {
+	for _, entry := range managed.Of(new.Object) {
 		was, known := before[entry.EntryKey]
 		if entry.Subresource == "status" || ofAutoscaler(entry) || bookkeeping[entry.Manager] {
 			continue
@@ -68,7 +68,7 @@ func writersBetween(old, new *unstructured.Unstructured) writers {
 // withoutAutoscaled removes from state, a sanitized object, the fields that the HorizontalPodAutoscaler owns in live: its
 // replicas. A user who scales takes them over, and then they stay.
 func withoutAutoscaled(state map[string]any, live *unstructured.Unstructured) map[string]any {
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if ofAutoscaler(entry) {
 			entry.Set.At("spec").RemoveFrom(state["spec"]) // a scale changes nothing else
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Each watch resumes at the mark of the last process. Its changes since then take the way of all others. If each watch can do
@@ -156,7 +156,7 @@ func (s *State) notBefore(e Changed) time.Time {
 		if state == nil {
 			continue
 		}
-		for _, entry := range fields.Of(state.Object) {
+		for _, entry := range managed.Of(state.Object) {
 			if at, err := time.Parse(time.RFC3339, entry.Time); err == nil && at.After(newest) && !at.After(s.now) {
 				newest = at
 			}

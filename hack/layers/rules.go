@@ -106,7 +106,7 @@ var Holdfast = Rules{
 		"internal/artifactcopy",
 		"internal/binding",
 		"internal/editstate",
-		"internal/fields",
+		"internal/object/managed",
 		"internal/gate",
 		"internal/helm/values/fluxtrace.go",
 		"internal/helm/values/followers.go",

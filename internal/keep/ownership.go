@@ -3,14 +3,14 @@ package keep
 import (
 	"k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // retainManaged gives manager what it owned at the paths. The API server computes ownership before it calls a webhook, so a
 // restored field would have no owner, and no apply would ever remove it.
 func retainManaged(stored, result map[string]any, paths []object.Path, manager string) {
-	for _, before := range fields.Of(stored) {
+	for _, before := range managed.Of(stored) {
 		if before.Manager != manager || before.Subresource != "" {
 			continue
 		}
@@ -24,8 +24,8 @@ func retainManaged(stored, result map[string]any, paths []object.Path, manager s
 }
 
 // setOf returns the fields that obj has for the manager and the operation of an entry. It adds the entry if obj has lost it.
-func setOf(obj map[string]any, like fields.Entry) fields.Set {
-	for _, entry := range fields.Of(obj) {
+func setOf(obj map[string]any, like managed.Entry) managed.Set {
+	for _, entry := range managed.Of(obj) {
 		same := entry.Manager == like.Manager && entry.Operation == like.Operation && entry.Subresource == ""
 		if same && entry.Set != nil {
 			return entry.Set
@@ -48,7 +48,7 @@ func ownedAt(set map[string]any, value any, path object.Path) map[string]any {
 	for member, below := range set {
 		leads := member == "f:"+path[0].Key
 		if path[0].InList() {
-			leads = fields.Set{member: below}.Element(next) != nil
+			leads = managed.Set{member: below}.Element(next) != nil
 		}
 		if !leads {
 			continue

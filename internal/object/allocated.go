@@ -3,7 +3,7 @@ package object
 import (
 	"slices"
 
-	managed "github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // dropAllocated removes the fields of a live object that a user may set, if the API server has chosen them instead.

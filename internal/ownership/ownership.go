@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Holder returns the value of o's held-by annotation. It is empty if no holder applied the annotation.
@@ -38,7 +38,7 @@ func Token(o metav1.Object) string {
 // annotation returns the value of an annotation of o. It is empty if no holder applied the annotation.
 func annotation(o metav1.Object, key string) string {
 	value := o.GetAnnotations()[key]
-	if value == "" || !slices.ContainsFunc(fields.Owners(o, "metadata", "annotations", key), byHolder) {
+	if value == "" || !slices.ContainsFunc(managed.Owners(o, "metadata", "annotations", key), byHolder) {
 		return ""
 	}
 	return value
@@ -47,7 +47,7 @@ func annotation(o metav1.Object, key string) string {
 // Suspend reports whether a holder owns the value of spec.suspend. The holder loses the field when another client sets
 // another value, and does not get it back when a client sets the old value again.
 func Suspend(o metav1.Object) bool {
-	return slices.ContainsFunc(fields.Owners(o, "spec", "suspend"), byHolder)
+	return slices.ContainsFunc(managed.Owners(o, "spec", "suspend"), byHolder)
 }
 
 // Finalized reports whether o has Holdfast's finalizer. It does not matter who added it, because it delays the deletion
@@ -79,7 +79,7 @@ func (o Other) String() string {
 // Others returns the field managers, other than a holder, that own spec.suspend of o. The newest write comes first. A
 // field that was removed has no owner.
 func Others(o metav1.Object) []Other {
-	found := slices.DeleteFunc(fields.Owners(o, "spec", "suspend"), byHolder)
+	found := slices.DeleteFunc(managed.Owners(o, "spec", "suspend"), byHolder)
 	slices.SortStableFunc(found, func(a, b metav1.ManagedFieldsEntry) int { return at(b).Compare(at(a)) })
 	var all []Other
 	for _, m := range found {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/openapi"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // Handed is an object whose edited fields the applier gets between the plan and the run.
@@ -67,7 +67,7 @@ func (r *dryRun) merge(live map[string]any, d Document) (*unstructured.Unstructu
 	if err != nil {
 		return nil, err
 	}
-	for _, entry := range fields.Of(live) { // only the API server can convert, and most paths are the same in each version
+	for _, entry := range managed.Of(live) { // only the API server can convert, and most paths are the same in each version
 		entry.Raw["apiVersion"] = version
 	}
 	merged, err := manager.Apply(&unstructured.Unstructured{Object: live}, d.DeepCopy(), r.manager, true)

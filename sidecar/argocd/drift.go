@@ -10,7 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	managed "github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 

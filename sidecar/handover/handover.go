@@ -20,9 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
@@ -153,7 +153,7 @@ func write(ctx context.Context, found *reach.Object, edited transfer.Edited) (er
 
 // sign renews the time of a manager's entries. The API server does not do that for a removal, so gitmirror would see no writer.
 func sign(obj map[string]any, manager string) {
-	for _, e := range fields.Of(obj) {
+	for _, e := range managed.Of(obj) {
 		if e.Manager == manager && e.Subresource == "" {
 			e.Raw["time"] = time.Now().UTC().Format(time.RFC3339)
 		}

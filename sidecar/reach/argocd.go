@@ -12,8 +12,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
 
@@ -113,7 +113,7 @@ func (a *application) Get(ctx context.Context, o v1alpha1.EditedObject) (*Object
 	listed := slices.ContainsFunc(a.app.Status.Resources, func(r argocd.ResourceStatus) bool {
 		return v1alpha1.ObjectReference(r.Resource) == o.ObjectReference
 	})
-	written := slices.ContainsFunc(fields.Of(live.Object), func(e fields.Entry) bool { return e.Manager == ArgoCDManager })
+	written := slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager == ArgoCDManager })
 	found.Unclaimed = !listed || !written
 	return found, nil
 }

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
@@ -108,7 +108,7 @@ func (a *kustomization) Get(ctx context.Context, o v1alpha1.EditedObject) (*Obje
 }
 
 func fluxOwnsLabel(live *unstructured.Unstructured) bool {
-	return slices.ContainsFunc(fields.Of(live.Object), func(e fields.Entry) bool {
+	return slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool {
 		return e.Manager == FluxManager && e.Set.At("metadata", "labels", marks.KustomizationName) != nil
 	})
 }
@@ -173,7 +173,7 @@ func deploys(release *helmv2.HelmRelease, live *unstructured.Unstructured) bool 
 	case m.Release.Name != "":
 		return m.Release == v1alpha1.NamespacedReference{Namespace: release.GetReleaseNamespace(), Name: release.GetReleaseName()}
 	}
-	written := slices.ContainsFunc(fields.Of(live.Object), func(e fields.Entry) bool { return e.Manager == HelmManager })
+	written := slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager == HelmManager })
 	return written && live.GetNamespace() == release.GetReleaseNamespace() && checkUnclaimed(m, survey.Reference(live)) == nil
 }
 
@@ -186,7 +186,7 @@ func helmMethod(release *helmv2.HelmRelease, live *unstructured.Unstructured) Me
 		return HelmClientSide
 	}
 	method := HelmClientSide
-	for _, e := range fields.Of(live.Object) {
+	for _, e := range managed.Of(live.Object) {
 		switch {
 		case e.Manager != HelmManager:
 		case e.Operation == string(metav1.ManagedFieldsOperationApply):

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/test/sim/apiserver"
 	"github.com/holdfast-gitops/holdfast/test/sim/flux"
 )
@@ -43,7 +43,7 @@ func (w *World) configMap(name string) *apiserver.Object {
 
 // isGiven reports whether only Flux owns the added key.
 func isGiven(w *World) bool {
-	owners := fields.Owners(w.configMap(extended), "data", "debug")
+	owners := managed.Owners(w.configMap(extended), "data", "debug")
 	return len(owners) == 1 && owners[0].Manager == "kustomize-controller"
 }
 

@@ -20,8 +20,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 const (
@@ -143,7 +143,7 @@ func isNewer(version, than string) bool {
 // if a value was changed and set again.
 func stateOf(live *unstructured.Unstructured) string {
 	parts := []any{contentOf(live), live.GetGeneration()}
-	for _, entry := range fields.Of(live.Object) {
+	for _, entry := range managed.Of(live.Object) {
 		if entry.Subresource != "status" {
 			parts = append(parts, entry.Manager, entry.Time)
 		}

@@ -12,9 +12,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 const applicationKind = "Application"
@@ -89,7 +89,7 @@ func releaseOf(spec target.Spec, folder Folder, live *unstructured.Unstructured)
 func (r Release) deployments() (all []string) {
 	for _, live := range r.Objects {
 		all = append(all, string(live.GetUID()))
-		for _, entry := range fields.Of(live.Object) {
+		for _, entry := range managed.Of(live.Object) {
 			if entry.Manager == r.manager() {
 				all = append(all, entry.Time)
 			}

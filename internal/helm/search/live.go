@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // helmMarks are the labels and annotations that Helm sets on each object, after the render.
@@ -84,13 +84,13 @@ func carrierOf(d object.Change, changes []object.Change) object.Path {
 // managedFields are the sets of fields that have an owner in a live object.
 type managedFields struct {
 	live         map[string]any
-	all, applier []fields.Set
+	all, applier []managed.Set
 	updates      bool // the applier does not always use server-side apply, so it also owns the defaults
 }
 
 func managedFieldsOf(edit Edit) managedFields {
 	m := managedFields{live: edit.Before}
-	for _, entry := range fields.Of(edit.Before) {
+	for _, entry := range managed.Of(edit.Before) {
 		m.all = append(m.all, entry.Set)
 		if entry.Manager == edit.Manager {
 			m.applier = append(m.applier, entry.Set)
@@ -131,18 +131,18 @@ const (
 )
 
 // ownership returns how the sets have the field at p of a live value.
-func ownership(sets []fields.Set, live any, p object.Path) owned {
+func ownership(sets []managed.Set, live any, p object.Path) owned {
 	if len(sets) == 0 {
 		return unowned
 	}
 	if len(p) == 0 {
 		return ownedItself
 	}
-	if !slices.ContainsFunc(sets, func(set fields.Set) bool { return len(set) > 0 }) {
+	if !slices.ContainsFunc(sets, func(set managed.Set) bool { return len(set) > 0 }) {
 		return ownedAround
 	}
 	value, present := object.Lookup(live, p[:1])
-	var below []fields.Set
+	var below []managed.Set
 	for _, set := range sets {
 		next := set.At(p[0].Key)
 		if p[0].InList() && present {

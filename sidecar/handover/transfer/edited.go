@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 var restartedAt = []string{"spec", "template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"}
@@ -28,9 +28,9 @@ type draft struct {
 
 // begin gives the annotation of a restart to its own manager first, so that it stays like the field of an operator.
 func (e Edited) begin() *draft {
-	d := &draft{Edited: e, result: object.MapOf(object.Copy(e.Live)), owners: fields.Of(e.Live)}
+	d := &draft{Edited: e, result: object.MapOf(object.Copy(e.Live)), owners: managed.Of(e.Live)}
 	if e.Restarted {
-		restarts := func(entry fields.Entry) bool {
+		restarts := func(entry managed.Entry) bool {
 			ofPerson := strings.HasPrefix(entry.Manager, "kubectl") || e.isEditor(entry)
 			return ofPerson && entry.Set.At(restartedAt...) != nil
 		}
@@ -47,20 +47,22 @@ func (e Edited) apiVersion() string {
 	return version
 }
 
-func (e Edited) entryKey(manager, operation string) fields.EntryKey {
-	return fields.EntryKey{Manager: manager, Operation: operation, APIVersion: e.apiVersion()}
+func (e Edited) entryKey(manager, operation string) managed.EntryKey {
+	return managed.EntryKey{Manager: manager, Operation: operation, APIVersion: e.apiVersion()}
 }
 
-func (e Edited) isApplier(entry fields.Entry) bool { return entry.Manager == e.Applier }
+func (e Edited) isApplier(entry managed.Entry) bool { return entry.Manager == e.Applier }
 
 // isCorrection reports whether an entry is of a patch by the applier, such as Helm's drift correction. An apply leaves its fields.
-func (e Edited) isCorrection(entry fields.Entry) bool {
+func (e Edited) isCorrection(entry managed.Entry) bool {
 	return e.isApplier(entry) && entry.Operation == "Update"
 }
 
-func (e Edited) isOperator(entry fields.Entry) bool { return !e.isApplier(entry) && !e.isEditor(entry) }
+func (e Edited) isOperator(entry managed.Entry) bool {
+	return !e.isApplier(entry) && !e.isEditor(entry)
+}
 
-func (e Edited) isEditor(entry fields.Entry) bool {
+func (e Edited) isEditor(entry managed.Entry) bool {
 	switch entry.Manager {
 	case e.Applier, v1alpha1.HolderFieldManager, v1alpha1.SparingFieldManager, v1alpha1.KeepingFieldManager, v1alpha1.RestartFieldManager:
 		return false
@@ -78,7 +80,7 @@ func (e Edited) pathOf(field v1alpha1.UndoneField) object.Path {
 }
 
 // take removes a field from the editors' entries, and returns what they had of it.
-func (d *draft) take(field v1alpha1.UndoneField) fields.Set {
+func (d *draft) take(field v1alpha1.UndoneField) managed.Set {
 	path := d.pathOf(field)
 	if len(path) == 0 {
 		return nil
@@ -103,15 +105,15 @@ func (e Edited) ForServerSide() map[string]any {
 // inOtherShape returns the additions that ownership cannot remove, because an entry is of an API version with other paths.
 // Only the API server can convert paths. Among built-in kinds, only the versions of an autoscaler differ in this way.
 func (d *draft) inOtherShape() (paths []object.Path) {
-	inOtherVersion := func(is func(fields.Entry) bool) bool {
-		return slices.ContainsFunc(d.owners, func(e fields.Entry) bool {
+	inOtherVersion := func(is func(managed.Entry) bool) bool {
+		return slices.ContainsFunc(d.owners, func(e managed.Entry) bool {
 			return is(e) && e.Subresource == "" && e.APIVersion != d.apiVersion()
 		})
 	}
 	if inOtherVersion(d.isOperator) {
 		return nil
 	}
-	everybody := d.owners.union(func(fields.Entry) bool { return true })
+	everybody := d.owners.union(func(managed.Entry) bool { return true })
 	for _, field := range d.Fields {
 		path := d.pathOf(field)
 		if !field.Remove || len(path) < 2 || path[0].Key != "spec" {

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
@@ -20,12 +20,12 @@ const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 func (e Edited) ForClientSide() (map[string]any, error) {
 	d, removals := e.begin(), e.begin()
 	removed := d.inOtherShape()
-	taken := make([]fields.Set, len(e.Fields))
+	taken := make([]managed.Set, len(e.Fields))
 	for i, field := range e.Fields {
 		taken[i] = d.take(field)
 	}
 	root := d.root // here, the editors' other fields must stay like those of operators
-	root.operators = d.owners.union(func(entry fields.Entry) bool { return !e.isApplier(entry) })
+	root.operators = d.owners.union(func(entry managed.Entry) bool { return !e.isApplier(entry) })
 
 	before := e.lastApplied()
 	var document any = before
@@ -55,7 +55,7 @@ func (e Edited) ForClientSide() (map[string]any, error) {
 
 // OwnsLastApplied reports whether the applier has written the last-applied annotation.
 func (e Edited) OwnsLastApplied() bool {
-	return owners(fields.Of(e.Live)).union(e.isApplier).At("metadata", "annotations", lastApplied) != nil
+	return owners(managed.Of(e.Live)).union(e.isApplier).At("metadata", "annotations", lastApplied) != nil
 }
 
 // lastApplied returns the document in the annotation. If there is none, it returns what each apply has.
@@ -73,7 +73,7 @@ func (e Edited) lastApplied() (document map[string]any) {
 
 // record adds the live values of set to document, which it changes. It is not safe to add a map or list that Git may lack while
 // others have fields in it, because the apply would remove it whole.
-func (p place) record(document any, set fields.Set) (_ any, safe bool) {
+func (p place) record(document any, set managed.Set) (_ any, safe bool) {
 	switch {
 	case document == nil && p.operators != nil && len(p.applier) == 0:
 		return nil, false
@@ -102,7 +102,7 @@ func (p place) record(document any, set fields.Set) (_ any, safe bool) {
 	return result, true
 }
 
-func (p place) recordElements(list []any, set fields.Set) (_ any, safe bool) {
+func (p place) recordElements(list []any, set managed.Set) (_ any, safe bool) {
 	for _, member := range slices.Sorted(maps.Keys(set)) {
 		next := p.below(member)
 		if next.value == nil {

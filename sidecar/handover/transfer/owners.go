@@ -5,15 +5,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // owners are the managedFields of an object.
-type owners []fields.Entry
+type owners []managed.Entry
 
 // union returns the fields of the chosen entries.
-func (all owners) union(chosen func(fields.Entry) bool) (set fields.Set) {
+func (all owners) union(chosen func(managed.Entry) bool) (set managed.Set) {
 	for _, e := range all {
 		if chosen(e) && len(e.Set) > 0 {
 			set = set.Union(e.Set)
@@ -23,7 +23,7 @@ func (all owners) union(chosen func(fields.Entry) bool) (set fields.Set) {
 }
 
 // take removes the fields at and below a path from the chosen entries, and returns them.
-func (all owners) take(chosen func(fields.Entry) bool, root place, path object.Path) (taken fields.Set) {
+func (all owners) take(chosen func(managed.Entry) bool, root place, path object.Path) (taken managed.Set) {
 	for i, e := range all {
 		if chosen(e) && len(e.Set) > 0 {
 			part, rest := root.split(e.Set, path)
@@ -35,7 +35,7 @@ func (all owners) take(chosen func(fields.Entry) bool, root place, path object.P
 }
 
 // give adds fields to an entry, which it creates if necessary. A manager has one Apply entry for all API versions.
-func (all owners) give(to fields.EntryKey, set fields.Set) owners {
+func (all owners) give(to managed.EntryKey, set managed.Set) owners {
 	if set == nil {
 		return all
 	}
@@ -46,7 +46,7 @@ func (all owners) give(to fields.EntryKey, set fields.Set) owners {
 		}
 	}
 	raw := map[string]any{"manager": to.Manager, "operation": to.Operation, "apiVersion": to.APIVersion, "fieldsType": "FieldsV1"}
-	return append(all, fields.Entry{EntryKey: to, Set: set, Raw: raw})
+	return append(all, managed.Entry{EntryKey: to, Set: set, Raw: raw})
 }
 
 // store writes the entries that have fields into obj.
@@ -67,34 +67,34 @@ func (all owners) store(obj map[string]any) {
 // place is a value of a live object, with what the applier and the operators own there.
 type place struct {
 	value     any
-	applier   fields.Set
-	operators fields.Set     // all managers but the editors and the applier
+	applier   managed.Set
+	operators managed.Set    // all managers but the editors and the applier
 	keys      map[string]any // if the value is an element of a list with keys
 }
 
 // below returns the place of a member of a Set.
 func (p place) below(member string) place {
-	next := place{applier: p.applier.Below(member), operators: p.operators.Below(member), keys: fields.KeysOf(member)}
+	next := place{applier: p.applier.Below(member), operators: p.operators.Below(member), keys: managed.KeysOf(member)}
 	if key, isField := strings.CutPrefix(member, "f:"); isField {
 		next.value = object.MapOf(p.value)[key]
 		return next
 	}
 	list, _ := p.value.([]any)
-	if i := fields.Index(list, member); i >= 0 {
+	if i := managed.Index(list, member); i >= 0 {
 		next.value = list[i]
 	}
 	return next
 }
 
 // memberFor returns the member by which set names the value that a step leads to, or "".
-func (p place) memberFor(set fields.Set, step object.Step) string {
+func (p place) memberFor(set managed.Set, step object.Step) string {
 	if !step.InList() {
 		return "f:" + step.Key
 	}
 	list, _ := p.value.([]any)
 	i := step.Index(list)
 	for member := range set {
-		if i >= 0 && fields.Index(list, member) == i {
+		if i >= 0 && managed.Index(list, member) == i {
 			return member
 		}
 	}
@@ -102,7 +102,7 @@ func (p place) memberFor(set fields.Set, step object.Step) string {
 }
 
 // split divides an editor's set into the part at and below a path, and the rest. Either is nil if it has no field.
-func (p place) split(set fields.Set, path object.Path) (part, rest fields.Set) {
+func (p place) split(set managed.Set, path object.Path) (part, rest managed.Set) {
 	// An apply removes an element with all its fields, also an operator's. Half an element may be invalid.
 	takenOver := p.keys != nil && p.operators != nil && p.applier == nil
 	switch {
@@ -116,7 +116,7 @@ func (p place) split(set fields.Set, path object.Path) (part, rest fields.Set) {
 	if len(path) > 0 && !p.hasKey(path[0].Key) { // with another key, it is another element
 		members, further = []string{p.memberFor(set, path[0])}, path[1:]
 	}
-	part, rest = fields.Set{}, maps.Clone(set)
+	part, rest = managed.Set{}, maps.Clone(set)
 	for _, member := range members {
 		taken, left := p.below(member).split(set.Below(member), further)
 		if taken == nil {
@@ -142,9 +142,9 @@ func (p place) hasKey(key string) bool {
 }
 
 // isHollow reports whether set has only the value itself and its keys.
-func (p place) isHollow(set fields.Set) bool {
+func (p place) isHollow(set managed.Set) bool {
 	for member := range set {
-		if member != fields.Self && !p.hasKey(strings.TrimPrefix(member, "f:")) {
+		if member != managed.Self && !p.hasKey(strings.TrimPrefix(member, "f:")) {
 			return false
 		}
 	}
@@ -152,7 +152,7 @@ func (p place) isHollow(set fields.Set) bool {
 }
 
 // follow returns the place at the end of a path, and what set has there. That is nil if set has nothing at or below it.
-func (p place) follow(set fields.Set, path object.Path) (place, fields.Set) {
+func (p place) follow(set managed.Set, path object.Path) (place, managed.Set) {
 	for _, step := range path {
 		if len(set) == 0 {
 			break

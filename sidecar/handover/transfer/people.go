@@ -7,7 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // programs matches the field managers of controllers. Any other counts as a person's tool, because consoles and scripts have
@@ -17,10 +17,10 @@ var programs = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(holdfast
 
 // ChangedByPerson reports whether a person's tool owns a field that the applier does not share. A removal leaves no such trace.
 func ChangedByPerson(entries []metav1.ManagedFieldsEntry, applier string) bool {
-	var applied fields.Set
-	var written []fields.Set
+	var applied managed.Set
+	var written []managed.Set
 	for _, e := range entries {
-		var set fields.Set
+		var set managed.Set
 		if e.Subresource == "status" || e.FieldsV1 == nil || json.Unmarshal(e.FieldsV1.GetRawBytes(), &set) != nil {
 			continue
 		}
@@ -32,13 +32,13 @@ func ChangedByPerson(entries []metav1.ManagedFieldsEntry, applier string) bool {
 			written = append(written, set)
 		}
 	}
-	return slices.ContainsFunc(written, func(set fields.Set) bool { return hasOwnField(set, applied) })
+	return slices.ContainsFunc(written, func(set managed.Set) bool { return hasOwnField(set, applied) })
 }
 
 // bookkeeping matches the members that are no change of what an object does.
 var bookkeeping = regexp.MustCompile(`^(\.|f:finalizers|f:ownerReferences|f:reconcile\.fluxcd\.io/\w+At)$`)
 
-func hasOwnField(set, applied fields.Set) bool {
+func hasOwnField(set, applied managed.Set) bool {
 	for member := range set {
 		below := set.Below(member)
 		switch {

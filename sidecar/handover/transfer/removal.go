@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/internal/fields"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 // handlers are the fields of a probe or a lifecycle hook, of which it must have exactly one.
@@ -143,7 +143,7 @@ func through(paths []object.Path, first func(object.Step) bool) (further []objec
 // WithSecretKeys returns the metadata of a Secret with the keys that its managedFields name. All values are empty.
 func WithSecretKeys(secret map[string]any) map[string]any {
 	data := map[string]any{}
-	for _, e := range fields.Of(secret) {
+	for _, e := range managed.Of(secret) {
 		for member := range e.Set.At("data") {
 			if key, isField := strings.CutPrefix(member, "f:"); isField {
 				data[key] = ""

@@ -1,5 +1,5 @@
-// Package fields reads the managed fields of an object. It says which manager has which field, and never what that means.
-package fields
+// Package managed reads the managed fields of an object. It says which manager has which field, and never what that means.
+package managed
 
 import (
 	"encoding/json"
