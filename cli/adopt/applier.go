@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
@@ -88,7 +88,7 @@ func notAppliedYet() *install.Problem {
 // unless it names an ExternalArtifact.
 func OfKustomization(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) Applier {
 	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, writesValues: true}
-	if parent := marks.Of(k).Kustomization; parent.Name != "" {
+	if parent := tracking.Of(k).Kustomization; parent.Name != "" {
 		a.Parent = reference(Kustomization, parent.Namespace, parent.Name)
 	}
 	if g != nil {
@@ -125,7 +125,7 @@ func OfKustomization(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g 
 }
 
 func adoptChildren(parent Applier) string {
-	return "holdfast adopt -A -l " + marks.KustomizationName + "=" + parent.Name + "," + marks.KustomizationNamespace + "=" + parent.Namespace
+	return "holdfast adopt -A -l " + tracking.KustomizationName + "=" + parent.Name + "," + tracking.KustomizationNamespace + "=" + parent.Namespace
 }
 
 // OfApplication returns the applier of one of the known Applications.
@@ -138,7 +138,7 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 	a.servers = []string{a.controllerNamespace + "/argocd-server"}
 	if owner := metav1.GetControllerOf(app); owner != nil && owner.Kind == ApplicationSet {
 		a.Parent = reference(ApplicationSet, app.Namespace, owner.Name)
-	} else if parent := marks.Of(app).Application.Reference(a.controllerNamespace); parent.Name != "" {
+	} else if parent := tracking.Of(app).Application.Reference(a.controllerNamespace); parent.Name != "" {
 		a.Parent = reference(Application, parent.Namespace, parent.Name)
 	}
 	var inGit []v1alpha1.ObjectReference

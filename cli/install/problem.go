@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -45,7 +45,7 @@ type Release struct {
 
 // ReleaseOf returns the release that manages o.
 func ReleaseOf(o metav1.Object) Release {
-	release := marks.Of(o).Release
+	release := tracking.Of(o).Release
 	if release.Name == "" {
 		return Release{}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // looks is how often everything is handed back before the command names the clients that create triggers again.
@@ -57,7 +57,7 @@ func (h Held) warning() string {
 
 // AppliedBy returns which object applies o, by the marks on o. It is empty if there is no mark.
 func AppliedBy(o client.Object) string {
-	m := marks.Of(o)
+	m := tracking.Of(o)
 	switch {
 	case m.Kustomization.Name != "":
 		return "Kustomization " + m.Kustomization.Namespace + "/" + m.Kustomization.Name

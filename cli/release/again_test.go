@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // stubborn creates the trigger again as soon as it is deleted, a number of times, as Flux does if the trigger is in Git.
@@ -30,7 +30,7 @@ func stubborn(times int) interceptor.Funcs {
 // applied is a trigger that a Kustomization applies.
 func applied(uid string) *v1alpha1.FluxTrigger {
 	t := trigger("app", uid, "app")
-	t.Labels = map[string]string{marks.KustomizationName: "apps", marks.KustomizationNamespace: "flux-system"}
+	t.Labels = map[string]string{tracking.KustomizationName: "apps", tracking.KustomizationNamespace: "flux-system"}
 	t.UID = types.UID(uid)
 	return t
 }
@@ -71,7 +71,7 @@ func TestWhoAppliesATriggerIsRead(t *testing.T) {
 	for want, change := range map[string]func(*v1alpha1.FluxTrigger){
 		"": func(*v1alpha1.FluxTrigger) {},
 		"Kustomization flux-system/all": func(t *v1alpha1.FluxTrigger) {
-			t.Labels = map[string]string{marks.KustomizationName: "all", marks.KustomizationNamespace: "flux-system"}
+			t.Labels = map[string]string{tracking.KustomizationName: "all", tracking.KustomizationNamespace: "flux-system"}
 		},
 		"HelmRelease team-a/web": func(t *v1alpha1.FluxTrigger) {
 			t.Labels = map[string]string{"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "team-a"}

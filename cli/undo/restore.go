@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/restore"
 )
@@ -49,8 +49,8 @@ func (all Objects) sharesRelease(o editedObject, named v1alpha1.ObjectReference)
 	if i < 0 || all[i].before == nil || o.before == nil || o.Action != v1alpha1.EditUpdate {
 		return false
 	}
-	release := marks.Of(o.before).HelmRelease
-	return release.Name != "" && release == marks.Of(all[i].before).HelmRelease
+	release := tracking.Of(o.before).HelmRelease
+	return release.Name != "" && release == tracking.Of(all[i].before).HelmRelease
 }
 
 // CheckDeletions returns an error if the undo of a named object would delete another. named may be nil.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -32,7 +32,7 @@ func (c Candidate) Before() *unstructured.Unstructured { return c.old }
 
 // ReleaseOf returns the HelmRelease that has installed an object. Its name is empty for another object, and for the copy of one.
 func ReleaseOf(live *unstructured.Unstructured) v1alpha1.NamespacedReference {
-	if release := marks.Of(live).HelmRelease; release.Name != "" && !PlacedByFlux(live) && ownedBy(HelmManager, live) != nil {
+	if release := tracking.Of(live).HelmRelease; release.Name != "" && !PlacedByFlux(live) && ownedBy(HelmManager, live) != nil {
 		return release
 	}
 	return v1alpha1.NamespacedReference{}
@@ -48,13 +48,13 @@ func OwnedByChart(live *unstructured.Unstructured, field object.Path) bool {
 
 // TrackedBy reports whether an object belongs to an Application, by its tracking id or else by Argo CD's label.
 func TrackedBy(live *unstructured.Unstructured, application v1alpha1.NamespacedReference) bool {
-	m := marks.Of(live)
+	m := tracking.Of(live)
 	instance := m.Application
 	switch {
 	case instance != "" && !m.Tracks(IdentityOf(live).Reference()):
 		return false
 	case instance == "" && ownedBy(ArgoCDManager, live) != nil:
-		instance = marks.Instance(cmp.Or(live.GetLabels()[marks.ArgoCDInstanceLabel], live.GetLabels()[marks.InstanceLabel]))
+		instance = tracking.Instance(cmp.Or(live.GetLabels()[tracking.ArgoCDInstanceLabel], live.GetLabels()[tracking.InstanceLabel]))
 	}
 	return instance.Reference(application.Namespace) == application
 }

@@ -7,15 +7,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // placed reports whether obj has the marks of an object that an applier placed. A user's copy can have them too, except for the
 // tracking-id of Argo CD, which names the original.
 func placed(obj *unstructured.Unstructured) bool {
-	m := marks.Of(obj)
-	_, byArgoCD := obj.GetLabels()[marks.ArgoCDInstanceLabel]
+	m := tracking.Of(obj)
+	_, byArgoCD := obj.GetLabels()[tracking.ArgoCDInstanceLabel]
 	return PlacedByFlux(obj) || byArgoCD || m.Source.Name != "" || placedByHelm(obj) || m.Tracks(IdentityOf(obj).Reference()) || labelled(obj)
 }
 
@@ -26,7 +26,7 @@ func MayGetFile(live *unstructured.Unstructured) bool {
 
 // PlacedByFlux reports whether obj has the label of an object that kustomize-controller placed.
 func PlacedByFlux(obj *unstructured.Unstructured) bool {
-	_, labelled, _ := unstructured.NestedFieldNoCopy(obj.Object, "metadata", "labels", marks.KustomizationName)
+	_, labelled, _ := unstructured.NestedFieldNoCopy(obj.Object, "metadata", "labels", tracking.KustomizationName)
 	return labelled
 }
 
@@ -34,7 +34,7 @@ func PlacedByFlux(obj *unstructured.Unstructured) bool {
 // field manager shows that Helm has made it.
 func placedByHelm(obj *unstructured.Unstructured) bool {
 	isHelm := func(manager string) bool { return strings.Contains(manager, "helm") }
-	return marks.Of(obj).Release.Name != "" || obj.GetAnnotations()["helm.sh/hook"] != "" && slices.ContainsFunc(writersBetween(nil, obj), isHelm)
+	return tracking.Of(obj).Release.Name != "" || obj.GetAnnotations()["helm.sh/hook"] != "" && slices.ContainsFunc(writersBetween(nil, obj), isHelm)
 }
 
 // recordOfHelm reports whether Helm keeps a release in obj, with all its values. It does so with HELM_DRIVER=configmap.
@@ -44,7 +44,7 @@ func recordOfHelm(obj *unstructured.Unstructured) bool {
 
 // placedByAnother reports whether obj has the marks of another applier than a known one.
 func placedByAnother(obj *unstructured.Unstructured, known v1alpha1.ApplierReference) bool {
-	m := marks.Of(obj)
+	m := tracking.Of(obj)
 	switch {
 	case known.Name == "":
 		return false
@@ -58,7 +58,7 @@ func placedByAnother(obj *unstructured.Unstructured, known v1alpha1.ApplierRefer
 
 // NamesApplier reports whether the labels or the tracking-id of obj name an applier.
 func NamesApplier(obj *unstructured.Unstructured, applier v1alpha1.ApplierReference) bool {
-	marked := PlacedByFlux(obj) || marks.Of(obj).Application != ""
+	marked := PlacedByFlux(obj) || tracking.Of(obj).Application != ""
 	return marked && applier.Name != "" && !placedByAnother(obj, applier)
 }
 
@@ -66,7 +66,7 @@ func NamesApplier(obj *unstructured.Unstructured, applier v1alpha1.ApplierRefere
 // users and Helm set it too.
 func labelled(obj *unstructured.Unstructured) bool {
 	for _, entry := range managed.Of(obj.Object) {
-		if appliers[entry.Manager] && entry.Set.At("metadata", "labels", marks.InstanceLabel) != nil {
+		if appliers[entry.Manager] && entry.Set.At("metadata", "labels", tracking.InstanceLabel) != nil {
 			return true
 		}
 	}

@@ -19,8 +19,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/helm/values"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -254,7 +254,7 @@ func (s *synced) declared() string {
 	id, writer := object.Identity{Group: argocd.GroupVersion.Group, Kind: "Application", Name: s.live.Name}, ""
 	if owner := metav1.GetControllerOf(s.live); owner != nil {
 		id.Kind, id.Name, writer = owner.Kind, owner.Name, owner.Kind+" "+owner.Name
-	} else if parent := marks.Of(s.live).Application; parent != "" {
+	} else if parent := tracking.Of(s.live).Application; parent != "" {
 		writer = "the source of Application " + string(parent)
 	}
 	return cmp.Or(strings.Join(s.Folder.FilesWith(id), " or "), writer)

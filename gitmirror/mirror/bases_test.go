@@ -13,7 +13,7 @@ import (
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // withBases lets the mirror fetch from loopback.
@@ -36,7 +36,7 @@ func (s *stage) pushRemoteBase(folder string, host http.HandlerFunc) {
 func (s *stage) putApplied(name, version string) {
 	s.Helper()
 	obj := configMapOf("kubectl", name, version, version)
-	obj.SetLabels(map[string]string{marks.KustomizationName: name, marks.KustomizationNamespace: "flux-system"})
+	obj.SetLabels(map[string]string{tracking.KustomizationName: name, tracking.KustomizationNamespace: "flux-system"})
 	s.store(obj)
 }
 

@@ -114,7 +114,7 @@ var Holdfast = Rules{
 		"internal/helm/values/place.go",
 		"internal/helm/search",
 		"internal/keep",
-		"internal/marks",
+		"internal/object/tracking",
 		"internal/object",
 		"internal/postbuild",
 		"internal/presence",

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // Sync is a sync of the commit that an Application was last compared with.
@@ -58,7 +58,7 @@ func (s Sync) Observe(ctx context.Context, config *rest.Config) ([]gate.Observed
 		o.Effect = s.effect(r, live)
 		// Argo CD can track by a label instead, and marks no CRD.
 		tracked := r.Status == argocd.Synced || r.Kind == crdKind.Kind ||
-			live.GetLabels()[marks.InstanceLabel] == a.InstanceName() || live.GetLabels()[marks.ArgoCDInstanceLabel] == a.InstanceName()
+			live.GetLabels()[tracking.InstanceLabel] == a.InstanceName() || live.GetLabels()[tracking.ArgoCDInstanceLabel] == a.InstanceName()
 		return c.observed(ctx, o, live, "Application "+a.InstanceName(), tracked || isMirrored(s.Mirrored, live))
 	})
 }

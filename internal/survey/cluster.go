@@ -21,7 +21,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 )
 
@@ -106,7 +106,7 @@ const fluxGroup = "kustomize.toolkit.fluxcd.io"
 
 // appliersOf returns the appliers whose marks a live object has. A Kustomization comes first.
 func appliersOf(live *unstructured.Unstructured) (names []string) {
-	m := marks.Of(live)
+	m := tracking.Of(live)
 	if m.Kustomization.Name != "" {
 		names = append(names, "Kustomization "+m.Kustomization.Namespace+"/"+m.Kustomization.Name)
 	}
@@ -125,7 +125,7 @@ func appliersOf(live *unstructured.Unstructured) (names []string) {
 // leftInventory reports whether the Kustomization in the labels of a live object no longer has it. Flux leaves its labels on
 // an object that it does not prune. The labels count if that Kustomization cannot be read: it may be in another cluster.
 func (c cluster) leftInventory(ctx context.Context, live *unstructured.Unstructured) bool {
-	key := client.ObjectKey(marks.Of(live).Kustomization)
+	key := client.ObjectKey(tracking.Of(live).Kustomization)
 	if key.Name == "" {
 		return false
 	}

@@ -16,8 +16,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -103,7 +103,7 @@ func nameOf(k *kustomizev1.Kustomization) string {
 }
 
 func ownerLabels(k *kustomizev1.Kustomization) map[string]string {
-	return map[string]string{marks.KustomizationName: k.Name, marks.KustomizationNamespace: k.Namespace}
+	return map[string]string{tracking.KustomizationName: k.Name, tracking.KustomizationNamespace: k.Namespace}
 }
 
 func prunesOnDelete(k *kustomizev1.Kustomization) bool {

@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -59,7 +59,7 @@ func (p *plan) omitted(codes ...render.Code) error {
 
 // releaseOf returns the release of an object that Helm itself has installed. Its name is empty for another object.
 func releaseOf(live map[string]any) v1alpha1.NamespacedReference {
-	return marks.Of(&unstructured.Unstructured{Object: live}).Release
+	return tracking.Of(&unstructured.Unstructured{Object: live}).Release
 }
 
 // byHelm reports whether a live object has the marks of a chart.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -112,7 +112,7 @@ const off = `spec.syncPolicy.automated.enabled to false`
 // writes to the Application comes back, so it must be changed there.
 func (s State) automates(a *argocd.Application) string {
 	ref := s.Seen.Trigger.Spec.ApplicationRef
-	parent := marks.Of(a).Application
+	parent := tracking.Of(a).Application
 	parentLeavesIt := s.isChild() && !a.EnablesAutomation()
 	switch {
 	case !a.Automates():

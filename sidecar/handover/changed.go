@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
@@ -64,7 +64,7 @@ func (in collection) managedFields(ctx context.Context, c client.Reader, k *kust
 	list := &metav1.PartialObjectMetadataList{}
 	if len(objects) >= listFrom {
 		list.SetGroupVersionKind(in.kind.GroupVersion().WithKind(in.kind.Kind + "List"))
-		applied := client.MatchingLabels{marks.KustomizationName: k.Name, marks.KustomizationNamespace: k.Namespace}
+		applied := client.MatchingLabels{tracking.KustomizationName: k.Name, tracking.KustomizationNamespace: k.Namespace}
 		if err := ignoreUnreadable(c.List(ctx, list, client.InNamespace(in.namespace), applied)); err != nil {
 			return nil, err
 		}

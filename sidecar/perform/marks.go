@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
@@ -64,7 +64,7 @@ func mark(ctx context.Context, c client.Client, s flux.Seen) error {
 // hasLabelsOf reports whether k has applied an object last. With kustomize-controller 1.7, nothing else says so once a run has
 // skipped the object. k may be nil.
 func hasLabelsOf(k *kustomizev1.Kustomization, live *metav1.PartialObjectMetadata) bool {
-	return k != nil && live.Labels[marks.KustomizationName] == k.Name && live.Labels[marks.KustomizationNamespace] == k.Namespace
+	return k != nil && live.Labels[tracking.KustomizationName] == k.Name && live.Labels[tracking.KustomizationNamespace] == k.Namespace
 }
 
 // unmark removes the marks of the operation in flight. It goes on after an error, so that few marks stay.

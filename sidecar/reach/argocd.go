@@ -12,8 +12,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
 
@@ -106,7 +106,7 @@ func (a *application) Get(ctx context.Context, o v1alpha1.EditedObject) (*Object
 	case tracker != "":
 		return nil, errClaimed
 	}
-	if err := checkUnclaimed(marks.Of(live), o.ObjectReference); err != nil {
+	if err := checkUnclaimed(tracking.Of(live), o.ObjectReference); err != nil {
 		return nil, err
 	}
 	// kubectl apply and replace drop the mark, and a CRD has none. The status alone also lists what no sync has written yet.

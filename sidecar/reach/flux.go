@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
@@ -91,7 +91,7 @@ func (a *kustomization) Get(ctx context.Context, o v1alpha1.EditedObject) (*Obje
 		return nil, err
 	}
 	found := &Object{Live: live, Client: c, Manager: FluxManager, Method: ServerSide}
-	m := marks.Of(live)
+	m := tracking.Of(live)
 	listed := slices.Contains(ownership.Applied(a.k), o.ObjectReference)
 	if m.Kustomization == a.name() {
 		// An inventory can lack an object that was spared. A user's copy has the labels too, but Flux does not own them there.
@@ -109,7 +109,7 @@ func (a *kustomization) Get(ctx context.Context, o v1alpha1.EditedObject) (*Obje
 
 func fluxOwnsLabel(live *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool {
-		return e.Manager == FluxManager && e.Set.At("metadata", "labels", marks.KustomizationName) != nil
+		return e.Manager == FluxManager && e.Set.At("metadata", "labels", tracking.KustomizationName) != nil
 	})
 }
 
@@ -124,7 +124,7 @@ func (a *kustomization) Release(ctx context.Context, name v1alpha1.NamespacedRef
 	if err != nil {
 		return nil, err
 	}
-	if marks.Of(live).Kustomization != a.name() {
+	if tracking.Of(live).Kustomization != a.name() {
 		return nil, refused("the Kustomization does not apply HelmRelease %s/%s", name.Namespace, name.Name)
 	}
 	return &Object{Live: live, Client: c, Manager: FluxManager, Method: ServerSide}, nil
@@ -166,7 +166,7 @@ func (a *kustomization) getReleased(ctx context.Context, o v1alpha1.EditedObject
 
 // deploys reports whether a live object is of a release. kubectl apply and replace can drop the labels, and also Helm's annotations.
 func deploys(release *helmv2.HelmRelease, live *unstructured.Unstructured) bool {
-	m := marks.Of(live)
+	m := tracking.Of(live)
 	switch {
 	case m.HelmRelease.Name != "":
 		return m.HelmRelease == v1alpha1.NamespacedReference{Namespace: release.Namespace, Name: release.Name}

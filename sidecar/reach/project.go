@@ -18,7 +18,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // project has what limits the syncs of an Application. Argo CD enforces that itself, so the API server would not stop the holder.
@@ -170,11 +170,11 @@ func (p *project) userFor(a *argocd.Application) (string, error) {
 }
 
 // trackerOf returns the Application that has marked a live object, or "".
-func (p *project) trackerOf(live metav1.Object, o v1alpha1.ObjectReference) marks.Instance {
+func (p *project) trackerOf(live metav1.Object, o v1alpha1.ObjectReference) tracking.Instance {
 	if p.Settings["application.resourceTrackingMethod"] == "label" {
-		return marks.Instance(live.GetLabels()[cmp.Or(p.Settings["application.instanceLabelKey"], marks.InstanceLabel)])
+		return tracking.Instance(live.GetLabels()[cmp.Or(p.Settings["application.instanceLabelKey"], tracking.InstanceLabel)])
 	}
-	m := marks.Of(live)
+	m := tracking.Of(live)
 	if !m.Tracks(o) {
 		return ""
 	}

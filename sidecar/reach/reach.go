@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // The field managers of the controllers that apply.
@@ -160,7 +160,7 @@ func orGone(err error) error {
 }
 
 // checkUnclaimed returns an error if the marks name an applier. The caller has removed the marks of its own applier.
-func checkUnclaimed(m marks.Marks, o v1alpha1.ObjectReference) error {
+func checkUnclaimed(m tracking.Marks, o v1alpha1.ObjectReference) error {
 	if m.Kustomization.Name != "" || m.HelmRelease.Name != "" || m.Release.Name != "" || m.Source.Name != "" || m.Tracks(o) {
 		return errClaimed
 	}

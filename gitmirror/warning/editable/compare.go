@@ -7,8 +7,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
 // Compare returns the refusal that each edit of a live object of the release would get from a render, or nil. rendered may have
@@ -22,8 +22,8 @@ func (r Release) Compare(rendered []map[string]any, live *unstructured.Unstructu
 		}
 	}
 	edit := search.Edit{Before: live.Object, After: live.Object, Manager: r.manager(), Unwritten: r.Edited[id.Reference()]}
-	if r.OfApplication() && live.GetLabels()[marks.InstanceLabel] != "" { // Argo CD may set it after the render
-		edit.Unwritten = append([]string{object.Through("metadata", "labels", marks.InstanceLabel).String()}, edit.Unwritten...)
+	if r.OfApplication() && live.GetLabels()[tracking.InstanceLabel] != "" { // Argo CD may set it after the render
+		edit.Unwritten = append([]string{object.Through("metadata", "labels", tracking.InstanceLabel).String()}, edit.Unwritten...)
 	}
 	_, err := search.Find(search.Release{Render: func(map[string]any) ([]map[string]any, error) { return namesakes, nil }}, edit)
 	if refusal, refused := errors.AsType[*search.Refusal](err); refused && refusal.Code == search.Differs {

@@ -11,8 +11,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -69,7 +69,7 @@ func (c ArgoCharts) options(s *render.Snapshot, r *render.ChartSource, revision 
 	env := r.Environment
 	env.Revision = revision
 	options := chart.Options{
-		Name:      cmp.Or(r.Helm.ReleaseName, marks.Instance(env.Application).Reference("").Name),
+		Name:      cmp.Or(r.Helm.ReleaseName, tracking.Instance(env.Application).Reference("").Name),
 		Namespace: cmp.Or(r.Helm.Namespace, env.Namespace, "default"),
 
 		APIVersions: c.APIVersions, BuiltInAPIs: true, SkipSchema: r.Helm.SkipSchemaValidation, Unread: unreadFiles(r),

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
-	"github.com/holdfast-gitops/holdfast/internal/marks"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -177,7 +177,7 @@ func (t *argoTracer) randomObjects() ([]object.Identity, error) {
 
 // tracked returns a render in which the edited object has Argo CD's label, if Argo CD tracks the live one by that.
 func (t *argoTracer) tracked(objects []map[string]any, err error) ([]map[string]any, error) {
-	label := object.Change{Path: object.Path{{Key: "metadata"}, {Key: "labels"}, {Key: marks.InstanceLabel}}, Value: t.source.Environment.Application}
+	label := object.Change{Path: object.Path{{Key: "metadata"}, {Key: "labels"}, {Key: tracking.InstanceLabel}}, Value: t.source.Environment.Application}
 	objects = slices.Clone(objects)
 	for i, rendered := range objects {
 		if isLive(object.IdentityOf(rendered), object.IdentityOf(t.edit.Before)) && label.In(t.edit.Before) {

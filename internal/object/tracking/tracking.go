@@ -1,9 +1,9 @@
-// Package marks reads the labels and annotations by which Flux, Argo CD, Helm and holdfast gitops mark the objects that
+// Package tracking reads the labels and annotations by which Flux, Argo CD, Helm and holdfast gitops mark the objects that
 // they place.
 //
 // Marks prove nothing: a user can set them, a copy of an object has them too, and Flux leaves its own on an object that it
 // does not prune. The package only reads. Each caller decides which marks count, and in which order.
-package marks
+package tracking
 
 import (
 	"strings"
