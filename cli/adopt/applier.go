@@ -10,8 +10,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
@@ -86,7 +86,7 @@ func notAppliedYet() *install.Problem {
 
 // OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist, and copied is nil
 // unless it names an ExternalArtifact.
-func OfKustomization(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) Applier {
+func OfKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) Applier {
 	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, writesValues: true}
 	if parent := tracking.Of(k).Kustomization; parent.Name != "" {
 		a.Parent = reference(Kustomization, parent.Namespace, parent.Name)

@@ -11,8 +11,8 @@ import (
 	watcherv1 "github.com/fluxcd/source-watcher/api/v2/v1beta1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -175,7 +175,7 @@ func nearestFirst(declared []declaration, file string) []declaration {
 }
 
 // copyOf returns the ExternalArtifact of k, as the first of the generators declares it. It is nil for another kind of source.
-func copyOf(k *kustomizev1.Kustomization, generators []declaration) *artifactcopy.Copy {
+func copyOf(k *kustomizev1.Kustomization, generators []declaration) *artifact.Copy {
 	if k.Spec.SourceRef.Kind != sourcev1.ExternalArtifactKind {
 		return nil
 	}
@@ -185,10 +185,10 @@ func copyOf(k *kustomizev1.Kustomization, generators []declaration) *artifactcop
 		g.Name, g.Namespace = one.Name, cmp.Or(one.Namespace, name.Namespace)
 		lists := slices.ContainsFunc(g.Spec.OutputArtifacts, func(a watcherv1.OutputArtifact) bool { return a.Name == name.Name })
 		if lists && one.mayBeIn(name.Namespace) {
-			return artifactcopy.Declared(name, g)
+			return artifact.Declared(name, g)
 		}
 	}
-	return artifactcopy.Refused(name, "no ArtifactGenerator of this checkout lists it by that name; list it in one, without spec.pathPattern")
+	return artifact.Refused(name, "no ArtifactGenerator of this checkout lists it by that name; list it in one, without spec.pathPattern")
 }
 
 // sourceOf returns a GitRepository. If none of that name is declared, a bootstrap has made one for this repository.
@@ -201,7 +201,7 @@ func sourceOf(ref types.NamespacedName, declared []declaration) *sourcev1.GitRep
 	return &sourcev1.GitRepository{}
 }
 
-func ofKustomization(at place, k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) applier {
+func ofKustomization(at place, k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) applier {
 	a := applier{place: at, url: g.Spec.URL, settings: render.Settings{Applier: "Kustomization " + path.Join(k.Namespace, k.Name),
 		From: holdflux.FolderOf(k, copied), Substitution: holdflux.Substitution(k.Spec.PostBuild)}}
 	a.settings.SetFlux(k.Spec, copied, g.Spec)

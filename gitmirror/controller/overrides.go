@@ -15,9 +15,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -88,7 +88,7 @@ func readAsArgoCD(c client.Reader, a *argocd.Application, last *v1alpha1.Operati
 }
 
 // readAsFlux adds the settings of a Kustomization and of its GitRepository to a target. copied may be nil.
-func readAsFlux(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, sourceName types.NamespacedName, source sourcev1.GitRepositorySpec, target *mirror.Target) {
+func readAsFlux(k *kustomizev1.Kustomization, copied *artifact.Copy, sourceName types.NamespacedName, source sourcev1.GitRepositorySpec, target *mirror.Target) {
 	target.Fetcher = mirror.Fetcher{Resource: mirror.GitRepositories, NamespacedName: sourceName}
 	target.Reading.SetFlux(k.Spec, copied, source)
 	target.Closed = true

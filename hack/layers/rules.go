@@ -103,7 +103,7 @@ var Holdfast = Rules{
 		"gitmirror/watch/backlog.go",
 		"injector/inject",
 		"internal/argocd",
-		"internal/artifactcopy",
+		"internal/applier/artifact",
 		"internal/binding",
 		"internal/editstate",
 		"internal/object/managed",

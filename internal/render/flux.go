@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/resid"
 
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 )
 
 // Artifact says in what source-controller's artifact differs from the commit.
@@ -26,7 +26,7 @@ type Artifact struct {
 }
 
 // SetFlux adds the fields of a Kustomization and of its GitRepository. copied is the ExternalArtifact between them, or nil.
-func (s *Settings) SetFlux(k kustomizev1.KustomizationSpec, copied *artifactcopy.Copy, source sourcev1.GitRepositorySpec) {
+func (s *Settings) SetFlux(k kustomizev1.KustomizationSpec, copied *artifact.Copy, source sourcev1.GitRepositorySpec) {
 	s.Tool, s.IgnoreMissingComponents = Flux, k.IgnoreMissingComponents
 	s.Decrypts = k.Decryption != nil
 	s.Overrides = types.Kustomization{Namespace: k.TargetNamespace, NamePrefix: k.NamePrefix, NameSuffix: k.NameSuffix, Components: k.Components}

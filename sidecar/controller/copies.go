@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
 
@@ -26,7 +26,7 @@ type copies struct {
 }
 
 // of returns the ExternalArtifact of k, or nil. It reads that again if fresh is set, or if the last read is old.
-func (c *copies) of(ctx context.Context, live client.Reader, k *kustomizev1.Kustomization, fresh bool) (*artifactcopy.Copy, error) {
+func (c *copies) of(ctx context.Context, live client.Reader, k *kustomizev1.Kustomization, fresh bool) (*artifact.Copy, error) {
 	if known := c.last(k); known != nil && !fresh {
 		return known, nil
 	}
@@ -38,13 +38,13 @@ func (c *copies) of(ctx context.Context, live client.Reader, k *kustomizev1.Kust
 }
 
 // last returns the ExternalArtifact of k if that was read recently, else nil.
-func (c *copies) last(k *kustomizev1.Kustomization) *artifactcopy.Copy {
+func (c *copies) last(k *kustomizev1.Kustomization) *artifact.Copy {
 	c.once.Do(func() { c.known = cache.NewExpiring() })
 	known, ok := c.known.Get(flux.SourceOf(k))
 	if !ok || k.Spec.SourceRef.Kind != sourcev1.ExternalArtifactKind {
 		return nil
 	}
-	return known.(*artifactcopy.Copy)
+	return known.(*artifact.Copy)
 }
 
 // readSource adds the source of its Kustomization to s. It leaves out a source that Flux denies.

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
@@ -33,7 +33,7 @@ type rounds struct {
 type line struct {
 	round.Line
 	triggers  map[string]types.NamespacedName // by member
-	copies    map[string]*artifactcopy.Copy   // by member, for those that apply one
+	copies    map[string]*artifact.Copy       // by member, for those that apply one
 	charts    charts
 	consumers flux.Consumers
 	changedAt time.Time // of consumers
@@ -60,7 +60,7 @@ func (rs *rounds) line(source types.NamespacedName) *line {
 		rs.lines, rs.places = map[types.NamespacedName]*line{}, map[types.NamespacedName]place{}
 	}
 	if rs.lines[source] == nil {
-		rs.lines[source] = &line{triggers: map[string]types.NamespacedName{}, copies: map[string]*artifactcopy.Copy{}}
+		rs.lines[source] = &line{triggers: map[string]types.NamespacedName{}, copies: map[string]*artifact.Copy{}}
 	}
 	return rs.lines[source]
 }
@@ -93,7 +93,7 @@ func (rs *rounds) withCopies(source types.NamespacedName) (all []reconcile.Reque
 }
 
 // noteCopy keeps the ExternalArtifact of a member, for all members that share it. copied may be nil.
-func (l *line) noteCopy(member string, copied *artifactcopy.Copy) {
+func (l *line) noteCopy(member string, copied *artifact.Copy) {
 	delete(l.copies, member)
 	if copied == nil {
 		return
@@ -203,7 +203,7 @@ func (f *Flux) noteConsumers(source types.NamespacedName, l *line, consumers flu
 // kustomizationsOf returns the Kustomizations of g and of the copies in its line, and their dependencies. It leaves out those to which Flux denies g.
 func (f *Flux) kustomizationsOf(ctx context.Context, cache client.Reader, g *sourcev1.GitRepository, l *line) (map[string]round.Kustomization, error) {
 	source := client.ObjectKeyFromObject(g)
-	keys := map[string]*artifactcopy.Copy{source.String(): nil}
+	keys := map[string]*artifact.Copy{source.String(): nil}
 	for _, copied := range l.copies {
 		keys[copyKey(copied.Name)] = copied
 	}

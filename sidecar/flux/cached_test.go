@@ -23,7 +23,7 @@ func TestTheCacheSufficesOnlyForStepsThatStartNoApply(t *testing.T) {
 		{"not with a gate", gated(gate.Keeps, started), false},
 		{"the verdict Succeeded", seen(settled), true},
 		{"not without a read of the Lease", seen(settled, unfollowed), false},
-		{"not if the source has another revision", seen(settled, artifact(c2)), false},
+		{"not if the source has another revision", seen(settled, hasArtifact(c2)), false},
 		{"no other verdict", seen(settled, ready("False", "BuildFailed")), false},
 		{"the answer Current", seen(current), true},
 		{"not if the Kustomization lacks the last suspend", seen(current, suspended("older"), handled("older")), false},

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -27,7 +27,7 @@ const (
 )
 
 // RepositoryOf returns the GitRepository whose commits k applies, and reports whether there is one.
-func RepositoryOf(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) (types.NamespacedName, bool) {
+func RepositoryOf(k *kustomizev1.Kustomization, copied *artifact.Copy) (types.NamespacedName, bool) {
 	if copied.Traced() {
 		return copied.Repository, true
 	}
@@ -41,7 +41,7 @@ func (s State) repository() types.NamespacedName {
 }
 
 // FolderOf returns the folder of the repository that k applies. RefuseSource says if there is none.
-func FolderOf(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) string {
+func FolderOf(k *kustomizev1.Kustomization, copied *artifact.Copy) string {
 	if !copied.Traced() {
 		return PathOf(k)
 	}
@@ -50,7 +50,7 @@ func FolderOf(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) string {
 }
 
 // refuseCopy returns why the files of k cannot be traced to a folder of a GitRepository, or nil. name is that of k in messages.
-func refuseCopy(name string, k *kustomizev1.Kustomization, copied *artifactcopy.Copy) *hold.Refusal {
+func refuseCopy(name string, k *kustomizev1.Kustomization, copied *artifact.Copy) *hold.Refusal {
 	if copied == nil {
 		return nil
 	}
@@ -66,15 +66,15 @@ func refuseCopy(name string, k *kustomizev1.Kustomization, copied *artifactcopy.
 
 // withCommits returns k with the revisions of Git in its status, where Flux has noted the digests of copies. A digest whose commit is
 // not known is left out. k is not changed, and may be nil.
-func withCommits(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) *kustomizev1.Kustomization {
+func withCommits(k *kustomizev1.Kustomization, copied *artifact.Copy) *kustomizev1.Kustomization {
 	if k == nil || k.Spec.SourceRef.Kind != sourcev1.ExternalArtifactKind {
 		return k
 	}
 	traced := *k
-	if artifactcopy.IsDigest(k.Status.LastAppliedRevision) {
+	if artifact.IsDigest(k.Status.LastAppliedRevision) {
 		traced.Status.LastAppliedRevision = k.Status.LastAppliedOriginRevision
 	}
-	if artifactcopy.IsDigest(k.Status.LastAttemptedRevision) {
+	if artifact.IsDigest(k.Status.LastAttemptedRevision) {
 		traced.Status.LastAttemptedRevision = attemptedOrigin(k, copied)
 	}
 	return &traced
@@ -82,7 +82,7 @@ func withCommits(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) *kusto
 
 // attemptedOrigin returns the revision of Git that the last attempted digest was copied from, or "". Only a run that has reached
 // its apply leaves an entry in the history.
-func attemptedOrigin(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) string {
+func attemptedOrigin(k *kustomizev1.Kustomization, copied *artifact.Copy) string {
 	attempted := k.Status.LastAttemptedRevision
 	if len(k.Status.History) > 0 && k.Status.History[0].Metadata["revision"] == attempted {
 		return k.Status.History[0].Metadata["originRevision"]
@@ -94,7 +94,7 @@ func attemptedOrigin(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) st
 }
 
 // specDigest is SpecDigest with the rules of the copy, because they decide which files k applies.
-func specDigest(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) string {
+func specDigest(k *kustomizev1.Kustomization, copied *artifact.Copy) string {
 	if !copied.Traced() {
 		return SpecDigest(k)
 	}
@@ -108,7 +108,7 @@ func (s State) copyLags() bool { return s.Seen.Copy.Lags(s.Seen.GitRepository) }
 // runsOnlyForOwnFiles reports whether Flux alone would ignore a push that changes none of the copied files.
 func (s State) runsOnlyForOwnFiles() bool {
 	copied := s.Seen.Copy
-	return copied.Traced() && copied.Artifact != nil && artifactcopy.IsDigest(copied.Artifact.Revision)
+	return copied.Traced() && copied.Artifact != nil && artifact.IsDigest(copied.Artifact.Revision)
 }
 
 // copyFailure returns why source-watcher has not copied the revision of the GitRepository, or "".

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -20,20 +20,20 @@ func copyOf(commit string) edit {
 		k := s.Kustomization
 		k.Spec.SourceRef.Kind, k.Spec.SourceRef.Name, k.Spec.Path = "ExternalArtifact", "apps", "./prod"
 		k.Status.LastAppliedRevision, k.Status.LastAppliedOriginRevision = digestOf(c1), rev(c1)
-		s.Copy = &artifactcopy.Copy{
+		s.Copy = &artifact.Copy{
 			Name: types.NamespacedName{Namespace: "team", Name: "apps"}, Repository: types.NamespacedName{Namespace: "team", Name: "repo"},
-			Layout:   artifactcopy.Layout{Copied: []string{"apps"}, From: "apps", To: "."},
+			Layout:   artifact.Layout{Copied: []string{"apps"}, From: "apps", To: "."},
 			Artifact: &meta.Artifact{Revision: digestOf(commit)}, Revision: rev(commit),
 		}
 	}
 }
 
 func TestARunOfACopyStartsWhenThatHasTheCommit(t *testing.T) {
-	act := Decide(seen(held, copyOf(c2), artifact(c2), request("r1", c2)))
+	act := Decide(seen(held, copyOf(c2), hasArtifact(c2), request("r1", c2)))
 	if op, source := act.Status.Operation, act.Status.Source; op == nil || op.Commit != c2 || op.SourceRef != "team/repo" || source.Path != "apps/prod" {
 		t.Errorf("with the copy: %+v of %+v", op, source)
 	}
-	lagging := all(held, copyOf(c1), artifact(c2), request("r1", c2))
+	lagging := all(held, copyOf(c1), hasArtifact(c2), request("r1", c2))
 	fails := func(s *Seen) { s.Copy.Failure = "no files match" }
 	overdue := func(s *Seen) { s.Turn.Since = s.Now.Add(-copyWithin) }
 	check(t, []row{

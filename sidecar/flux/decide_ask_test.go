@@ -16,7 +16,7 @@ func TestAUsersRequest(t *testing.T) {
 	records := "Wait again | Ready=True/Succeeded Held=True/Applying | Manual Requested"
 	check(t, []row{
 		{"starts with a fetch of the branch", seen(held, annotated("a")), "Fetch holdfast-fetch-" + manualID("a") + " guarded | Ready=True/Succeeded Held=True/Suspended"},
-		{"is recorded with the fetched commit", seen(held, annotated("a"), fetchedFor("a"), artifact(c2)), records},
+		{"is recorded with the fetched commit", seen(held, annotated("a"), fetchedFor("a"), hasArtifact(c2)), records},
 		{"is served before gitmirror's request", seen(held, annotated("a"), fetchedFor("a"), request("r1", c1)), records},
 		{"is answered once", seen(held, annotated("a"), answeredManual("a")), "Wait | " + atRest + " | manual Succeeded"},
 		{"is served again with a new value", seen(held, annotated("b"), answeredManual("a"), fetchedFor("b")), records + " | manual Succeeded"},
@@ -32,12 +32,12 @@ func TestAUsersRequest(t *testing.T) {
 			s.GitRepository.Status.Conditions = []metav1.Condition{{Type: "Ready", Status: "False", Reason: "GitOperationFailed"}}
 		}), "Wait event ApplyRequestFailed | Ready=False/SourceFailed Held=True/Suspended | manual RequestFailed"},
 		{"fails when its source is suspended", seen(held, annotated("a"), fetchedFor("a"), func(s *Seen) { s.GitRepository.Spec.Suspend = true }), "Wait event ApplyRequestFailed | Ready=True/Succeeded Held=True/SourceSuspended | manual RequestFailed"},
-		{"fails when there is no artifact", seen(held, annotated("a"), fetchedFor("a"), artifact("")), "Wait event ApplyRequestFailed | " + atRest + " | manual RequestFailed"},
+		{"fails when there is no artifact", seen(held, annotated("a"), fetchedFor("a"), hasArtifact("")), "Wait event ApplyRequestFailed | " + atRest + " | manual RequestFailed"},
 		{"gets its own answer, and gitmirror's request does not", seen(held, annotated("a"), suspended(t2), operation("Settling"), op(func(o *v1alpha1.Operation) { o.Origin, o.RequestID = v1alpha1.OriginManual, "manual-a" }), handled(t2), ran),
 			"Wait event Applied | " + atRest + " | Manual Succeeded holdfast-t2 | manual Succeeded"},
 		{"stays open when the branch changes before the resume", seen(held, annotated("a"), suspended(t2), operation("Settling"), op(func(o *v1alpha1.Operation) {
 			o.Origin, o.RequestID, o.StartedAt = v1alpha1.OriginManual, "manual-a", nil
-		}), handled(t2), artifact(c2)), "Wait | " + atRest},
+		}), handled(t2), hasArtifact(c2)), "Wait | " + atRest},
 	})
 	value := strings.Repeat("x", 4096)
 	long := seen(held, annotated(value), fetchedFor(value))
@@ -95,14 +95,14 @@ func TestOnlyAnOperationThatNeverRanIsWithdrawn(t *testing.T) {
 	// settled is an operation that was suspended before a resume was recorded.
 	settled := all(held, suspended(t2), operation("Settling"), op(func(o *v1alpha1.Operation) { o.StartedAt = nil }), handled(t2))
 	check(t, []row{
-		{"the source has another commit", seen(settled, artifact(c2)), "Wait | " + atRest + " | answer r1 Stale"},
+		{"the source has another commit", seen(settled, hasArtifact(c2)), "Wait | " + atRest + " | answer r1 Stale"},
 		{"the source does not match", seen(settled, verdict(v1alpha1.ReasonSourceMismatch)), "Wait | Ready=False/SourceMismatch Held=False/NotConfigured | answer r1 Rejected"},
 		{"the trigger is being deleted", seen(settled, deleting), "Wait | Ready=False/Releasing Held=False/Releasing | answer r1 Rejected"},
 		{"no GitTarget names the trigger", seen(settled, verdict(v1alpha1.ReasonNotReferenced)), "Wait | Ready=True/NotReferenced Held=False/Releasing | answer r1 Rejected"},
 		{"a part of the hold was missing", seen(settled), "Wait | " + atRest + " | answer r1 RequestFailed"},
 		{"there was no resume within five minutes", seen(settled, later(5*time.Minute)), "Wait | " + atRest + " | answer r1 RequestFailed"},
-		{"the status shows the older operation again", seen(held, finished("Failed"), settled, artifact(c2)), "Wait | Ready=False/ApplyFailed Held=True/Suspended | Request Failed | answer r1 Stale"},
-		{"an operation that ran gets a verdict (a late resume)", seen(settled, ran, artifact(c2)), "Wait event Applied | " + atRest + " | Request Succeeded holdfast-t2 | answer r1 Succeeded"},
+		{"the status shows the older operation again", seen(held, finished("Failed"), settled, hasArtifact(c2)), "Wait | Ready=False/ApplyFailed Held=True/Suspended | Request Failed | answer r1 Stale"},
+		{"an operation that ran gets a verdict (a late resume)", seen(settled, ran, hasArtifact(c2)), "Wait event Applied | " + atRest + " | Request Succeeded holdfast-t2 | answer r1 Succeeded"},
 		{"the API server denied the resume", seen(settled, op(refusedOp)), "Wait | " + atRest + " | answer r1 RequestFailed"},
 		{"the API server denied a resume, but an earlier one led to a run", seen(settled, op(refusedOp), ran), "Wait event Applied | " + atRest + " | Request Succeeded holdfast-t2 | answer r1 Succeeded"},
 		{"a late result of an older run is not a run", seen(settled, ran, unresumed), "Wait | " + atRest + " | answer r1 RequestFailed"},
@@ -117,7 +117,7 @@ func TestOnlyAnOperationThatNeverRanIsWithdrawn(t *testing.T) {
 
 func TestOnlyTheFirstOfSeveralFailedRequestsHasAnEvent(t *testing.T) {
 	const notReady = "Ready=False/ApplyRequestFailed Held=True/Suspended"
-	failing := all(held, request("r2", c2), source("holdfast-fetch-r2", "holdfast-fetch-r2"), artifact(""))
+	failing := all(held, request("r2", c2), source("holdfast-fetch-r2", "holdfast-fetch-r2"), hasArtifact(""))
 	last := func(o v1alpha1.RequestOutcome) edit {
 		return func(s *Seen) { s.Trigger.Status.LastHandledRequest = &v1alpha1.HandledRequest{ID: "r1", Outcome: o} }
 	}
@@ -161,7 +161,7 @@ func TestTheHistoryOmitsRepeatedOperations(t *testing.T) {
 		want int
 	}{
 		{"the same commit and the same spec", again, 1},
-		{"another commit", all(again, applied(rev(c2)), artifact(c2)), 2},
+		{"another commit", all(again, applied(rev(c2)), hasArtifact(c2)), 2},
 		{"another spec", all(again, op(func(o *v1alpha1.Operation) { o.SpecDigest = "x" })), 2},
 		{"a failure", all(again, ready("False", "BuildFailed")), 2},
 		{"a user's request", all(again, op(func(o *v1alpha1.Operation) { o.Origin = v1alpha1.OriginManual })), 2},

@@ -135,7 +135,7 @@ func TestTheSourceIsFrozenIfASuspendWouldCancelHealthChecks(t *testing.T) {
 		{"freezes again if a user's token replaces the freeze token", seen(held, frozenOp("Requested"), frozen(false), source("by-hand", "")), is("Freeze f1 guarded 5m0s", "Requested")},
 		{"resumes when the freeze is handled", seen(held, frozenOp("Requested"), frozen(true)), is("Resume holdfast-t1 guarded 5m0s", "Running")},
 		{"freezes a source that a user has suspended", seen(held, frozenOp("Requested"), byUser), is("Freeze f1 guarded 5m0s", "Requested")},
-		{"suspends if a new commit arrives before the freeze", seen(held, frozenOp("Requested"), frozen(true), artifact(c2)), is("Suspend fresh", "Settling fresh")},
+		{"suspends if a new commit arrives before the freeze", seen(held, frozenOp("Requested"), frozen(true), hasArtifact(c2)), is("Suspend fresh", "Settling fresh")},
 		{"suspends if the freeze is not handled in five minutes", seen(held, frozenOp("Requested"), frozen(false), later(5*time.Minute)), is("Suspend fresh", "Settling fresh")},
 		{"does not suspend at the start of the run", seen(resumed, progressing(8)), is("Wait 5m0s", "Running")},
 		{"suspends at the end of the run", seen(resumed, ran, handled(t1)), is("Suspend fresh", "Settling fresh")},

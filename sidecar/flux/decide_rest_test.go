@@ -101,7 +101,7 @@ func TestARequestIsCurrentIfTheHolderAppliedItsCommit(t *testing.T) {
 		{"not for a refused edit, because a live object differs", seen(asked, because(v1alpha1.ApplyRefusal)), records},
 		{"not for a user's request", seen(held, succeeded, annotated("now"), fetchedFor("now")), "Wait again | Ready=True/Succeeded Held=True/Applying | Manual Requested | answer r0 Succeeded"},
 		{"not when the spec changed since", seen(asked, func(s *Seen) { s.Kustomization.Spec.Path = "./other" }), "Wait again | Ready=True/Succeeded Held=True/Applying | Request Requested | answer r0 Succeeded"},
-		{"not for another commit", seen(asked, request("r1", c2), artifact(c2)), records},
+		{"not for another commit", seen(asked, request("r1", c2), hasArtifact(c2)), records},
 		{"not after a failed operation", seen(held, finished("Failed"), request("r1", c1)), "Wait again | Ready=False/ApplyFailed Held=True/Applying | Request Requested | answer r0 Failed"},
 		{"not when Flux has applied another revision since", seen(asked, applied(rev(c2))), records},
 		{"not when Ready is False now", seen(asked, ready("False", "ArtifactFailed"), func(s *Seen) { s.Trigger.Status.AtRest.Baseline = BaselineOf(s.Kustomization) }), records},
@@ -150,14 +150,14 @@ func TestBehindSinceIsWhenTheSourceWasFirstAhead(t *testing.T) {
 	if got := since(held); got != nil {
 		t.Errorf("behind since %s with the tip applied", got)
 	}
-	if got := since(held, artifact(c2)); !got.Equal(&metav1.Time{Time: now}) {
+	if got := since(held, hasArtifact(c2)); !got.Equal(&metav1.Time{Time: now}) {
 		t.Errorf("behind since %v, not now", got)
 	}
-	if got := since(held, artifact(c2), func(s *Seen) { s.Trigger.Status.BehindSince = &past }); !got.Equal(&past) {
+	if got := since(held, hasArtifact(c2), func(s *Seen) { s.Trigger.Status.BehindSince = &past }); !got.Equal(&past) {
 		t.Errorf("behind since %v, not since the first time", got)
 	}
-	for name, e := range map[string]edit{"no artifact": artifact(""), "no matching source": verdict(v1alpha1.ReasonSourceMismatch), "no Kustomization": noKustomization} {
-		if got := since(held, artifact(c2), func(s *Seen) { s.Trigger.Status.BehindSince = &past }, e); got != nil {
+	for name, e := range map[string]edit{"no artifact": hasArtifact(""), "no matching source": verdict(v1alpha1.ReasonSourceMismatch), "no Kustomization": noKustomization} {
+		if got := since(held, hasArtifact(c2), func(s *Seen) { s.Trigger.Status.BehindSince = &past }, e); got != nil {
 			t.Errorf("%s: behind since %s", name, got)
 		}
 	}

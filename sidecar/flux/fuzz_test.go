@@ -25,7 +25,7 @@ var pieces = []edit{
 	}),
 	op2(func(o *v1alpha1.Operation) { o.StartedAt = nil }),
 	op2(func(o *v1alpha1.Operation) { o.Phase = v1alpha1.OperationUnresolved }),
-	artifact(c2), artifact(""), source("holdfast-fetch-r1", "holdfast-fetch-r1"), source("holdfast-fetch-r2", ""),
+	hasArtifact(c2), hasArtifact(""), source("holdfast-fetch-r1", "holdfast-fetch-r1"), source("holdfast-fetch-r2", ""),
 	ran, ready("False", "BuildFailed"), historyTop("d9", "HealthCheckFailed", 1), applied(rev(c2)), progressing(8),
 	verdict(v1alpha1.ReasonNotReferenced), verdict(v1alpha1.ReasonNotBound),
 	deleting, leavingFor(11 * time.Minute), anotherUID, later(10 * time.Minute), suspendedBy("flux"), forged(us), owner("argo", "Apply"),

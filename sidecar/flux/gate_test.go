@@ -44,7 +44,7 @@ func planned(s *Seen) {
 func TestWhatTheGateLetsBegin(t *testing.T) {
 	approved := all(claim("kept", gate.Keeps), planned, func(s *Seen) {
 		s.Trigger.Annotations = map[string]string{v1alpha1.ApprovalAnnotation: s.Trigger.Status.Gate.Plan.Digest + " carol"}
-	}, request("r2", c2), artifact(c2))
+	}, request("r2", c2), hasArtifact(c2))
 	unchecked := func(s *Seen) {
 		s.Gate.Sources[0].Spec.Source.SignedCommitsRequired, s.Gate.Sources[0].Status.Revisions = true, nil
 	}
@@ -80,7 +80,7 @@ func TestAVerdictIsForOneCommitAndOneSpec(t *testing.T) {
 		t.Fatal(tell(act))
 	}
 	for name, change := range map[string]edit{
-		"the artifact":      artifact(c2),
+		"the artifact":      hasArtifact(c2),
 		"the freeze":        func(s *Seen) { s.GitRepository.Spec.Suspend = false },
 		"the Kustomization": func(s *Seen) { s.Kustomization.Spec.Force = true },
 		"the GitOpsSource":  func(s *Seen) { s.Gate.Sources[0].Generation++ },

@@ -125,7 +125,7 @@ func TestARunWaitsUntilFieldsAreKept(t *testing.T) {
 		{"the probe has failed", keeping(v1alpha1.Kept{ID: "k1", Probed: probed.Probed, Failed: objects}), "r1 RequestFailed"},
 		{"the list has lost the object", keeping(probed, func(s *Seen) { s.Trigger.Status.Keep.Objects = nil }), "r1 Stale"},
 		{"the source may move", keeping(probed, thawed), waits},
-		{"the source has moved", keeping(probed, thawed, artifact(c2), source("holdfast-fetch-r1", "holdfast-fetch-r1")), "r1 Stale"},
+		{"the source has moved", keeping(probed, thawed, hasArtifact(c2), source("holdfast-fetch-r1", "holdfast-fetch-r1")), "r1 Stale"},
 	} {
 		act := Decide(row.seen)
 		if !strings.HasSuffix(brief(act), row.want) || act.Status.Keep != nil || act.Status.Kept != nil {

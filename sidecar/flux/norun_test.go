@@ -36,11 +36,11 @@ func noRun(commit, since string) edit {
 
 // failedWith is a run of Flux that has just failed.
 func failedWith(commit, reason string) edit {
-	return all(artifact(commit), ready("False", reason), func(s *Seen) { s.Kustomization.Status.LastAttemptedRevision = rev(commit) })
+	return all(hasArtifact(commit), ready("False", reason), func(s *Seen) { s.Kustomization.Status.LastAttemptedRevision = rev(commit) })
 }
 
 func fetchedAt(commit string, after time.Duration) edit {
-	return all(artifact(commit), func(s *Seen) { s.GitRepository.Status.Artifact.LastUpdateTime = status.Moment(now.Add(after)) })
+	return all(hasArtifact(commit), func(s *Seen) { s.GitRepository.Status.Artifact.LastUpdateTime = status.Moment(now.Add(after)) })
 }
 
 // decided stores the status of the next decision.
@@ -96,7 +96,7 @@ func TestWhatIsDueWithoutARun(t *testing.T) {
 	needed := func(s *Seen) { s.Turn.Needed = true }
 	input := func(version string) edit { return func(s *Seen) { s.InputVersions = []string{version} } }
 	unhealthy := all(failedWith(c2, "HealthCheckFailed"), ifNeeded)
-	edited := all(noRun(c3, c1), decided, artifact(c3))
+	edited := all(noRun(c3, c1), decided, hasArtifact(c3))
 	for _, row := range []struct {
 		rule string
 		seen Seen
@@ -131,7 +131,7 @@ func TestEditsLeaveNoTriggerBehind(t *testing.T) {
 		{"the source fetches them an hour later", all(noRun(c3, c1), decided, fetchedAt(c3, time.Hour)), false},
 		{"the source stays at an earlier edit", all(fetchedAt(c2, -time.Minute), noRun(c3, c1)), false},
 		{"a push follows", all(noRun(c2, c1), decided, fetchedAt(c3, time.Hour)), true},
-		{"they follow a push that has failed", all(finished("Failed"), noRun(c3, c2), artifact(c3)), true},
+		{"they follow a push that has failed", all(finished("Failed"), noRun(c3, c2), hasArtifact(c3)), true},
 	} {
 		st := Decide(seen(ifNeeded, row.then, decided, later(2*time.Hour))).Status
 		if (st.BehindSince != nil) != row.behind {

@@ -40,9 +40,9 @@ func TestAStepIsWrittenOnlyIfItLasts(t *testing.T) {
 		{"a record", seen(held, reported, request("r1", c1), inLine), hold.Wait, 0},
 		{"a fetch", seen(held, reported, request("r1", c2), inLine), hold.Fetch, passesWithin},
 		{"a fetch for a request that has waited", seen(held, reported, request("r1", c2), inLine, later(passesWithin)), hold.Fetch, 0},
-		{"a new commit of the source", seen(held, reported, artifact(c2)), hold.Wait, behindWithin},
-		{"a commit that stays unapplied", seen(held, reported, artifact(c2), func(s *Seen) { s.BehindFor = behindWithin }), hold.Wait, 0},
-		{"a new commit for a gate", gated(gate.Keeps, noRequest, reported, artifact(c2)), hold.Wait, 0},
+		{"a new commit of the source", seen(held, reported, hasArtifact(c2)), hold.Wait, behindWithin},
+		{"a commit that stays unapplied", seen(held, reported, hasArtifact(c2), func(s *Seen) { s.BehindFor = behindWithin }), hold.Wait, 0},
+		{"a new commit for a gate", gated(gate.Keeps, noRequest, reported, hasArtifact(c2)), hold.Wait, 0},
 		{"a plan", gated(gate.Keeps, reported, inLine), hold.Wait, passesWithin},
 		{"a plan by a policy that is not recorded", gated(gate.Keeps, inLine), hold.Wait, 0},
 	} {
@@ -70,7 +70,7 @@ func TestASuspendRecordsAResumeThatWasNotWritten(t *testing.T) {
 		{"a user has suspended it", seen(recorded, suspended(t1), suspendedBy("flux")), true},
 		{"a user has replaced the token", seen(recorded, resumedWith("by-hand")), true},
 		{"only a user has resumed it", seen(recorded, resumedBy("flux")), false},
-		{"the source went on before the resume", seen(recorded, artifact(c2)), false},
+		{"the source went on before the resume", seen(recorded, hasArtifact(c2)), false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			got := Decide(row.seen)

@@ -7,7 +7,7 @@ import (
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -51,7 +51,7 @@ func (s State) unfit() *hold.Refusal {
 
 // RefuseSource returns why a Kustomization cannot be held, by its spec and that of its source; or nil. copied and g may be nil.
 // orElse ends the advice for a source of another kind.
-func RefuseSource(name string, k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository, orElse string) *hold.Refusal {
+func RefuseSource(name string, k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository, orElse string) *hold.Refusal {
 	unsupported := func(format string, args ...any) *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonUnsupportedSource, format, args...)
 	}

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
@@ -105,7 +105,7 @@ func RoundSource(g *sourcev1.GitRepository) round.Source {
 }
 
 // RoundKustomization returns what a round on g must know of k. copied is the ExternalArtifact of k, or nil.
-func RoundKustomization(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) round.Kustomization {
+func RoundKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) round.Kustomization {
 	revision, st := artifactRevision(g), &k.Status
 	if copied.Traced() && copied.Artifact != nil {
 		revision = copied.Artifact.Revision

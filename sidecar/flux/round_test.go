@@ -49,7 +49,7 @@ func TestAPushRunsAKustomizationUnlessItProvablyDoesNotTouchIt(t *testing.T) {
 		"it is touched":             {all(succeeded, pushed(""), ifTouched), round.Waiting},
 		"the holder has not run it": {all(pushed(c1), ifTouched), round.Waiting},
 		"an input has changed":      {all(succeeded, pushed(c1), ifTouched, func(s *Seen) { s.InputVersions = []string{"7"} }), round.Waiting},
-		"a dependent needs it":      {all(succeeded, pushed(c1), ifTouched, artifact(c2), func(s *Seen) { s.Turn.Needed = true }), round.Waiting},
+		"a dependent needs it":      {all(succeeded, pushed(c1), ifTouched, hasArtifact(c2), func(s *Seen) { s.Turn.Needed = true }), round.Waiting},
 	} {
 		if got, _ := MemberOf(seen(held, row.edit)); got.Phase != row.want {
 			t.Errorf("%s: phase %d, want %d", name, got.Phase, row.want)
@@ -77,7 +77,7 @@ func TestWhatWouldRunAloneIsDue(t *testing.T) {
 	}{
 		"a new version of an input":    {all(succeeded, func(s *Seen) { s.InputVersions = []string{"7"} }), v1alpha1.ApplySpecChanged},
 		"a new spec before any run":    {func(s *Seen) { s.Trigger.Status.AtRest.FirstSpecDigest = "old" }, v1alpha1.ApplySpecChanged},
-		"a dependent at a new commit":  {all(succeeded, artifact(c2), needed), v1alpha1.ApplyDependency},
+		"a dependent at a new commit":  {all(succeeded, hasArtifact(c2), needed), v1alpha1.ApplyDependency},
 		"a dependent at the same":      {all(succeeded, needed), ""},
 		"its run left no verdict":      {all(succeeded, needed, rests(metav1.ConditionUnknown, meta.ProgressingReason)), v1alpha1.ApplyDependency},
 		"it waited, with no dependent": {all(succeeded, waits), v1alpha1.ApplyDependency},

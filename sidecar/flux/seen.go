@@ -10,7 +10,7 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -28,7 +28,7 @@ type Seen struct {
 	Admitted      bool                       // the KubeProvider admits the trigger's namespace
 	Kustomization *kustomizev1.Kustomization // nil: there is none
 	GitRepository *sourcev1.GitRepository    // nil: there is none, the source is not traced to one, or Flux denies it
-	Copy          *artifactcopy.Copy         // nil: the Kustomization names no ExternalArtifact, or Flux denies it
+	Copy          *artifact.Copy             // nil: the Kustomization names no ExternalArtifact, or Flux denies it
 	Binding       binding.Verdict
 	Gate          hold.Gate
 

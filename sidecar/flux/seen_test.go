@@ -243,7 +243,7 @@ func finished(phase v1alpha1.OperationPhase) edit {
 	}
 }
 
-func artifact(commit string) edit {
+func hasArtifact(commit string) edit {
 	return func(s *Seen) {
 		if commit == "" {
 			s.GitRepository.Status.Artifact = nil

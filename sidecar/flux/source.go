@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/artifactcopy"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -37,7 +37,7 @@ func (l Lockdown) Denies(k *kustomizev1.Kustomization) bool {
 }
 
 // DeniesCopy reports whether the ExternalArtifact of k comes from a GitRepository that Flux would not give to k. copied may be nil.
-func (l Lockdown) DeniesCopy(k *kustomizev1.Kustomization, copied *artifactcopy.Copy) bool {
+func (l Lockdown) DeniesCopy(k *kustomizev1.Kustomization, copied *artifact.Copy) bool {
 	return l.NoCrossNamespaceRefs && copied.Traced() && copied.Repository.Namespace != k.Namespace
 }
 
@@ -94,7 +94,7 @@ func publicURL(g *sourcev1.GitRepository) string {
 }
 
 // publishedSource returns what k applies, for the trigger's status; nil if g is nil.
-func publishedSource(k *kustomizev1.Kustomization, copied *artifactcopy.Copy, g *sourcev1.GitRepository) *v1alpha1.TriggerSource {
+func publishedSource(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) *v1alpha1.TriggerSource {
 	if g == nil {
 		return nil
 	}

@@ -84,7 +84,7 @@ func TestARunThatCannotSpareIsNotRecorded(t *testing.T) {
 		notSpared bool
 	}{
 		{"the source is not still yet", sparingAsked(thawed), "", false},
-		{"the source has a newer commit", sparingAsked(thawed, artifact(c2), fetched), v1alpha1.OutcomeStale, false},
+		{"the source has a newer commit", sparingAsked(thawed, hasArtifact(c2), fetched), v1alpha1.OutcomeStale, false},
 		{"Flux's account is not known", sparingAsked(func(s *Seen) { s.Controller.Marks = false }), v1alpha1.OutcomeRequestFailed, true},
 	} {
 		var answer v1alpha1.HandledRequest
@@ -125,7 +125,7 @@ func TestReadySaysWhyPushesAreNotApplied(t *testing.T) {
 		})
 	}
 	behind := func(d time.Duration) edit {
-		return all(artifact(c2), func(s *Seen) {
+		return all(hasArtifact(c2), func(s *Seen) {
 			s.Trigger.Spec.QuietPeriod, s.Trigger.Spec.MaxWait = &metav1.Duration{}, &metav1.Duration{Duration: 5 * time.Minute}
 			s.Trigger.Status.BehindSince = new(status.Moment(s.Now.Add(-d)))
 		})

@@ -1,4 +1,3 @@
-// Package artifact explains a failed download from source-controller in the same words for gitmirror and the holder.
 package artifact
 
 import (

@@ -1,4 +1,4 @@
-package artifactcopy
+package artifact
 
 import (
 	"fmt"
