@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
 
 func TestAPreviewNamesTheLinesOfTheOldFile(t *testing.T) {

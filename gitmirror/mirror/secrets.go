@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture/secrets"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
 
 const (

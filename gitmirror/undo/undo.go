@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/restore"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )

@@ -116,7 +116,7 @@ var Holdfast = Rules{
 		"internal/keep",
 		"internal/object/tracking",
 		"internal/object",
-		"internal/postbuild",
+		"internal/render/postbuild",
 		"internal/presence",
 		"internal/forge/request",
 		"internal/render",

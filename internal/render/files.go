@@ -11,7 +11,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 

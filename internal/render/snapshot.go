@@ -14,7 +14,7 @@ import (
 	"github.com/fluxcd/pkg/sourceignore/gitignore"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
 
 // Snapshot is what an applier makes of one commit. Its answers do not change, but it builds only when it is asked, so it

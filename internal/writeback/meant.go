@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
 
 // meant returns a copy of the changes that the user of a job means. A manifest for kubectl replace lacks the labels that

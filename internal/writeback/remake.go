@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
 
 // recreation is the creation of an object that may have been deleted before.

@@ -2,8 +2,8 @@ package writeback
 
 import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
 
 // Says reports for each intent whether a snapshot has its changes already, apart from defaults. schemas may be nil.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
 
 // Committed returns the live layers of a HelmRelease with the values that a folder has for them. Where Git has a variable or an
