@@ -12,8 +12,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/cli/checkout"
-	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/bases"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 

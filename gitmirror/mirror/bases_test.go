@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/bases"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 

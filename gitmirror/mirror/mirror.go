@@ -22,9 +22,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/bookmark"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
-	"github.com/holdfast-gitops/holdfast/internal/bases"
 	"github.com/holdfast-gitops/holdfast/internal/forge"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/bases"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
