@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/charts"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
-	"github.com/holdfast-gitops/holdfast/internal/verify"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 )
 
 // managedBy marks a kind that Bootstrap has installed, and may upgrade.

@@ -19,10 +19,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
-	"github.com/holdfast-gitops/holdfast/internal/verify"
 )
 
 // Puller plans and applies sources in one cluster.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/survey"
-	"github.com/holdfast-gitops/holdfast/internal/verify"
 )
 
 // Validate returns how many objects a folder gives, or the first reason why no run would apply it. It needs no cluster, so it

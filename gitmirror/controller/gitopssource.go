@@ -29,8 +29,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 	"github.com/holdfast-gitops/holdfast/internal/status"
-	"github.com/holdfast-gitops/holdfast/internal/verify"
 )
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gitopssources,verbs=get;list;watch

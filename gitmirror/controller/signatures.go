@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/internal/verify"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 )
 
 // +kubebuilder:rbac:groups=argoproj.io,resources=appprojects,verbs=get
