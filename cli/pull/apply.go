@@ -20,7 +20,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 )
 
 const (
@@ -32,8 +32,8 @@ const (
 //
 // It takes the order of kinds from package ssa. That package's own apply would decide again for each object, and could
 // replace one that the plan does not list.
-func (p Puller) apply(ctx context.Context, changes []survey.Change, sync v1alpha1.Sync) error {
-	var definitions, others, unchecked, pruned, own, all []*survey.Change
+func (p Puller) apply(ctx context.Context, changes []observe.Change, sync v1alpha1.Sync) error {
+	var definitions, others, unchecked, pruned, own, all []*observe.Change
 	for i := range changes {
 		c := &changes[i]
 		switch {
@@ -54,7 +54,7 @@ func (p Puller) apply(ctx context.Context, changes []survey.Change, sync v1alpha
 		}
 	}
 	within := cmp.Or(sync.HealthTimeout, &metav1.Duration{Duration: 5 * time.Minute}).Duration
-	write := func(ctx context.Context, c *survey.Change) error { return p.write(ctx, c, within) }
+	write := func(ctx context.Context, c *observe.Change) error { return p.write(ctx, c, within) }
 	for _, stage := range []func() error{
 		func() error {
 			return p.byKind(ctx, "applying CRDs, Namespaces and ClusterRoles", inOrder(definitions), write)
@@ -78,13 +78,13 @@ func (p Puller) apply(ctx context.Context, changes []survey.Change, sync v1alpha
 	return nil
 }
 
-func kindOf(c *survey.Change) schema.GroupKind {
+func kindOf(c *observe.Change) schema.GroupKind {
 	return schema.GroupKind{Group: c.Object.Group, Kind: c.Object.Kind}
 }
 
 // inOrder sorts changes so that an object comes after those that it may need.
-func inOrder(changes []*survey.Change) []*survey.Change {
-	slices.SortStableFunc(changes, func(a, b *survey.Change) int {
+func inOrder(changes []*observe.Change) []*observe.Change {
+	slices.SortStableFunc(changes, func(a, b *observe.Change) int {
 		switch {
 		case kindOf(a) == kindOf(b):
 			return 0
@@ -97,7 +97,7 @@ func inOrder(changes []*survey.Change) []*survey.Change {
 }
 
 // byKind calls do for each change: side by side within a kind, and one kind after the other. It stops at the first error.
-func (p Puller) byKind(ctx context.Context, doing string, changes []*survey.Change, do func(context.Context, *survey.Change) error) error {
+func (p Puller) byKind(ctx context.Context, doing string, changes []*observe.Change, do func(context.Context, *observe.Change) error) error {
 	var done atomic.Int64
 	if len(changes) > 0 && doing != "" {
 		p.Progress("%s: %d", doing, len(changes))
@@ -125,7 +125,7 @@ func (p Puller) byKind(ctx context.Context, doing string, changes []*survey.Chan
 }
 
 // write applies a document, and keeps the answer in c.Live. It fails if the name now belongs to another object than planned.
-func (p Puller) write(ctx context.Context, c *survey.Change, within time.Duration) error {
+func (p Puller) write(ctx context.Context, c *observe.Change, within time.Duration) error {
 	o := c.Document.DeepCopy()
 	if c.Effect == gate.Recreates {
 		if err := p.delete(ctx, c); err != nil {
@@ -148,7 +148,7 @@ func (p Puller) write(ctx context.Context, c *survey.Change, within time.Duratio
 }
 
 // validate sends the dry run that the plan could not, so that an invalid document stops the run before other objects change.
-func (p Puller) validate(ctx context.Context, c *survey.Change) error {
+func (p Puller) validate(ctx context.Context, c *observe.Change) error {
 	// The API server serves a new kind or schema a moment after it has stored the CRD.
 	early := func(err error) bool { return !apierrors.IsNotFound(err) && ctx.Err() == nil }
 	err := retry.OnError(wait.Backoff{Duration: 100 * time.Millisecond, Factor: 2, Steps: 6}, early, func() error {
@@ -160,7 +160,7 @@ func (p Puller) validate(ctx context.Context, c *survey.Change) error {
 	return nil
 }
 
-func (p Puller) delete(ctx context.Context, c *survey.Change) error {
+func (p Puller) delete(ctx context.Context, c *observe.Change) error {
 	err := p.Client.Delete(ctx, c.Live, client.Preconditions{UID: new(c.Live.GetUID())}, client.PropagationPolicy(metav1.DeletePropagationBackground))
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete %s: %w", gate.Name(c.Object), err)

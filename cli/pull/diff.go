@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 )
 
 // Diff is what an apply changes in one object.
@@ -34,7 +34,7 @@ func (p Planned) Diffs() (all []Diff, _ error) {
 	return all, nil
 }
 
-func diffOf(c survey.Change) (string, error) {
+func diffOf(c observe.Change) (string, error) {
 	before, after := shown(c.Live), shown(cmp.Or(c.After, c.Document.Unstructured))
 	if c.Object.Group == "" && c.Object.Kind == "Secret" {
 		hideValues(before, after)

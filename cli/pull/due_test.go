@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 )
 
 // after returns an automated source after runs, each written as "COMMIT REASON". Only a run that gets past its plan changes objects.
@@ -98,7 +98,7 @@ func TestASourceKeepsWhatItNeedsToRun(t *testing.T) {
 		if err := yaml.Unmarshal([]byte("{apiVersion: v1, "+text+"}"), &live.Object); err != nil {
 			t.Fatal(err)
 		}
-		if got := s.needs(survey.Reference(&live), &live, func(a rbacv1.Subject) bool { return a.Namespace == "edge" && a.Name == "gitops" }); got != want {
+		if got := s.needs(observe.Reference(&live), &live, func(a rbacv1.Subject) bool { return a.Namespace == "edge" && a.Name == "gitops" }); got != want {
 			t.Errorf("%s: %t", text, got)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 )
 
 // unhealthy is the error of objects that were applied and do not work.
@@ -18,10 +18,10 @@ type unhealthy struct{ error }
 
 // awaitHealth waits until kstatus calls each object current. It reads only those again that are not, and ends early when one
 // has failed.
-func (p Puller) awaitHealth(ctx context.Context, pending []*survey.Change, within time.Duration) error {
+func (p Puller) awaitHealth(ctx context.Context, pending []*observe.Change, within time.Duration) error {
 	end, told := time.Now().Add(within), ""
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
-		var rest []*survey.Change
+		var rest []*observe.Change
 		first := ""
 		for _, c := range pending {
 			if c.Live == nil {
@@ -59,7 +59,7 @@ func (p Puller) awaitHealth(ctx context.Context, pending []*survey.Change, withi
 }
 
 // refresh reads c.Live again. It leaves nil for a Job that has ended and deleted itself.
-func (p Puller) refresh(ctx context.Context, c *survey.Change) error {
+func (p Puller) refresh(ctx context.Context, c *observe.Change) error {
 	switch err := p.Client.Get(ctx, client.ObjectKeyFromObject(c.Live), c.Live); {
 	case apierrors.IsNotFound(err) && c.Object.Group == "batch" && c.Object.Kind == "Job":
 		c.Live = nil

@@ -10,12 +10,12 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 )
 
 // checkProtected returns an error if a pattern of protectedResources fits no kind of the commit or of the cluster. In the mode
 // Report, it only warns.
-func (p Puller) checkProtected(safety v1alpha1.Safety, changes []survey.Change) error {
+func (p Puller) checkProtected(safety v1alpha1.Safety, changes []observe.Change) error {
 	kinds := kindsIn(changes)
 	if gate.ProtectsNothing(safety, kinds) == "" {
 		return nil
@@ -44,7 +44,7 @@ func (p Puller) checkProtected(safety v1alpha1.Safety, changes []survey.Change) 
 }
 
 // kindsIn returns the kinds of a commit's objects, and those that its CRDs define.
-func kindsIn(changes []survey.Change) []string {
+func kindsIn(changes []observe.Change) []string {
 	kinds := sets.New[string]()
 	for _, c := range changes {
 		kinds.Insert(c.Object.Kind)

@@ -19,10 +19,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
 
 // Puller plans and applies sources in one cluster.
@@ -36,16 +36,16 @@ type Puller struct {
 // Planned is a judged plan with the objects that it is about. If the commit cannot be planned, there is only a blocked Plan.
 type Planned struct {
 	Plan      *v1alpha1.Plan
-	Changes   []survey.Change
+	Changes   []observe.Change
 	LeftOver  []v1alpha1.ObjectReference
-	Rejected  survey.Rejections // all of them, although the message of the Plan is cut
-	inventory []string          // before anything is pruned
+	Rejected  observe.Rejections // all of them, although the message of the Plan is cut
+	inventory []string           // before anything is pruned
 }
 
 // Changed reports whether an apply would write or delete an object.
 func (p Planned) Changed() bool { return slices.ContainsFunc(p.Changes, changed) }
 
-func changed(c survey.Change) bool { return c.Effect != gate.Keeps && c.Effect != gate.Skips }
+func changed(c observe.Change) bool { return c.Effect != gate.Keeps && c.Effect != gate.Skips }
 
 // Plan returns what a run would do with the tip of the branch. It takes no lock and writes nothing.
 func (p Puller) Plan(ctx context.Context, s *v1alpha1.GitOpsSource) (Planned, error) {
@@ -96,7 +96,7 @@ func (p Puller) plan(ctx context.Context, s *v1alpha1.GitOpsSource, revision v1a
 	if revision.Problem == "" {
 		if found, err := p.observe(ctx, s, folder, files, request); err != nil {
 			plan.Message = err.Error()
-			planned.Rejected, _ = errors.AsType[survey.Rejections](err)
+			planned.Rejected, _ = errors.AsType[observe.Rejections](err)
 		} else {
 			planned, plan = found, p.judge(ctx, s, found.Changes)
 		}
@@ -109,19 +109,19 @@ func (p Puller) plan(ctx context.Context, s *v1alpha1.GitOpsSource, revision v1a
 
 // observe returns all of a Planned but its Plan. An error means that no approval can open the commit.
 func (p Puller) observe(ctx context.Context, s *v1alpha1.GitOpsSource, folder string, files render.Tree, request Request) (found Planned, _ error) {
-	documents, err := survey.Documents(p.Renderer, folder, files)
+	documents, err := observe.Documents(p.Renderer, folder, files)
 	if err := cmp.Or(checkSource(s), err); err != nil {
 		return found, err
 	}
 	p.Progress("planning %d objects", len(documents))
 	own, isAccount := self{s, timer.Meta(s).Name}, p.accountOf(ctx, s)
-	admit := func(d survey.Document, next v1alpha1.GitOpsSourceSpec) error {
-		return own.admit(survey.Reference(d.Unstructured), d.GetAnnotations(), next)
+	admit := func(d observe.Document, next v1alpha1.GitOpsSourceSpec) error {
+		return own.admit(observe.Reference(d.Unstructured), d.GetAnnotations(), next)
 	}
-	found.Changes, found.LeftOver, err = survey.Pull{Source: s, Documents: documents, Inventory: objectsIn(s.Status.Inventory),
-		Admit: func(d survey.Document) error { return admit(d, s.Spec) },
+	found.Changes, found.LeftOver, err = observe.Pull{Source: s, Documents: documents, Inventory: objectsIn(s.Status.Inventory),
+		Admit: func(d observe.Document) error { return admit(d, s.Spec) },
 		Prunes: func(live *unstructured.Unstructured) bool {
-			return s.Spec.Safety.Prune && !own.needs(survey.Reference(live), live, isAccount)
+			return s.Spec.Safety.Prune && !own.needs(observe.Reference(live), live, isAccount)
 		}}.Observe(ctx, p.Config)
 	if err != nil {
 		return found, err
@@ -169,13 +169,13 @@ func (p Puller) accountOf(ctx context.Context, s *v1alpha1.GitOpsSource) func(rb
 	}
 }
 
-func (p Puller) judge(ctx context.Context, s *v1alpha1.GitOpsSource, changes []survey.Change) v1alpha1.Plan {
-	plan := gate.Judge(s.Spec.Safety, survey.Observations(changes))
-	if plan.Verdict == v1alpha1.PlanBlocked && !slices.ContainsFunc(changes, func(c survey.Change) bool { return c.Effect != gate.Prunes }) {
+func (p Puller) judge(ctx context.Context, s *v1alpha1.GitOpsSource, changes []observe.Change) v1alpha1.Plan {
+	plan := gate.Judge(s.Spec.Safety, observe.Observations(changes))
+	if plan.Verdict == v1alpha1.PlanBlocked && !slices.ContainsFunc(changes, func(c observe.Change) bool { return c.Effect != gate.Prunes }) {
 		plan.Message = "the folder " + Folder(s) + " has no objects, so check source.path: " + plan.Message
 	}
 	if approval := s.Annotations[v1alpha1.ApprovalAnnotation]; approval != "" {
-		gate.Approve(&plan, approval, survey.ApprovalsCount(ctx, p.Client))
+		gate.Approve(&plan, approval, observe.ApprovalsCount(ctx, p.Client))
 	}
 	if plan.Verdict == v1alpha1.PlanBlocked && s.Spec.Safety.Mode == v1alpha1.SafetyReport && plan.Actions[0].Rule != v1alpha1.RuleSelf {
 		plan.Verdict = v1alpha1.PlanReported

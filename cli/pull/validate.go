@@ -11,9 +11,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
 
 // Validate returns how many objects a folder gives, or the first reason why no run would apply it. It needs no cluster, so it
@@ -22,11 +22,11 @@ func Validate(renderer *render.Renderer, folder string, files render.Tree) (int,
 	if err := verify.New().FindPrivateKey(folder, files); err != nil {
 		return 0, err
 	}
-	documents, err := survey.Documents(renderer, folder, files)
+	documents, err := observe.Documents(renderer, folder, files)
 	if err != nil {
 		return 0, err
 	}
-	i := slices.IndexFunc(documents, func(d survey.Document) bool { return isSource(survey.Reference(d.Unstructured)) })
+	i := slices.IndexFunc(documents, func(d observe.Document) bool { return isSource(observe.Reference(d.Unstructured)) })
 	if i < 0 {
 		return len(documents), nil
 	}
@@ -38,7 +38,7 @@ func Validate(renderer *render.Renderer, folder string, files render.Tree) (int,
 		return 0, fmt.Errorf("%s: %w", documents[i].File, err)
 	}
 	for _, d := range documents {
-		ref := survey.Reference(d.Unstructured)
+		ref := observe.Reference(d.Unstructured)
 		ref.Namespace = cmp.Or(ref.Namespace, s.Namespace)
 		if err := (self{&s, timer.Meta(&s).Name}).admit(ref, d.GetAnnotations(), s.Spec); err != nil {
 			return 0, fmt.Errorf("%s: %w", d.File, err)

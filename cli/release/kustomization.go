@@ -16,9 +16,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/perform"
@@ -158,7 +158,7 @@ func (r *Releaser) objectsOf(ctx context.Context, k *kustomizev1.Kustomization) 
 	if k == nil || k.Spec.KubeConfig == nil {
 		return r.client, nil
 	}
-	kubeconfig, err := survey.KubeconfigOf(ctx, r.client, k)
+	kubeconfig, err := observe.KubeconfigOf(ctx, r.client, k)
 	if err != nil {
 		return nil, fmt.Errorf("read spec.kubeConfig of the Kustomization: %w", err)
 	}

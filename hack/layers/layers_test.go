@@ -105,12 +105,12 @@ func TestARuleBites(t *testing.T) {
 
 func TestTheHolderMayNotLinkHelmThroughOtherPackages(t *testing.T) {
 	root := t.TempDir()
-	write(t, root, "sidecar/main.go", `package main; import _ "`+Holdfast.Module+`/internal/survey"`)
-	write(t, root, "gitmirror/main.go", `package main; import _ "`+Holdfast.Module+`/internal/survey"`)
-	write(t, root, "internal/survey/a.go", `package survey; import _ "`+Holdfast.Module+`/internal/helm/chart"`)
+	write(t, root, "sidecar/main.go", `package main; import _ "`+Holdfast.Module+`/internal/gate/observe"`)
+	write(t, root, "gitmirror/main.go", `package main; import _ "`+Holdfast.Module+`/internal/gate/observe"`)
+	write(t, root, "internal/gate/observe/a.go", `package observe; import _ "`+Holdfast.Module+`/internal/helm/chart"`)
 	write(t, root, "internal/helm/chart/a.go", `package chart; import _ "helm.sh/helm/v4/pkg/engine"`)
 	breaches, err := Check(root, Holdfast.withoutCores())
-	want := "sidecar may not link helm.sh: sidecar imports internal/survey imports internal/helm/chart imports helm.sh/helm/v4/pkg/engine"
+	want := "sidecar may not link helm.sh: sidecar imports internal/gate/observe imports internal/helm/chart imports helm.sh/helm/v4/pkg/engine"
 	if err != nil || strings.Join(breaches, "\n") != want {
 		t.Errorf("got %q, %v, want %q", breaches, err, want)
 	}

@@ -1,7 +1,7 @@
 // Package gate decides what an apply would do, and whether a GitOpsSource allows it.
 //
 // Classify turns what was observed of each object into one action. Judge holds the actions against the policy. The package
-// reads no cluster and knows no applier; package survey makes the observations.
+// reads no cluster and knows no applier; package observe makes the observations.
 package gate
 
 import (

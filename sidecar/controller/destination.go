@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
 
@@ -46,7 +46,7 @@ func (d *destinations) of(ctx context.Context, live client.Reader, k *kustomizev
 func serverOf(ctx context.Context, live client.Reader, k *kustomizev1.Kustomization) (string, error) {
 	ref := k.Spec.KubeConfig.ConfigMapRef
 	if ref == nil {
-		kubeconfig, err := survey.KubeconfigOf(ctx, live, k)
+		kubeconfig, err := observe.KubeconfigOf(ctx, live, k)
 		if err != nil {
 			return "", err
 		}

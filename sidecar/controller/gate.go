@@ -19,7 +19,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover"
@@ -38,7 +38,7 @@ const (
 
 // Surveys finds out what applies would do. They take seconds, so they run beside the workers, which must be free to suspend.
 type Surveys struct {
-	flux  *survey.Flux
+	flux  *observe.Flux
 	slots chan struct{}
 	ended chan event.GenericEvent
 
@@ -53,7 +53,7 @@ type surveying struct {
 }
 
 // NewSurveys returns Surveys that read the cluster as flux says, also for Applications.
-func NewSurveys(flux *survey.Flux) *Surveys {
+func NewSurveys(flux *observe.Flux) *Surveys {
 	return &Surveys{flux: flux, slots: make(chan struct{}, surveysAtOnce), ended: make(chan event.GenericEvent), newest: map[types.UID]*surveying{}}
 }
 
@@ -128,14 +128,14 @@ func (r *Reconciler) survey(ctx context.Context, s seen, key string) hold.Survey
 	if err == nil {
 		objects, err = s.survey(ctx, r.Surveys.flux, limits)
 	}
-	counts := s.trigger().GetAnnotations()[v1alpha1.ApprovalAnnotation] != "" && survey.ApprovalsCount(ctx, r.Live)
+	counts := s.trigger().GetAnnotations()[v1alpha1.ApprovalAnnotation] != "" && observe.ApprovalsCount(ctx, r.Live)
 	if err != nil {
 		return hold.Survey{Key: key, Failure: err.Error(), ApprovalsCount: counts}
 	}
 	return hold.Survey{Key: key, Objects: objects, ApprovalsCount: counts}
 }
 
-func (s fluxSeen) survey(ctx context.Context, by *survey.Flux, limits transfer.Limits) ([]gate.Observed, error) {
+func (s fluxSeen) survey(ctx context.Context, by *observe.Flux, limits transfer.Limits) ([]gate.Observed, error) {
 	var artifact *meta.Artifact // a deletion needs none
 	switch {
 	case s.Copy != nil:
@@ -155,7 +155,7 @@ func (s fluxSeen) survey(ctx context.Context, by *survey.Flux, limits transfer.L
 	return by.WithDeletions(ctx, s.Kustomization, run, deleted)
 }
 
-func (s argocdSeen) survey(ctx context.Context, by *survey.Flux, limits transfer.Limits) ([]gate.Observed, error) {
+func (s argocdSeen) survey(ctx context.Context, by *observe.Flux, limits transfer.Limits) ([]gate.Observed, error) {
 	op := s.Trigger.Status.Operation
 	if !op.InFlight() { // after a hand-back, Argo CD syncs all objects at the newest commit
 		op = &v1alpha1.Operation{Commit: s.Application.SeenRevision()}
@@ -164,7 +164,7 @@ func (s argocdSeen) survey(ctx context.Context, by *survey.Flux, limits transfer
 	if len(s.Gate.Sources) > 0 {
 		revisions = s.Gate.Sources[0].Status.Revisions
 	}
-	planned := survey.Sync{Application: s.Application, Only: op.Objects, Options: argocd.SyncOptions(s.Application, op),
+	planned := observe.Sync{Application: s.Application, Only: op.Objects, Options: argocd.SyncOptions(s.Application, op),
 		Commit: op.Commit, Revisions: revisions, Mirrored: s.Gate.Mirrored(), Handed: hold.HandedBy(*op)}
 	run, err := planned.Observe(ctx, by.Config)
 	deleted := limits.Deletions(planned.Handed, s.reach().Prunes())

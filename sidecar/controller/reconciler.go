@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/applier"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
@@ -108,7 +108,7 @@ type seen interface {
 	denied(a hold.Action, why string, forbidden bool) hold.Action
 
 	// survey returns what the next apply would do.
-	survey(ctx context.Context, by *survey.Flux, limits transfer.Limits) ([]gate.Observed, error)
+	survey(ctx context.Context, by *observe.Flux, limits transfer.Limits) ([]gate.Observed, error)
 
 	// source returns what the applier applies, or nil if that is not known.
 	source() *binding.Source

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/perform"
 )
@@ -35,7 +35,7 @@ func (s fluxSeen) performMarks(ctx context.Context, a hold.Action) error {
 	defer cancel()
 	c, err := s.flux.Accounts.ClientFor(ctx, s.Kustomization)
 	sparing := s.Trigger.Status.Operation.Sparing
-	if a.Verb == hold.Unmark && sparing.Marks == v1alpha1.MarksPending && errors.Is(err, survey.ErrOtherCluster) {
+	if a.Verb == hold.Unmark && sparing.Marks == v1alpha1.MarksPending && errors.Is(err, observe.ErrOtherCluster) {
 		return nil // no mark could be set with that kubeconfig
 	}
 	if err != nil {

@@ -21,9 +21,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
@@ -105,12 +105,12 @@ func sameContent(a, b map[string]any) bool {
 }
 
 // Planned returns what Give will do to the objects that kustomize-controller applies, for the gate.
-func Planned(objects []v1alpha1.HandedObject) (planned []survey.Handed) {
+func Planned(objects []v1alpha1.HandedObject) (planned []observe.Handed) {
 	for _, o := range objects {
 		if o.HelmRelease != nil || len(o.Fields) == 0 {
 			continue
 		}
-		planned = append(planned, survey.Handed{UID: o.UID, Give: func(live map[string]any) map[string]any {
+		planned = append(planned, observe.Handed{UID: o.UID, Give: func(live map[string]any) map[string]any {
 			return transfer.Edited{HandedObject: o, Live: live, Applier: reach.FluxManager}.ForServerSide()
 		}})
 	}

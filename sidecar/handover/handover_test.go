@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
@@ -84,7 +84,7 @@ func newStage(t *testing.T) *stage {
 
 func (s *stage) handed() []v1alpha1.HandedObject {
 	o := v1alpha1.HandedObject{Managers: []string{"console"}}
-	o.ObjectReference = survey.Reference(s.object.Live)
+	o.ObjectReference = observe.Reference(s.object.Live)
 	o.Fields = []v1alpha1.UndoneField{{Path: []v1alpha1.FieldStep{{Key: "data"}, {Key: "added"}}, Remove: true}}
 	return []v1alpha1.HandedObject{o}
 }

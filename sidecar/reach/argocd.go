@@ -12,9 +12,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
 
 // ArgoCD reaches the objects of Applications. The zero value reaches none.
@@ -33,7 +33,7 @@ func (r ArgoCD) Possible(a *argocd.Application) bool {
 
 // For returns the Applier for a. Unless that is Possible, it refuses each object.
 func (r ArgoCD) For(a *argocd.Application) Applier {
-	return &application{ArgoCD: r, app: a, clientAs: survey.ClientAs}
+	return &application{ArgoCD: r, app: a, clientAs: observe.ClientAs}
 }
 
 type application struct {

@@ -15,13 +15,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 )
 
-// Accounts makes clients with the rights that Flux uses for a Kustomization. *survey.Flux is one.
+// Accounts makes clients with the rights that Flux uses for a Kustomization. *observe.Flux is one.
 type Accounts interface {
 	Knows(k *kustomizev1.Kustomization) bool
 	ClientFor(ctx context.Context, k *kustomizev1.Kustomization) (client.Client, error)
@@ -68,7 +68,7 @@ func (a *kustomization) clientFor(ctx context.Context, k *kustomizev1.Kustomizat
 		return c, nil
 	}
 	c, err := a.Accounts.ClientFor(ctx, k)
-	if errors.Is(err, survey.ErrOtherCluster) {
+	if errors.Is(err, observe.ErrOtherCluster) {
 		return nil, refused("it cannot use the kubeconfig of the Kustomization")
 	}
 	if err != nil {
@@ -174,7 +174,7 @@ func deploys(release *helmv2.HelmRelease, live *unstructured.Unstructured) bool 
 		return m.Release == v1alpha1.NamespacedReference{Namespace: release.GetReleaseNamespace(), Name: release.GetReleaseName()}
 	}
 	written := slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager == HelmManager })
-	return written && live.GetNamespace() == release.GetReleaseNamespace() && checkUnclaimed(m, survey.Reference(live)) == nil
+	return written && live.GetNamespace() == release.GetReleaseNamespace() && checkUnclaimed(m, observe.Reference(live)) == nil
 }
 
 // helmMethod returns the method of the next upgrade. By default, that is the method of the last one.

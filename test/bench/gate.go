@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/survey"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -86,7 +86,7 @@ func (b *bench) plans(ctx context.Context) error {
 	renderer := render.New(10_000, kustomize.Build)
 	plan := func(ctx context.Context) (time.Duration, error) {
 		begin := time.Now()
-		flux := &survey.Flux{Config: b.world.RESTConfig(cluster.Admin), Renderer: renderer, DefaultAccount: new("")}
+		flux := &observe.Flux{Config: b.world.RESTConfig(cluster.Admin), Renderer: renderer, DefaultAccount: new("")}
 		_, err := flux.Observe(ctx, k, g.Status.Artifact, nil)
 		return time.Since(begin), err
 	}

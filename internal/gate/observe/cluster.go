@@ -1,7 +1,7 @@
-// Package survey observes what an apply would do to each object, for package gate to judge.
+// Package observe observes what an apply would do to each object, for package gate to judge.
 //
 // It only reads, and sends dry runs. An error means that the apply cannot be planned, and has no secret value.
-package survey
+package observe
 
 import (
 	"context"
