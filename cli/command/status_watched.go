@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // addWatched adds the applier and the edits to each row of a GitTarget that only watches.

@@ -4,7 +4,7 @@
 //
 // The watch reports to live.go, the branch worker to ledger.go, and the pull request, Git and Helm to committed.go. refused.go has
 // the edits that Git does not get, undeployed.go those that no run has dealt with, and views.go what the status and the requests for applies read.
-// review.go and values.go follow the single fields of an edit in review, and watched.go has the mode Watch. internal/editstate has the words.
+// review.go and values.go follow the single fields of an edit in review, and watched.go has the mode Watch. internal/status/editstate has the words.
 package ledger
 
 import (
@@ -13,8 +13,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // Undeployed is an edit that no run has dealt with. Remove marks each field that it has added. In the state Applied, the values

@@ -14,7 +14,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 var restartSeeds = flag.Int("restart-seeds", 2, "how many seeds each state is restarted with; eight try each way to end a process")

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // watching returns an install that only watches. The test fails if the Git server is asked for a push.

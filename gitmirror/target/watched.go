@@ -10,8 +10,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/credit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // endWatched tells the ledger of a write that may undo or replace watched edits.

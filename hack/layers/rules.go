@@ -105,7 +105,7 @@ var Holdfast = Rules{
 		"internal/argocd",
 		"internal/applier/artifact",
 		"internal/binding",
-		"internal/editstate",
+		"internal/status/editstate",
 		"internal/object/managed",
 		"internal/gate",
 		"internal/helm/values/fluxtrace.go",
@@ -186,7 +186,7 @@ var Holdfast = Rules{
 		"gitmirror": {"api", "internal", "sidecar/argocd", "sidecar/flux"}, // in the mode Watch, no holder reports the source
 		"hack":      {},
 
-		"hack/reference": {"internal/editstate"},
+		"hack/reference": {"internal/status/editstate"},
 	},
 	MayNotLink: map[string]string{"gitmirror": "helm.sh/helm/v4/pkg/action", "injector": "helm.sh", "sidecar": "helm.sh"},
 	BadNames:   []string{"common", "helpers", "misc", "shared", "util", "utils"},

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // notice begins each page.

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // maxEdits is how many edits the top of the page shows, and how many committed ones of each GitTarget the document has.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // stateWatched means that a GitTarget only watches the applier. The document has no such entry, because it lists triggers.
