@@ -16,7 +16,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster/lease"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
 // namespaceFile has the namespace of the pod. Outside a cluster it does not exist.

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/install"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
 // gitOpsSources is the one kind that works without the chart, with holdfast gitops.

@@ -12,10 +12,10 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 

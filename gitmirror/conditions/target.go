@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
 // TargetSeen is the input of Target. A nil object does not exist.

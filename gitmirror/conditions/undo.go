@@ -9,8 +9,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
 // undoAskedWithin is how long after an undo gitmirror has asked for its apply, unless something holds that back.

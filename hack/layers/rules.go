@@ -117,7 +117,7 @@ var Holdfast = Rules{
 		"internal/object/tracking",
 		"internal/object",
 		"internal/render/postbuild",
-		"internal/presence",
+		"internal/status/presence",
 		"internal/forge/request",
 		"internal/render",
 		"internal/writeback",

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
 // tokenPath is where a program finds the token of its pod's ServiceAccount.

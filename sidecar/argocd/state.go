@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 

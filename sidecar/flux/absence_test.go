@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
 func TestAnAbsentGitmirrorIsTheReasonOfReady(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )

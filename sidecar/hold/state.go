@@ -10,7 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
-	"github.com/holdfast-gitops/holdfast/internal/presence"
+	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
 // State is what the holder knows about one trigger and its applier. The package of the applier observes it.
