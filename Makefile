@@ -135,7 +135,7 @@ test-newest:
 	@VERSIONS=newest hack/stories.sh 'first || (helm && !argocd)'
 
 # The packages of gitmirror and the holder that start goroutines.
-concurrent-packages = $$(grep -rlE --include='*.go' '^[[:space:]]+go [a-z]|\.Go\(|AfterFunc\(' ./gitmirror ./sidecar ./internal/child | xargs dirname | sort -u)
+concurrent-packages = $$(grep -rlE --include='*.go' '^[[:space:]]+go [a-z]|\.Go\(|AfterFunc\(' ./gitmirror ./sidecar ./internal/program/child | xargs dirname | sort -u)
 
 .PHONY: test-race
 test-race: ## The unit tests of the packages that start goroutines, with the race detector; needs a C compiler

@@ -7,9 +7,9 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 

@@ -18,8 +18,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/pull"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
-	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/warning/editable"
-	"github.com/holdfast-gitops/holdfast/internal/child"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/holdfast-gitops/holdfast/internal/child"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 )
 
 type request struct {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/internal/child"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 )
 
 func TestMain(m *testing.M) {

@@ -8,8 +8,8 @@ import (
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 )
 
 // Limits of what one render returns, because the caller has none.

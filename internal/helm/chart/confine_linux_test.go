@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/holdfast-gitops/holdfast/internal/child"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 )
 
 // Without a limit on the address space, the process would fill the text unless its collector failed first. So there are several tries.

@@ -3,8 +3,8 @@ package chart
 import (
 	"encoding/json"
 
-	"github.com/holdfast-gitops/holdfast/internal/child"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
+	"github.com/holdfast-gitops/holdfast/internal/program/child"
 )
 
 // verb is what a request asks for. The first request of a process loads its chart.
