@@ -18,7 +18,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
-	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
+	"github.com/holdfast-gitops/holdfast/internal/program/prerequisite"
 )
 
 var at = time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)

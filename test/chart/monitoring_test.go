@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
-	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
+	"github.com/holdfast-gitops/holdfast/internal/program/prerequisite"
 )
 
 // renderMonitoring renders the chart with these values below monitoring, and decodes one object strictly.

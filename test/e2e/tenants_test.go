@@ -9,7 +9,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/holdfast-gitops/holdfast/internal/prerequisite"
+	"github.com/holdfast-gitops/holdfast/internal/program/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
