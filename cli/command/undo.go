@@ -21,8 +21,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/restore/seal"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/undo/seal"
 )
 
 // undoFlags are the flags of holdfast undo.

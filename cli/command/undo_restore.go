@@ -11,9 +11,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/undo"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
-	"github.com/holdfast-gitops/holdfast/internal/restore/seal"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	oldvalues "github.com/holdfast-gitops/holdfast/internal/undo"
+	"github.com/holdfast-gitops/holdfast/internal/undo/seal"
 )
 
 // isSealed reports whether a request has old values for its user.
@@ -48,7 +48,7 @@ func (u *undoing) restore(ctx context.Context, r *v1alpha1.CommitRequest, live u
 	if err := live.ReturnFields(ctx, u.client); err != nil {
 		printLine(u.errs, "Warning: "+err.Error())
 	}
-	if unwritten == nil || errors.Is(unwritten, restore.ErrChanged) {
+	if unwritten == nil || errors.Is(unwritten, oldvalues.ErrChanged) {
 		return unwritten
 	}
 	if awaitedMerge(r) != "" {

@@ -21,8 +21,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 )
 
 // restoredWithin is how long a read may need to show the result of an apply.
@@ -35,8 +35,8 @@ type editedObject struct {
 	before *unstructured.Unstructured // nil: it did not exist, or the user may not read it
 	hidden bool                       // the user may not read it
 
-	write    *restore.Write // nil: an apply restores it
-	byHolder bool           // the holder hands its fields over, and forces the upgrade of its release
+	write    *undo.Write // nil: an apply restores it
+	byHolder bool        // the holder hands its fields over, and forces the upgrade of its release
 }
 
 // Objects are those of one undo. Their methods pass lines for the user to say.

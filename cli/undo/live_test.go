@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 	"github.com/holdfast-gitops/holdfast/internal/yamledit"
 )
 
@@ -113,7 +113,7 @@ func TestOldValuesAreWrittenOnlyToTheObjectsThatTheUserMeans(t *testing.T) {
 		if row.planned == named {
 			asked = &named
 		}
-		if all.Accept([]restore.Write{{Object: row.written}}, "shop", asked) != row.want {
+		if all.Accept([]undo.Write{{Object: row.written}}, "shop", asked) != row.want {
 			t.Errorf("%+v", row)
 		}
 	}

@@ -17,15 +17,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 )
 
 const asUndo = client.FieldOwner(v1alpha1.UndoFieldManager)
 
 // Accept takes the old values of a dry run, and reports whether the command may write them. They must be about the planned objects.
 // Each of those must be the named object, or share its Helm values. If named is nil, each must be in the user's namespace.
-func (all Objects) Accept(writes []restore.Write, namespace string, named *v1alpha1.ObjectReference) bool {
-	fits := func(o editedObject, w restore.Write) bool {
+func (all Objects) Accept(writes []undo.Write, namespace string, named *v1alpha1.ObjectReference) bool {
+	fits := func(o editedObject, w undo.Write) bool {
 		isMeant := o.Object.Namespace == namespace
 		if named != nil {
 			isSibling := isMeant && all.sharesRelease(o, *named)
@@ -64,7 +64,7 @@ func (all Objects) CheckDeletions(named *v1alpha1.ObjectReference) error {
 }
 
 // describeWrite says all that the command would write.
-func describeWrite(w *restore.Write, say func(string)) {
+func describeWrite(w *undo.Write, say func(string)) {
 	if w.Action == v1alpha1.EditCreate {
 		say("    as " + asJSON(w.Whole))
 	}
@@ -84,7 +84,7 @@ func asJSON(value any) string {
 	return string(text)
 }
 
-// Restore writes the accepted values. The error is restore.ErrChanged if an object has a newer edit, which then stays.
+// Restore writes the accepted values. The error is undo.ErrChanged if an object has a newer edit, which then stays.
 func (all Objects) Restore(ctx context.Context, c client.Client, say func(string)) error {
 	var errs []error
 	for _, o := range all {

@@ -10,14 +10,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 )
 
 func plannedInShop(action v1alpha1.EditAction, kind, release string) editedObject {
 	ref := v1alpha1.ObjectReference{Kind: kind, Namespace: "shop", Name: "web"}
 	live := &unstructured.Unstructured{}
 	live.SetLabels(map[string]string{"helm.toolkit.fluxcd.io/name": release, "helm.toolkit.fluxcd.io/namespace": "shop"})
-	write := &restore.Write{Object: ref, Action: action, Version: "v1"}
+	write := &undo.Write{Object: ref, Action: action, Version: "v1"}
 	return editedObject{UndoneObject: v1alpha1.UndoneObject{Object: ref, Action: action}, before: live, write: write}
 }
 
@@ -33,7 +33,7 @@ func TestTheUndoOfOneObjectWritesOnlyToItsRelease(t *testing.T) {
 		{v1alpha1.EditUpdate, "", "", false},
 	} {
 		all := Objects{plannedInShop(v1alpha1.EditUpdate, "Service", row.ofNamed), plannedInShop(row.action, "Pod", row.ofOther)}
-		if all.Accept([]restore.Write{*all[0].write, *all[1].write}, "shop", &all[0].Object) != row.want {
+		if all.Accept([]undo.Write{*all[0].write, *all[1].write}, "shop", &all[0].Object) != row.want {
 			t.Errorf("%+v", row)
 		}
 	}
@@ -50,7 +50,7 @@ func TestTheUndoOfOneObjectDeletesNoOther(t *testing.T) {
 }
 
 func TestAllOfACreatedObjectIsShown(t *testing.T) {
-	w := &restore.Write{Action: v1alpha1.EditCreate, Whole: map[string]any{"metadata": map[string]any{"finalizers": []any{"forever"}}}}
+	w := &undo.Write{Action: v1alpha1.EditCreate, Whole: map[string]any{"metadata": map[string]any{"finalizers": []any{"forever"}}}}
 	shown := ""
 	describeWrite(w, func(line string) { shown += line })
 	if !strings.Contains(shown, "forever") {

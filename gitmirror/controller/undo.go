@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
-	"github.com/holdfast-gitops/holdfast/internal/restore/seal"
+	"github.com/holdfast-gitops/holdfast/internal/undo/seal"
 )
 
 // Undoer plans how edits are taken back; a mirror.Mirror does.

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -32,7 +32,7 @@ func (t Spec) Restores() bool {
 
 // restoring is a write that holdfast undo is expected to make.
 type restoring struct {
-	restore.Write
+	undo.Write
 	request string
 	edits   []ledger.Record // that the undo takes back
 	since   time.Time
@@ -106,7 +106,7 @@ func (s *State) AheadOfGit() (objects []ledger.StuckObject) {
 // RestoreAsked says that the user of an undo gets the old values. Effects.Outdated answers it.
 type RestoreAsked struct {
 	Request string
-	Writes  []restore.Write
+	Writes  []undo.Write
 	Edits   []ledger.Record // that the undo takes back
 }
 

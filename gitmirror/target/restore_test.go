@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 )
 
 // playUndo plays commands around the undo of web=2, and returns the values that go to the branch worker.
@@ -18,9 +18,9 @@ func (p *player) playUndo(commands string) (values string) {
 		switch command {
 		case "undo":
 			id := capture.IdentityOf(p.live["web"])
-			w := restore.Write{Object: id.Reference(), Action: v1alpha1.EditUpdate, UID: p.live["web"].GetUID()}
+			w := undo.Write{Object: id.Reference(), Action: v1alpha1.EditUpdate, UID: p.live["web"].GetUID()}
 			w.Changes = object.Diff(configMap("web", "2").Object, configMap("web", "1").Object)
-			out = p.step(RestoreAsked{Writes: []restore.Write{w}, Edits: ledger.Copies(p.state.Ledger.Of(id))})
+			out = p.step(RestoreAsked{Writes: []undo.Write{w}, Edits: ledger.Copies(p.state.Ledger.Of(id))})
 		case "succeeds":
 			out = p.step(UndoEnded{Result: UndoSucceeded})
 		case "fails":

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -33,7 +33,7 @@ type OldValues struct {
 
 // Writes returns one write for each object of an undo. It returns none if a value is not known, may be secret, or is not what the branch
 // and the cluster will have.
-func (v OldValues) Writes(u Undo) (writes []restore.Write) {
+func (v OldValues) Writes(u Undo) (writes []undo.Write) {
 	secrets, err := v.Reading.Secrets.Secrets()
 	if err != nil || u.Uncovers || slices.ContainsFunc(u.Values, hasMovedAutoscaler) {
 		return nil
@@ -53,8 +53,8 @@ func hasMovedAutoscaler(e v1alpha1.CommittedEdit) bool {
 	return e.AppliedWith != "" && slices.ContainsFunc(e.Helm.SideEffects, search.IsAutoscaler)
 }
 
-func (v OldValues) write(u Undo, o v1alpha1.UndoneObject) (_ restore.Write, known bool) {
-	w, live := restore.Write{Object: o.Object, Action: o.Action}, v.Live(object.Referred(o.Object))
+func (v OldValues) write(u Undo, o v1alpha1.UndoneObject) (_ undo.Write, known bool) {
+	w, live := undo.Write{Object: o.Object, Action: o.Action}, v.Live(object.Referred(o.Object))
 	edits := slices.DeleteFunc(slices.Clone(u.Edits), func(r ledger.Record) bool { return r.Intent.Object.Reference() != o.Object })
 	_, generated := render.Stem(o.Object.Name)
 	switch {
@@ -79,7 +79,7 @@ func (v OldValues) write(u Undo, o v1alpha1.UndoneObject) (_ restore.Write, know
 }
 
 // update completes the write for an object whose fields were edited.
-func (v OldValues) update(w restore.Write, u Undo, edits []ledger.Record, live *unstructured.Unstructured) (_ restore.Write, known bool) {
+func (v OldValues) update(w undo.Write, u Undo, edits []ledger.Record, live *unstructured.Unstructured) (_ undo.Write, known bool) {
 	var old map[string]any // has the order of the lists
 	inverse := reversed(edits)
 	if inverse == nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -71,7 +71,7 @@ func TestTheOldValuesOfAnUndo(t *testing.T) {
 				t.Errorf("%s: %v\n%s", row.rule, err, diff)
 			}
 			live.SetUID("another")
-			if _, err := w.Apply(live); !errors.Is(err, restore.ErrChanged) {
+			if _, err := w.Apply(live); !errors.Is(err, undo.ErrChanged) {
 				t.Errorf("%s: another object of that name gets them", row.rule)
 			}
 		}

@@ -13,11 +13,11 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 )
 
 // hasSecret reports whether a write has a known secret, such as one that an earlier edit has copied.
-func hasSecret(w restore.Write, secrets []postbuild.Substitute) bool {
+func hasSecret(w undo.Write, secrets []postbuild.Substitute) bool {
 	var content any
 	text, _ := json.Marshal(w) // the values came as JSON
 	return json.Unmarshal(text, &content) != nil || postbuild.CheckSecrets(secrets, nil, object.Copy(content), nil) != nil
@@ -25,7 +25,7 @@ func hasSecret(w restore.Write, secrets []postbuild.Substitute) bool {
 
 // isPublic reports whether no value of a write can be from a Secret or an encrypted file. gitmirror does not know all secrets. So
 // if the object can have one, the clear text of Git must give each value.
-func (v OldValues) isPublic(u Undo, w restore.Write) bool {
+func (v OldValues) isPublic(u Undo, w undo.Write) bool {
 	live := v.Live(object.Referred(w.Object))
 	w.Changes = slices.DeleteFunc(slices.Clone(w.Changes), isScale)
 	if w.GivenBy(nil, live) { // it only scales, removes, or restores defaults

@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -42,7 +42,7 @@ type Undo struct {
 	Values []v1alpha1.CommittedEdit // the edits of the commit that have changed values of Helm
 
 	Edits  []ledger.Record // that it takes back; those of one object are in their order
-	Writes []restore.Write // with which its author can restore the objects; none: only an apply can
+	Writes []undo.Write    // with which its author can restore the objects; none: only an apply can
 }
 
 // WaitsForChart is the refusal of an undo whose edit is Parked, if its author cannot restore the object.

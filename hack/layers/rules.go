@@ -124,7 +124,7 @@ var Holdfast = Rules{
 		"internal/yamledit",
 		"internal/ownership",
 		"internal/repourl",
-		"internal/restore",
+		"internal/undo",
 		"internal/status",
 		"sidecar/argocd",
 		"sidecar/flux",

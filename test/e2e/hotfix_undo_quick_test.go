@@ -9,7 +9,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/restore/seal"
+	"github.com/holdfast-gitops/holdfast/internal/undo/seal"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 	"github.com/holdfast-gitops/holdfast/test/scene"

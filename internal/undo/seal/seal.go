@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 )
 
 var kem = hpke.DHKEM(ecdh.X25519())
@@ -32,7 +32,7 @@ func NewKey() (Key, error) {
 func (k Key) Public() string { return base64.StdEncoding.EncodeToString(k.private.PublicKey().Bytes()) }
 
 // For returns the value for status.undo.sealed of a request. Only the Key of publicKey opens it.
-func For(publicKey string, request types.UID, writes []restore.Write) (string, error) {
+func For(publicKey string, request types.UID, writes []undo.Write) (string, error) {
 	raw, err := base64.StdEncoding.DecodeString(publicKey)
 	if err != nil {
 		return "", fmt.Errorf("decode the key: %w", err)
@@ -47,7 +47,7 @@ func For(publicKey string, request types.UID, writes []restore.Write) (string, e
 }
 
 // Open returns what For was given.
-func (k Key) Open(request types.UID, sealed string) (writes []restore.Write, err error) {
+func (k Key) Open(request types.UID, sealed string) (writes []undo.Write, err error) {
 	raw, err := base64.StdEncoding.DecodeString(sealed)
 	if err != nil {
 		return nil, fmt.Errorf("decode the old values: %w", err)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/restore"
+	"github.com/holdfast-gitops/holdfast/internal/undo"
 )
 
 func scaled(replicas int64) *unstructured.Unstructured {
@@ -19,10 +19,10 @@ func scaled(replicas int64) *unstructured.Unstructured {
 }
 
 func TestOnlyTheKeyOfARequestOpensItsValues(t *testing.T) {
-	fromFiveToTwo := restore.Write{Action: v1alpha1.EditUpdate, Changes: object.Diff(scaled(5).Object, scaled(2).Object)}
+	fromFiveToTwo := undo.Write{Action: v1alpha1.EditUpdate, Changes: object.Diff(scaled(5).Object, scaled(2).Object)}
 	mine, _ := NewKey()
 	other, _ := NewKey()
-	sealed, err := For(mine.Public(), "r1", []restore.Write{fromFiveToTwo})
+	sealed, err := For(mine.Public(), "r1", []undo.Write{fromFiveToTwo})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
-// Package restore has the old values that gitmirror gives to holdfast undo, and the rules that both apply to them. gitmirror seals
+// Package undo has the old values that gitmirror gives to holdfast undo, and the rules that both apply to them. gitmirror seals
 // the values for one key. The command writes them, and gitmirror knows that write by its content. The package calls no server.
-package restore
+package undo
 
 import (
 	"errors"
