@@ -12,14 +12,14 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // reviewsAtOnce limits the requests to the API server.
 const reviewsAtOnce = 16
 
 // Lacking asks the API server which of the rights a user does not have.
-func Lacking(ctx context.Context, c client.Client, user string, rights []install.Right) ([]install.Right, error) {
+func Lacking(ctx context.Context, c client.Client, user string, rights []remedy.Right) ([]remedy.Right, error) {
 	groups := []string{"system:authenticated"}
 	if rest, isAccount := strings.CutPrefix(user, "system:serviceaccount:"); isAccount {
 		namespace, _, _ := strings.Cut(rest, ":")
@@ -38,7 +38,7 @@ func Lacking(ctx context.Context, c client.Client, user string, rights []install
 	if err := asking.Wait(); err != nil {
 		return nil, fmt.Errorf("ask for the rights of %s: %w", user, err)
 	}
-	var lacking []install.Right
+	var lacking []remedy.Right
 	for i, review := range reviews {
 		if !review.Status.Allowed {
 			lacking = append(lacking, rights[i])
@@ -48,15 +48,15 @@ func Lacking(ctx context.Context, c client.Client, user string, rights []install
 }
 
 // Unreadable returns the scopes that a user may not list and watch.
-func Unreadable(ctx context.Context, c client.Client, user string, scopes []install.Scope) ([]install.Scope, error) {
-	var rights []install.Right
+func Unreadable(ctx context.Context, c client.Client, user string, scopes []remedy.Scope) ([]remedy.Scope, error) {
+	var rights []remedy.Right
 	for _, s := range scopes {
-		if list := (install.Right{Scope: s, Verb: "list"}); !slices.Contains(rights, list) {
-			rights = append(rights, list, install.Right{Scope: s, Verb: "watch"})
+		if list := (remedy.Right{Scope: s, Verb: "list"}); !slices.Contains(rights, list) {
+			rights = append(rights, list, remedy.Right{Scope: s, Verb: "watch"})
 		}
 	}
 	lacking, err := Lacking(ctx, c, user, rights)
-	var unreadable []install.Scope
+	var unreadable []remedy.Scope
 	for _, r := range lacking {
 		unreadable = append(unreadable, r.Scope)
 	}

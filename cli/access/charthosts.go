@@ -5,21 +5,21 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // ChartHosts is helm.chartHosts of an install. The zero value stands for a list that is not known.
 type ChartHosts struct {
-	release install.Release
+	release remedy.Release
 	listed  []string
 	known   bool
 }
 
 // ChartHostsOf returns the hosts from which gitmirror may pull charts.
-func ChartHostsOf(gitmirror *install.Workload) ChartHosts {
-	h := ChartHosts{release: install.ReleaseOf(gitmirror), known: true}
+func ChartHostsOf(gitmirror *remedy.Workload) ChartHosts {
+	h := ChartHosts{release: remedy.ReleaseOf(gitmirror), known: true}
 	for _, arg := range gitmirror.Template.Spec.Containers[0].Args {
 		if list, ok := strings.CutPrefix(arg, "--chart-hosts="); ok {
 			h.listed = append(h.listed, strings.Split(list, ",")...)
@@ -68,12 +68,12 @@ func (h ChartHosts) Allow(hosts []string) string {
 }
 
 // CannotPull returns the problem that the list lacks the host of one of the repositories, or nil.
-func (h ChartHosts) CannotPull(repositories []string) *install.Problem {
+func (h ChartHosts) CannotPull(repositories []string) *remedy.Problem {
 	lacking := h.Lacking(repositories)
 	if len(lacking) == 0 {
 		return nil
 	}
-	return install.Problemf("edits of its charts are refused unless gitmirror may pull from %s", strings.Join(lacking, ", ")).Mend(h.Remedy(), h.Allow(lacking))
+	return remedy.Problemf("edits of its charts are refused unless gitmirror may pull from %s", strings.Join(lacking, ", ")).Mend(h.Remedy(), h.Allow(lacking))
 }
 
 // Remedy returns the words before the command of Allow.

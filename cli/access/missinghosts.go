@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/helm/pull"
 )
 
@@ -23,7 +23,7 @@ const (
 //
 // gitmirror sees only the first missing host of a chart, because it may not ask that host. So this program follows each such chart
 // from the user's machine, without credentials.
-func (h ChartHosts) Missing(ctx context.Context, reported []v1alpha1.MissingHost) (missing install.MissingHosts) {
+func (h ChartHosts) Missing(ctx context.Context, reported []v1alpha1.MissingHost) (missing remedy.MissingHosts) {
 	var needed []string
 	charts := map[pull.Chart]bool{}
 	for _, one := range reported {
@@ -52,15 +52,15 @@ func (h ChartHosts) Missing(ctx context.Context, reported []v1alpha1.MissingHost
 }
 
 // Problem returns the problem that hosts are missing, with the one command that adds them all; or nil.
-func (h ChartHosts) Problem(missing install.MissingHosts) *install.Problem {
+func (h ChartHosts) Problem(missing remedy.MissingHosts) *remedy.Problem {
 	if len(missing.Hosts) == 0 {
 		return nil
 	}
-	remedy := "if you trust these hosts, add them to helm.chartHosts"
+	advice := "if you trust these hosts, add them to helm.chartHosts"
 	if missing.Partial {
-		remedy += ". This machine could not follow each chart to its archive, so run holdfast doctor afterwards"
+		advice += ". This machine could not follow each chart to its archive, so run holdfast doctor afterwards"
 	}
-	return install.Problemf("gitmirror may not pull from %s", strings.Join(missing.Hosts, ", ")).Mend(remedy, h.Allow(missing.Hosts))
+	return remedy.Problemf("gitmirror may not pull from %s", strings.Join(missing.Hosts, ", ")).Mend(advice, h.Allow(missing.Hosts))
 }
 
 // ReportedHosts returns the missing hosts of all GitTargets.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
@@ -36,13 +36,13 @@ type Applier struct {
 	Released []AppliedKind             // by its HelmReleases
 	Parent   v1alpha1.ApplierReference // what applies or generates it; empty if nothing does
 
-	Obstacle      *install.Problem // why it can be neither held nor watched; nil if its own spec allows it
-	HoldObstacle  *install.Problem // why it can only be watched
-	Manages       string           // the first of its objects that is a part of Holdfast, Flux or Argo CD
-	ParentDecides bool             // the parent writes the field by which the holder would hold it
-	Manual        bool             // it is an Application that only users sync
-	Suspended     bool             // it is a Kustomization that a user has suspended
-	SignedOnly    bool             // its source takes only signed commits
+	Obstacle      *remedy.Problem // why it can be neither held nor watched; nil if its own spec allows it
+	HoldObstacle  *remedy.Problem // why it can only be watched
+	Manages       string          // the first of its objects that is a part of Holdfast, Flux or Argo CD
+	ParentDecides bool            // the parent writes the field by which the holder would hold it
+	Manual        bool            // it is an Application that only users sync
+	Suspended     bool            // it is a Kustomization that a user has suspended
+	SignedOnly    bool            // its source takes only signed commits
 
 	layout              Layout
 	alone               *withoutParent // nil unless it is a child
@@ -76,12 +76,12 @@ func reference(kind, namespace, name string) v1alpha1.ApplierReference {
 	return v1alpha1.ApplierReference{Kind: kind, NamespacedReference: v1alpha1.NamespacedReference{Namespace: namespace, Name: name}}
 }
 
-func otherCluster() *install.Problem {
-	return install.Problemf("it applies to another cluster").Mend("create a KubeProvider for that cluster, and hold it as https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md explains")
+func otherCluster() *remedy.Problem {
+	return remedy.Problemf("it applies to another cluster").Mend("create a KubeProvider for that cluster, and hold it as https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md explains")
 }
 
-func notAppliedYet() *install.Problem {
-	return install.Problemf("it has applied nothing yet, so its namespaces and kinds are not known").Mend("let it apply once, and run this again")
+func notAppliedYet() *remedy.Problem {
+	return remedy.Problemf("it has applied nothing yet, so its namespaces and kinds are not known").Mend("let it apply once, and run this again")
 }
 
 // OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist, and copied is nil
@@ -113,11 +113,11 @@ func OfKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sou
 	case k.Spec.KubeConfig != nil:
 		a.Obstacle = otherCluster()
 	case refusal != nil:
-		a.Obstacle = install.Problemf("%s", refusal.Message)
+		a.Obstacle = remedy.Problemf("%s", refusal.Message)
 	case manager == "kustomize-controller" && a.Parent.Name != "":
 		a.ParentDecides = true
 	case manager != "":
-		a.HoldObstacle = install.Problemf("field manager %s applies its spec.suspend", manager).Mend("remove the field from what that manager applies")
+		a.HoldObstacle = remedy.Problemf("field manager %s applies its spec.suspend", manager).Mend("remove the field from what that manager applies")
 	case k.Spec.Suspend && !ownership.Marked(k):
 		a.Suspended = true
 	}
@@ -161,11 +161,11 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 	case !app.Spec.Destination.InCluster():
 		a.Obstacle = otherCluster()
 	case why != "":
-		a.Obstacle = install.Problemf("it %s", why)
+		a.Obstacle = remedy.Problemf("it %s", why)
 	case app.GitSource().LooksPinned():
-		a.Obstacle = install.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
+		a.Obstacle = remedy.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
 	case app.Status.SourceType == "Plugin":
-		a.Obstacle = install.Problemf("its source is of the type %s, so no edit can be written to its files", app.Status.SourceType).
+		a.Obstacle = remedy.Problemf("its source is of the type %s, so no edit can be written to its files", app.Status.SourceType).
 			Mend("leave it to Argo CD, or keep its manifests as plain YAML, with kustomize or as a chart")
 	case a.layout.OnlyValues && len(a.layout.ValuesFiles) == 0:
 		a.Obstacle = a.layout.noOwnFile()

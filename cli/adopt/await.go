@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -37,7 +37,7 @@ func (h *holding) awaitHeld(ctx context.Context) {
 				c := &Cluster{}
 				if err := h.readNamespace(ctx, a.Namespace, c); err != nil {
 					if ctx.Err() == nil || a.Problem == nil {
-						a.Problem = install.Problemf("%v", err)
+						a.Problem = remedy.Problemf("%v", err)
 					}
 					continue
 				}
@@ -79,12 +79,12 @@ func (h *holding) showWaits(shown map[string]bool) {
 }
 
 // progress returns how far the holder and gitmirror have got with the objects of an adoption.
-func (a *Adoption) progress(c Cluster) (Outcome, *install.Problem) {
+func (a *Adoption) progress(c Cluster) (Outcome, *remedy.Problem) {
 	i := slices.IndexFunc(c.Triggers, func(t v1alpha1.Trigger) bool { return t.GetName() == a.Name && a.applier.namedBy(t) })
 	j := slices.IndexFunc(c.Targets, func(t v1alpha1.GitTarget) bool { return t.Name == a.Name })
 	lacksTrigger := i < 0 && !a.Watch
 	if lacksTrigger || j < 0 {
-		return Failed, install.Problemf("its trigger or its GitTarget was deleted meanwhile")
+		return Failed, remedy.Problemf("its trigger or its GitTarget was deleted meanwhile")
 	}
 	ofTarget := c.Targets[j].Status.Conditions
 	steps := []awaited{{ofTarget, v1alpha1.ConditionValidated, "gitmirror"}, {ofTarget, v1alpha1.ConditionStreamsRunning, "gitmirror"}}
@@ -96,7 +96,7 @@ func (a *Adoption) progress(c Cluster) (Outcome, *install.Problem) {
 	outcome, problem := progressTo(Held, "hold", steps)
 	held := status.Get(ofTrigger, v1alpha1.ConditionHeld)
 	if outcome == Planned && held != nil && held.Reason == string(v1alpha1.ReasonSuspending) { // holdfast doctor does not see this cause
-		problem = install.Problemf("%s: %s", held.Reason, held.Message).
+		problem = remedy.Problemf("%s: %s", held.Reason, held.Message).
 			Mend("its objects stay, and the hold begins by itself once no apply runs, even if the last one fails. To follow it", "holdfast status -n "+a.Namespace)
 	}
 	return outcome, problem
@@ -110,19 +110,19 @@ type awaited struct {
 }
 
 // progressTo returns goal if all steps are done. noun names the goal in a remedy.
-func progressTo(goal Outcome, noun string, steps []awaited) (Outcome, *install.Problem) {
-	var waiting *install.Problem
+func progressTo(goal Outcome, noun string, steps []awaited) (Outcome, *remedy.Problem) {
+	var waiting *remedy.Problem
 	for _, step := range steps {
 		got, stalled := status.Get(step.conditions, step.wanted), status.Get(step.conditions, v1alpha1.ConditionStalled)
 		switch {
 		case got != nil && got.Status == metav1.ConditionTrue:
 		case got != nil && stalled != nil && stalled.Status == metav1.ConditionTrue && stalled.Reason == got.Reason:
-			return Failed, install.Problemf("%s: %s", got.Reason, got.Message)
+			return Failed, remedy.Problemf("%s: %s", got.Reason, got.Message)
 		case waiting != nil:
 		case got == nil:
-			waiting = install.Problemf("%s has not answered", step.by)
+			waiting = remedy.Problemf("%s has not answered", step.by)
 		default:
-			waiting = install.Problemf("%s: %s", got.Reason, got.Message)
+			waiting = remedy.Problemf("%s: %s", got.Reason, got.Message)
 		}
 	}
 	if waiting != nil {

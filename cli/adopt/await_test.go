@@ -3,7 +3,7 @@ package adopt
 import (
 	"testing"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 func TestEachCauseOfAWaitIsShownOnce(t *testing.T) {
@@ -13,7 +13,7 @@ func TestEachCauseOfAWaitIsShownOnce(t *testing.T) {
 	h.Progress = func(line string) { lines = append(lines, line) }
 	shown := map[string]bool{}
 	for _, cause := range []string{"no answer", "health checks", "health checks"} {
-		sick.Problem = install.Problemf("%s", cause)
+		sick.Problem = remedy.Problemf("%s", cause)
 		h.showWaits(shown)
 	}
 	if len(lines) != 3 || lines[2] != "  waiting: sick: health checks" {

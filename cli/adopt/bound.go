@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
 
@@ -24,13 +24,13 @@ func (c Cluster) targetsPerRepository() map[string]int {
 }
 
 // takePlace counts the new GitTarget of an adoption. It returns a problem if its repository has no room.
-func (p *planner) takePlace(a *Adoption) *install.Problem {
+func (p *planner) takePlace(a *Adoption) *remedy.Problem {
 	isOwn := func(t v1alpha1.GitTarget) bool { return t.Namespace == a.Namespace && t.Name == a.Name }
 	if len(a.watchers) > 0 || slices.ContainsFunc(p.Targets, isOwn) {
 		return nil
 	}
 	if p.places[a.Repository] >= maxPerRepository {
-		return install.Problemf("its repository would have more than %d GitTargets", maxPerRepository).
+		return remedy.Problemf("its repository would have more than %d GitTargets", maxPerRepository).
 			Mend("adopt only the appliers whose objects people edit, by name or with -l")
 	}
 	p.places[a.Repository]++

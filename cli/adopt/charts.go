@@ -8,13 +8,13 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 // noOwnFile returns the problem of the charts without a values file of their own.
-func (l Layout) noOwnFile() *install.Problem {
-	return install.Problemf("no values file in Git can take an edit of the chart %s: it has none, or other sources read them too", strings.Join(l.fileless, " or ")).
+func (l Layout) noOwnFile() *remedy.Problem {
+	return remedy.Problemf("no values file in Git can take an edit of the chart %s: it has none, or other sources read them too", strings.Join(l.fileless, " or ")).
 		Mend("end helm.valueFiles of that source with a file that only this Application reads; the file may be empty")
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -77,7 +77,7 @@ func (known *Applications) hasChild(parent *argocd.Application) bool {
 type withoutParent struct {
 	source                 binding.Source
 	layout                 Layout
-	obstacle, holdObstacle *install.Problem
+	obstacle, holdObstacle *remedy.Problem
 }
 
 // asChild returns the applier of an Application as a child, if its edits belong in its manifest and can go there.
@@ -90,7 +90,7 @@ func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
 	withoutObjects.Status.Resources = nil
 	if why := holdargocd.UnsupportedChild(&withoutObjects, parent); why != "" {
 		if app.GitSource() == nil {
-			a.Obstacle = install.Problemf("it %s", why)
+			a.Obstacle = remedy.Problemf("it %s", why)
 		}
 		return a
 	}
@@ -136,12 +136,12 @@ func (p *planner) chooseParent(a *Adoption) {
 		return
 	}
 	if isHeldAlone {
-		applier.Obstacle = install.Problemf("its values are in its own manifest, and its trigger has no spec.parentRef").
+		applier.Obstacle = remedy.Problemf("its values are in its own manifest, and its trigger has no spec.parentRef").
 			Mend("delete that trigger and its GitTarget, and run this again")
 		return
 	}
 	parent := applier.Parent
-	applier.Obstacle = install.Problemf("its values are in its own manifest, and no held parent applies that").
+	applier.Obstacle = remedy.Problemf("its values are in its own manifest, and no held parent applies that").
 		Mend("adopt "+parent.String()+" too", "holdfast adopt -n "+parent.Namespace+" application/"+parent.Name+" application/"+applier.Name)
 }
 

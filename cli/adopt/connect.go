@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -29,10 +29,10 @@ func (h *holding) connect(ctx context.Context) {
 			a.provider.allow(a.Branch)
 		}
 	}
-	problems := map[*provider]*install.Problem{}
+	problems := map[*provider]*remedy.Problem{}
 	for _, g := range providers {
 		if err := h.createProvider(ctx, g); err != nil {
-			problems[g] = install.Problemf("%v", err)
+			problems[g] = remedy.Problemf("%v", err)
 			if h.Watch && apierrors.IsBadRequest(err) {
 				problems[g].Mend(upgradeToWatch)
 			}
@@ -76,7 +76,7 @@ func (h *holding) createProvider(ctx context.Context, g *provider) (err error) {
 }
 
 // awaitAccess returns why gitmirror cannot use a GitProvider, or nil.
-func (h *holding) awaitAccess(ctx context.Context, g *provider) *install.Problem {
+func (h *holding) awaitAccess(ctx context.Context, g *provider) *remedy.Problem {
 	name := client.ObjectKeyFromObject(g)
 	err := wait.PollUntilContextCancel(ctx, access.PollEvery, true, func(ctx context.Context) (bool, error) {
 		err := h.Client.Get(ctx, name, g.GitProvider)
@@ -84,13 +84,13 @@ func (h *holding) awaitAccess(ctx context.Context, g *provider) *install.Problem
 	})
 	switch ready := status.Get(g.Status.Conditions, v1alpha1.ConditionReady); {
 	case err != nil || ready == nil:
-		return install.Problemf("gitmirror has not checked GitProvider %s: %v", name, err).Mend("find out why", "holdfast doctor")
+		return remedy.Problemf("gitmirror has not checked GitProvider %s: %v", name, err).Mend("find out why", "holdfast doctor")
 	case g.Spec.ReadOnly && adopted(g) && g.Status.AcceptedURL != "":
-		return install.Problemf("gitmirror ignores spec.readOnly of GitProvider %s, so it would push", name).Mend(upgradeToWatch)
+		return remedy.Problemf("gitmirror ignores spec.readOnly of GitProvider %s, so it would push", name).Mend(upgradeToWatch)
 	case status.IsTrue(g.Status.Conditions, v1alpha1.ConditionReady):
 		return nil
 	case g.exists:
-		return install.Problemf("GitProvider %s is not ready with the credential that it already has: %s", name, ready.Message).
+		return remedy.Problemf("GitProvider %s is not ready with the credential that it already has: %s", name, ready.Message).
 			Mend("adopt replaces no credential. Follow the remedy of this command, and run adopt again", "holdfast doctor")
 	default:
 		return h.Credential.refused(g.GitProvider, v1alpha1.Reason(ready.Reason), ready.Message)
@@ -98,16 +98,16 @@ func (h *holding) awaitAccess(ctx context.Context, g *provider) *install.Problem
 }
 
 // allowBranch finds the branch of an adoption that follows HEAD, and lets its GitProvider write the branch.
-func (h *holding) allowBranch(ctx context.Context, a *Adoption) *install.Problem {
+func (h *holding) allowBranch(ctx context.Context, a *Adoption) *remedy.Problem {
 	g := a.provider
 	if a.Branch == binding.Head {
 		if g.Status.DefaultBranch == "" {
-			return install.Problemf("it follows HEAD, and the Git server does not say which branch that is").Mend("name the branch in its targetRevision")
+			return remedy.Problemf("it follows HEAD, and the Git server does not say which branch that is").Mend("name the branch in its targetRevision")
 		}
 		a.Branch = g.Status.DefaultBranch
 	}
 	if err := h.addBranch(ctx, g, a.Branch); err != nil {
-		return install.Problemf("allow branch %s in GitProvider %s: %v", a.Branch, g.Name, err)
+		return remedy.Problemf("allow branch %s in GitProvider %s: %v", a.Branch, g.Name, err)
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
@@ -122,11 +122,11 @@ func kustomizations(ctx context.Context, c client.Client, namespace string) (all
 		}
 		a := OfKustomization(&k, copied, source)
 		if client.IgnoreNotFound(err) != nil {
-			a.Obstacle = install.Problemf("its GitRepository cannot be read: %v", err)
+			a.Obstacle = remedy.Problemf("its GitRepository cannot be read: %v", err)
 		}
 		a.Released, err = releasedKinds(ctx, c, &k)
 		if err != nil && a.Obstacle == nil {
-			a.Obstacle = install.Problemf("%v", err)
+			a.Obstacle = remedy.Problemf("%v", err)
 		}
 		if k.DeletionTimestamp.IsZero() {
 			all = append(all, a)
@@ -145,7 +145,7 @@ func applications(ctx context.Context, c client.Client, namespace string) (all [
 		return nil, fmt.Errorf("list Applications: %w", err)
 	}
 	readers := &Applications{All: listed.Items}
-	sets := map[v1alpha1.ApplierReference]*install.Problem{}
+	sets := map[v1alpha1.ApplierReference]*remedy.Problem{}
 	servers := map[string][]string{} // by namespace of Argo CD
 	for _, app := range listed.Items {
 		if namespace != "" && app.Namespace != namespace {
@@ -193,15 +193,15 @@ func serverAccounts(ctx context.Context, c client.Client, namespace string) ([]s
 }
 
 // rollingSync returns a problem if an ApplicationSet may sync its Applications itself, or nil.
-func rollingSync(ctx context.Context, c client.Client, name v1alpha1.ApplierReference) *install.Problem {
+func rollingSync(ctx context.Context, c client.Client, name v1alpha1.ApplierReference) *remedy.Problem {
 	var set unstructured.Unstructured
 	set.SetAPIVersion("argoproj.io/v1alpha1")
 	set.SetKind(ApplicationSet)
 	if err := c.Get(ctx, client.ObjectKey(name.NamespacedReference), &set); err != nil {
-		return install.Problemf("%s cannot be read: %v", name, err)
+		return remedy.Problemf("%s cannot be read: %v", name, err)
 	}
 	if strategy, _, _ := unstructured.NestedString(set.Object, "spec", "strategy", "type"); strategy == "RollingSync" {
-		return install.Problemf("%s syncs it by the strategy RollingSync", name).Mend("leave it to Argo CD, or remove spec.strategy of the ApplicationSet")
+		return remedy.Problemf("%s syncs it by the strategy RollingSync", name).Mend("leave it to Argo CD, or remove spec.strategy of the ApplicationSet")
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // grants are the objects of RBAC that the user may read. The API server has no way to ask who has a right.
@@ -23,8 +23,8 @@ type grants struct {
 var editingRoles = []string{"edit", "admin", "cluster-admin"}
 
 var (
-	saving        = install.Right{Verb: "create", Scope: install.Scope{Group: v1alpha1.GroupVersion.Group, Resource: "commitrequests"}}
-	readingTarget = install.Right{Verb: "get", Scope: install.Scope{Group: v1alpha1.GroupVersion.Group, Resource: "gittargets"}}
+	saving        = remedy.Right{Verb: "create", Scope: remedy.Scope{Group: v1alpha1.GroupVersion.Group, Resource: "commitrequests"}}
+	readingTarget = remedy.Right{Verb: "get", Scope: remedy.Scope{Group: v1alpha1.GroupVersion.Group, Resource: "gittargets"}}
 )
 
 // editorsOf returns the subjects that may save edits in one of the namespaces. It leaves out cluster-wide roles that may read each
@@ -35,7 +35,7 @@ func (g grants) editorsOf(namespaces []string) []rbacv1.Subject {
 		all = append(all, g.boundIn(namespace, saving)...)
 	}
 	for _, binding := range g.clusterBindings {
-		rules := install.RulesOf(binding.RoleRef, "", nil, g.clusterRoles)
+		rules := remedy.RulesOf(binding.RoleRef, "", nil, g.clusterRoles)
 		if allowsAny(rules, saving) && !allowsAny(rules, readingTarget) {
 			all = append(all, binding.Subjects...)
 		}
@@ -45,22 +45,22 @@ func (g grants) editorsOf(namespaces []string) []rbacv1.Subject {
 
 // readersOf returns the subjects that a RoleBinding of its namespace lets read a Secret, or mount it in a pod.
 func (g grants) readersOf(secret v1alpha1.NamespacedReference) []rbacv1.Subject {
-	secrets := install.Scope{Resource: "secrets"}
+	secrets := remedy.Scope{Resource: "secrets"}
 	return sortedSubjects(g.boundIn(secret.Namespace,
-		install.Right{Verb: "get", Scope: secrets, Name: secret.Name},
-		install.Right{Verb: "list", Scope: secrets, Name: secret.Name},
-		install.Right{Verb: "watch", Scope: secrets, Name: secret.Name},
-		install.Right{Verb: "create", Scope: install.Scope{Resource: "pods"}},
+		remedy.Right{Verb: "get", Scope: secrets, Name: secret.Name},
+		remedy.Right{Verb: "list", Scope: secrets, Name: secret.Name},
+		remedy.Right{Verb: "watch", Scope: secrets, Name: secret.Name},
+		remedy.Right{Verb: "create", Scope: remedy.Scope{Resource: "pods"}},
 	))
 }
 
 // boundIn returns the subjects that a RoleBinding of the namespace gives one of the rights. Each of editingRoles must have them.
-func (g grants) boundIn(namespace string, rights ...install.Right) []rbacv1.Subject {
+func (g grants) boundIn(namespace string, rights ...remedy.Right) []rbacv1.Subject {
 	var all []rbacv1.Subject
 	for _, binding := range g.bindings[namespace] {
 		role := binding.RoleRef
 		isStandard := role.Kind == "ClusterRole" && slices.Contains(editingRoles, role.Name)
-		if !isStandard && !allowsAny(install.RulesOf(role, namespace, g.roles, g.clusterRoles), rights...) {
+		if !isStandard && !allowsAny(remedy.RulesOf(role, namespace, g.roles, g.clusterRoles), rights...) {
 			continue
 		}
 		for _, subject := range binding.Subjects {
@@ -74,7 +74,7 @@ func (g grants) boundIn(namespace string, rights ...install.Right) []rbacv1.Subj
 }
 
 // allowsAny reports whether the rules give at least one of the rights.
-func allowsAny(rules []rbacv1.PolicyRule, rights ...install.Right) bool {
+func allowsAny(rules []rbacv1.PolicyRule, rights ...remedy.Right) bool {
 	covers := func(list []string, value string) bool {
 		return slices.Contains(list, value) || slices.Contains(list, "*")
 	}

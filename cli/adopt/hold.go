@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 const undoWithin = 30 * time.Second
@@ -52,7 +52,7 @@ func (r Adopter) Hold(ctx context.Context, all []*Adoption) error {
 	h.connect(ctx)
 	for _, a := range planned(all) {
 		if err := h.create(ctx, a); err != nil {
-			a.end(Failed, install.Problemf("%v", err))
+			a.end(Failed, remedy.Problemf("%v", err))
 		} else if err := h.share(ctx, a); err != nil {
 			a.Warnings = append(a.Warnings, "its editors may not read the GitTarget: "+err.Error())
 		}
@@ -114,7 +114,7 @@ func (h *holding) create(ctx context.Context, a *Adoption) error {
 		if err := put(ctx, h, a, rule, fits, func(old *v1alpha1.WatchRule) {
 			for _, wanted := range rule.Spec.Rules {
 				for _, resource := range wanted.Resources {
-					old.Spec.Rules = with(old.Spec.Rules, install.Scope{Group: wanted.APIGroups[0], Resource: resource})
+					old.Spec.Rules = with(old.Spec.Rules, remedy.Scope{Group: wanted.APIGroups[0], Resource: resource})
 				}
 			}
 		}); err != nil {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // holderRenewsWithin is how long a holder that runs may take to renew its Lease.
@@ -37,7 +37,7 @@ func (r Adopter) checkHolder(ctx context.Context, all []*Adoption) error {
 		return fmt.Errorf("look for a holder: %w", err)
 	}
 	for _, a := range all {
-		a.end(Failed, install.Problemf("no holder runs in this cluster, so nothing can be held").
+		a.end(Failed, remedy.Problemf("no holder runs in this cluster, so nothing can be held").
 			Mend("follow the first remedy of this command, and run adopt again", "holdfast doctor"))
 	}
 	return nil

@@ -10,12 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // Mirrored is a resource in one namespace whose edits become commits.
 type Mirrored struct {
-	install.Scope
+	remedy.Scope
 	kind     schema.GroupVersionKind
 	optional bool // it is only mirrored as an everyday kind or for a HelmRelease, so a missing right leaves it out
 }
@@ -95,12 +95,12 @@ func mirroredIn(namespace string, mapping *meta.RESTMapping) Mirrored {
 		namespace = ""
 	}
 	return Mirrored{
-		Scope: install.Scope{Namespace: namespace, Group: mapping.Resource.Group, Resource: mapping.Resource.Resource},
+		Scope: remedy.Scope{Namespace: namespace, Group: mapping.Resource.Group, Resource: mapping.Resource.Resource},
 		kind:  mapping.GroupVersionKind,
 	}
 }
 
-func hasScope(all []Mirrored, s install.Scope) bool {
+func hasScope(all []Mirrored, s remedy.Scope) bool {
 	return slices.ContainsFunc(all, func(m Mirrored) bool { return m.Scope == s })
 }
 
@@ -124,7 +124,7 @@ func (a *Adoption) makeOptional(mapper meta.RESTMapper, o Options) {
 }
 
 // dropOptional leaves out those of the scopes that are only mirrored as everyday kinds, and notes why.
-func (a *Adoption) dropOptional(scopes []install.Scope, why string) {
+func (a *Adoption) dropOptional(scopes []remedy.Scope, why string) {
 	var kept []Mirrored
 	for _, m := range a.Mirrored {
 		if m.optional && slices.Contains(scopes, m.Scope) {

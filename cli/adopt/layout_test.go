@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 func inGit(files string) string {
@@ -94,7 +94,7 @@ func TestASecondRunKeepsTheGitTargetOfAChart(t *testing.T) {
 }
 
 func TestTheCommandForChartHosts(t *testing.T) {
-	var gitmirror install.Workload
+	var gitmirror remedy.Workload
 	gitmirror.Template.Spec.Containers = []corev1.Container{{Args: []string{"--chart-hosts=*.listed"}}}
 	for _, row := range []struct {
 		rule, sources, dependencies string

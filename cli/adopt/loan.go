@@ -5,18 +5,18 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 // missingLoan is an entry that spec.allowedGitTargets of the KubeProvider lacks, and the problem of the adoption that needs it.
 type missingLoan struct {
 	v1alpha1.AllowedGitTarget
-	problem *install.Problem
+	problem *remedy.Problem
 }
 
 // checkLoan returns a problem if the GitTarget of an adoption may not mirror all its namespaces, or nil. mendLoans adds the remedy.
-func (p *planner) checkLoan(a *Adoption) *install.Problem {
+func (p *planner) checkLoan(a *Adoption) *remedy.Problem {
 	if p.KubeProvider.Spec.AllowCrossNamespace.Sources {
 		return nil
 	}
@@ -31,7 +31,7 @@ func (p *planner) checkLoan(a *Adoption) *install.Problem {
 	if len(closed) == 0 {
 		return nil
 	}
-	problem := install.Problemf("a GitTarget in %s may not mirror objects of other namespaces", a.Namespace)
+	problem := remedy.Problemf("a GitTarget in %s may not mirror objects of other namespaces", a.Namespace)
 	p.loans = append(p.loans, missingLoan{v1alpha1.AllowedGitTarget{Namespace: a.Namespace, Name: a.Name, SourceNamespaces: closed}, problem})
 	return problem
 }
@@ -46,7 +46,7 @@ func (p *planner) mendLoans() {
 	for _, loan := range p.loans {
 		all = append(all, loan.AllowedGitTarget)
 	}
-	command := install.Lend(p.KubeProvider, all)
+	command := remedy.Lend(p.KubeProvider, all)
 	for _, loan := range p.loans {
 		loan.problem.Mend("an administrator lends it these namespaces", command)
 	}

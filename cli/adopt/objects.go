@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
@@ -104,7 +104,7 @@ func (a *Adoption) rules() (all []*v1alpha1.WatchRule) {
 }
 
 // with returns rules that name the resource of s too.
-func with(rules []v1alpha1.ResourceRule, s install.Scope) []v1alpha1.ResourceRule {
+func with(rules []v1alpha1.ResourceRule, s remedy.Scope) []v1alpha1.ResourceRule {
 	switch i := slices.IndexFunc(rules, func(r v1alpha1.ResourceRule) bool { return slices.Equal(r.APIGroups, []string{s.Group}) }); {
 	case binding.NamesResource(rules, s.Group, s.Resource):
 	case i < 0:

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -13,7 +13,7 @@ import (
 const SelfManagedRisk = "If a commit breaks Holdfast, Flux or Argo CD during a hold, the commit that repairs it is not applied until you run holdfast release"
 
 // obstacle returns why an applier is skipped whatever it would mirror, or nil.
-func (o Options) obstacle(a *Adoption) *install.Problem {
+func (o Options) obstacle(a *Adoption) *remedy.Problem {
 	applier, ofHold := a.applier, o.holdObstacle(a)
 	onlySystem := a.lacksConsent() && len(applier.workloadNamespaces()) == 0 // so there is nothing to try
 	switch {
@@ -28,18 +28,18 @@ func (o Options) obstacle(a *Adoption) *install.Problem {
 }
 
 // holdObstacle returns what prevents a hold although it does not prevent a watch, or nil.
-func (o Options) holdObstacle(a *Adoption) *install.Problem {
+func (o Options) holdObstacle(a *Adoption) *remedy.Problem {
 	switch applier := a.applier; {
 	case a.lacksConsent():
 		return applier.selfManagedProblem()
 	case applier.HoldObstacle != nil:
 		return applier.HoldObstacle
 	case applier.Suspended && !o.endsSuspension():
-		return install.Problemf("it is suspended, and a hold would apply it again").
+		return remedy.Problemf("it is suspended, and a hold would apply it again").
 			Mend("a resume resets what people have changed live. To commit that first and then apply pushes again, name it with this choice",
 				status.CommitExisting(applier.ApplierReference))
 	case applier.Manual && !o.Named && a.oldTrigger == nil:
-		return install.Problemf("only users sync it, and a hold would sync each push").
+		return remedy.Problemf("only users sync it, and a hold would sync each push").
 			Mend("if you want that, name it", "holdfast adopt -n "+applier.Namespace+" application/"+applier.Name)
 	}
 	return nil
@@ -51,11 +51,11 @@ func (o Options) endsSuspension() bool {
 }
 
 // nothingMirrored returns a problem if all kinds of the applier are left out, or nil. The parent of a child is held all the same.
-func (a *Adoption) nothingMirrored() *install.Problem {
+func (a *Adoption) nothingMirrored() *remedy.Problem {
 	if len(a.Mirrored) > 0 || a.SyncsChildren {
 		return nil
 	}
-	problem := install.Problemf("none of its objects would be mirrored: %s", strings.Join(a.LeftOut, ", "))
+	problem := remedy.Problemf("none of its objects would be mirrored: %s", strings.Join(a.LeftOut, ", "))
 	hasChildren := slices.ContainsFunc(a.applier.Applied, func(k AppliedKind) bool { return k.Kind == Kustomization })
 	if hasChildren && a.applier.Kind == Kustomization {
 		problem.Mend("a parent needs no hold; adopt its children", adoptChildren(a.applier))
@@ -70,9 +70,9 @@ func (a *Adoption) nothingMirrored() *install.Problem {
 func (a *Adoption) lacksConsent() bool { return a.applier.Manages != "" && a.SelfManaged == "" }
 
 // selfManagedProblem explains the risk of a hold, and names the namespaces that are left out without one.
-func (a Applier) selfManagedProblem() *install.Problem {
+func (a Applier) selfManagedProblem() *remedy.Problem {
 	const accept = SelfManagedRisk + ". To accept that, add --self-managed, which gives its trigger spec.selfManaged: Allow"
-	problem := install.Problemf("it manages %s, which Holdfast, Flux or Argo CD needs to apply anything", a.Manages)
+	problem := remedy.Problemf("it manages %s, which Holdfast, Flux or Argo CD needs to apply anything", a.Manages)
 	switch namespaces := a.workloadNamespaces(); {
 	case len(namespaces) > 0:
 		problem.Message += ". So edits of its objects in " + strings.Join(namespaces, ", ") + " do not reach Git"

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -72,9 +72,9 @@ const (
 
 // Adoption is what becomes of one applier.
 type Adoption struct {
-	Applier string           `json:"applier"`
-	Outcome Outcome          `json:"outcome"`
-	Problem *install.Problem `json:"problem,omitempty"`
+	Applier string          `json:"applier"`
+	Outcome Outcome         `json:"outcome"`
+	Problem *remedy.Problem `json:"problem,omitempty"`
 
 	// Namespace and Name are those of the trigger and the GitTarget.
 	Namespace string `json:"namespace,omitempty"`
@@ -89,8 +89,8 @@ type Adoption struct {
 	Changed    []Changed  `json:"changed,omitempty"`  // before the hold
 
 	// Watch is true if the GitTarget only watches. HoldProblem then says what would prevent a hold.
-	Watch       bool             `json:"watch,omitempty"`
-	HoldProblem *install.Problem `json:"holdProblem,omitempty"`
+	Watch       bool            `json:"watch,omitempty"`
+	HoldProblem *remedy.Problem `json:"holdProblem,omitempty"`
 
 	// SelfManaged names the part of Holdfast, Flux or Argo CD that the applier manages, if the user has allowed its hold.
 	SelfManaged string `json:"selfManaged,omitempty"`
@@ -141,7 +141,7 @@ type Adoption struct {
 	dependencies map[string][]string // the repositories of each chart in Git that was read, by its path
 }
 
-func (a *Adoption) end(outcome Outcome, p *install.Problem) { a.Outcome, a.Problem = outcome, p }
+func (a *Adoption) end(outcome Outcome, p *remedy.Problem) { a.Outcome, a.Problem = outcome, p }
 
 // planner remembers what the appliers of one run share.
 type planner struct {
@@ -190,10 +190,10 @@ func (p *planner) plan(a *Adoption) {
 			a.Outcome = Held
 			return
 		case p.Watch:
-			a.end(Skipped, install.Problemf("it has the %s %s/%s, and --watch ends no hold", v1alpha1.KindOf(t), a.Namespace, a.Name))
+			a.end(Skipped, remedy.Problemf("it has the %s %s/%s, and --watch ends no hold", v1alpha1.KindOf(t), a.Namespace, a.Name))
 			return
 		case adopted(t) && elsewhere && !held && len(p.Credential.Data) > 0: // a team can put this command's mark on its own trigger
-			a.end(Failed, install.Problemf("it has the trigger %[1]s/%[2]s, and each editor of %[1]s could read the credential there", a.Namespace, a.Name).
+			a.end(Failed, remedy.Problemf("it has the trigger %[1]s/%[2]s, and each editor of %[1]s could read the credential there", a.Namespace, a.Name).
 				Mend("delete that trigger. If that team may have the credential, use --into "+a.Namespace))
 			return
 		case adopted(t), p.Export && a.Name == applier.Name: // a second export must have what the first one had
@@ -201,7 +201,7 @@ func (p *planner) plan(a *Adoption) {
 			a.Outcome = Held
 			return
 		default:
-			a.end(Skipped, install.Problemf("it has the %s %s/%s, which this command did not create", v1alpha1.KindOf(t), a.Namespace, a.Name).
+			a.end(Skipped, remedy.Problemf("it has the %s %s/%s, which this command did not create", v1alpha1.KindOf(t), a.Namespace, a.Name).
 				Mend("use that trigger, or delete it and run this again"))
 			return
 		}
@@ -249,7 +249,7 @@ func (p *planner) plan(a *Adoption) {
 }
 
 // lacks notes what the install lacks for an adoption. An export goes on, because Git may bring the grant too.
-func (o Options) lacks(a *Adoption, problem *install.Problem) {
+func (o Options) lacks(a *Adoption, problem *remedy.Problem) {
 	if problem == nil {
 		return
 	}
@@ -259,9 +259,9 @@ func (o Options) lacks(a *Adoption, problem *install.Problem) {
 }
 
 // collision returns which object is in the way of an adoption, or nil.
-func (p *planner) collision(a *Adoption) *install.Problem {
-	taken := func(what string) *install.Problem {
-		return install.Problemf("the name %s/%s is taken by %s", a.Namespace, a.Name, what).Mend("choose another namespace with --into")
+func (p *planner) collision(a *Adoption) *remedy.Problem {
+	taken := func(what string) *remedy.Problem {
+		return remedy.Problemf("the name %s/%s is taken by %s", a.Namespace, a.Name, what).Mend("choose another namespace with --into")
 	}
 	for _, other := range p.adoptions {
 		if other.Outcome == Planned && other.Namespace == a.Namespace && other.Name == a.Name {
@@ -296,15 +296,15 @@ func (p *planner) collision(a *Adoption) *install.Problem {
 }
 
 // deleteTarget returns a problem that the deletion of a GitTarget mends.
-func deleteTarget(t v1alpha1.GitTarget, message string) *install.Problem {
-	return install.Problemf("%s", message).
+func deleteTarget(t v1alpha1.GitTarget, message string) *remedy.Problem {
+	return remedy.Problemf("%s", message).
 		Mend("delete the GitTarget, and run this again", "kubectl -n "+t.Namespace+" delete gittarget.holdfast.dev "+t.Name)
 }
 
 // mirroredBy returns the problem that another GitTarget mirrors the objects. If its trigger is gone, as after a release, the remedy
 // keeps the name of that trigger, because a gate may name it too.
-func (c Cluster) mirroredBy(t v1alpha1.GitTarget, a *Adoption) *install.Problem {
-	problem := install.Problemf("GitTarget %s/%s mirrors its objects to its folder already", t.Namespace, t.Name).
+func (c Cluster) mirroredBy(t v1alpha1.GitTarget, a *Adoption) *remedy.Problem {
+	problem := remedy.Problemf("GitTarget %s/%s mirrors its objects to its folder already", t.Namespace, t.Name).
 		Mend("delete that GitTarget, or give it a trigger yourself")
 	trigger, ref := a.trigger(), t.Spec.ApplyTriggerRef
 	isNamed := func(other v1alpha1.Trigger) bool { return binding.Names(&t, other) }
@@ -350,17 +350,17 @@ func (c Cluster) mirrorsAny(t v1alpha1.GitTarget, resources []Mirrored) bool {
 }
 
 // missingGrant returns what the KubeProvider must allow for an adoption, or nil.
-func (p *planner) missingGrant(a *Adoption) *install.Problem {
+func (p *planner) missingGrant(a *Adoption) *remedy.Problem {
 	if p.LacksKubeProvider {
-		return install.NoKubeProvider(install.Release{})
+		return remedy.NoKubeProvider(remedy.Release{})
 	}
 	if p.KubeProvider == nil {
 		return nil // the holder and gitmirror will say it
 	}
 	if a.Namespace != a.applier.Namespace && !p.KubeProvider.Spec.AllowCrossNamespace.Appliers {
-		return install.Problemf("a trigger in %s may not hold an applier in %s", a.Namespace, a.applier.Namespace).
+		return remedy.Problemf("a trigger in %s may not hold an applier in %s", a.Namespace, a.applier.Namespace).
 			Mend("leave out --into, so that the trigger and the credential stay in "+a.applier.Namespace+
-				". Or an administrator lets each namespace that may use Holdfast hold the appliers of all others", install.AllowOtherAppliers(p.KubeProvider))
+				". Or an administrator lets each namespace that may use Holdfast hold the appliers of all others", remedy.AllowOtherAppliers(p.KubeProvider))
 	}
 	return p.checkLoan(a)
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 )
 
@@ -133,14 +133,14 @@ func (r Adopter) readNamespace(ctx context.Context, namespace string, c *Cluster
 // checkReads ends each adoption whose objects gitmirror may not read, because no push would be applied while it is held.
 // If the user may not ask that, Hold finds it out.
 func (r Adopter) checkReads(ctx context.Context, all []*Adoption) error {
-	var scopes []install.Scope
+	var scopes []remedy.Scope
 	for _, a := range all {
 		for _, m := range a.Mirrored {
 			scopes = append(scopes, m.Scope)
 		}
 	}
 	user, err := gitmirrorUser(ctx, r.Client)
-	var unreadable []install.Scope
+	var unreadable []remedy.Scope
 	if user != "" {
 		unreadable, err = access.Unreadable(ctx, r.Client, user, scopes)
 	}
@@ -156,12 +156,12 @@ func (r Adopter) checkReads(ctx context.Context, all []*Adoption) error {
 		}
 		needed = append(needed, a.Mirrored...)
 	}
-	unreadable = slices.DeleteFunc(unreadable, func(s install.Scope) bool { return !hasScope(needed, s) })
-	grant := install.CannotRead(user, unreadable) // one remedy for all
+	unreadable = slices.DeleteFunc(unreadable, func(s remedy.Scope) bool { return !hasScope(needed, s) })
+	grant := remedy.CannotRead(user, unreadable) // one remedy for all
 	for _, a := range all {
-		own := slices.DeleteFunc(slices.Clone(unreadable), func(s install.Scope) bool { return !hasScope(a.Mirrored, s) })
+		own := slices.DeleteFunc(slices.Clone(unreadable), func(s remedy.Scope) bool { return !hasScope(a.Mirrored, s) })
 		if len(own) > 0 {
-			r.lacks(a, install.CannotRead(user, own).Mend("leave them out with --except, or "+grant.Remedy, grant.Lines...))
+			r.lacks(a, remedy.CannotRead(user, own).Mend("leave them out with --except, or "+grant.Remedy, grant.Lines...))
 		}
 	}
 	return nil
@@ -179,7 +179,7 @@ func gitmirrorUser(ctx context.Context, c client.Client) (string, error) {
 		}
 		switch s := b.Subjects[0]; s.Kind {
 		case rbacv1.ServiceAccountKind:
-			return install.UserOf(s.Namespace, s.Name), nil
+			return remedy.UserOf(s.Namespace, s.Name), nil
 		case rbacv1.UserKind:
 			return s.Name, nil
 		}
@@ -207,11 +207,11 @@ func (r Adopter) findNewFiles(ctx context.Context, all []*Adoption, c Cluster) {
 			live.SetGroupVersionKind(m.kind)
 			err := r.Client.List(ctx, &live, client.InNamespace(m.Namespace))
 			if m.optional && apierrors.IsForbidden(err) {
-				a.dropOptional([]install.Scope{m.Scope}, "you may not list them")
+				a.dropOptional([]remedy.Scope{m.Scope}, "you may not list them")
 				continue
 			}
 			if err != nil {
-				a.end(Failed, install.Problemf("it is not known which %s would become files: %v", m, err).Mend("get that right, or leave them out with --except"))
+				a.end(Failed, remedy.Problemf("it is not known which %s would become files: %v", m, err).Mend("get that right, or leave them out with --except"))
 				break
 			}
 			for _, o := range live.Items {

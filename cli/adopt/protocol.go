@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
@@ -34,16 +34,16 @@ func (c Credential) pushURL(source string) string {
 }
 
 // misfit returns why the files of the user cannot push to an address, or nil.
-func (c Credential) misfit(address string) *install.Problem {
+func (c Credential) misfit(address string) *remedy.Problem {
 	switch overSSH := gitstore.OverSSH(address); {
 	case len(c.Data) == 0:
 	case overSSH && c.hasToken():
-		return install.Problemf("a token cannot push to %s, which is an address for SSH", address).
+		return remedy.Problemf("a token cannot push to %s, which is an address for SSH", address).
 			Mend("name the repository's address for HTTPS with --url, or give --private-key-file and --known-hosts-file")
 	case overSSH && (!c.hasKey() || len(c.Data["known_hosts"]) == 0):
-		return install.Problemf("a push to %s needs a key, and the keys of the host", address).Mend("give both --private-key-file and --known-hosts-file")
+		return remedy.Problemf("a push to %s needs a key, and the keys of the host", address).Mend("give both --private-key-file and --known-hosts-file")
 	case !overSSH && c.hasKey():
-		return install.Problemf("a key for SSH cannot push to %s", address).
+		return remedy.Problemf("a key for SSH cannot push to %s", address).
 			Mend("name the repository's address for SSH with --url, or give --username and --password-file")
 	}
 	return nil
@@ -51,37 +51,37 @@ func (c Credential) misfit(address string) *install.Problem {
 
 // refused returns the problem that gitmirror has found with a new GitProvider. The remedy names flags of the command, because the
 // GitProvider is deleted again.
-func (c Credential) refused(g *v1alpha1.GitProvider, reason v1alpha1.Reason, message string) *install.Problem {
+func (c Credential) refused(g *v1alpha1.GitProvider, reason v1alpha1.Reason, message string) *remedy.Problem {
 	cause := cmp.Or(g.Status.Failure, message) // an earlier gitmirror reports only the message
 	address := g.Spec.URL
 	switch reason {
 	case v1alpha1.ReasonSecretNotFound:
-		return install.Problemf("gitmirror has no credential in the namespace %s: %s", g.Namespace, message).
+		return remedy.Problemf("gitmirror has no credential in the namespace %s: %s", g.Namespace, message).
 			Mend("correct that. If the Secret is for another protocol than " + address + ", name that address with --url. If it is in another namespace, name that with --into")
 	case v1alpha1.ReasonAuthenticationFailed:
 		if g.Spec.ReadOnly {
-			return install.Problemf("gitmirror may not read %s: %s", address, cause).
+			return remedy.Problemf("gitmirror may not read %s: %s", address, cause).
 				Mend("give a credential that may read: --username and --password-file, --private-key-file and --known-hosts-file, or --secret")
 		}
-		remedy := "give a credential that may push, with --username and --password-file. 401 means a wrong or expired token, and 403 one that lacks the right"
+		advice := "give a credential that may push, with --username and --password-file. 401 means a wrong or expired token, and 403 one that lacks the right"
 		if gitstore.OverSSH(address) {
-			remedy = "give a credential that may push: a token with --username and --password-file, or --private-key-file and --known-hosts-file. " +
+			advice = "give a credential that may push: a token with --username and --password-file, or --private-key-file and --known-hosts-file. " +
 				"The key of flux bootstrap is read-only, unless it was made with --read-write-key"
 		}
-		return install.Problemf("the credential may not push to %s: %s", address, cause).Mend(remedy)
+		return remedy.Problemf("the credential may not push to %s: %s", address, cause).Mend(advice)
 	case v1alpha1.ReasonHostKeyUnknown:
-		return install.Problemf("gitmirror does not trust the host of %s: %s", address, cause).
+		return remedy.Problemf("gitmirror does not trust the host of %s: %s", address, cause).
 			Mend("compare the fingerprint with the one that the Git host publishes, and " + c.howToAdd("that key", "--known-hosts-file", "known_hosts"))
 	case v1alpha1.ReasonUnreachable:
-		remedy := "let gitmirror's pod reach the host"
+		advice := "let gitmirror's pod reach the host"
 		if strings.HasPrefix(address, "https:") {
-			remedy = "if a private authority has signed the host's certificate, " + c.howToAdd("that authority", "--ca-file", "ca.crt") + ". Otherwise " + remedy
+			advice = "if a private authority has signed the host's certificate, " + c.howToAdd("that authority", "--ca-file", "ca.crt") + ". Otherwise " + advice
 		}
-		return install.Problemf("gitmirror cannot connect to %s: %s", address, cause).Mend(remedy + c.orOtherURL())
+		return remedy.Problemf("gitmirror cannot connect to %s: %s", address, cause).Mend(advice + c.orOtherURL())
 	case v1alpha1.ReasonRepositoryNotFound:
-		return install.Problemf("gitmirror finds no repository at %s: %s", address, cause).Mend("give the credential access to the repository" + c.orOtherURL())
+		return remedy.Problemf("gitmirror finds no repository at %s: %s", address, cause).Mend("give the credential access to the repository" + c.orOtherURL())
 	}
-	return install.Problemf("gitmirror cannot use %s: %s", address, message)
+	return remedy.Problemf("gitmirror cannot use %s: %s", address, message)
 }
 
 // howToAdd says how something gets into the credential: by a flag, or by a key of the user's own Secret.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -57,7 +57,7 @@ type provider struct {
 }
 
 // chooseProvider gives an adoption a GitProvider that exists, or plans one. It returns what prevents both, or nil.
-func (p *planner) chooseProvider(a *Adoption) *install.Problem {
+func (p *planner) chooseProvider(a *Adoption) *remedy.Problem {
 	source := a.applier.Source
 	found := p.sharedProvider(a)
 	if found == nil {
@@ -68,22 +68,22 @@ func (p *planner) chooseProvider(a *Adoption) *install.Problem {
 	}
 	switch c := p.Credential; {
 	case !p.Watch && a.applier.SignedOnly && found.Spec.Commit.SigningKey == nil:
-		return install.Problemf("its GitRepository takes only signed commits").
+		return remedy.Problemf("its GitRepository takes only signed commits").
 			Mend("create a GitProvider with spec.commit.signingKey in " + a.Namespace + " (https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md), and run this again")
 	case p.Export && a.Branch == binding.Head:
-		return install.Problemf("it follows HEAD, and no GitProvider tells which branch that is").Mend("name the branch with --branch")
+		return remedy.Problemf("it follows HEAD, and no GitProvider tells which branch that is").Mend("name the branch with --branch")
 	case found.exists && (len(c.Data) > 0 || c.Copy || c.Secret != "" && c.Secret != cmp.Or(found.Spec.SecretRef, &v1alpha1.LocalReference{}).Name):
 		a.ReusedProvider = found.Namespace + "/" + found.Name
 	case found.exists:
 	case c.URL != "" && !repourl.Same(c.URL, source.URL):
-		return install.Problemf("it applies %s, and --url names another repository", a.Repository).Mend("adopt it with a credential for its repository")
+		return remedy.Problemf("it applies %s, and --url names another repository", a.Repository).Mend("adopt it with a credential for its repository")
 	case !c.given() && !c.Copy && !p.Export && !p.DryRun && !p.Watch:
-		return install.Problemf("no GitProvider in %s may push to branch %s of %s", a.Namespace, a.Branch, a.Repository).Mend(
+		return remedy.Problemf("no GitProvider in %s may push to branch %s of %s", a.Namespace, a.Branch, a.Repository).Mend(
 			"give a credential that may push: --username and --password-file, --private-key-file and --known-hosts-file, or --secret. " +
 				"--copy-credentials takes the applier's own, which is often read-only")
 	case found.copies && found.first.credentialHome() != a.Namespace && p.Into != a.Namespace:
 		home := found.first.credentialHome()
-		return install.Problemf("its credential is in %s, and each editor of %s could read a copy there", home, a.Namespace).
+		return remedy.Problemf("its credential is in %s, and each editor of %s could read a copy there", home, a.Namespace).
 			Mend("keep the copy beside the original with --into " + home + ". If that team may have the credential, use --into " + a.Namespace)
 	}
 	if !found.exists {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
@@ -30,11 +30,11 @@ func (p *planner) planPullRequests(a *Adoption) {
 		if writable || reflect.DeepEqual(a.PullRequest, target.Spec.PullRequest) {
 			continue
 		}
-		command := install.SetPullRequest(target, *a.PullRequest)
+		command := remedy.SetPullRequest(target, *a.PullRequest)
 		ungrouped := *a.PullRequest
 		ungrouped.Grouping = ""
 		if !reflect.DeepEqual(&ungrouped, target.Spec.PullRequest) {
-			a.end(Skipped, install.Problemf("this command did not create GitTarget %s/%s or its trigger, so it does not set spec.pullRequest", target.Namespace, target.Name).
+			a.end(Skipped, remedy.Problemf("this command did not create GitTarget %s/%s or its trigger, so it does not set spec.pullRequest", target.Namespace, target.Name).
 				Mend("set it where the GitTarget is defined, or with this command", command))
 			return
 		}

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 )
@@ -73,10 +73,10 @@ func (a *Adoption) noteHandOver(g grants) {
 			bindings = append(bindings, g.bindings[k.Namespace]...)
 		}
 	}
-	var holdfast install.Release
+	var holdfast remedy.Release
 	for _, b := range g.clusterBindings {
 		if b.RoleRef.Name == "holdfast-gitmirror" {
-			holdfast = install.ReleaseOf(&b)
+			holdfast = remedy.ReleaseOf(&b)
 		}
 	}
 	if p := holdfast.NoHandOver(namespaces, g.clusterBindings, bindings); p != nil {

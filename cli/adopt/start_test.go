@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 )
 
@@ -32,7 +32,7 @@ func TestWhereTheEverydayKindsAreMirrored(t *testing.T) {
 		{"not against --except", "shop", "ConfigMap", []string{"services"}, false},
 	} {
 		mirrored, _ := chooseKinds([]AppliedKind{{schema.GroupKind{Kind: row.kind}, row.namespace}}, standard().Mapper, Options{Except: row.except})
-		if hasScope(mirrored, install.Scope{Namespace: row.namespace, Resource: "services"}) != row.want {
+		if hasScope(mirrored, remedy.Scope{Namespace: row.namespace, Resource: "services"}) != row.want {
 			t.Errorf("%s: %v", row.rule, mirrored)
 		}
 	}
@@ -40,8 +40,8 @@ func TestWhereTheEverydayKindsAreMirrored(t *testing.T) {
 
 func TestAMissingRightLeavesOutOnlyAnEverydayKind(t *testing.T) {
 	a := standard().adoption(t)
-	own, other := install.Scope{Namespace: "shop", Resource: "configmaps"}, install.Scope{Namespace: "shop", Resource: "services"}
-	a.dropOptional([]install.Scope{own, other}, "why")
+	own, other := remedy.Scope{Namespace: "shop", Resource: "configmaps"}, remedy.Scope{Namespace: "shop", Resource: "services"}
+	a.dropOptional([]remedy.Scope{own, other}, "why")
 	if !hasScope(a.Mirrored, own) || hasScope(a.Mirrored, other) || !slices.Equal(a.LeftOut, []string{"services in shop (why)"}) {
 		t.Errorf("it mirrors %v, without %v", a.Mirrored, a.LeftOut)
 	}

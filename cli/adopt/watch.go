@@ -10,7 +10,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // beganAsWatchAnnotation is on a GitTarget that has replaced a watching one, so that a later run leaves out the same kinds.
@@ -47,12 +47,12 @@ func (p *planner) planWatch(a *Adoption) {
 }
 
 // watcherInTheWay returns why the watching GitTarget with the name of an adoption can be neither kept nor replaced, or nil.
-func (p *planner) watcherInTheWay(t v1alpha1.GitTarget, a *Adoption) *install.Problem {
+func (p *planner) watcherInTheWay(t v1alpha1.GitTarget, a *Adoption) *remedy.Problem {
 	switch {
 	case p.Watch && !p.writesFolder(t, a):
 		return deleteTarget(t, "its GitTarget watches another repository, branch or folder")
 	case !p.Watch && !p.Export && !adopted(&t):
-		return install.Problemf("it has the watching %s, which this command did not create", describe(&t)).
+		return remedy.Problemf("it has the watching %s, which this command did not create", describe(&t)).
 			Mend("remove that GitTarget and its WatchRules where they are defined, and run this again")
 	}
 	return nil
@@ -84,11 +84,11 @@ func (r Adopter) findAnonymous(ctx context.Context, appliers []Applier) []Applie
 
 // tolerateUnreadable makes the kinds optional that gitmirror may not read, unless a flag asks for them, and warns with the grant.
 // It does that for a watch, and for the hold that continues it.
-func (o Options) tolerateUnreadable(a *Adoption, user string, unreadable []install.Scope) {
+func (o Options) tolerateUnreadable(a *Adoption, user string, unreadable []remedy.Scope) {
 	if !a.Watch && !a.beganAsWatch {
 		return
 	}
-	var lacking []install.Scope
+	var lacking []remedy.Scope
 	for i, m := range a.Mirrored {
 		included := slices.Contains(o.Include, m.GroupResource()) || slices.Contains(o.Include, m.Resource)
 		byFlag := included || m.Namespace == "" || m.Group == rbacv1.GroupName
@@ -98,7 +98,7 @@ func (o Options) tolerateUnreadable(a *Adoption, user string, unreadable []insta
 		}
 	}
 	if len(lacking) > 0 {
-		p := install.CannotRead(user, lacking)
+		p := remedy.CannotRead(user, lacking)
 		a.Warnings = append(a.Warnings, fmt.Sprintf("%s, so they are left out. Run adopt again after %s: %s", p.Message, p.Remedy, strings.Join(p.Lines, "")))
 	}
 }

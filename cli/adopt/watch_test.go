@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 )
 
@@ -172,7 +172,7 @@ func TestOnlyASelfManagedApplierGetsTheSettingAndKeepsIt(t *testing.T) {
 }
 
 func TestWhenAnUnreadableKindIsLeftOut(t *testing.T) {
-	unreadable := []install.Scope{{Namespace: "shop", Resource: "configmaps"}}
+	unreadable := []remedy.Scope{{Namespace: "shop", Resource: "configmaps"}}
 	for _, row := range []struct {
 		rule   string
 		change func(*setting)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 func withOutcome(all []*adopt.Adoption, outcome adopt.Outcome) []*adopt.Adoption {
@@ -172,7 +172,7 @@ func summarizeAdoptions(all []*adopt.Adoption, hasCreated bool) string {
 
 func printAdoptionProblems(out io.Writer, all []*adopt.Adoption) {
 	verdicts := map[adopt.Outcome]string{adopt.Skipped: " is skipped: ", adopt.Failed: " has failed: ", adopt.Planned: " has to wait: "}
-	var problems []install.Problem
+	var problems []remedy.Problem
 	for _, a := range all {
 		if a.Problem != nil {
 			p := *a.Problem
@@ -184,10 +184,10 @@ func printAdoptionProblems(out io.Writer, all []*adopt.Adoption) {
 }
 
 // printProblems prints each remedy once, below all problems that it mends.
-func printProblems(out io.Writer, indent string, problems []install.Problem) {
+func printProblems(out io.Writer, indent string, problems []remedy.Problem) {
 	for len(problems) > 0 {
 		first := problems[0]
-		var rest []install.Problem
+		var rest []remedy.Problem
 		for _, p := range problems {
 			if p.Remedy == first.Remedy && slices.Equal(p.Lines, first.Lines) {
 				printLine(out, indent+p.Message)

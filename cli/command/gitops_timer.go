@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
 )
 
@@ -75,7 +75,7 @@ func (g *gitops) grant(cmd *cobra.Command, s *session, o *timer.Options) (*sessi
 		return nil, err
 	}
 	c := *g.cluster
-	c.as = &rest.ImpersonationConfig{UserName: install.UserOf(s.source.Namespace, o.Account)}
+	c.as = &rest.ImpersonationConfig{UserName: remedy.UserOf(s.source.Namespace, o.Account)}
 	if o.Impersonate = caller != c.as.UserName || *g.flags.Impersonate != ""; !o.Impersonate {
 		c.as = nil
 	}

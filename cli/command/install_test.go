@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 func TestInstallChecksItsArgumentsBeforeTheCluster(t *testing.T) {
@@ -21,8 +21,8 @@ func TestInstallChecksItsArgumentsBeforeTheCluster(t *testing.T) {
 		"holdfast install -n Ops":                     "not the name of a namespace",
 		"holdfast uninstall --timeout 0s":             "--timeout",
 
-		install.Release{}.Upgrade():          understood,
-		install.Release{}.Upgrade("a={b,c}"): understood,
+		remedy.Release{}.Upgrade():          understood,
+		remedy.Release{}.Upgrade("a={b,c}"): understood,
 	} {
 		var out, errs bytes.Buffer
 		code := Run(t.Context(), append(strings.Fields(line)[1:], "--kubeconfig=/none"), nil, &out, &errs)

@@ -14,8 +14,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/cli/release"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -110,7 +110,7 @@ func undeployedReleases(st v1alpha1.GitTargetStatus) (names []v1alpha1.Namespace
 // warnUnwatched warns if the chart's gitmirror has no ready pod, because nothing then knows of the newest edits.
 func warnUnwatched(ctx context.Context, c client.Reader, out io.Writer) {
 	found := access.Gitmirrors(ctx, c)
-	runs := slices.ContainsFunc(found, func(w install.Workload) bool { return w.Ready > 0 })
+	runs := slices.ContainsFunc(found, func(w remedy.Workload) bool { return w.Ready > 0 })
 	if len(found) > 0 && !runs {
 		printLine(out, "warning: gitmirror does not run. Edits that were made since it stopped are not in Git, and an applier that is handed back undoes them")
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -77,7 +77,7 @@ func printRemedyForHosts(ctx context.Context, c *cluster, out io.Writer, rows []
 	if len(reported) == 0 || err != nil { // addUneditable has had the same error
 		return
 	}
-	problem := install.Problemf("gitmirror may not pull from %s", strings.Join(access.UnlistedHosts(nil, names), ", ")).
+	problem := remedy.Problemf("gitmirror may not pull from %s", strings.Join(access.UnlistedHosts(nil, names), ", ")).
 		Mend("ask an administrator to run holdfast doctor, which prints the command for all missing hosts")
 	if found := access.Gitmirrors(ctx, reach); len(found) > 0 {
 		hosts := access.ChartHostsOf(&found[0])
@@ -85,6 +85,6 @@ func printRemedyForHosts(ctx context.Context, c *cluster, out io.Writer, rows []
 	}
 	if problem != nil { // else gitmirror has yet to start with the new list
 		printLine(out, "")
-		printProblems(out, "", []install.Problem{*problem})
+		printProblems(out, "", []remedy.Problem{*problem})
 	}
 }

@@ -6,18 +6,18 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // mutualTLSFlag makes a server of Flux 2.10 give its artifacts only to clients with a SPIFFE certificate.
 const mutualTLSFlag = "--authorized-artifact-client-spiffe-id"
 
 // servesArtifacts reports whether a workload is Flux's source-controller or source-watcher.
-func servesArtifacts(w install.Workload) bool {
+func servesArtifacts(w remedy.Workload) bool {
 	return slices.Contains([]string{"source-controller", "source-watcher"}, w.Template.Labels["app"])
 }
 
-func asksForCertificates(server install.Workload) bool {
+func asksForCertificates(server remedy.Workload) bool {
 	return slices.ContainsFunc(server.Template.Spec.Containers, func(c corev1.Container) bool {
 		return slices.ContainsFunc(c.Args, func(arg string) bool { return strings.HasPrefix(arg, mutualTLSFlag) })
 	})
@@ -29,7 +29,7 @@ func (f Facts) artifacts() (c Check) {
 		if !asksForCertificates(server) {
 			continue
 		}
-		c.add(install.Problemf("%s in %s serves its artifacts over mutual TLS, and Holdfast has no certificate for that. "+
+		c.add(remedy.Problemf("%s in %s serves its artifacts over mutual TLS, and Holdfast has no certificate for that. "+
 			"So edits of HelmReleases do not reach Git, and the gate cannot read an artifact", server.Ref(), server.Namespace).
 			Mend("if you need one of these, remove " + mutualTLSFlag + " there, and --authorized-artifact-server-spiffe-id from Flux's other controllers"))
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
@@ -45,10 +45,10 @@ func (f Facts) branches() Check {
 }
 
 // pullRequestFailure returns what gitmirror reports of a failed call to the host's API, or nil.
-func pullRequestFailure(target v1alpha1.GitTarget) *install.Problem {
+func pullRequestFailure(target v1alpha1.GitTarget) *remedy.Problem {
 	for _, condition := range target.Status.Conditions {
 		if v1alpha1.Reason(condition.Reason) == v1alpha1.ReasonPullRequestFailed {
-			return install.Problemf("GitTarget %s/%s: %s", target.Namespace, target.Name, condition.Message).Mend(install.TokenRemedy + afterOutage)
+			return remedy.Problemf("GitTarget %s/%s: %s", target.Namespace, target.Name, condition.Message).Mend(remedy.TokenRemedy + afterOutage)
 		}
 	}
 	return nil
@@ -59,18 +59,18 @@ func (f Facts) trial() Check {
 	t := f.Trial
 	c := Check{Summary: fmt.Sprintf("the credential of GitTarget %s has opened and closed %s, and its branch is deleted", t.Target, t.Request.URL)}
 	if t.Err != nil {
-		remedy := "mend that, and run this again"
+		advice := "mend that, and run this again"
 		if errors.Is(t.Err, request.ErrRefused) || errors.Is(t.Err, request.ErrNoAPI) {
-			remedy = install.TokenRemedy
+			advice = remedy.TokenRemedy
 		}
-		c.add(install.Problemf("GitTarget %s: %v", t.Target, t.Err).Mend(remedy))
+		c.add(remedy.Problemf("GitTarget %s: %v", t.Target, t.Err).Mend(advice))
 	}
 	if t.Left != nil {
-		c.add(install.Problemf("GitTarget %s: %s", t.Target, strings.ReplaceAll(t.Left.Error(), "\n", "; ")).
+		c.add(remedy.Problemf("GitTarget %s: %s", t.Target, strings.ReplaceAll(t.Left.Error(), "\n", "; ")).
 			Mend("remove that at the host, and let the credential close requests and delete review branches"))
 	}
 	if t.Request.Warning != "" && len(c.Problems) == 0 {
-		c.warn(install.Problemf("GitTarget %s: %s", t.Target, t.Request.Warning).Mend("correct spec.pullRequest, or the rights of the token"))
+		c.warn(remedy.Problemf("GitTarget %s: %s", t.Target, t.Request.Warning).Mend("correct spec.pullRequest, or the rights of the token"))
 	}
 	return c
 }

@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {
-	type answers = []install.BranchAnswer
+	type answers = []remedy.BranchAnswer
 	var reviewed, pushed, failing v1alpha1.GitTarget
 	reviewed.Spec.PullRequest = &v1alpha1.GitTargetPullRequest{}
 	pushed.Status.Committed = []v1alpha1.CommittedEdit{{}}
@@ -54,7 +54,7 @@ func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {
 
 func TestWhatATrialMeans(t *testing.T) {
 	warned := request.Request{Warning: "no such label"}
-	for trial, want := range map[install.Trial]Verdict{
+	for trial, want := range map[remedy.Trial]Verdict{
 		{}:                        OK,
 		{Request: warned}:         Warning,
 		{Err: request.ErrRefused}: Failed,

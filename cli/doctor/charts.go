@@ -6,7 +6,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -16,7 +16,7 @@ func (f Facts) charts() Check {
 		return skipped("gitmirror is not installed")
 	}
 	if problem := access.ChartHostsOf(&f.Gitmirror.Workload).Problem(f.MissingHosts); problem != nil {
-		return Check{Problems: []install.Problem{*problem}}
+		return Check{Problems: []remedy.Problem{*problem}}
 	}
 	return f.unlessUnchecked("helm.chartHosts has each host that gitmirror needs")
 }
@@ -26,7 +26,7 @@ func (f Facts) editable() Check {
 	c := f.unlessUnchecked("gitmirror has found no release or object that cannot be edited")
 	for _, t := range f.Targets {
 		for _, line := range status.Uneditable(t.Status.Uneditable) {
-			c.warn(install.Problemf("GitTarget %s/%s: %s", t.Namespace, t.Name, line))
+			c.warn(remedy.Problemf("GitTarget %s/%s: %s", t.Namespace, t.Name, line))
 		}
 	}
 	return c

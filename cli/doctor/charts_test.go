@@ -9,11 +9,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
-func artifactServer(name string, args ...string) install.Workload {
-	w := install.Workload{Kind: "deployment"}
+func artifactServer(name string, args ...string) remedy.Workload {
+	w := remedy.Workload{Kind: "deployment"}
 	w.Namespace, w.Name, w.Template.Labels = "flux-system", name, map[string]string{"app": name}
 	w.Template.Spec.Containers = []corev1.Container{{Args: args}}
 	return w
@@ -25,12 +25,12 @@ func TestWhatCannotBeEditedIsNamed(t *testing.T) {
 	}
 	missing := func(partial bool) func(*Facts) {
 		return func(f *Facts) {
-			f.MissingHosts = install.MissingHosts{Hosts: []string{"a.example", "z.example"}, Partial: partial}
+			f.MissingHosts = remedy.MissingHosts{Hosts: []string{"a.example", "z.example"}, Partial: partial}
 		}
 	}
 	withTLS := func(helm *Helm) func(*Facts) {
 		return func(f *Facts) {
-			f.Helm, f.ArtifactServers = helm, []install.Workload{artifactServer("source-controller", "--authorized-artifact-client-spiffe-id=spiffe://a/b")}
+			f.Helm, f.ArtifactServers = helm, []remedy.Workload{artifactServer("source-controller", "--authorized-artifact-client-spiffe-id=spiffe://a/b")}
 		}
 	}
 	differs := v1alpha1.UneditablePart{Object: &v1alpha1.ObjectReference{Kind: "Service", Namespace: "shop", Name: "web"}, Reason: "it differs"}
@@ -50,7 +50,7 @@ func TestWhatCannotBeEditedIsNamed(t *testing.T) {
 		{"the list is cut", reporting(v1alpha1.Uneditable{Count: 3, Parts: []v1alpha1.UneditablePart{differs}}), "editable", Warning, "and 2 more"},
 		{"mutual TLS with HelmReleases", withTLS(&Helm{}), "artifacts", Failed, "deployment/source-controller in flux-system serves its artifacts over mutual TLS"},
 		{"mutual TLS without", withTLS(nil), "artifacts", Warning, "mutual TLS"},
-		{"no mutual TLS", func(f *Facts) { f.ArtifactServers = []install.Workload{artifactServer("source-controller")} }, "artifacts", "", ""},
+		{"no mutual TLS", func(f *Facts) { f.ArtifactServers = []remedy.Workload{artifactServer("source-controller")} }, "artifacts", "", ""},
 	} {
 		f := healthy()
 		f.Gitmirror = running("holdfast-gitmirror", "--chart-hosts=ghcr.io")

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
 
@@ -28,16 +28,16 @@ const (
 
 // Check is one part of the install.
 type Check struct {
-	Name     string            `json:"name"`
-	Verdict  Verdict           `json:"verdict"`
-	Summary  string            `json:"summary,omitempty"` // empty if it has problems
-	Problems []install.Problem `json:"problems,omitempty"`
+	Name     string           `json:"name"`
+	Verdict  Verdict          `json:"verdict"`
+	Summary  string           `json:"summary,omitempty"` // empty if it has problems
+	Problems []remedy.Problem `json:"problems,omitempty"`
 }
 
-func (c *Check) add(p *install.Problem) { c.Problems = append(c.Problems, *p) }
+func (c *Check) add(p *remedy.Problem) { c.Problems = append(c.Problems, *p) }
 
 // warn adds a problem that does not fail the check.
-func (c *Check) warn(p *install.Problem) {
+func (c *Check) warn(p *remedy.Problem) {
 	c.add(p)
 	c.Verdict = Warning
 }
@@ -101,7 +101,7 @@ var upstreamTag = regexp.MustCompile(`(?:^|/)(?:kustomize-controller|argocd):(v\
 func (f Facts) versions() (c Check) {
 	found := []string{"Kubernetes " + f.Kubernetes}
 	if older(f.Kubernetes, oldestKubernetes) {
-		c.add(install.Problemf("Kubernetes is %s", f.Kubernetes).Mend("upgrade to Kubernetes " + oldestKubernetes.String() + " or later"))
+		c.add(remedy.Problemf("Kubernetes is %s", f.Kubernetes).Mend("upgrade to Kubernetes " + oldestKubernetes.String() + " or later"))
 	}
 	for _, controller := range f.holding() {
 		for _, container := range controller.Template.Spec.Containers {
@@ -110,12 +110,12 @@ func (f Facts) versions() (c Check) {
 				continue
 			}
 			if found = append(found, string(controller.Flavour)+" "+tag[1]); older(tag[1], oldestController[controller.Flavour]) {
-				c.add(install.Problemf("%s is %s", controller, tag[1]).Mend(upgradeTo[controller.Flavour]))
+				c.add(remedy.Problemf("%s is %s", controller, tag[1]).Mend(upgradeTo[controller.Flavour]))
 			}
 		}
 		for _, pod := range controller.Pods {
 			if holder := holderOf(pod); holder != nil && f.Policy != nil && nameAndTag(holder.Image) != nameAndTag(f.Policy.Image) {
-				c.add(install.Problemf("the holder in pod %s/%s runs %s, and the chart has %s", pod.Namespace, pod.Name, holder.Image, f.Policy.Image).
+				c.add(remedy.Problemf("the holder in pod %s/%s runs %s, and the chart has %s", pod.Namespace, pod.Name, holder.Image, f.Policy.Image).
 					Mend("a holder is upgraded with its pod", controller.restart(f.Injector.Leaving)...))
 			}
 		}
@@ -147,16 +147,16 @@ func (f Facts) kinds() Check {
 		}
 	}
 	if len(missing) > 0 {
-		c.add(f.putBack(install.Problemf("the cluster lacks %s", strings.Join(missing, ", ")), "crds.enabled=true"))
+		c.add(f.putBack(remedy.Problemf("the cluster lacks %s", strings.Join(missing, ", ")), "crds.enabled=true"))
 	}
 	if len(stale) > 0 {
-		c.add(f.putBack(install.Problemf("gitmirror is %s, and the cluster has %s", f.Gitmirror.Labels[versionLabel], strings.Join(stale, ", ")), "crds.enabled=true"))
+		c.add(f.putBack(remedy.Problemf("gitmirror is %s, and the cluster has %s", f.Gitmirror.Labels[versionLabel], strings.Join(stale, ", ")), "crds.enabled=true"))
 	}
 	return c
 }
 
 // putBack gives a problem the remedy for a missing object of the chart.
-func (f Facts) putBack(p *install.Problem, values ...string) *install.Problem {
+func (f Facts) putBack(p *remedy.Problem, values ...string) *remedy.Problem {
 	if f.Gitmirror == nil && f.Injector == nil {
 		return p.Mend("install the chart with holdfast install. For a cluster that another one mirrors, use the context of that hub")
 	}
@@ -168,7 +168,7 @@ func (f Facts) programs() Check {
 	for i, p := range []*Program{f.Gitmirror, f.Injector} {
 		name := []string{"gitmirror", "injector"}[i]
 		if p == nil {
-			c.add(f.putBack(install.Problemf("the workload holdfast-%s does not exist", name)))
+			c.add(f.putBack(remedy.Problemf("the workload holdfast-%s does not exist", name)))
 			continue
 		}
 		kubectl := "kubectl -n " + p.Namespace
@@ -177,28 +177,28 @@ func (f Facts) programs() Check {
 		case p.Replicas == 0:
 			c.add(f.scaledDown(p))
 		case lacksSecret && p.Ready < p.Replicas:
-			c.add(f.withoutAudit(install.Problemf("gitmirror cannot start without the Secret %s/%s for audit events", p.Namespace, f.LacksAuditSecret)))
+			c.add(f.withoutAudit(remedy.Problemf("gitmirror cannot start without the Secret %s/%s for audit events", p.Namespace, f.LacksAuditSecret)))
 		case p.runs():
 		default:
-			c.add(install.Problemf("%s has no pod that is ready%s", p.Ref(), whyNotReady(p.Pods, name)).Mend(
+			c.add(remedy.Problemf("%s has no pod that is ready%s", p.Ref(), whyNotReady(p.Pods, name)).Mend(
 				"correct what its Events or its log name",
 				kubectl+" describe pods -l app.kubernetes.io/component="+name, kubectl+" logs "+p.Ref()))
 		}
 	}
 	if f.Injector.runs() && !f.Webhook {
-		c.add(f.putBack(install.Problemf("the MutatingWebhookConfiguration holdfast-injector is missing or has no certificate, so new pods get no holder")))
+		c.add(f.putBack(remedy.Problemf("the MutatingWebhookConfiguration holdfast-injector is missing or has no certificate, so new pods get no holder")))
 	}
 	return c
 }
 
 // scaledDown returns the problem that a program has too few replicas. The remedy has the chart's number, so that Helm finds no conflict.
-func (f Facts) scaledDown(p *Program) *install.Problem {
+func (f Facts) scaledDown(p *Program) *remedy.Problem {
 	replicas := 2
 	if p == f.Gitmirror {
 		replicas = max(1, len(p.witnesses()))
 	}
 	kubectl := "kubectl -n " + p.Namespace
-	return install.Problemf("%s is scaled to %d", p.Ref(), p.Replicas).
+	return remedy.Problemf("%s is scaled to %d", p.Ref(), p.Replicas).
 		Mend("start it", fmt.Sprintf("%s scale %s --replicas=%d", kubectl, p.Ref(), replicas), kubectl+" rollout status "+p.Ref())
 }
 

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
 
@@ -19,7 +19,7 @@ func condition(kind, status, reason string) metav1.Condition {
 }
 
 func running(name string, args ...string) *Program {
-	p := &Program{Workload: install.Workload{Kind: "deployment", Replicas: 1}}
+	p := &Program{Workload: remedy.Workload{Kind: "deployment", Replicas: 1}}
 	p.ObjectMeta = metav1.ObjectMeta{Namespace: "ops", Name: name, Labels: map[string]string{versionLabel: "v0.2.0"},
 		Annotations: map[string]string{"meta.helm.sh/release-name": "hf", "meta.helm.sh/release-namespace": "ops"}}
 	p.Template.Spec, p.Ready = corev1.PodSpec{ServiceAccountName: name, Containers: []corev1.Container{{Args: args}}}, 1
@@ -90,8 +90,8 @@ func TestEachFaultFailsItsCheckWithARemedy(t *testing.T) {
 		{"an image that cannot be pulled", func(f *Facts) {
 			pod(f).Status.InitContainerStatuses[0] = corev1.ContainerStatus{Name: "holdfast-holder", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}
 		}, "holder", "is not ready: ImagePullBackOff"},
-		{"a holder without rights", func(f *Facts) { f.Lacking = []Lacking{{"holder", f.Controllers[0].user(), make([]install.Right, 5)}} }, "rights", "and 2 more"},
-		{"a kind that cannot be read", func(f *Facts) { f.Unreadable = []install.Scope{{Group: "x.io", Resource: "ys"}} }, "rights", `"kind":"ClusterRoleBinding"`},
+		{"a holder without rights", func(f *Facts) { f.Lacking = []Lacking{{"holder", f.Controllers[0].user(), make([]remedy.Right, 5)}} }, "rights", "and 2 more"},
+		{"a kind that cannot be read", func(f *Facts) { f.Unreadable = []remedy.Scope{{Group: "x.io", Resource: "ys"}} }, "rights", `"kind":"ClusterRoleBinding"`},
 		{"no KubeProvider", func(f *Facts) { f.KubeProviders = nil }, "clusters", "kubeProvider.default.enabled=true"},
 		{"a cluster that is down", func(f *Facts) { f.KubeProviders = append(f.KubeProviders, spoke) }, "clusters", "spoke is not ready: as gitmirror says"},
 		{"no source of authors", func(f *Facts) { f.Gitmirror = running("g", "--audit-bind-address=0") }, "authors", "both off"},
@@ -110,13 +110,13 @@ func TestEachFaultFailsItsCheckWithARemedy(t *testing.T) {
 		f := healthy()
 		row.change(&f)
 		var failed []string
-		var problems []install.Problem
+		var problems []remedy.Problem
 		for _, c := range Examine(f) {
 			if c.Verdict == Failed {
 				failed, problems = append(failed, c.Name), append(problems, c.Problems...)
 			}
 		}
-		lacksRemedy := slices.ContainsFunc(problems, func(p install.Problem) bool { return p.Remedy == "" })
+		lacksRemedy := slices.ContainsFunc(problems, func(p remedy.Problem) bool { return p.Remedy == "" })
 		if strings.Join(failed, " ") != row.failed || !strings.Contains(fmt.Sprint(problems), row.want) || lacksRemedy {
 			t.Errorf("%s: %v failed: %v", row.rule, failed, problems)
 		}
@@ -128,10 +128,10 @@ func TestTheRightsOfTheHolderComeFromItsRoles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []install.Right{
-		{Scope: install.Scope{Group: "holdfast.dev", Resource: "fluxtriggers/status"}, Verb: "patch"},
-		{Scope: install.Scope{Namespace: "cd", Group: "coordination.k8s.io", Resource: "leases"}, Verb: "create"},
-		{Scope: install.Scope{Group: "admissionregistration.k8s.io", Resource: "validatingadmissionpolicies"}, Verb: "get", Name: "holdfast-approvals"},
+	for _, want := range []remedy.Right{
+		{Scope: remedy.Scope{Group: "holdfast.dev", Resource: "fluxtriggers/status"}, Verb: "patch"},
+		{Scope: remedy.Scope{Namespace: "cd", Group: "coordination.k8s.io", Resource: "leases"}, Verb: "create"},
+		{Scope: remedy.Scope{Group: "admissionregistration.k8s.io", Resource: "validatingadmissionpolicies"}, Verb: "get", Name: "holdfast-approvals"},
 	} {
 		if !slices.Contains(rights, want) {
 			t.Errorf("%+v is missing", want)

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
 
@@ -27,15 +27,15 @@ type Facts struct {
 	Controllers         []Controller
 
 	Lacking    []Lacking
-	Unreadable []install.Scope // that WatchRules name, and gitmirror may not read
-	Access     *Access         // nil if the user may not read it
-	Helm       *Helm           // nil unless edits of HelmReleases become values
+	Unreadable []remedy.Scope // that WatchRules name, and gitmirror may not read
+	Access     *Access        // nil if the user may not read it
+	Helm       *Helm          // nil unless edits of HelmReleases become values
 
-	ArtifactServers []install.Workload // source-controller and source-watcher
-	MissingHosts    install.MissingHosts
+	ArtifactServers []remedy.Workload // source-controller and source-watcher
+	MissingHosts    remedy.MissingHosts
 
-	Branches []install.BranchAnswer // one for each GitTarget
-	Trial    *install.Trial         // nil unless the user has asked for one
+	Branches []remedy.BranchAnswer // one for each GitTarget
+	Trial    *remedy.Trial         // nil unless the user has asked for one
 
 	KubeProviders []v1alpha1.KubeProvider
 	GitProviders  []v1alpha1.GitProvider
@@ -55,7 +55,7 @@ type Kind struct {
 
 // Program is a workload of the chart.
 type Program struct {
-	install.Workload
+	remedy.Workload
 	Pods    []corev1.Pod
 	Leaving []corev1.Pod // they are being deleted
 }
@@ -75,20 +75,20 @@ type Controller struct {
 // Lacking are the rights of a role that a program does not have.
 type Lacking struct {
 	Program, User string
-	Rights        []install.Right
+	Rights        []remedy.Right
 }
 
 // versionLabel has the version of the chart on its objects.
 const versionLabel = "app.kubernetes.io/version"
 
 // release returns the release of the chart.
-func (f Facts) release() install.Release {
+func (f Facts) release() remedy.Release {
 	for _, p := range []*Program{f.Gitmirror, f.Injector} {
 		if p != nil {
-			return install.ReleaseOf(p)
+			return remedy.ReleaseOf(p)
 		}
 	}
-	return install.Release{}
+	return remedy.Release{}
 }
 
 // flag returns the last value of a flag of the program.
@@ -108,7 +108,7 @@ func (p *Program) receivesAdmission() bool {
 }
 
 func (p *Program) user() string {
-	return install.UserOf(p.Namespace, p.Template.Spec.ServiceAccountName)
+	return remedy.UserOf(p.Namespace, p.Template.Spec.ServiceAccountName)
 }
 
 func (p *Program) runs() bool { return p != nil && p.Ready > 0 }
@@ -143,7 +143,7 @@ func (c Controller) restart(oldInjectors []corev1.Pod) (commands []string) {
 		commands = append(commands, "kubectl -n "+pod.Namespace+" wait --for=delete pod/"+pod.Name+" --timeout=2m")
 	}
 	kubectl := "kubectl -n " + c.Namespace + " rollout "
-	return append(commands, kubectl+"restart "+c.Workload+" "+install.LastingManager, kubectl+"status "+c.Workload)
+	return append(commands, kubectl+"restart "+c.Workload+" "+remedy.LastingManager, kubectl+"status "+c.Workload)
 }
 
 // values returns the part of the chart's values that is about the controller.

@@ -20,7 +20,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/githost"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -148,7 +148,7 @@ func (g gatherer) addController(ctx context.Context, namespace, workload string,
 		return fmt.Errorf("read namespace %s: %w", namespace, err)
 	}
 	c.Labelled = ns.Labels[v1alpha1.InjectLabel] == v1alpha1.InjectEnabled
-	c.LabelRemover = install.LabelRemover(&ns)
+	c.LabelRemover = remedy.LabelRemover(&ns)
 	c.Pods, _, err = g.pods(ctx, namespace, selector)
 	g.Controllers = append(g.Controllers, c)
 	return err

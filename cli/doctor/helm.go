@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
@@ -47,7 +47,7 @@ func (f Facts) helm() Check {
 }
 
 // unreachable returns the problem that NetworkPolicies keep gitmirror or Flux itself from a server of artifacts, or nil.
-func (f Facts) unreachable(server install.Workload) *install.Problem {
+func (f Facts) unreachable(server remedy.Workload) *remedy.Problem {
 	isolating := slices.DeleteFunc(slices.Clone(f.Helm.Policies), func(p networkingv1.NetworkPolicy) bool {
 		limitsClients := slices.Contains(p.Spec.PolicyTypes, networkingv1.PolicyTypeIngress)
 		return p.Namespace != server.Namespace || !limitsClients || !selects(&p.Spec.PodSelector, server.Template.Labels)
@@ -55,12 +55,12 @@ func (f Facts) unreachable(server install.Workload) *install.Problem {
 	hasChartsPolicy := slices.ContainsFunc(f.Helm.Policies, func(p networkingv1.NetworkPolicy) bool { return p.Name == chartsPolicy })
 	switch {
 	case len(isolating) == 1 && isolating[0].Name == chartsPolicy:
-		return install.Problemf("the NetworkPolicy %s is the only one for %s, so Flux cannot reach its own sources", chartsPolicy, server.Name).
+		return remedy.Problemf("the NetworkPolicy %s is the only one for %s, so Flux cannot reach its own sources", chartsPolicy, server.Name).
 			Mend("remove it", f.release().Upgrade("networkPolicy.charts=false"))
 	case len(isolating) == 0, slices.ContainsFunc(isolating, f.admitsGitmirror):
 		return nil
 	}
-	problem := install.Problemf("the NetworkPolicy %s/%s keeps gitmirror from the charts of %s, so edits of Helm releases do not reach Git",
+	problem := remedy.Problemf("the NetworkPolicy %s/%s keeps gitmirror from the charts of %s, so edits of Helm releases do not reach Git",
 		isolating[0].Namespace, isolating[0].Name, server.Name)
 	if hasChartsPolicy {
 		return problem.Mend("let networkPolicy.artifactServers of the chart select its pods, as the default does")

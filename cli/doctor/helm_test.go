@@ -9,12 +9,12 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 func TestTheCheckOfHelmNamesTheValueToSet(t *testing.T) {
 	const (
-		fieldsRole = install.FieldsRole
+		fieldsRole = remedy.FieldsRole
 
 		ofFlux = `{metadata: {namespace: flux-system, name: allow-egress}, spec: {policyTypes: [Ingress], ingress: [{from: [{podSelector: {}}]}]}},
   {metadata: {namespace: flux-system, name: allow-scraping}, spec: {policyTypes: [Ingress], ingress: [{from: [{namespaceSelector: {}}], ports: [{port: 8080}]}]}}`
@@ -36,7 +36,7 @@ func TestTheCheckOfHelmNamesTheValueToSet(t *testing.T) {
 		f.Targets, f.Rules = make([]v1alpha1.GitTarget, 1), make([]v1alpha1.WatchRule, 1)
 		f.Targets[0].Namespace, f.Rules[0].Namespace = "shop", "shop"
 		f.Targets[0].Spec.Helm.WriteValues = true
-		f.ArtifactServers = []install.Workload{artifactServer("source-controller"), artifactServer("source-watcher")}
+		f.ArtifactServers = []remedy.Workload{artifactServer("source-controller"), artifactServer("source-watcher")}
 		f.Helm, f.Access = &Helm{Namespaces: []string{"not-mirrored", "shop"}}, &Access{ClusterRoleBindings: []rbacv1.ClusterRoleBinding{{RoleRef: rbacv1.RoleRef{Name: row.role}}}}
 		if err := yaml.UnmarshalStrict([]byte("["+row.policies+"]"), &f.Helm.Policies); err != nil {
 			t.Fatal(err)

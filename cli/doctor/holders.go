@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -28,30 +28,30 @@ func (f Facts) label() (c Check) {
 		namespaces = append(namespaces, controller.Namespace)
 		switch {
 		case !controller.Labelled:
-			c.add(install.Problemf("namespace %s lacks the label %s, so new pods get no holder", controller.Namespace, install.InjectLabel).
-				Mend("set it, with a field manager that Flux leaves alone", install.Label(controller.Namespace)))
+			c.add(remedy.Problemf("namespace %s lacks the label %s, so new pods get no holder", controller.Namespace, remedy.InjectLabel).
+				Mend("set it, with a field manager that Flux leaves alone", remedy.Label(controller.Namespace)))
 		case controller.LabelRemover != "":
-			c.add(install.Problemf("%s will remove the label %s from namespace %s, because kubectl's field manager has set it",
-				controller.LabelRemover, install.InjectLabel, controller.Namespace).
+			c.add(remedy.Problemf("%s will remove the label %s from namespace %s, because kubectl's field manager has set it",
+				controller.LabelRemover, remedy.InjectLabel, controller.Namespace).
 				Mend("set it again, with a field manager that Flux leaves alone", // setting the same value does not change the manager
-					"kubectl label namespace "+controller.Namespace+" "+v1alpha1.InjectLabel+"-", install.Label(controller.Namespace)))
+					"kubectl label namespace "+controller.Namespace+" "+v1alpha1.InjectLabel+"-", remedy.Label(controller.Namespace)))
 		}
 	}
-	c.Summary = install.InjectLabel + " is on " + strings.Join(namespaces, ", ")
+	c.Summary = remedy.InjectLabel + " is on " + strings.Join(namespaces, ", ")
 	return c
 }
 
 func (f Facts) holder() (c Check) {
 	switch {
 	case len(f.Controllers) == 0 && len(f.Triggered) > 0:
-		c.add(install.Problemf("there are triggers, and %s", noController).Mend("install it, or delete the triggers", "holdfast release --all"))
+		c.add(remedy.Problemf("there are triggers, and %s", noController).Mend("install it, or delete the triggers", "holdfast release --all"))
 		return c
 	case len(f.Controllers) == 0:
 		return skipped(noController)
 	case f.Policy == nil && f.Injector == nil:
 		return skipped("the injector is not installed")
 	case f.Policy == nil:
-		c.add(f.putBack(install.Problemf("the ConfigMap holdfast-injector is missing, or has no valid policy")))
+		c.add(f.putBack(remedy.Problemf("the ConfigMap holdfast-injector is missing, or has no valid policy")))
 		return c
 	}
 	var names []string
@@ -66,29 +66,29 @@ func (f Facts) holder() (c Check) {
 }
 
 // withoutHolder returns why a pod of the controller has no holder that is ready, or nil.
-func (f Facts) withoutHolder(c Controller) *install.Problem {
+func (f Facts) withoutHolder(c Controller) *remedy.Problem {
 	kubectl, values := "kubectl -n "+c.Namespace, c.values()
 	switch look := inject.Look(&c.Template, *f.Policy); look.Skip {
 	case inject.SkipFlavourOff, inject.SkipServiceAccount:
 		account := cmp.Or(c.Template.Spec.ServiceAccountName, "default")
 		upgrade := f.release().Upgrade(values+".enabled=true", values+".namespace="+c.Namespace, values+".serviceAccount="+status.ShellWord(account))
-		return install.Problemf("the chart's values do not cover %s, with its ServiceAccount %s", c, account).
+		return remedy.Problemf("the chart's values do not cover %s, with its ServiceAccount %s", c, account).
 			Mend("set them, and replace its pods", append([]string{upgrade}, c.restart(f.Injector.Pods)...)...)
 	case inject.SkipOptedOut:
-		return install.Problemf("the pods of %s have the annotation %s: %s", c, v1alpha1.InjectLabel, v1alpha1.InjectDisabled).Mend("remove it",
+		return remedy.Problemf("the pods of %s have the annotation %s: %s", c, v1alpha1.InjectLabel, v1alpha1.InjectDisabled).Mend("remove it",
 			fmt.Sprintf(`%s patch %s --type=merge -p '{"spec":{"template":{"metadata":{"annotations":{%q:null}}}}}'`, kubectl, c.Workload, v1alpha1.InjectLabel))
 	}
 	if len(c.Pods) == 0 {
-		return install.Problemf("%s has no pod", c).Mend("scale it up, or correct what its Events name. A quota must have room for holder.resources of the chart",
+		return remedy.Problemf("%s has no pod", c).Mend("scale it up, or correct what its Events name. A quota must have room for holder.resources of the chart",
 			kubectl+" get events --field-selector type=Warning")
 	}
 	for _, pod := range c.Pods {
 		ready := func(s corev1.ContainerStatus) bool { return s.Name == v1alpha1.HolderContainer && s.Ready }
 		switch {
 		case holderOf(pod) == nil:
-			return install.Problemf("pod %s/%s has no holder", pod.Namespace, pod.Name).Mend("only a new pod gets one", c.restart(f.Injector.Leaving)...)
+			return remedy.Problemf("pod %s/%s has no holder", pod.Namespace, pod.Name).Mend("only a new pod gets one", c.restart(f.Injector.Leaving)...)
 		case !slices.ContainsFunc(pod.Status.InitContainerStatuses, ready):
-			return install.Problemf("the holder in pod %s/%s is not ready%s", pod.Namespace, pod.Name, whyNotReady([]corev1.Pod{pod}, v1alpha1.HolderContainer)).
+			return remedy.Problemf("the holder in pod %s/%s is not ready%s", pod.Namespace, pod.Name, whyNotReady([]corev1.Pod{pod}, v1alpha1.HolderContainer)).
 				Mend("give it its rights, let the nodes pull its image, or correct what its log names", kubectl+" logs "+pod.Name+" -c "+v1alpha1.HolderContainer)
 		}
 	}
@@ -120,16 +120,16 @@ func (f Facts) rights() Check {
 		if more := len(l.Rights) - shownRights; more > 0 {
 			names = append(names, fmt.Sprintf("and %d more", more))
 		}
-		c.add(f.putBack(install.Problemf("%s, as %s, may not %s", l.Program, l.User, strings.Join(names, ", ")), f.valuesFor(l.User)...))
+		c.add(f.putBack(remedy.Problemf("%s, as %s, may not %s", l.Program, l.User, strings.Join(names, ", ")), f.valuesFor(l.User)...))
 	}
 	if len(f.Unreadable) > 0 {
-		c.add(install.CannotRead(f.Gitmirror.user(), f.Unreadable))
+		c.add(remedy.CannotRead(f.Gitmirror.user(), f.Unreadable))
 	}
 	return c
 }
 
 func (c Controller) user() string {
-	return install.UserOf(c.Namespace, cmp.Or(c.Template.Spec.ServiceAccountName, "default"))
+	return remedy.UserOf(c.Namespace, cmp.Or(c.Template.Spec.ServiceAccountName, "default"))
 }
 
 // valuesFor returns the values that make the chart bind the holder's roles in the namespace of a user, if that is a controller.

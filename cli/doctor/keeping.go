@@ -2,7 +2,7 @@ package doctor
 
 import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 )
 
@@ -13,13 +13,13 @@ func (f Facts) keeping() Check {
 	}
 	c := Check{Summary: "the injector's webhook for edited fields is installed"}
 	if !f.KeepWebhook {
-		missing := install.Problemf("the webhook %s is missing or has no certificate, so no edited field is kept", keep.Webhook)
+		missing := remedy.Problemf("the webhook %s is missing or has no certificate, so no edited field is kept", keep.Webhook)
 		c.warn(f.putBack(missing, "injector.keepFields=true"))
 		return c
 	}
 	for _, t := range f.Keeping {
 		if kept := t.Reported().Kept; kept != nil && len(kept.Failed) > 0 {
-			c.warn(install.Problemf("%s %s/%s: %s", v1alpha1.KindOf(t), t.GetNamespace(), t.GetName(), kept.Message).Mend(
+			c.warn(remedy.Problemf("%s %s/%s: %s", v1alpha1.KindOf(t), t.GetNamespace(), t.GetName(), kept.Message).Mend(
 				"let the API server reach the injector, and the applier patch the object. Nothing is kept in kube-system, Holdfast, Flux, Argo CD or a spoke"))
 		}
 	}

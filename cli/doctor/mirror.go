@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -30,13 +30,13 @@ func (f Facts) clusters() (c Check) {
 		return skipped(onlyGitmirrorKnows)
 	}
 	if f.homeCluster() == nil && (len(f.KubeProviders) == 0 || slices.ContainsFunc(f.Targets, inHomeCluster)) {
-		c.add(install.NoKubeProvider(f.release()))
+		c.add(remedy.NoKubeProvider(f.release()))
 	}
 	var names []string
 	for _, p := range f.KubeProviders {
 		names = append(names, p.Name)
 		if why := unready(p.Status.Conditions); why != "" {
-			c.add(install.Problemf("KubeProvider %s is not ready: %s", p.Name, why).Mend("correct that; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md says what another cluster needs"))
+			c.add(remedy.Problemf("KubeProvider %s is not ready: %s", p.Name, why).Mend("correct that; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md says what another cluster needs"))
 		}
 	}
 	c.Summary = "ready: " + strings.Join(names, ", ")
@@ -59,7 +59,7 @@ func unready(conditions []metav1.Condition) string {
 }
 
 // withoutAudit gives a problem of audit events its remedy.
-func (f Facts) withoutAudit(p *install.Problem) *install.Problem {
+func (f Facts) withoutAudit(p *remedy.Problem) *remedy.Problem {
 	return p.Mend("set up audit events as https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/audit.md explains, or let the admission webhook name the authors", f.release().Upgrade("gitmirror.authors=admission"))
 }
 
@@ -69,7 +69,7 @@ func (f Facts) authors() (c Check) {
 	case !f.Gitmirror.runs():
 		return skipped(onlyGitmirrorKnows)
 	case !f.Gitmirror.receivesAudit() && !f.Gitmirror.receivesAdmission():
-		c.add(f.withoutAudit(install.Problemf("audit events and admission are both off, so no commit names its author")))
+		c.add(f.withoutAudit(remedy.Problemf("audit events and admission are both off, so no commit names its author")))
 		return c
 	case home == nil:
 		return skipped("the default KubeProvider does not exist")
@@ -80,16 +80,16 @@ func (f Facts) authors() (c Check) {
 	case arrived:
 		sources = append(sources, "audit events have arrived")
 	default:
-		c.add(f.withoutAudit(install.Problemf("no audit event has ever arrived")))
+		c.add(f.withoutAudit(remedy.Problemf("no audit event has ever arrived")))
 	}
 	switch called := cmp.Or(status.Get(home.Status.Conditions, v1alpha1.ConditionAdmissionCallsReceived), &metav1.Condition{}); {
 	case !f.Gitmirror.receivesAdmission():
 	case called.Status == metav1.ConditionFalse:
-		c.add(f.putBack(install.Problemf("%s", called.Message)))
+		c.add(f.putBack(remedy.Problemf("%s", called.Message)))
 	case called.Status == metav1.ConditionTrue:
 		sources = append(sources, "the API server calls the admission webhook")
 	case f.AdmissionProbed:
-		c.add(install.Problemf("the API server does not reach the admission webhook").
+		c.add(remedy.Problemf("the API server does not reach the admission webhook").
 			Mend("let firewalls and NetworkPolicies admit it to port 10250 of gitmirror's pod. If its Service is missing, Helm puts it back",
 				f.release().Upgrade()))
 	default:
@@ -124,7 +124,7 @@ var credentialReasons = []v1alpha1.Reason{
 }
 
 // withReaders adds to a remedy about a credential who can read it, because a tenant may have created the GitProvider.
-func withReaders(p *install.Problem, reason v1alpha1.Reason, namespace string) *install.Problem {
+func withReaders(p *remedy.Problem, reason v1alpha1.Reason, namespace string) *remedy.Problem {
 	if slices.Contains(credentialReasons, reason) {
 		p.Remedy += ". Each user who may read Secrets or create pods in " + namespace + " can read the credential, so use only one that is meant for these users"
 	}
@@ -150,7 +150,7 @@ func (f Facts) git() (c Check) {
 		}
 		broken[v1alpha1.NamespacedReference{Namespace: p.Namespace, Name: p.Name}] = true
 		reason := v1alpha1.Reason(cmp.Or(status.Get(p.Status.Conditions, v1alpha1.ConditionReady), &metav1.Condition{}).Reason)
-		problem := install.Problemf("GitProvider %s/%s: %s", p.Namespace, p.Name, why).Mend(cmp.Or(gitRemedies[reason], "run this again in a minute"))
+		problem := remedy.Problemf("GitProvider %s/%s: %s", p.Namespace, p.Name, why).Mend(cmp.Or(gitRemedies[reason], "run this again in a minute"))
 		if p.Spec.ReadOnly { // its Secret may be the applier's own, so no command replaces that
 			if reason == v1alpha1.ReasonAuthenticationFailed {
 				problem.Mend("let spec.secretRef name a Secret with a credential that may read")
@@ -176,8 +176,8 @@ func (f Facts) git() (c Check) {
 			continue
 		}
 		reason := v1alpha1.Reason(pushed.Reason)
-		if remedy := gitRemedies[reason]; remedy != "" {
-			problem := install.Problemf("GitTarget %s/%s: %s", t.Namespace, t.Name, pushed.Message).Mend(remedy)
+		if advice := gitRemedies[reason]; advice != "" {
+			problem := remedy.Problemf("GitTarget %s/%s: %s", t.Namespace, t.Name, pushed.Message).Mend(advice)
 			c.add(withReaders(problem, reason, t.Namespace))
 		}
 	}
@@ -202,12 +202,12 @@ func (f Facts) rules() Check {
 		if stalled == nil || stalled.Status != metav1.ConditionTrue {
 			continue
 		}
-		remedy := "correct what the message names, or delete the WatchRule"
+		advice := "correct what the message names, or delete the WatchRule"
 		if v1alpha1.Reason(stalled.Reason) == v1alpha1.ReasonSourceNamespaceNotAllowed {
-			remedy = "if the users of " + rule.Namespace + " may read those objects, lend the namespace in spec.allowedGitTargets; else delete the WatchRule. " +
+			advice = "if the users of " + rule.Namespace + " may read those objects, lend the namespace in spec.allowedGitTargets; else delete the WatchRule. " +
 				"A new install of the chart drops earlier entries"
 		}
-		c.warn(install.Problemf("WatchRule %s/%s mirrors nothing: %s", rule.Namespace, rule.Name, stalled.Message).Mend(remedy))
+		c.warn(remedy.Problemf("WatchRule %s/%s mirrors nothing: %s", rule.Namespace, rule.Name, stalled.Message).Mend(advice))
 	}
 	return c
 }

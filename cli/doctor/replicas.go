@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // witnesses returns the names of the pods that gitmirror should have. It returns nil with one replica, or if p is nil.
@@ -32,7 +32,7 @@ func (f Facts) replicas() Check {
 	switch {
 	case len(f.LacksServices) > 0:
 		for _, name := range f.LacksServices {
-			c.add(f.putBack(install.Problemf("the Service %s does not exist, so the API server and the other replica do not reach that pod", name)))
+			c.add(f.putBack(remedy.Problemf("the Service %s does not exist, so the API server and the other replica do not reach that pod", name)))
 		}
 	case int(p.Replicas) < len(p.witnesses()):
 		c.warn(f.scaledDown(p))
@@ -48,19 +48,19 @@ func (f Facts) replicas() Check {
 }
 
 // witnessDown returns the problem of one of gitmirror's pods, or nil if it is ready.
-func (p *Program) witnessDown(name string) *install.Problem {
+func (p *Program) witnessDown(name string) *remedy.Problem {
 	const down = "a restart of gitmirror can lose authors, because pod %s %s"
 	kubectl := "kubectl -n " + p.Namespace
 	hasName := func(pod corev1.Pod) bool { return pod.Name == name }
 	i := slices.IndexFunc(p.Pods, hasName)
 	switch {
 	case slices.ContainsFunc(p.Leaving, hasName):
-		return install.Problemf(down, name, "is being deleted").
+		return remedy.Problemf(down, name, "is being deleted").
 			Mend("wait for the next pod. If its node is lost, delete the Node, because Kubernetes starts none before that", kubectl+" get pod "+name+" -o wide")
 	case i < 0:
-		return install.Problemf(down, name, "does not exist").Mend("correct what the Events name", kubectl+" describe "+p.Ref())
+		return remedy.Problemf(down, name, "does not exist").Mend("correct what the Events name", kubectl+" describe "+p.Ref())
 	case !isReady(p.Pods[i]):
-		return install.Problemf(down, name, "is not ready"+whyNotReady(p.Pods[i:i+1], "gitmirror")).
+		return remedy.Problemf(down, name, "is not ready"+whyNotReady(p.Pods[i:i+1], "gitmirror")).
 			Mend("correct what its Events or its log name", kubectl+" describe pod "+name, kubectl+" logs "+name)
 	}
 	return nil

@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/charts"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
@@ -45,7 +45,7 @@ func (g gatherer) review(ctx context.Context, program, user, namespace string) e
 		return fmt.Errorf("read the roles of the %s: %w", program, err)
 	}
 	// An administrator may bind the right to read Secrets only where there are GitProviders.
-	secrets := install.Right{Scope: install.Scope{Resource: "secrets"}, Verb: "get"}
+	secrets := remedy.Right{Scope: remedy.Scope{Resource: "secrets"}, Verb: "get"}
 	if i := slices.Index(rights, secrets); i >= 0 {
 		rights = slices.Delete(rights, i, i+1)
 		for _, p := range g.GitProviders {
@@ -63,7 +63,7 @@ func (g gatherer) review(ctx context.Context, program, user, namespace string) e
 }
 
 // rightsOf returns what the roles of a program allow, if it runs in namespace.
-func rightsOf(program, namespace string) (rights []install.Right, _ error) {
+func rightsOf(program, namespace string) (rights []remedy.Right, _ error) {
 	text, err := charts.Roles.ReadFile("holdfast/files/rbac/" + program + ".yaml")
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func rightsOf(program, namespace string) (rights []install.Right, _ error) {
 			for _, scope := range scopesOf(in, rule.APIGroups, rule.Resources) {
 				for _, verb := range rule.Verbs {
 					for _, name := range names {
-						rights = append(rights, install.Right{Scope: scope, Verb: verb, Name: name})
+						rights = append(rights, remedy.Right{Scope: scope, Verb: verb, Name: name})
 					}
 				}
 			}
@@ -95,17 +95,17 @@ func rightsOf(program, namespace string) (rights []install.Right, _ error) {
 	}
 }
 
-func scopesOf(namespace string, groups, resources []string) (scopes []install.Scope) {
+func scopesOf(namespace string, groups, resources []string) (scopes []remedy.Scope) {
 	for _, group := range groups {
 		for _, resource := range resources {
-			scopes = append(scopes, install.Scope{Namespace: namespace, Group: group, Resource: resource})
+			scopes = append(scopes, remedy.Scope{Namespace: namespace, Group: group, Resource: resource})
 		}
 	}
 	return scopes
 }
 
 // mirrored returns the resources of this cluster that WatchRules name.
-func (g gatherer) mirrored() (scopes []install.Scope) {
+func (g gatherer) mirrored() (scopes []remedy.Scope) {
 	for _, rule := range g.Rules {
 		if !slices.ContainsFunc(g.Targets, func(t v1alpha1.GitTarget) bool {
 			return t.Namespace == rule.Namespace && t.Name == rule.Spec.GitTargetRef.Name && inHomeCluster(t)
@@ -117,7 +117,7 @@ func (g gatherer) mirrored() (scopes []install.Scope) {
 		}
 	}
 	// Only one of the groups of a rule must have a resource.
-	return slices.DeleteFunc(scopes, func(s install.Scope) bool {
+	return slices.DeleteFunc(scopes, func(s remedy.Scope) bool {
 		found, _ := g.client.RESTMapper().ResourcesFor(schema.GroupVersionResource{Group: s.Group, Resource: s.Resource})
 		return !slices.ContainsFunc(found, func(r schema.GroupVersionResource) bool { return r.Group == s.Group })
 	})

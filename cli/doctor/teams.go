@@ -8,7 +8,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // statusPolicy names the policy that keeps users from writing statuses, and its binding.
@@ -34,14 +34,14 @@ func (f Facts) teams() Check {
 	}
 	c := Check{Summary: "statuses are protected, and no team may create GitProviders"}
 	if !f.Access.protectsStatuses() {
-		c.warn(f.putBack(install.Problemf("the ValidatingAdmissionPolicy %s is missing or refuses nothing, so an administrator of a namespace can hold the appliers of other teams",
+		c.warn(f.putBack(remedy.Problemf("the ValidatingAdmissionPolicy %s is missing or refuses nothing, so an administrator of a namespace can hold the appliers of other teams",
 			statusPolicy), "statusPolicy.enabled=true"))
 	}
 	switch grants := f.Access.grantsOf("gitproviders"); {
 	case f.Gitmirror.flag("allowed-hosts") != "":
 		c.Summary = "statuses are protected, and gitmirror contacts only listed hosts"
 	case len(grants) > 0:
-		c.warn(install.Problemf("teams may create GitProviders (%s), and gitmirror would send their Secrets to any host", firstAndCount(grants)).
+		c.warn(remedy.Problemf("teams may create GitProviders (%s), and gitmirror would send their Secrets to any host", firstAndCount(grants)).
 			Mend("set HOSTS to your Git hosts, with commas between, and list them; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains the entries",
 				f.release().Upgrade(`"gitmirror.allowedHosts={$HOSTS}"`)))
 	}
@@ -55,11 +55,11 @@ func (f Facts) warnOfCrossNamespace(c *Check) {
 	rules := f.Access.grantsOf("watchrules")
 	for _, p := range f.KubeProviders {
 		if p.Spec.AllowCrossNamespace.Appliers && len(triggers) > 0 {
-			c.warn(install.Problemf("KubeProvider %s lets triggers hold appliers of other namespaces, and teams may create triggers (%s)", p.Name, firstAndCount(triggers)).
+			c.warn(remedy.Problemf("KubeProvider %s lets triggers hold appliers of other namespaces, and teams may create triggers (%s)", p.Name, firstAndCount(triggers)).
 				Mend("move each trigger into the namespace of its applier, then turn off allowCrossNamespace.appliers where the KubeProvider is defined"))
 		}
 		if p.Spec.AllowCrossNamespace.Sources && len(rules) > 0 {
-			c.warn(install.Problemf("KubeProvider %s lets WatchRules mirror all namespaces, and teams may create WatchRules (%s)", p.Name, firstAndCount(rules)).
+			c.warn(remedy.Problemf("KubeProvider %s lets WatchRules mirror all namespaces, and teams may create WatchRules (%s)", p.Name, firstAndCount(rules)).
 				Mend("lend single namespaces in spec.allowedGitTargets, then turn off allowCrossNamespace.sources where the KubeProvider is defined"))
 		}
 	}
@@ -85,13 +85,13 @@ func (a Access) protectsStatuses() bool {
 // that of a cluster administrator, and does not count.
 func (a Access) grantsOf(resources ...string) (bindings []string) {
 	for _, b := range a.RoleBindings {
-		rules := install.RulesOf(b.RoleRef, b.Namespace, a.Roles, a.ClusterRoles)
+		rules := remedy.RulesOf(b.RoleRef, b.Namespace, a.Roles, a.ClusterRoles)
 		if len(b.Subjects) > 0 && createsAny(rules, resources, v1alpha1.GroupVersion.Group, rbacv1.APIGroupAll) {
 			bindings = append(bindings, "RoleBinding "+b.Namespace+"/"+b.Name)
 		}
 	}
 	for _, b := range a.ClusterRoleBindings {
-		rules := install.RulesOf(b.RoleRef, "", nil, a.ClusterRoles)
+		rules := remedy.RulesOf(b.RoleRef, "", nil, a.ClusterRoles)
 		if len(b.Subjects) > 0 && createsAny(rules, resources, v1alpha1.GroupVersion.Group) {
 			bindings = append(bindings, "ClusterRoleBinding "+b.Name)
 		}

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 const (
@@ -31,11 +31,11 @@ type question struct {
 }
 
 // Ask returns an answer for each GitTarget, in their order.
-func Ask(ctx context.Context, cluster client.Reader, targets []v1alpha1.GitTarget) []install.BranchAnswer {
+func Ask(ctx context.Context, cluster client.Reader, targets []v1alpha1.GitTarget) []remedy.BranchAnswer {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
-	answers := make([]install.BranchAnswer, len(targets))
-	askers := map[question][]*install.BranchAnswer{}
+	answers := make([]remedy.BranchAnswer, len(targets))
+	askers := map[question][]*remedy.BranchAnswer{}
 	for i, target := range targets {
 		answers[i].Target = target
 		q := question{providerOf(target), target.Spec.Branch, target.Spec.PullRequest != nil}
@@ -58,7 +58,7 @@ func Ask(ctx context.Context, cluster client.Reader, targets []v1alpha1.GitTarge
 }
 
 // ask fills in the answers. Its error holds for all of them.
-func (q question) ask(ctx context.Context, cluster client.Reader, answers []*install.BranchAnswer) error {
+func (q question) ask(ctx context.Context, cluster client.Reader, answers []*remedy.BranchAnswer) error {
 	h, err := connect(ctx, cluster, q.provider)
 	if err != nil {
 		return err
@@ -80,7 +80,7 @@ func (q question) ask(ctx context.Context, cluster client.Reader, answers []*ins
 	return err
 }
 
-func (h *host) askAboutPushes(ctx context.Context, branch string, answers []*install.BranchAnswer) error {
+func (h *host) askAboutPushes(ctx context.Context, branch string, answers []*remedy.BranchAnswer) error {
 	protection, err := h.api.Protection(ctx, branch)
 	for _, a := range answers {
 		a.Protection = protection
@@ -89,13 +89,13 @@ func (h *host) askAboutPushes(ctx context.Context, branch string, answers []*ins
 }
 
 // askAboutReviews tries to read the pull requests, and looks for what would stop each GitTarget's review branches.
-func (h *host) askAboutReviews(ctx context.Context, base string, answers []*install.BranchAnswer) error {
+func (h *host) askAboutReviews(ctx context.Context, base string, answers []*remedy.BranchAnswer) error {
 	if _, err := h.api.Find(ctx, base, base); err != nil {
 		return err
 	}
 	branches, errList := h.repo.BranchNames(ctx) // this machine may reach the API, and not SSH
 	for _, a := range answers {
-		folder := install.ReviewFolder(a.Target)
+		folder := remedy.ReviewFolder(a.Target)
 		for _, branch := range branches {
 			if strings.HasPrefix(folder, branch+"/") {
 				a.Blocker = branch

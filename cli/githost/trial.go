@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
@@ -28,14 +28,14 @@ const (
 
 // Try pushes an empty commit to a new branch, opens a request with the labels and reviewers of a GitTarget, closes it, and deletes
 // the branch. It also cleans up after a failure, and after ctx has ended.
-func Try(ctx context.Context, cluster client.Reader, name client.ObjectKey) install.Trial {
-	result := install.Trial{Target: name.String()}
+func Try(ctx context.Context, cluster client.Reader, name client.ObjectKey) remedy.Trial {
+	result := remedy.Trial{Target: name.String()}
 	err := try(ctx, cluster, name, &result)
 	result.Err = explain(err)
 	return result
 }
 
-func try(ctx context.Context, cluster client.Reader, name client.ObjectKey, result *install.Trial) error {
+func try(ctx context.Context, cluster client.Reader, name client.ObjectKey, result *remedy.Trial) error {
 	var target v1alpha1.GitTarget
 	if err := cluster.Get(ctx, name, &target); err != nil {
 		return fmt.Errorf("read the GitTarget: %w", err)
@@ -50,7 +50,7 @@ func try(ctx context.Context, cluster client.Reader, name client.ObjectKey, resu
 	}
 	defer h.close()
 	draft := request.Draft{
-		Branch: install.ReviewFolder(target) + "trial-" + strings.ToLower(rand.Text()[:8]), Base: target.Spec.Branch,
+		Branch: remedy.ReviewFolder(target) + "trial-" + strings.ToLower(rand.Text()[:8]), Base: target.Spec.Branch,
 		Title: trialSubject, Body: trialBody, Labels: settings.Labels, Reviewers: settings.Reviewers,
 	}
 	if _, err := h.api.Find(ctx, draft.Branch, draft.Base); err != nil { // without the API, push nothing

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // crashesAllowed is how often a new container may fail, for example because its rights are not in effect yet.
@@ -60,7 +60,7 @@ func (c *Cluster) pods(ctx context.Context, namespace string, selector client.Li
 	}), nil
 }
 
-func (c *Cluster) podsOf(ctx context.Context, w install.Workload) ([]corev1.Pod, error) {
+func (c *Cluster) podsOf(ctx context.Context, w remedy.Workload) ([]corev1.Pod, error) {
 	selector, err := metav1.LabelSelectorAsSelector(w.Selector)
 	if err != nil {
 		return nil, fmt.Errorf("read the selector of %s: %w", w.Ref(), err)
@@ -120,7 +120,7 @@ func notReady(pod corev1.Pod) error {
 }
 
 // checkRollout returns nil if a workload has all its pods, and each is ready and not outdated.
-func checkRollout(w install.Workload, pods []corev1.Pod, outdated func(corev1.Pod) bool) error {
+func checkRollout(w remedy.Workload, pods []corev1.Pod, outdated func(corev1.Pod) bool) error {
 	if err := checkReady(pods...); err != nil {
 		return err
 	}

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/cli/release"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
 )
 
@@ -86,8 +86,8 @@ func (c *Cluster) locate(ctx context.Context, namespace string) error {
 	if err := client.IgnoreNotFound(c.client.Get(ctx, client.ObjectKey{Name: "gittargets.holdfast.dev"}, crd)); err != nil {
 		return access.Advise("get", "customresourcedefinitions", "", err)
 	}
-	fresh := install.Release{Name: "holdfast", Namespace: cmp.Or(namespace, "holdfast-system")}
-	found := cmp.Or(install.ReleaseOf(role), install.ReleaseOf(crd), fresh)
+	fresh := remedy.Release{Name: "holdfast", Namespace: cmp.Or(namespace, "holdfast-system")}
+	found := cmp.Or(remedy.ReleaseOf(role), remedy.ReleaseOf(crd), fresh)
 	if namespace != "" && namespace != found.Namespace {
 		return fmt.Errorf("a cluster has one Holdfast, and this one has it in %s; leave --namespace out", found.Namespace)
 	}

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
 
@@ -16,7 +16,7 @@ const restartedAt = "kubectl.kubernetes.io/restartedAt"
 
 // controller is a workload of kustomize-controller or of Argo CD's application-controller, as it was before any change.
 type controller struct {
-	install.Workload
+	remedy.Workload
 	flavour   inject.Flavour
 	namespace *corev1.Namespace
 	pods      []corev1.Pod

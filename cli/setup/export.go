@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
 )
 
@@ -53,7 +53,7 @@ func (p *Plan) Export(out io.Writer, chart string) error {
 		if !slices.Contains(e.Namespaces, c.Namespace) {
 			e.Namespaces = append(e.Namespaces, c.Namespace)
 		}
-		e.Restarts = append(e.Restarts, fmt.Sprintf("kubectl -n %s rollout restart %s %s", c.Namespace, c.Ref(), install.LastingManager))
+		e.Restarts = append(e.Restarts, fmt.Sprintf("kubectl -n %s rollout restart %s %s", c.Namespace, c.Ref(), remedy.LastingManager))
 	}
 	if e.Applier == ArgoCD {
 		e.Values = e.Values.With("kubeProvider.default.hook", false) // Argo CD would run the hook at each sync

@@ -17,7 +17,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
@@ -77,7 +77,7 @@ func isAdopted(o client.Object) bool { return o.GetLabels()[managedByLabel] == "
 
 // isGrant reports whether a role or a binding comes from holdfast adopt, or from a remedy that lets gitmirror read.
 func isGrant(o client.Object) bool {
-	return isAdopted(o) || strings.HasPrefix(o.GetName(), install.GrantPrefix)
+	return isAdopted(o) || strings.HasPrefix(o.GetName(), remedy.GrantPrefix)
 }
 
 func (c *Cluster) isLease(o client.Object) bool {
@@ -91,7 +91,7 @@ func (c *Cluster) isOfChart(o client.Object) bool {
 
 // ownsHome reports whether holdfast install has created the release's namespace, and it has no other workload, Secret, volume or GitOpsSource.
 func (c *Cluster) ownsHome(ctx context.Context, home *corev1.Namespace) (bool, error) {
-	if home == nil || home.Labels[managedByLabel] != install.Manager {
+	if home == nil || home.Labels[managedByLabel] != remedy.Manager {
 		return false, nil
 	}
 	for _, kind := range []schema.GroupVersionKind{

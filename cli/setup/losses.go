@@ -11,8 +11,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/cli/release"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // Losses returns a line for each thing that a removal would lose or break now.
@@ -32,7 +32,7 @@ func (c *Cluster) Losses(ctx context.Context, r *Removal) (lines []string, _ err
 	if err != nil {
 		return nil, err
 	}
-	runs := slices.ContainsFunc(access.Gitmirrors(ctx, c.client), func(w install.Workload) bool { return w.Ready > 0 })
+	runs := slices.ContainsFunc(access.Gitmirrors(ctx, c.client), func(w remedy.Workload) bool { return w.Ready > 0 })
 	if len(held) > 0 && !runs {
 		lines = append(lines, "gitmirror does not run, so the edits since it stopped are not in Git")
 	}

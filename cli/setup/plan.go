@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/charts"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
 )
@@ -136,7 +136,7 @@ func (p *Plan) addControllers(s survey, onlyLabelled bool) (err error) {
 		if !p.change.Wait || leftAlone {
 			continue
 		}
-		labelLasts := isLabelled(c.namespace) && install.LabelRemover(c.namespace) == ""
+		labelLasts := isLabelled(c.namespace) && remedy.LabelRemover(c.namespace) == ""
 		if !labelLasts && !slices.Contains(p.labels, c.namespace) {
 			p.labels = append(p.labels, c.namespace)
 		}
@@ -169,7 +169,7 @@ func (p *Plan) Lines() (lines []string) {
 		}
 	}
 	for _, namespace := range p.labels {
-		lines = append(lines, "  label namespace "+namespace.Name+" with "+install.InjectLabel)
+		lines = append(lines, "  label namespace "+namespace.Name+" with "+remedy.InjectLabel)
 	}
 	for _, c := range p.restarts {
 		lines = append(lines, "  restart "+c.String())

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 const (
@@ -20,11 +20,11 @@ const (
 )
 
 // rights are those that a plan needs, each once.
-type rights []install.Right
+type rights []remedy.Right
 
-func (r *rights) add(scope install.Scope, verbs ...string) {
+func (r *rights) add(scope remedy.Scope, verbs ...string) {
 	for _, verb := range verbs {
-		right := install.Right{Scope: scope, Verb: verb}
+		right := remedy.Right{Scope: scope, Verb: verb}
 		if !slices.Contains(*r, right) {
 			*r = append(*r, right)
 		}
@@ -32,30 +32,30 @@ func (r *rights) add(scope install.Scope, verbs ...string) {
 }
 
 func (r *rights) addRestart(c controller) {
-	r.add(install.Scope{Namespace: c.Namespace, Group: "apps", Resource: c.Kind + "s"}, "patch")
-	r.add(install.Scope{Namespace: c.Namespace, Resource: "pods"}, "delete")
+	r.add(remedy.Scope{Namespace: c.Namespace, Group: "apps", Resource: c.Kind + "s"}, "patch")
+	r.add(remedy.Scope{Namespace: c.Namespace, Resource: "pods"}, "delete")
 }
 
 // scopeOf guesses the resource, because the cluster may not have the kind yet.
-func scopeOf(o client.Object) install.Scope {
+func scopeOf(o client.Object) remedy.Scope {
 	resource, _ := meta.UnsafeGuessKindToResource(o.GetObjectKind().GroupVersionKind())
-	return install.Scope{Namespace: o.GetNamespace(), Group: resource.Group, Resource: resource.Resource}
+	return remedy.Scope{Namespace: o.GetNamespace(), Group: resource.Group, Resource: resource.Resource}
 }
 
 // rights includes those for undoing the plan.
 func (p *Plan) rights() (needed rights) {
 	if p.createsHome {
-		needed.add(install.Scope{Resource: "namespaces"}, "create")
+		needed.add(remedy.Scope{Resource: "namespaces"}, "create")
 	}
 	for _, namespace := range p.labels {
-		needed.add(install.Scope{Namespace: namespace.Name, Resource: "namespaces"}, "patch")
+		needed.add(remedy.Scope{Namespace: namespace.Name, Resource: "namespaces"}, "patch")
 	}
 	for _, c := range p.restarts {
 		needed.addRestart(c)
-		needed.add(install.Scope{Namespace: c.Namespace, Resource: "pods"}, "create", "get")
+		needed.add(remedy.Scope{Namespace: c.Namespace, Resource: "pods"}, "create", "get")
 	}
-	needed.add(install.Scope{Namespace: p.name.Namespace, Resource: "secrets"}, "create", "update", "delete") // Helm's records
-	needed.add(install.Scope{Namespace: p.name.Namespace, Resource: "pods"}, "list")
+	needed.add(remedy.Scope{Namespace: p.name.Namespace, Resource: "secrets"}, "create", "update", "delete") // Helm's records
+	needed.add(remedy.Scope{Namespace: p.name.Namespace, Resource: "pods"}, "list")
 	for _, o := range p.objects {
 		needed.add(scopeOf(o), "create", "patch", "delete", "get", "list", "watch")
 		if o.GetKind() == "Role" || o.GetKind() == "ClusterRole" {

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
@@ -21,7 +21,7 @@ type survey struct {
 	installed   *releases.Revision // nil without a release
 	policy      string             // of the installed injector
 	namespaces  map[string]*corev1.Namespace
-	workloads   []install.Workload
+	workloads   []remedy.Workload
 	controllers []controller
 	policies    []networkingv1.NetworkPolicy
 	chartHosts  []string // from which Applications take charts

@@ -17,8 +17,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/cli/release"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 // Removal is an uninstall that has not begun.
@@ -57,7 +57,7 @@ func (c *Cluster) PlanRemoval(ctx context.Context) (*Removal, error) {
 	}
 	for _, h := range r.Held {
 		r.Steps = append(r.Steps, "hand back "+h.String())
-		r.needed.add(install.Scope{Group: v1alpha1.GroupVersion.Group, Resource: strings.ToLower(v1alpha1.KindOf(h.Trigger)) + "s"}, "delete")
+		r.needed.add(remedy.Scope{Group: v1alpha1.GroupVersion.Group, Resource: strings.ToLower(v1alpha1.KindOf(h.Trigger)) + "s"}, "delete")
 	}
 	if err := c.planRelease(ctx, r, s); err != nil {
 		return nil, err
@@ -98,7 +98,7 @@ func (r *Removal) planControllers(s survey) {
 		if isLabelled(s.namespaces[name]) {
 			r.labelled = append(r.labelled, name)
 			r.Steps = append(r.Steps, "remove the label "+v1alpha1.InjectLabel+" from namespace "+name)
-			r.needed.add(install.Scope{Namespace: name, Resource: "namespaces"}, "patch")
+			r.needed.add(remedy.Scope{Namespace: name, Resource: "namespaces"}, "patch")
 		}
 	}
 	for _, c := range s.controllers {

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/charts"
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
 )
@@ -179,7 +179,7 @@ func (s survey) isolatesSources(namespace string) bool {
 	limitsClients := func(p networkingv1.NetworkPolicy) bool {
 		return slices.Contains(p.Spec.PolicyTypes, networkingv1.PolicyTypeIngress)
 	}
-	return slices.ContainsFunc(s.workloads, func(w install.Workload) bool {
+	return slices.ContainsFunc(s.workloads, func(w remedy.Workload) bool {
 		isSource := w.Namespace == namespace && w.Template.Labels["app"] == "source-controller"
 		return isSource && slices.ContainsFunc(s.policiesFor(namespace, w.Template.Labels), limitsClients)
 	})

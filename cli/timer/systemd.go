@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 )
 
@@ -57,7 +57,7 @@ func (u units) serviceText(o Options) string {
 		words = append(words, "--context="+o.Context)
 	}
 	if o.Impersonate {
-		words = append(words, "--as="+install.UserOf(u.Source.Namespace, o.Account))
+		words = append(words, "--as="+remedy.UserOf(u.Source.Namespace, o.Account))
 	}
 	if o.MetricsFile != "" {
 		words = append(words, "--metrics-file="+o.MetricsFile)

@@ -58,7 +58,7 @@ var Holdfast = Rules{
 		"cli/doctor/mirror.go",
 		"cli/doctor/replicas.go",
 		"cli/doctor/teams.go",
-		"cli/install",
+		"cli/remedy",
 		"cli/pull/due.go",
 		"cli/pull/record.go",
 		"cli/pull/self.go",

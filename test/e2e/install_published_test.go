@@ -17,7 +17,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	cliinstall "github.com/holdfast-gitops/holdfast/cli/install"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/hack/image/product"
 	"github.com/holdfast-gitops/holdfast/hack/image/publish"
 	"github.com/holdfast-gitops/holdfast/hack/image/scratch"
@@ -75,7 +75,7 @@ func installsFromARegistry(ctx context.Context, w *cluster.World) {
 	}
 
 	By("a remedy upgrades the release from that registry")
-	remedy := cliinstall.ReleaseOf(gitmirror()).Upgrade("gitmirror.logLevel=DEBUG")
+	remedy := remedy.ReleaseOf(gitmirror()).Upgrade("gitmirror.logLevel=DEBUG")
 	Expect(remedy).To(HavePrefix("helm upgrade holdfast oci://" + at + "/charts/holdfast --version "))
 	helm(append(strings.Fields(remedy)[1:], "--plain-http", "--wait=hookOnly")...) // no pod becomes ready here
 	Expect(gitmirror().Spec.Template.Spec.Containers[0].Args).To(ContainElement("--log-level=DEBUG"))

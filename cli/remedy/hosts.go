@@ -1,4 +1,4 @@
-package install
+package remedy
 
 // MissingHosts are the hosts that gitmirror needs and may not contact.
 type MissingHosts struct {

@@ -1,4 +1,4 @@
-package install
+package remedy
 
 import (
 	corev1 "k8s.io/api/core/v1"
