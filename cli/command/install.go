@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/holdfast-gitops/holdfast/cli/doctor"
-	"github.com/holdfast-gitops/holdfast/cli/setup"
+	"github.com/holdfast-gitops/holdfast/cli/install"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
 )
 
@@ -92,7 +92,7 @@ Exit codes: 0 done, 1 a step or a check has failed, 2 wrong arguments.`,
 	flags.BoolVar(&f.export, "export", false, "print a HelmRelease or an Application for Git, and change nothing")
 	flags.StringVar(&f.chart, "chart", "", "address of the chart for --export, as `oci://REGISTRY/PATH` (default: charts/holdfast beside the image)")
 	cmd.MarkFlagsMutuallyExclusive("image", "keep-version")
-	appliers := []string{string(setup.Flux), string(setup.ArgoCD)}
+	appliers := []string{string(install.Flux), string(install.ArgoCD)}
 	cobra.CheckErr(cmd.RegisterFlagCompletionFunc("applier", cobra.FixedCompletions(appliers, cobra.ShellCompDirectiveNoFileComp)))
 	return cmd
 }
@@ -103,7 +103,7 @@ func (f *setupFlags) addTo(cmd *cobra.Command) {
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 5*time.Minute, "how long each step may take")
 }
 
-func (f *setupFlags) open(cmd *cobra.Command, c *cluster) (*setup.Cluster, error) {
+func (f *setupFlags) open(cmd *cobra.Command, c *cluster) (*install.Cluster, error) {
 	namespace := *c.flags.Namespace
 	switch {
 	case f.timeout <= 0:
@@ -115,9 +115,9 @@ func (f *setupFlags) open(cmd *cobra.Command, c *cluster) (*setup.Cluster, error
 	if err != nil {
 		return nil, err
 	}
-	target, err := setup.Open(cmd.Context(), config, namespace, f.timeout, func(line string) { printLine(cmd.OutOrStdout(), line) })
+	target, err := install.Open(cmd.Context(), config, namespace, f.timeout, func(line string) { printLine(cmd.OutOrStdout(), line) })
 	if err != nil {
-		return nil, failure{setup.Unchanged(cmd.Context(), err)}
+		return nil, failure{install.Unchanged(cmd.Context(), err)}
 	}
 	return target, nil
 }
@@ -134,10 +134,10 @@ func (f *setupFlags) confirm(cmd *cobra.Command) error {
 }
 
 // request checks the arguments, and reads the files of values.
-func (f *installFlags) request(cmd *cobra.Command) (r setup.Request, err error) {
-	r = setup.Request{Applier: setup.Applier(f.applier), Registry: publishedIn, KeepVersion: f.keepVersion, Wait: f.wait}
+func (f *installFlags) request(cmd *cobra.Command) (r install.Request, err error) {
+	r = install.Request{Applier: install.Applier(f.applier), Registry: publishedIn, KeepVersion: f.keepVersion, Wait: f.wait}
 	switch {
-	case !slices.Contains([]setup.Applier{"", setup.Flux, setup.ArgoCD}, r.Applier):
+	case !slices.Contains([]install.Applier{"", install.Flux, install.ArgoCD}, r.Applier):
 		return r, fmt.Errorf("--applier takes flux or argocd, not %q", f.applier)
 	case f.chart != "" && !f.export:
 		return r, errors.New("--chart needs --export; an install uses the built-in chart")
@@ -145,7 +145,7 @@ func (f *installFlags) request(cmd *cobra.Command) (r setup.Request, err error) 
 		return r, errors.New("--chart takes oci://REGISTRY/PATH, without a version or a credential")
 	}
 	if cmd.Flags().Changed("image") {
-		if r.Image, err = setup.ParseImage(f.image); err != nil {
+		if r.Image, err = install.ParseImage(f.image); err != nil {
 			return r, fmt.Errorf("--image: %w", err)
 		}
 	}
@@ -153,7 +153,7 @@ func (f *installFlags) request(cmd *cobra.Command) (r setup.Request, err error) 
 	return r, err
 }
 
-func (f *installFlags) runExport(cmd *cobra.Command, target *setup.Cluster, request setup.Request) error {
+func (f *installFlags) runExport(cmd *cobra.Command, target *install.Cluster, request install.Request) error {
 	plan, err := target.Plan(cmd.Context(), request)
 	if err != nil {
 		return err
@@ -161,11 +161,11 @@ func (f *installFlags) runExport(cmd *cobra.Command, target *setup.Cluster, requ
 	return plan.Export(cmd.OutOrStdout(), f.chart)
 }
 
-func (f *installFlags) run(cmd *cobra.Command, c *cluster, target *setup.Cluster, request setup.Request) error {
+func (f *installFlags) run(cmd *cobra.Command, c *cluster, target *install.Cluster, request install.Request) error {
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
 	plan, err := target.PlanInstall(ctx, request)
 	if err != nil {
-		return setup.Unchanged(ctx, err)
+		return install.Unchanged(ctx, err)
 	}
 	printLine(out, c.headline())
 	for _, line := range plan.Lines() {

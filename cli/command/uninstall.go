@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-gitops/holdfast/cli/setup"
+	"github.com/holdfast-gitops/holdfast/cli/install"
 )
 
 // uninstallFlags are the flags of holdfast uninstall.
@@ -42,11 +42,11 @@ Exit codes: 0 Holdfast is removed, 1 it is not, 2 wrong arguments.`,
 	return cmd
 }
 
-func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *setup.Cluster) error {
+func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *install.Cluster) error {
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
 	removal, err := target.PlanRemoval(ctx)
 	if err != nil {
-		return setup.Unchanged(ctx, err)
+		return install.Unchanged(ctx, err)
 	}
 	if len(removal.Steps) == 0 {
 		printLine(out, "Holdfast is not installed.")
@@ -83,10 +83,10 @@ func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *setup.Clust
 	return nil
 }
 
-func (f *uninstallFlags) checkLosses(cmd *cobra.Command, target *setup.Cluster, removal *setup.Removal) error {
+func (f *uninstallFlags) checkLosses(cmd *cobra.Command, target *install.Cluster, removal *install.Removal) error {
 	losses, err := target.Losses(cmd.Context(), removal)
 	if err != nil {
-		return setup.Unchanged(cmd.Context(), err)
+		return install.Unchanged(cmd.Context(), err)
 	}
 	for _, line := range losses {
 		printLine(cmd.ErrOrStderr(), line)
