@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
-	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/cli/check"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
 
@@ -54,7 +54,7 @@ func findSharedIn(ctx context.Context, adopter adopt.Adopter, adoptions []*adopt
 	if err != nil {
 		return err
 	}
-	files := checkout.Of(ctx, commit, adoptions[0].Source().URL)
+	files := check.Of(ctx, commit, adoptions[0].Source().URL)
 	fetching, cancel := context.WithTimeout(ctx, searchBasesWithin)
 	defer cancel()
 	withListed := withBases(fetching, renderer, listed, "", dir)

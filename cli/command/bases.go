@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
-	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/cli/check"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/bases"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -81,7 +81,7 @@ func baseHostsOfBranch(ctx context.Context, c client.Client, appliers []adopt.Ap
 		if err != nil {
 			return err
 		}
-		files := checkout.Of(ctx, commit, appliers[0].Source.URL)
+		files := check.Of(ctx, commit, appliers[0].Source.URL)
 		renderer := withBases(ctx, render.New(checkedFiles, nil), nil, "", dir)
 		for _, a := range appliers {
 			hosts = append(hosts, files.MissingHosts(renderer, a.ManifestFolder())...)

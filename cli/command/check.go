@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/cli/check"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -33,7 +33,9 @@ On Linux, that includes the charts of Applications. It changes nothing, needs no
 		Example: "  holdfast check\n  holdfast check clusters/production/team-a\n  holdfast check --pull=charts.example.org",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return failed(inTempDir(func(tempDir string) error { return check(cmd, cmp.Or(append(args, ".")...), hosts, output, tempDir) }))
+			return failed(inTempDir(func(tempDir string) error {
+				return checkFolder(cmd, cmp.Or(append(args, ".")...), hosts, output, tempDir)
+			}))
 		},
 	}
 	cmd.Flags().Func("pull", "pull the charts that are not in Git, and remote bases, from these `HOSTS`, such as charts.example.org,*.example.com (default: none)", hosts.Add)
@@ -41,8 +43,8 @@ On Linux, that includes the charts of Applications. It changes nothing, needs no
 	return cmd
 }
 
-func check(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output format, tempDir string) error {
-	d, err := checkout.Open(cmd.Context(), folder)
+func checkFolder(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output format, tempDir string) error {
+	d, err := check.Open(cmd.Context(), folder)
 	if err != nil {
 		return err
 	}
@@ -67,7 +69,7 @@ func check(cmd *cobra.Command, folder string, hosts gitstore.Hosts, output forma
 }
 
 // printMissingHosts prints the flag that all charts and remote bases need which were not pulled.
-func printMissingHosts(out io.Writer, report checkout.Report) {
+func printMissingHosts(out io.Writer, report check.Report) {
 	var hosts []string
 	missing := "the charts that are not in Git"
 	for _, a := range report.Appliers {
@@ -90,7 +92,7 @@ type checkRun struct {
 	typed  string // the folder as the user has named it
 	folder string // the same, from the root
 	output format
-	report checkout.Report
+	report check.Report
 }
 
 // Search shows the progress before the first result.
@@ -107,13 +109,13 @@ func (r *checkRun) Begin(name string, number, total int) {
 }
 
 // Done counts an applier, and prints it unless the output is for programs.
-func (r *checkRun) Done(a checkout.Applier) {
+func (r *checkRun) Done(a check.Applier) {
 	r.report.Add(a)
 	if r.output != "" {
 		return
 	}
 	out := r.cmd.OutOrStdout()
-	if a.Name == "" && a.Folder != r.folder && slices.ContainsFunc(a.Objects, func(o checkout.Object) bool { return !render.Within(a.Folder, o.File) }) {
+	if a.Name == "" && a.Folder != r.folder && slices.ContainsFunc(a.Objects, func(o check.Object) bool { return !render.Within(a.Folder, o.File) }) {
 		printLine(out, "overlay "+a.Folder)
 	}
 	printApplier(out, a, func(file string) string {
@@ -126,7 +128,7 @@ func (r *checkRun) Done(a checkout.Applier) {
 }
 
 // printTotals gives a share only if all objects were counted. brief leaves out the causes, which one folder's lines have shown.
-func printTotals(out io.Writer, report checkout.Report, brief bool) {
+func printTotals(out io.Writer, report check.Report, brief bool) {
 	line := fmt.Sprintf("live edits of %d of %d objects can be written", report.Writable, report.Objects)
 	if brief {
 		printLine(out, line)
@@ -140,7 +142,7 @@ func printTotals(out io.Writer, report checkout.Report, brief bool) {
 	printCounts(out, "sources whose objects are not counted", report.Omitted)
 }
 
-func printApplier(out io.Writer, a checkout.Applier, shown func(file string) string) {
+func printApplier(out io.Writer, a check.Applier, shown func(file string) string) {
 	indent := ""
 	if a.Name != "" {
 		verdict := strings.TrimSpace("can be held " + a.Condition)
@@ -157,7 +159,7 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 	}
 	for _, c := range a.Omitted {
 		verdict := ": no: "
-		if len(c.Hosts) > 0 || c.Code == checkout.NotTried {
+		if len(c.Hosts) > 0 || c.Code == check.NotTried {
 			verdict = ": "
 		}
 		printLine(out, indent+shown(c.File)+verdict+c.Message)
@@ -184,7 +186,7 @@ func printApplier(out io.Writer, a checkout.Applier, shown func(file string) str
 }
 
 // describeTrials returns the verdict for each field of a workload.
-func describeTrials(trials []checkout.Trial) string {
+func describeTrials(trials []check.Trial) string {
 	var parts []string
 	for _, t := range trials {
 		if t.Refusal != nil {

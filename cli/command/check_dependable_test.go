@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
-	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/cli/check"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -107,14 +107,14 @@ func TestASlowBuildCostsOnlyItsOwnFolder(t *testing.T) {
 		}
 		return kustomize.Build(folder, files)
 	})
-	root, err := checkout.Open(t.Context(), dir)
+	root, err := check.Open(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var progress bytes.Buffer
 	run := &checkRun{cmd: &cobra.Command{}, output: "json"}
 	run.cmd.SetErr(&progress)
-	if err := root.Check(renderer, run); err != nil || run.report.Writable != 1 || run.report.Omitted[checkout.TooSlow] != 1 {
+	if err := root.Check(renderer, run); err != nil || run.report.Writable != 1 || run.report.Omitted[check.TooSlow] != 1 {
 		t.Errorf("%v: %+v", err, run.report)
 	}
 	if !strings.Contains(progress.String(), "checking 2 of 2: Kustomization flux-system/quick\n") {
@@ -155,7 +155,7 @@ func TestTheOtherAppliersOfAFolderAreNamed(t *testing.T) {
 			row.files["base/kustomization.yaml"] = "resources: [a.yaml]"
 			row.files["base/a.yaml"] = manifest("v1", "ConfigMap")
 			dir := write(t, row.files)
-			c, err := checkout.Open(t.Context(), dir)
+			c, err := check.Open(t.Context(), dir)
 			if err != nil {
 				t.Fatal(err)
 			}

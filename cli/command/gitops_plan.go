@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/checkout"
+	"github.com/holdfast-gitops/holdfast/cli/check"
 	"github.com/holdfast-gitops/holdfast/cli/pull"
 )
 
@@ -68,7 +68,7 @@ func (s *session) plan(local string) (pull.Planned, error) {
 	if local == "" {
 		return s.Plan(s.ctx, s.source)
 	}
-	d, err := checkout.Open(s.ctx, filepath.Join(local, pull.Folder(s.source)))
+	d, err := check.Open(s.ctx, filepath.Join(local, pull.Folder(s.source)))
 	if err != nil {
 		return pull.Planned{}, fmt.Errorf("--local must be the root of a checkout that has source.path: %w", err)
 	}
@@ -83,7 +83,7 @@ func (g *gitops) validateCommand() *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			folder := append(args, ".")[0]
-			d, errOpen := checkout.Open(cmd.Context(), folder)
+			d, errOpen := check.Open(cmd.Context(), folder)
 			renderer, err := newRenderer(cmd.Context())
 			if err := errors.Join(errOpen, err); err != nil {
 				return failure{err}

@@ -1,4 +1,4 @@
-package checkout
+package check
 
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"

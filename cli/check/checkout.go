@@ -1,5 +1,5 @@
-// Package checkout reads a repository, finds the appliers that it declares, and judges what they apply.
-package checkout
+// Package check reads a repository, finds the appliers that it declares, and judges what they apply.
+package check
 
 import (
 	"context"
