@@ -16,7 +16,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/gitops"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/program/child"
@@ -24,13 +24,13 @@ import (
 )
 
 // gitops is what the verbs of holdfast gitops share.
-type gitops struct {
+type gitopsCommands struct {
 	*cluster
 	output format
 }
 
 func gitopsCommand(c *cluster) *cobra.Command {
-	g := &gitops{cluster: c}
+	g := &gitopsCommands{cluster: c}
 	cmd := &cobra.Command{
 		Use:   "gitops",
 		Short: "Apply a Git repository without Flux or Argo CD, in short runs",
@@ -53,20 +53,20 @@ func gitopsCommand(c *cluster) *cobra.Command {
 
 // session is one verb at work in a cluster.
 type session struct {
-	pull.Puller
+	gitops.Puller
 	ctx    context.Context
 	out    io.Writer
 	source *v1alpha1.GitOpsSource // nil if the verb names none
 }
 
-func (g *gitops) open(cmd *cobra.Command, c cluster) (*session, error) {
+func (g *gitopsCommands) open(cmd *cobra.Command, c cluster) (*session, error) {
 	config, err := c.config()
 	if err != nil {
 		return nil, err
 	}
 	// A warning can quote a value. By the user agent, gitmirror knows an applier.
 	config.Timeout, config.UserAgent, config.WarningHandlerWithContext = time.Minute, v1alpha1.GitOpsFieldManager, rest.NoWarnings{}
-	s := &session{ctx: cmd.Context(), out: cmd.OutOrStdout(), Puller: pull.Puller{Config: config,
+	s := &session{ctx: cmd.Context(), out: cmd.OutOrStdout(), Puller: gitops.Puller{Config: config,
 		Progress: func(text string, args ...any) { printLine(cmd.ErrOrStderr(), fmt.Sprintf(text, args...)) }}}
 	if s.Renderer, err = newRenderer(cmd.Context()); err == nil {
 		s.Client, err = access.ClientFor(config)
@@ -100,7 +100,7 @@ func (s *session) load(name client.ObjectKey) error {
 }
 
 // withSource returns a command that loads the source in its argument, if there is one, and then calls do.
-func (g *gitops) withSource(do func(*session) error) func(*cobra.Command, []string) error {
+func (g *gitopsCommands) withSource(do func(*session) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		var name client.ObjectKey
 		if len(args) > 0 {

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/gitops"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
 )
 
@@ -27,7 +27,7 @@ type bootstrapFlags struct {
 	timer                   timer.Options
 }
 
-func (g *gitops) bootstrapCommand() *cobra.Command {
+func (g *gitopsCommands) bootstrapCommand() *cobra.Command {
 	var f bootstrapFlags
 	cmd := &cobra.Command{
 		Use:   "bootstrap URL",
@@ -74,7 +74,7 @@ With --timer, later runs start by themselves. If the source exists, it changes o
 	return cmd
 }
 
-func (g *gitops) bootstrap(cmd *cobra.Command, s *session, url string, f bootstrapFlags) error {
+func (g *gitopsCommands) bootstrap(cmd *cobra.Command, s *session, url string, f bootstrapFlags) error {
 	secrets, err := f.secrets()
 	if err != nil {
 		return err
@@ -82,7 +82,7 @@ func (g *gitops) bootstrap(cmd *cobra.Command, s *session, url string, f bootstr
 	if s.source.UID != "" && s.source.Spec.Source.URL != url && !cmd.Flags().Changed("name") {
 		return fmt.Errorf("the source %s exists with another URL; give --name, a new one or this one", f.name)
 	}
-	request := pull.Request{First: s.source.Status.AppliedCommit == ""}
+	request := gitops.Request{First: s.source.Status.AppliedCommit == ""}
 	f.fill(s.source, url, secrets, cmd.Flags())
 	if err := s.Bootstrap(s.ctx, s.source, secrets); err != nil {
 		return err
@@ -99,9 +99,9 @@ func (g *gitops) bootstrap(cmd *cobra.Command, s *session, url string, f bootstr
 	return errors.Join(err, s.installTimer(f.timer)) // also after a failure, so that a corrected commit needs no person
 }
 
-func (f bootstrapFlags) secrets() (pull.Secrets, error) {
+func (f bootstrapFlags) secrets() (gitops.Secrets, error) {
 	credential, failed := f.credential.read()
-	given := pull.Secrets{Credential: credential, TrustedKeys: map[string][]byte{}}
+	given := gitops.Secrets{Credential: credential, TrustedKeys: map[string][]byte{}}
 	for i, file := range f.trusted {
 		keys, err := readText(file)
 		given.TrustedKeys[fmt.Sprint("keys-", i+1)], failed = keys, errors.Join(failed, err)
@@ -110,7 +110,7 @@ func (f bootstrapFlags) secrets() (pull.Secrets, error) {
 }
 
 // fill writes the flags that were given into a source.
-func (f bootstrapFlags) fill(s *v1alpha1.GitOpsSource, url string, secrets pull.Secrets, flags *pflag.FlagSet) {
+func (f bootstrapFlags) fill(s *v1alpha1.GitOpsSource, url string, secrets gitops.Secrets, flags *pflag.FlagSet) {
 	source, safety, sync := &s.Spec.Source, &s.Spec.Safety, &s.Spec.Sync
 	if source.URL = url; len(secrets.Credential) > 0 {
 		source.SecretRef = cmp.Or(source.SecretRef, &v1alpha1.LocalReference{Name: s.Name + "-git"})

@@ -9,13 +9,13 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/check"
-	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/gitops"
 )
 
 // errChanges ends a plan that has changes. It is no failure.
 var errChanges = errors.New("the plan has changes")
 
-func (g *gitops) planCommand() *cobra.Command {
+func (g *gitopsCommands) planCommand() *cobra.Command {
 	var local string
 	cmd := &cobra.Command{
 		Use:   "plan [NAMESPACE/]SOURCE",
@@ -37,7 +37,7 @@ Exit codes: 0 nothing to do; 2 changes; 1 the commit is blocked, or any error.`,
 			err = g.output.show(s.out, struct {
 				Plan     *v1alpha1.Plan             `json:"plan"`
 				LeftOver []v1alpha1.ObjectReference `json:"leftOver,omitempty"`
-				Diffs    []pull.Diff                `json:"diffs,omitempty"`
+				Diffs    []gitops.Diff              `json:"diffs,omitempty"`
 				Rejected []string                   `json:"rejected,omitempty"`
 			}{p.Plan, p.LeftOver, diffs, p.Rejected}, func() {
 				for i := 0; len(p.Rejected) > 1 && i < len(p.Rejected); i++ { // the error names a single one
@@ -64,18 +64,18 @@ Exit codes: 0 nothing to do; 2 changes; 1 the commit is blocked, or any error.`,
 	return cmd
 }
 
-func (s *session) plan(local string) (pull.Planned, error) {
+func (s *session) plan(local string) (gitops.Planned, error) {
 	if local == "" {
 		return s.Plan(s.ctx, s.source)
 	}
-	d, err := check.Open(s.ctx, filepath.Join(local, pull.Folder(s.source)))
+	d, err := check.Open(s.ctx, filepath.Join(local, gitops.Folder(s.source)))
 	if err != nil {
-		return pull.Planned{}, fmt.Errorf("--local must be the root of a checkout that has source.path: %w", err)
+		return gitops.Planned{}, fmt.Errorf("--local must be the root of a checkout that has source.path: %w", err)
 	}
 	return s.PlanFolder(s.ctx, s.source, d.Folder, d), nil
 }
 
-func (g *gitops) validateCommand() *cobra.Command {
+func (g *gitopsCommands) validateCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "validate [FOLDER]",
 		Short: "Check without a cluster that a folder builds, and has nothing that a run refuses",
@@ -93,7 +93,7 @@ func (g *gitops) validateCommand() *cobra.Command {
 				Problem string `json:"problem,omitempty"`
 			}
 			var problem error
-			if result.Objects, problem = pull.Validate(renderer, d.Folder, d); problem != nil {
+			if result.Objects, problem = gitops.Validate(renderer, d.Folder, d); problem != nil {
 				result.Problem = problem.Error()
 			}
 			return failed(errors.Join(problem, g.output.show(cmd.OutOrStdout(), result, func() {

@@ -12,13 +12,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/gitops"
 	"github.com/holdfast-gitops/holdfast/cli/timer"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 )
 
-func (g *gitops) reconcileCommand() *cobra.Command {
-	var request pull.Request
+func (g *gitopsCommands) reconcileCommand() *cobra.Command {
+	var request gitops.Request
 	var metricsFile string
 	cmd := &cobra.Command{
 		Use:   "reconcile --once [NAMESPACE/]SOURCE",
@@ -33,8 +33,8 @@ Exit codes: 0 it is applied, or the run was skipped and says why; 1 it is blocke
 			if metricsFile == "" {
 				return err
 			}
-			lock, errLock := pull.ReadLock(s.ctx, s.Client, s.source)
-			return errors.Join(err, errLock, pull.WriteGauges(metricsFile, s.source, lock, time.Since(begin)))
+			lock, errLock := gitops.ReadLock(s.ctx, s.Client, s.source)
+			return errors.Join(err, errLock, gitops.WriteGauges(metricsFile, s.source, lock, time.Since(begin)))
 		}),
 	}
 	cmd.Flags().Bool("once", false, "run once and end; required, because there is no other mode")
@@ -46,7 +46,7 @@ Exit codes: 0 it is applied, or the run was skipped and says why; 1 it is blocke
 }
 
 // reconcile makes one run and prints its result.
-func (g *gitops) reconcile(s *session, request pull.Request) error {
+func (g *gitopsCommands) reconcile(s *session, request gitops.Request) error {
 	result, err := s.Reconcile(s.ctx, s.source, request)
 	if err != nil {
 		return err
@@ -82,7 +82,7 @@ func printLeftOver(out io.Writer, s *v1alpha1.GitOpsSource, refs []v1alpha1.Obje
 	}
 }
 
-func (g *gitops) suspendCommand() *cobra.Command {
+func (g *gitopsCommands) suspendCommand() *cobra.Command {
 	var message string
 	cmd := &cobra.Command{
 		Use:   "suspend [NAMESPACE/]SOURCE",
@@ -96,7 +96,7 @@ func (g *gitops) suspendCommand() *cobra.Command {
 
 // suspend stops the runs of the source. Without a message, it keeps the note of an earlier suspend.
 func (s *session) suspend(message string) error {
-	lock, err := pull.ReadLock(s.ctx, s.Client, s.source)
+	lock, err := gitops.ReadLock(s.ctx, s.Client, s.source)
 	if err != nil {
 		return err
 	}
@@ -112,20 +112,20 @@ func (s *session) suspend(message string) error {
 	if message != "" {
 		note += ": " + oneLine(message)
 	}
-	if err := pull.Suspend(s.ctx, s.Client, s.source, note); err != nil {
+	if err := gitops.Suspend(s.ctx, s.Client, s.source, note); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.out, "%s is suspended; a run that is under way stops within seconds\n", client.ObjectKeyFromObject(s.source))
 	return nil
 }
 
-func (g *gitops) resumeCommand() *cobra.Command {
+func (g *gitopsCommands) resumeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "resume [NAMESPACE/]SOURCE",
 		Short: "End a suspend",
 		Args:  cobra.ExactArgs(1),
 		RunE: g.withSource(func(s *session) error {
-			if err := pull.Suspend(s.ctx, s.Client, s.source, ""); err != nil {
+			if err := gitops.Suspend(s.ctx, s.Client, s.source, ""); err != nil {
 				return err
 			}
 			fmt.Fprintf(s.out, "%s is resumed\n", client.ObjectKeyFromObject(s.source))
@@ -134,7 +134,7 @@ func (g *gitops) resumeCommand() *cobra.Command {
 	}
 }
 
-func (g *gitops) removeCommand() *cobra.Command {
+func (g *gitopsCommands) removeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "rm [NAMESPACE/]SOURCE",
 		Short: "Remove a source and its timer, and leave its objects",
@@ -154,7 +154,7 @@ func (g *gitops) removeCommand() *cobra.Command {
 				return err
 			}
 			fmt.Fprintf(s.out, "%s is removed; its %d objects and its Secrets stay\n", name, len(s.source.Status.Inventory))
-			return errors.Join(client.IgnoreNotFound(s.Client.Delete(s.ctx, lease)), os.RemoveAll(pull.CacheDir(s.source)))
+			return errors.Join(client.IgnoreNotFound(s.Client.Delete(s.ctx, lease)), os.RemoveAll(gitops.CacheDir(s.source)))
 		}),
 	}
 }

@@ -15,14 +15,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/gitops"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // sourceStatus is what status says of one source.
 type sourceStatus struct {
 	Name string `json:"name"`
-	pull.Lock
+	gitops.Lock
 	Ready         *metav1.Condition          `json:"ready,omitempty"`
 	AppliedCommit string                     `json:"appliedCommit,omitempty"`
 	Objects       int                        `json:"objects"`
@@ -33,7 +33,7 @@ type sourceStatus struct {
 	source *v1alpha1.GitOpsSource
 }
 
-func (g *gitops) statusCommand() *cobra.Command {
+func (g *gitopsCommands) statusCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "status [[NAMESPACE/]SOURCE]",
 		Short: "Show what the last run found, for one source or for all",
@@ -47,7 +47,7 @@ func (g *gitops) statusCommand() *cobra.Command {
 			}
 			all := []sourceStatus{}
 			for _, source := range slices.DeleteFunc(list.Items, func(source v1alpha1.GitOpsSource) bool { return source.Spec.ApplyTriggerRef != nil }) {
-				lock, err := pull.ReadLock(s.ctx, s.Client, &source)
+				lock, err := gitops.ReadLock(s.ctx, s.Client, &source)
 				if err != nil {
 					return err
 				}
@@ -74,7 +74,7 @@ func (s sourceStatus) print(out io.Writer) {
 	if s.Suspended != "" {
 		fmt.Fprintln(out, "  "+bold(out, "SUSPENDED "+oneLine(s.Suspended)))
 	}
-	line("source", fmt.Sprintf("%s, branch %s, folder %s", spec.Source.URL, cmp.Or(spec.Source.Ref, "HEAD"), pull.Folder(s.source)))
+	line("source", fmt.Sprintf("%s, branch %s, folder %s", spec.Source.URL, cmp.Or(spec.Source.Ref, "HEAD"), gitops.Folder(s.source)))
 	line("sync", fmt.Sprintf("automated %t, interval %s, selfHeal %t, wait %t, prune %t", spec.Sync.Automated, s.source.Interval(), spec.Sync.SelfHeal, spec.Sync.Wait, spec.Safety.Prune))
 	if s.Ready == nil {
 		line("ready", "Unknown: there was no run yet")
@@ -110,7 +110,7 @@ func bold(out io.Writer, text string) string {
 	return text
 }
 
-func (g *gitops) historyCommand() *cobra.Command {
+func (g *gitopsCommands) historyCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "history [NAMESPACE/]SOURCE",
 		Short: "List the last runs that changed something, the newest first",

@@ -8,21 +8,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/pull"
+	"github.com/holdfast-gitops/holdfast/cli/gitops"
 )
 
 func TestASecondSuspendWithoutAMessageKeepsTheReason(t *testing.T) {
 	const note = "by ada at noon: the disk is full"
 	var out strings.Builder
-	s := &session{ctx: t.Context(), out: &out, Puller: pull.Puller{Client: fake.NewFakeClient()},
+	s := &session{ctx: t.Context(), out: &out, Puller: gitops.Puller{Client: fake.NewFakeClient()},
 		source: &v1alpha1.GitOpsSource{ObjectMeta: metav1.ObjectMeta{Namespace: "edge", Name: "site"}}}
-	if err := pull.Suspend(s.ctx, s.Client, s.source, note); err != nil {
+	if err := gitops.Suspend(s.ctx, s.Client, s.source, note); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.suspend(""); err != nil {
 		t.Fatal(err)
 	}
-	if lock, err := pull.ReadLock(s.ctx, s.Client, s.source); err != nil || lock.Suspended != note || !strings.Contains(out.String(), note) {
+	if lock, err := gitops.ReadLock(s.ctx, s.Client, s.source); err != nil || lock.Suspended != note || !strings.Contains(out.String(), note) {
 		t.Errorf("%+v, %v, and it says %q", lock, err, &out)
 	}
 }

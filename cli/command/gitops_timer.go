@@ -29,7 +29,7 @@ func addTimerFlags(cmd *cobra.Command, o *timer.Options) {
 	flags.StringVar(&o.MetricsFile, "metrics-file", "", "for systemd: each run writes gauges to this file, for node_exporter")
 }
 
-func (g *gitops) timerCommand() *cobra.Command {
+func (g *gitopsCommands) timerCommand() *cobra.Command {
 	var o timer.Options
 	cmd := &cobra.Command{
 		Use:   "timer [NAMESPACE/]SOURCE --timer KIND --service-account NAME",
@@ -61,7 +61,7 @@ func (s *session) installTimer(o timer.Options) error {
 }
 
 // grant prepares the account of a timer, and completes o. It returns a session as that account, once its rights are in force.
-func (g *gitops) grant(cmd *cobra.Command, s *session, o *timer.Options) (*session, error) {
+func (g *gitopsCommands) grant(cmd *cobra.Command, s *session, o *timer.Options) (*session, error) {
 	if o.Kind != timer.CronJob {
 		if err := g.describeMachine(o); err != nil {
 			return nil, err
@@ -95,7 +95,7 @@ func (g *gitops) grant(cmd *cobra.Command, s *session, o *timer.Options) (*sessi
 }
 
 // describeMachine adds to o how a unit finds this program and this cluster.
-func (g *gitops) describeMachine(o *timer.Options) error {
+func (g *gitopsCommands) describeMachine(o *timer.Options) error {
 	raw, errConfig := g.loader().RawConfig()
 	program, err := os.Executable()
 	o.Program, o.Context = program, cmp.Or(*g.flags.Context, raw.CurrentContext)
