@@ -17,7 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/gitops"
-	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/cli/gitops/timer"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/program/child"
 	"github.com/holdfast-gitops/holdfast/internal/render"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/gitops"
-	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/cli/gitops/timer"
 )
 
 // bootstrapFlags are the flags of holdfast gitops bootstrap.

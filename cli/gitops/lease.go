@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/cli/gitops/timer"
 )
 
 // A run ends before its Lease can expire, so that two runs never overlap.

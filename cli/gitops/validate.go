@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/timer"
+	"github.com/holdfast-gitops/holdfast/cli/gitops/timer"
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/verify"
 	"github.com/holdfast-gitops/holdfast/internal/render"
