@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 )
@@ -62,7 +62,7 @@ func kindsOfRelease(release *unstructured.Unstructured) (all []AppliedKind) {
 
 // noteHandOver warns, with the command that grants it, if gitmirror lacks the right that git revert needs for the applier's releases.
 func (a *Adoption) noteHandOver(g grants) {
-	if a.oldTrigger == nil || a.oldTrigger.Common().OnTakeBack == v1alpha1.OnTakeBackRemove { // the holder does it
+	if a.oldTrigger == nil || binding.SettingsOf(a.oldTrigger).RemovesOnTakeBack() { // the holder does it
 		return
 	}
 	var namespaces []string

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/undo"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	oldvalues "github.com/holdfast-gitops/holdfast/internal/undo"
 	"github.com/holdfast-gitops/holdfast/internal/undo/seal"
@@ -94,5 +95,5 @@ func (u *undoing) holderTakesBack(ctx context.Context, target *v1alpha1.GitTarge
 		return false
 	}
 	source := trigger.Reported().Source
-	return trigger.Common().OnTakeBack == v1alpha1.OnTakeBackRemove && source != nil && source.HandsOver
+	return binding.SettingsOf(trigger).RemovesOnTakeBack() && source != nil && source.HandsOver
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/githost"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -90,10 +91,10 @@ func (g gatherer) readObjects(ctx context.Context) error {
 			g.Triggered[flavour] = true
 		}
 		for _, t := range triggers {
-			if t.Common().OnTakeBack == v1alpha1.OnTakeBackRemove {
+			if binding.SettingsOf(t).RemovesOnTakeBack() {
 				g.Removing = append(g.Removing, t)
 			}
-			if t.Common().PendingEdits == v1alpha1.PendingEditsKeepFields && t.Common().Cluster() == v1alpha1.DefaultKubeProvider {
+			if binding.SettingsOf(t).KeepsFields() && t.Common().Cluster() == v1alpha1.DefaultKubeProvider {
 				g.Keeping = append(g.Keeping, t)
 			}
 		}

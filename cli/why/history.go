@@ -8,6 +8,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -148,7 +149,8 @@ func (q Question) undoCommand(m Mirror, f Finding) string {
 	lacksValues := func(e v1alpha1.WaitingEdit) bool { return e.Object == o && e.State == v1alpha1.EditFindingValues }
 	authors, _ := q.inReview(q.requestIn(t, f.Edits), f.Edits)
 	needsRestore := len(authors) > 1 || slices.ContainsFunc(t.Status.Waiting, lacksValues)
-	if needsRestore && !undoRestores(m.Trigger) {
+	canRestore := m.Trigger != nil && binding.SettingsOf(m.Trigger).LetsUndoRestore()
+	if needsRestore && !canRestore {
 		return ""
 	}
 	command := "holdfast undo " + status.ShellWord(status.KindArgument(o)+"/"+o.Name)
@@ -156,12 +158,4 @@ func (q Question) undoCommand(m Mirror, f Finding) string {
 		command += " -n " + status.ShellWord(o.Namespace)
 	}
 	return command
-}
-
-// undoRestores reports whether holdfast undo may write the old values itself. The trigger may be nil.
-func undoRestores(trigger v1alpha1.Trigger) bool {
-	if trigger == nil {
-		return false
-	}
-	return trigger.Common().OnEdit == v1alpha1.OnEditRunIfNeeded || trigger.Common().OnTakeBack == v1alpha1.OnTakeBackRemove
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -65,8 +66,7 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []core.Res
 	}
 	t.Unheld = s.Trigger == nil
 	if s.Trigger != nil {
-		settings := run.SettingsOf(s.Trigger)
-		t.OnEdit, t.OnTakeBack, t.PendingEdits = settings.OnEdit, settings.OnTakeBack, settings.PendingEdits
+		t.Settings = binding.EffectiveSettings(s.Trigger)
 		lastApply(s.Trigger, &t)
 	}
 	t.Spoke = spoke(s)
@@ -115,7 +115,7 @@ func style(s conditions.TargetSeen) branch.Style {
 // beganWithoutRun reports whether the applier's own last run stands in for an operation.
 func beganWithoutRun(t v1alpha1.Trigger) bool {
 	st := t.Reported()
-	return st.Operation == nil && st.AtRest != nil && st.AtRest.Commit != "" && t.Common().OnEdit == v1alpha1.OnEditRunIfNeeded
+	return st.Operation == nil && st.AtRest != nil && st.AtRest.Commit != "" && binding.SettingsOf(t).RunsOnlyIfNeeded()
 }
 
 // lastApply adds to a target whether the trigger holds its applier, and what its last operation has applied.

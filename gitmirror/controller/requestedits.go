@@ -8,13 +8,14 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // planEdits returns what the edits that no run has dealt with mean for the tip. It adds their take-backs to the targets.
 func planEdits(t v1alpha1.Trigger, of *targets, tip string, proven run.Proof) run.Plan {
 	seen := run.Seen{
-		Settings: run.SettingsOf(t), Status: t.Reported(), Git: of.commits, Proven: proven, Asked: of.deploys,
+		Settings: binding.EffectiveSettings(t), Status: t.Reported(), Git: of.commits, Proven: proven, Asked: of.deploys,
 		Commits: of.between("", tip), InReview: of.requests.Objects(),
 	}
 	_, seen.ArgoCD = t.(*v1alpha1.ArgoCDTrigger)

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -99,7 +100,7 @@ func (r *RequestReconciler) unfetched(t v1alpha1.Trigger, of targets) *apply.Unf
 	lacks := func(pushed string) bool { return !of.commits.Includes(st.AtRest.Commit, pushed) }
 	if u.Commit != "" && st.AtRest != nil {
 		tip := of.bound[len(of.bound)-1].Tip
-		defers := run.SettingsOf(t).OnEdit == v1alpha1.OnEditRunIfNeeded
+		defers := binding.EffectiveSettings(t).RunsOnlyIfNeeded()
 		isLive := defers && of.commits.AreEdits(of.between(st.AtRest.Commit, tip))
 		u.Applied = isLive || of.commits.Same(st.AtRest.Commit, tip) || !slices.ContainsFunc(of.pushed, lacks)
 	}

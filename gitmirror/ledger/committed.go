@@ -19,7 +19,7 @@ func (l *Ledger) restate(r *Record, now time.Time) {
 		return
 	}
 	state := cmp.Or(r.end, r.fate(), editstate.Of(r.Commit))
-	if state == v1alpha1.EditCommitted && l.defers && r.Commit.Live && r.Commit.Review == nil && !r.debt.given {
+	if state == v1alpha1.EditCommitted && l.settings.RunsOnlyIfNeeded() && r.Commit.Live && r.Commit.Review == nil && !r.debt.given {
 		state = v1alpha1.EditNotDeployed
 	}
 	l.set(r, state, now)
@@ -226,7 +226,7 @@ func (l *Ledger) TakeApply(commit string, sought, found map[string]bool, now tim
 			l.applied = ""
 		case !found[r.awaitedIn()]:
 			continue
-		case l.defers && slices.Contains(spared, r.Commit.Document()):
+		case l.settings.RunsOnlyIfNeeded() && slices.Contains(spared, r.Commit.Document()):
 			r.sparedIn, l.applied = commit, ""
 		case r.Commit.Helm.OfHelmRelease():
 			r.Commit.Helm = r.Commit.Helm.DeepCopy()

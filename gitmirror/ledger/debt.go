@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -49,11 +50,11 @@ func (r *Record) hasOwnFields() bool {
 	return r.Commit.Undoes == "" || isProposedRevert
 }
 
-// Follow takes the settings of the trigger. tracks reports whether one of them needs Undeployed.
-func (l *Ledger) Follow(onEdit v1alpha1.OnEdit, tracks bool, now time.Time) {
-	l.tracks = tracks
-	if defers := onEdit == v1alpha1.OnEditRunIfNeeded; defers != l.defers {
-		l.defers = defers
+// Follow takes the settings of the trigger.
+func (l *Ledger) Follow(settings binding.Settings, now time.Time) {
+	before := l.settings
+	l.settings = settings
+	if settings.RunsOnlyIfNeeded() != before.RunsOnlyIfNeeded() {
 		for _, r := range l.records {
 			l.restate(r, now)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -31,16 +32,14 @@ type Ledger struct {
 	byObject map[v1alpha1.ObjectReference][]*Record
 	counts   map[v1alpha1.EditState]int
 
-	news     []Record // for TakeNews
-	missed   []Undone // for TakeMissed
-	withheld []string // objects that were withheld before the start. The value of their secret may not be known any more
-	applied  string   // the applied commit that all records know of
-	ended    string   // the review branch whose end all records know of
-	defers   bool     // a commit of live edits starts no run
-	tracks   bool     // the trigger needs the edits that no run has dealt with
-	keeps    bool     // the injector keeps the fields of edits in review
-	reviews  bool     // edits go to pull requests
-	arrivals int      // how many edits have reached the branch
+	news     []Record         // for TakeNews
+	missed   []Undone         // for TakeMissed
+	withheld []string         // objects that were withheld before the start. The value of their secret may not be known any more
+	applied  string           // the applied commit that all records know of
+	ended    string           // the review branch whose end all records know of
+	settings binding.Settings // of the trigger
+	reviews  bool             // edits go to pull requests
+	arrivals int              // how many edits have reached the branch
 }
 
 // Open returns a Ledger with the records that a status keeps. Those of the journal come later, as Outcomes.
@@ -254,7 +253,7 @@ func (l *Ledger) Prune(now time.Time, applies bool) {
 		if r.State != v1alpha1.EditNotDeployed {
 			r.fields = slices.DeleteFunc(r.fields, func(f *field) bool { return f.undone.IsZero() && now.Sub(r.Seen) > keepFor })
 		}
-		if !l.tracks && now.Sub(r.Since) > keepFor {
+		if !l.settings.TracksEdits() && now.Sub(r.Since) > keepFor {
 			r.debt.at = time.Time{}
 		}
 		r.unchecked = r.unchecked && applies

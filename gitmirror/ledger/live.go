@@ -218,7 +218,7 @@ func (l *Ledger) Doubts(at Moment) Doubts {
 			}
 			in := writeback.Intent{Object: r.Intent.Object, Gone: r.Intent.Gone, Changes: []object.Change{f.change}, Values: r.Intent.Values}
 			d.Edits, d.fields, d.undone = append(d.Edits, in.InGit()), append(d.fields, f), append(d.undone, f.undone)
-			deferred := l.defers && r.Commit.Helm.OfHelmRelease()
+			deferred := l.settings.RunsOnlyIfNeeded() && r.Commit.Helm.OfHelmRelease()
 			d.spared = append(d.spared, deferred && r.awaitedIn() != "" && !r.debt.given)
 		}
 	}

@@ -30,11 +30,6 @@ type Pending struct {
 	Action   v1alpha1.EditAction
 }
 
-// FollowKeeping takes the trigger's setting for the edits that a run lacks.
-func (l *Ledger) FollowKeeping(way v1alpha1.PendingEdits) {
-	l.keeps = way == v1alpha1.PendingEditsKeepFields
-}
-
 // followFields compares the edits in review with their requests, field by field.
 func (l *Ledger) followFields(followed []*Record, p *pullrequest.State, outdated bool, now time.Time) {
 	for rest := slices.DeleteFunc(slices.Clone(followed), func(r *Record) bool { return r.State != v1alpha1.EditInReview }); len(rest) > 0; {
@@ -83,7 +78,7 @@ func (l *Ledger) followDocument(records []*Record, request pullrequest.Request, 
 		if certain {
 			l.supersede(r, left, request.Superseded, now)
 		}
-		if l.keeps && r.end == "" && r.Commit.Review.State == v1alpha1.ReviewObsolete { // the editor still owns the fields
+		if l.settings.KeepsFields() && r.end == "" && r.Commit.Review.State == v1alpha1.ReviewObsolete { // the editor still owns the fields
 			r.debt.first, r.debt.at, r.debt.created = now, now, false
 		}
 	}

@@ -101,7 +101,7 @@ func (l *Ledger) InHand(stuckAt string) (all []Undeployed) {
 		r.debt.base = cmp.Or(r.debt.base, stuckAt)
 		hasValues := r.Intent.Values.OfHelmRelease() && r.Intent.Values.Refusal == nil
 		unwritable := r.Intent.Values != nil && r.Intent.Values.Refusal != nil
-		proposed := l.keeps && l.reviews && !r.Initial && !unwritable
+		proposed := l.settings.KeepsFields() && l.reviews && !r.Initial && !unwritable
 		if r.debt.base != "" || hasValues || proposed {
 			u := r.undeployed()
 			u.Proposed = proposed

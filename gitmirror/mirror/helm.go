@@ -174,7 +174,7 @@ func (r *running) handOver(res target.Resource, live *unstructured.Unstructured)
 	if err != nil {
 		r.mirror.opts.Log.Error(err, "cannot leave fields to helm-controller", "target", r.name, "object", capture.IdentityOf(live).String())
 	}
-	if t.OnTakeBack != v1alpha1.OnTakeBackRemove { // else the holder does it
+	if !t.RemovesOnTakeBack() { // else the holder does it
 		r.notify(r.ctx, notices)
 	}
 }

@@ -24,8 +24,8 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 	t := r.target.Load()
 	choice := undo.Choice{Folder: undo.Folder{Store: t.repo, Planner: m.planner(name), Path: t.Folder, Reading: t.Reading}}
 	choice.Reading.Secrets = r
-	choice.Restores = asked.PublicKey != "" && t.Restores()
-	choice.Keeps = t.PendingEdits == v1alpha1.PendingEditsKeepFields
+	choice.Restores = asked.PublicKey != "" && t.LetsUndoRestore()
+	choice.Keeps = t.KeepsFields()
 	old := undo.OldValues{Folder: choice.Folder, Live: target.World{Live: t.live}.Lookup(), Documents: r.commits(t).Documents}
 	var snap branch.Snapshot
 	var waits, resuming bool

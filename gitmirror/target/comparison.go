@@ -177,7 +177,7 @@ func (s *State) leaveTakenBack(f Found, c object.Change, by *fact.Fact) bool {
 // awaitsTakeBack reports whether an edit was taken back, and no run has dealt with that.
 func (t Spec) awaitsTakeBack(r ledger.Record) bool {
 	_, owed := r.Owed()
-	if owed && t.tracksEdits() {
+	if owed && t.TracksEdits() {
 		return isTakenBack(r)
 	}
 	return isTakenBack(r) && r.Pushed() && !t.AppliedAt.After(r.Commit.At.Time)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -78,7 +79,7 @@ func requestEnded(r v1alpha1.PullRequest, edits []v1alpha1.CommittedEdit, spec S
 		}
 		ofValues := editsInValues(r, o, edits)
 		for _, edit := range ofValues {
-			all = append(all, notice(object.Referred(edit.Object), reason, "%s: %s", cause, valuesTakenBack(o, edit, spec.OnTakeBack)))
+			all = append(all, notice(object.Referred(edit.Object), reason, "%s: %s", cause, valuesTakenBack(o, edit, spec.Settings)))
 		}
 		if len(ofValues) == 0 {
 			all = append(all, notice(object.Referred(o.Object), reason, "%s: %s", cause, takenBack(r, o, spec)))
@@ -106,7 +107,7 @@ func described(o v1alpha1.ReviewedObject) string {
 func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, spec Spec) string {
 	id, what := object.Referred(o.Object), described(o)
 	switch {
-	case o.Action == v1alpha1.EditCreate && spec.OnTakeBack == v1alpha1.OnTakeBackRemove:
+	case o.Action == v1alpha1.EditCreate && spec.RemovesOnTakeBack():
 		return "the next apply takes back the creation of " + what + ". If the object stays, an Event says why"
 	case o.Action == v1alpha1.EditCreate && r.State == v1alpha1.ReviewMerged:
 		return fmt.Sprintf("the branch has another version of %s, or none. If it has none, run: %s", id, status.DeleteCommand(o.Object))
@@ -114,7 +115,7 @@ func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, spec Spec) str
 		return fmt.Sprintf("only the cluster has the new %s. To delete it, run: %s", what, status.DeleteCommand(o.Object))
 	case o.Action == v1alpha1.EditDelete:
 		return "the next apply takes back the deletion of " + what
-	case spec.PendingEdits == v1alpha1.PendingEditsKeepFields:
+	case spec.KeepsFields():
 		return "the next apply takes back the edit of " + what
 	}
 	return "the next apply takes back the edit of " + what + ", unless the object has a new edit in review by then"
@@ -132,8 +133,8 @@ func editsInValues(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1
 }
 
 // valuesTakenBack is takenBack for an object that Helm makes of the document o.
-func valuesTakenBack(o v1alpha1.ReviewedObject, edit v1alpha1.CommittedEdit, way v1alpha1.OnTakeBack) string {
-	if way == v1alpha1.OnTakeBackRemove {
+func valuesTakenBack(o v1alpha1.ReviewedObject, edit v1alpha1.CommittedEdit, settings binding.Settings) string {
+	if settings.RemovesOnTakeBack() {
 		return fmt.Sprintf("the next apply takes back the edit of %s in %s", described(o), object.Referred(edit.Object))
 	}
 	if edit.Helm.OfHelmRelease() {

@@ -17,11 +17,11 @@ import (
 func (t Spec) Recall(seen capture.Seen, records func(object.Identity) []ledger.Record) capture.Seen {
 	id := capture.IdentityOf(cmp.Or(seen.New, seen.Old))
 	restarted := capture.HasRestart(seen.Old) || capture.HasRestart(seen.New)
-	skipsRestarts := t.OnEdit == v1alpha1.OnEditRunIfNeeded || t.Watches // a watch shows what a hold by adopt would do
+	skipsRestarts := t.RunsOnlyIfNeeded() || t.Watches // a watch shows what a hold by adopt would do
 	if restarted && skipsRestarts && !capture.AppliesRestart(seen.Old) {
 		seen.SkipRestart = !slices.ContainsFunc(records(id), setsRestart)
 	}
-	awaitsRemoval := seen.Old != nil && t.OnTakeBack == v1alpha1.OnTakeBackRemove
+	awaitsRemoval := seen.Old != nil && t.RemovesOnTakeBack()
 	existed := seen.Initial || awaitsRemoval
 	if existed && t.Triggered && capture.MayGetFile(seen.New) {
 		seen.TakenBack = slices.ContainsFunc(records(id), func(r ledger.Record) bool {
@@ -68,7 +68,7 @@ func hasEdited(r ledger.Record, field object.Path) bool {
 
 // comparable returns a live object without a restart that is no edit. document is what Git gives for it.
 func (t Spec) comparable(live *unstructured.Unstructured, document map[string]any) *unstructured.Unstructured {
-	if t.OnEdit != v1alpha1.OnEditRunIfNeeded || object.Has(document, capture.RestartField) {
+	if !t.RunsOnlyIfNeeded() || object.Has(document, capture.RestartField) {
 		return live
 	}
 	return capture.WithoutRestart(live)

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -58,7 +59,7 @@ func TestARestartIsAnEditOnlyIfGitSetsItsAnnotation(t *testing.T) {
 		{rule: "a chart sets it", old: annotated(helm, restartKey, "1"), next: restarted, want: restart},
 		{rule: "again before the apply", old: annotated("kubectl", restartKey, "1"), next: restarted, earlier: earlier, want: restart},
 	} {
-		in := recalled(Spec{OnEdit: v1alpha1.OnEditRunIfNeeded}, capture.Seen{Old: row.old, New: row.next}, row.earlier)
+		in := recalled(Spec{Settings: binding.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded}}, capture.Seen{Old: row.old, New: row.next}, row.earlier)
 		got := strings.Join(fieldsOf(ledger.Record{Edit: ledger.Edit{Intent: in}}), " ")
 		if got != row.want || object.Has(in.Whole, capture.RestartField) != (row.want == restart) {
 			t.Errorf("%s: %q in %v", row.rule, got, in.Whole)
@@ -81,7 +82,7 @@ func searchOf(q Search, document, live *unstructured.Unstructured) []Found {
 func TestAStartFindsNoRestart(t *testing.T) {
 	document, live := annotated(flux), annotated("kubectl", restartKey, "1")
 	for setting, want := range map[v1alpha1.OnEdit]int{v1alpha1.OnEditRun: 1, v1alpha1.OnEditRunIfNeeded: 0} {
-		q := Search{Spec: Spec{OnEdit: setting}}
+		q := Search{Spec: Spec{Settings: binding.Settings{OnEdit: setting}}}
 		plain := searchOf(q, document, live)
 		released, _ := q.EditsOfRelease(live, document.Object, capture.Editors{}, time.Now())
 		if len(plain) != want || len(released) != want {
@@ -104,7 +105,7 @@ func TestTheValuesThatASparedReleaseLacksAreNoRemoval(t *testing.T) {
 }
 
 func TestACreationThatWasTakenBackGetsNoFileAgain(t *testing.T) {
-	spec := Spec{Triggered: true, OnTakeBack: v1alpha1.OnTakeBackRemove}
+	spec := Spec{Triggered: true, Settings: binding.Settings{OnTakeBack: v1alpha1.OnTakeBackRemove}}
 	reverted := ledger.Record{State: v1alpha1.EditReverted, Since: time.Now()}
 	written, another := configMap("web", "2"), configMap("web", "2")
 	another.SetCreationTimestamp(metav1.NewTime(reverted.Since.Add(time.Minute)))

@@ -25,11 +25,6 @@ const (
 	maxPast = 128
 )
 
-// Restores reports whether holdfast undo may get old values. That needs a trigger that runs if the command does not write them.
-func (t Spec) Restores() bool {
-	return t.OnEdit == v1alpha1.OnEditRunIfNeeded || t.OnTakeBack == v1alpha1.OnTakeBackRemove
-}
-
 // restoring is a write that holdfast undo is expected to make.
 type restoring struct {
 	undo.Write
@@ -66,7 +61,7 @@ const (
 func (s *State) Past() []*unstructured.Unstructured { return slices.Clone(s.past) }
 
 func (s *State) keepPast(old *unstructured.Unstructured) {
-	if old != nil && s.spec.Restores() {
+	if old != nil && s.spec.LetsUndoRestore() {
 		s.past = append(s.past, old)
 		s.past = slices.Delete(s.past, 0, max(0, len(s.past)-maxPast))
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -49,10 +50,7 @@ type Spec struct {
 	ExistingChanges v1alpha1.ExistingChanges
 	Grouping        v1alpha1.Grouping // of its pull requests
 
-	// These are from the trigger. They are empty if its holder cannot serve them.
-	OnEdit       v1alpha1.OnEdit
-	OnTakeBack   v1alpha1.OnTakeBack
-	PendingEdits v1alpha1.PendingEdits
+	binding.Settings // the effective settings of the trigger
 
 	Applier        v1alpha1.ApplierReference // of the folder; empty if it is not known
 	ApplierAccount string                    // the service account that it impersonates, as namespace/name; or ""

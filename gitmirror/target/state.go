@@ -133,8 +133,7 @@ func (e Set) fold(s *State) {
 		s.sampled.appliedAt = s.now
 	}
 	s.spec = is
-	s.Ledger.Follow(is.OnEdit, is.tracksEdits(), s.now)
-	s.Ledger.FollowKeeping(is.PendingEdits)
+	s.Ledger.Follow(is.Settings, s.now)
 	s.editors = s.editors.WithList(is.Editors)
 	s.chooseVersions(was.Resources)
 }

@@ -14,11 +14,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// tracksEdits reports whether the trigger needs to know the edits that no run has dealt with.
-func (t Spec) tracksEdits() bool {
-	return t.OnEdit == v1alpha1.OnEditRunIfNeeded || t.OnTakeBack == v1alpha1.OnTakeBackRemove || t.PendingEdits == v1alpha1.PendingEditsKeepFields
-}
-
 // Ran tells of the newest operation of the trigger.
 type Ran struct {
 	Run   ledger.Run
@@ -31,7 +26,7 @@ func (e Ran) fold(s *State) {
 	}
 	live := e.World.Lookup()
 	s.out.News = s.Ledger.TakeRun(e.Run, func(u ledger.Undeployed) bool {
-		return s.spec.OnTakeBack == v1alpha1.OnTakeBackRemove && s.objectOf(u.EditedObject, live) != nil
+		return s.spec.RemovesOnTakeBack() && s.objectOf(u.EditedObject, live) != nil
 	}, s.now)
 }
 
@@ -49,7 +44,7 @@ func (s *State) objectOf(o v1alpha1.EditedObject, live ledger.Live) *unstructure
 
 // undeployed returns Report.Undeployed. refused is the result of Standing.
 func (s *State) undeployed(w World, refused []ledger.Record) []ledger.Undeployed {
-	if !s.spec.tracksEdits() {
+	if !s.spec.TracksEdits() {
 		return nil
 	}
 	hasNoDocument := func(r ledger.Record) bool { return r.Refusal.Code == writeback.NoDocument || r.Intent.Create }
@@ -109,7 +104,7 @@ func (s *State) HandOver(w World, objects []v1alpha1.HandedObject) (handed []v1a
 	}
 	var restarted []v1alpha1.HandedObject
 	for _, obj := range w.Live {
-		if s.spec.OnEdit != v1alpha1.OnEditRunIfNeeded || !capture.LosesRestart(obj, s.spec.Applier) {
+		if !s.spec.RunsOnlyIfNeeded() || !capture.LosesRestart(obj, s.spec.Applier) {
 			continue
 		}
 		o := v1alpha1.HandedObject{Restarted: true}

@@ -1,4 +1,5 @@
-// Package binding decides whether a GitTarget allows a trigger to act, and what a WatchRule may mirror.
+// Package binding decides whether a GitTarget allows a trigger to act, and what a WatchRule may mirror. Its type Settings
+// tells each program what the runs of a trigger do with edits.
 //
 // A trigger holds an applier so that live edits reach Git before an apply overwrites them. That works only if a
 // GitTarget that names the trigger writes what the applier applies: the same repository, branch and folder, for

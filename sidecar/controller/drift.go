@@ -11,13 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
 
 // unchanged returns Seen.Unchanged. It reads only metadata. In another cluster it can read nothing, and returns the Secrets.
 func (r *Reconciler) unchanged(ctx context.Context, s argocd.Seen) ([]v1alpha1.ObjectReference, error) {
-	if s.Trigger == nil || s.Trigger.Spec.OnEdit != v1alpha1.OnEditRunIfNeeded {
+	if s.Trigger == nil || !binding.SettingsOf(s.Trigger).RunsOnlyIfNeeded() {
 		return nil, nil
 	}
 	targets, err := r.candidates(ctx, s.Trigger)

@@ -66,7 +66,7 @@ func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
 		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection == v1alpha1.DriftCorrectionEnabled, Patience: patienceOf(spec),
 		ThinsHistory: spec.PushDelay != nil || hasOnPush,
 		HistoryLimit: int(spec.HistoryLimit),
-		RunsIfNeeded: spec.OnEdit == v1alpha1.OnEditRunIfNeeded,
+		RunsIfNeeded: binding.SettingsOf(t).RunsOnlyIfNeeded(),
 	}
 }
 

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/internal/report"
 )
@@ -88,7 +89,7 @@ func (k *Keeper) pass(ctx context.Context, cached v1alpha1.Trigger, access Acces
 	if err := k.Live.Get(ctx, client.ObjectKeyFromObject(cached), t); err != nil || t.GetUID() != cached.GetUID() {
 		return err
 	}
-	if t.Common().PendingEdits != v1alpha1.PendingEditsKeepFields {
+	if !binding.SettingsOf(t).KeepsFields() {
 		access.Refusal = "spec.pendingEdits of the trigger is not KeepFields"
 	}
 	objects := observe(ctx, t, access)

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -41,25 +42,9 @@ type Git interface {
 	Includes(newer, older string) bool
 }
 
-// Settings are those of a trigger that its holder can serve.
-type Settings struct {
-	OnEdit       v1alpha1.OnEdit
-	OnTakeBack   v1alpha1.OnTakeBack
-	PendingEdits v1alpha1.PendingEdits
-}
-
-// SettingsOf returns the zero Settings if the holder cannot write edited objects. Without that, a revert could not take back an edit
-// that is not deployed.
-func SettingsOf(t v1alpha1.Trigger) Settings {
-	if source := t.Reported().Source; source != nil && !source.HandsOver {
-		return Settings{}
-	}
-	return Settings{t.Common().OnEdit, t.Common().OnTakeBack, t.Common().PendingEdits}
-}
-
 // Seen is the input of Decide.
 type Seen struct {
-	Settings
+	binding.Settings
 	Status  *v1alpha1.TriggerStatus
 	ArgoCD  bool
 	Git     Git
@@ -97,7 +82,7 @@ type Plan struct {
 // Decide returns the Plan.
 func Decide(s Seen) Plan {
 	p := Plan{seen: s}
-	if s.Settings == (Settings{}) || s.Status.AtRest == nil || s.Commits.To == "" {
+	if s.Settings == (binding.Settings{}) || s.Status.AtRest == nil || s.Commits.To == "" {
 		return p
 	}
 	op := s.Status.Operation
@@ -118,7 +103,7 @@ func Decide(s Seen) Plan {
 func needsRun(u ledger.Undeployed) bool { return u.TakenBack() || u.State == v1alpha1.EditOvertaken }
 
 func (p Plan) defers() bool {
-	return p.seen.OnEdit == v1alpha1.OnEditRunIfNeeded && !p.Full && !p.seen.Asked
+	return p.seen.RunsOnlyIfNeeded() && !p.Full && !p.seen.Asked
 }
 
 // after returns the range from a commit to the tip.
@@ -159,7 +144,7 @@ func (s Seen) skippedRun() bool {
 		return false
 	}
 	answer := cmp.Or(s.Status.LastHandledRequest, &v1alpha1.HandledRequest{})
-	followsEdits := s.OnEdit == v1alpha1.OnEditRunIfNeeded && s.Status.AtRest != nil && request.EditedSince == s.Status.AtRest.Commit
+	followsEdits := s.RunsOnlyIfNeeded() && s.Status.AtRest != nil && request.EditedSince == s.Status.AtRest.Commit
 	foundNoDrift := followsEdits && request.Reason == v1alpha1.ApplyDrift && answer.ID == request.ID && answer.Outcome == v1alpha1.OutcomeCurrent
 	if !request.NoRun && !foundNoDrift {
 		return false

@@ -28,7 +28,7 @@ type Keeping struct {
 // Keeping returns the fields that must stay. request is the newest one, and may be nil. A new request comes with the live objects of
 // DeferredBy.
 func (p Plan) Keeping(request *v1alpha1.ApplyRequest, releases ...v1alpha1.EditedObject) (k Keeping) {
-	if p.seen.PendingEdits != v1alpha1.PendingEditsKeepFields {
+	if !p.seen.KeepsFields() {
 		return k
 	}
 	var edits []ledger.Undeployed
@@ -180,7 +180,7 @@ func (p Plan) isOpen(request *v1alpha1.ApplyRequest) bool {
 // passesBy reports whether a run for other edits writes the object of a refused edit. An upgrade comes after its run.
 func (p Plan) passesBy(u ledger.Undeployed, request *v1alpha1.ApplyRequest) bool {
 	st := p.seen.Status
-	if request == nil || st.ClearanceRequest != nil || p.seen.OnEdit != v1alpha1.OnEditRunIfNeeded {
+	if request == nil || st.ClearanceRequest != nil || !p.seen.RunsOnlyIfNeeded() {
 		return false
 	}
 	for _, o := range request.HandOver {

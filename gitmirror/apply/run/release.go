@@ -176,7 +176,7 @@ func byName(a, b v1alpha1.ObjectReference) int {
 // Flux would not check the health of a release that it skips.
 func (p Plan) DeferredBy(request *v1alpha1.ApplyRequest) []v1alpha1.ObjectReference {
 	st := p.seen.Status
-	if p.seen.PendingEdits != v1alpha1.PendingEditsKeepFields || !p.isOpen(request) || st.ClearanceRequest != nil {
+	if !p.seen.KeepsFields() || !p.isOpen(request) || st.ClearanceRequest != nil {
 		return nil
 	}
 	return slices.DeleteFunc(p.deferredReleases(), func(o v1alpha1.ObjectReference) bool {

@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -200,7 +201,7 @@ func TestARequestFromBeforeAMergeKeepsItsFields(t *testing.T) {
 func TestAnEditOnItsWayToARequestIsKept(t *testing.T) {
 	w := played(t, "propose chart b; start")
 	w.edit("web", "b")
-	seen := run.Seen{Settings: run.Settings{PendingEdits: v1alpha1.PendingEditsKeepFields}, Status: &w.status, Edits: w.ledger.InHand("")}
+	seen := run.Seen{Settings: binding.Settings{PendingEdits: v1alpha1.PendingEditsKeepFields}, Status: &w.status, Edits: w.ledger.InHand("")}
 	if run.Decide(seen).Keeping(nil).Keep == nil {
 		t.Error("the run in flight can undo it")
 	}

@@ -51,7 +51,7 @@ func (p Plan) editedObjects(ask *v1alpha1.ApplyRequest) (objects []v1alpha1.Obje
 	commits.WithEffects = true
 	reasons := []v1alpha1.ApplyReason{v1alpha1.ApplyPublish, v1alpha1.ApplyRefusal, v1alpha1.ApplyDependency}
 	wouldRunAlone := !slices.Contains(reasons, ask.Reason) || s.Status.Due == v1alpha1.ApplySpecChanged
-	if s.OnEdit != v1alpha1.OnEditRunIfNeeded || s.Asked || wouldRunAlone || !s.Git.AreEdits(commits) {
+	if !s.RunsOnlyIfNeeded() || s.Asked || wouldRunAlone || !s.Git.AreEdits(commits) {
 		return nil, false
 	}
 	differing, err := s.Git.Differing(commits.From, commits.To)
@@ -90,7 +90,7 @@ func union(a, b []v1alpha1.ObjectReference) []v1alpha1.ObjectReference {
 // HandOver returns the objects whose edited fields the applier gets before a run. They lack their field managers. If the edits are
 // too many, later runs get the rest. onlyEdits reports whether the run leaves other hot-fixes alone.
 func (p Plan) HandOver(spared []v1alpha1.ObjectReference, onlyEdits bool) (objects []v1alpha1.HandedObject) {
-	if p.seen.OnTakeBack != v1alpha1.OnTakeBackRemove {
+	if !p.seen.RemovesOnTakeBack() {
 		return nil
 	}
 	edits := slices.DeleteFunc(slices.Clone(p.seen.Edits), func(u ledger.Undeployed) bool { return u.IsIn(spared) || !p.hands(u, onlyEdits) })

@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
@@ -66,8 +67,7 @@ func newWorld(t *testing.T) *world {
 
 func (w *world) open(trail v1alpha1.EditTrail) {
 	w.ledger, w.proof = ledger.Open(v1alpha1.GitTargetStatus{EditTrail: trail}), run.Proof{}
-	w.ledger.FollowKeeping(v1alpha1.PendingEditsKeepFields)
-	w.ledger.Follow(v1alpha1.OnEditRunIfNeeded, true, w.now)
+	w.ledger.Follow(binding.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, PendingEdits: v1alpha1.PendingEditsKeepFields}, w.now)
 }
 
 func (w *world) commit(files map[string]string) {
@@ -198,7 +198,7 @@ func (w *world) run(failure string) {
 
 func (w *world) plan() run.Plan {
 	p := run.Decide(run.Seen{
-		Settings: run.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
+		Settings: binding.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
 		ArgoCD:   w.argoCD, Asked: w.asked,
 		Status: &w.status, Git: w.git, Proven: w.proof, Commits: run.Range{To: w.tip, Listed: w.ledger.Listed()},
 		Edits: append(w.ledger.Undeployed(ledger.Copies(w.ledger.In(v1alpha1.EditRefused))), w.ledger.InHand(w.tip)...),
