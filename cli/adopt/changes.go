@@ -66,9 +66,7 @@ func (a *Adoption) takeListedChanges(t *v1alpha1.GitTarget, o Options) {
 	}
 	for _, listed := range t.Status.Existing.Objects {
 		changed := Changed{Object: object.Referred(listed.ObjectReference).String()}
-		for _, field := range listed.Fields {
-			changed.Fields = append(changed.Fields, object.PathOf(field).String())
-		}
+		changed.Fields = object.PathsOf(listed.Fields).Names()
 		a.Changed = append(a.Changed, changed)
 	}
 }

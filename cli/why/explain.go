@@ -249,10 +249,7 @@ func (q Question) changedBeforeHold(m Mirror) *Reason {
 	if i < 0 {
 		return nil
 	}
-	var fields []string
-	for _, field := range listed[i].Fields {
-		fields = append(fields, object.PathOf(field).String())
-	}
+	fields := object.PathsOf(listed[i].Fields).Names()
 	reason := BeforeTheHold.because(fmt.Sprintf("%s was changed before the hold; Git lacks that, and the next run resets it", cmp.Or(strings.Join(fields, ", "), "it")))
 	if m.Trigger != nil {
 		reason.Remedy = "to commit it, run: " + status.CommitExisting(m.Trigger.Applier())

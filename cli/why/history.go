@@ -133,10 +133,7 @@ func (f Finding) endsInLiveEdit() bool {
 
 // mayOverlap reports false only if two changes are known to be about different fields.
 func (c Change) mayOverlap(other Change) bool {
-	unknown := len(c.Fields) == 0 || len(other.Fields) == 0 || c.MoreFields+other.MoreFields > 0
-	return unknown || slices.ContainsFunc(c.Fields, func(a string) bool {
-		return slices.ContainsFunc(other.Fields, func(b string) bool { return object.FieldsOverlap(a, b) })
-	})
+	return object.MayOverlap(c.ChangedFields, other.ChangedFields)
 }
 
 // undoCommand returns the command that takes back the newest change of the object, or "" if holdfast undo would not do that.

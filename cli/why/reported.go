@@ -111,9 +111,7 @@ func (q Question) addTrigger(trigger v1alpha1.Trigger, f *Finding) {
 		if o.ObjectReference != q.Object {
 			continue
 		}
-		for _, field := range o.Fields {
-			f.Kept = append(f.Kept, object.PathOf(field).String())
-		}
+		f.Kept = append(f.Kept, object.PathsOf(o.Fields).Names()...)
 	}
 }
 

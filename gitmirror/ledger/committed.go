@@ -142,11 +142,7 @@ func Touches(e v1alpha1.CommittedEdit, document v1alpha1.ObjectReference, change
 			edited.Fields = append(edited.Fields, "spec.values."+name, "values."+name)
 		}
 	}
-	unknown := len(edited.Fields) == 0 || len(changed.Fields) == 0 || edited.MoreFields+changed.MoreFields > 0
-	overlap := unknown || slices.ContainsFunc(edited.Fields, func(a string) bool {
-		return slices.ContainsFunc(changed.Fields, func(b string) bool { return object.FieldsOverlap(a, b) })
-	})
-	return overlap && render.SameObject(e.Document(), document)
+	return object.MayOverlap(edited, changed) && render.SameObject(e.Document(), document)
 }
 
 // Part identifies the edits of one object in one commit.

@@ -91,6 +91,9 @@ func (r *Record) Unpushed() bool { return editstate.For(r.State).Stage == editst
 // Pushed reports whether a commit has the edit, or had it.
 func (r *Record) Pushed() bool { return r.Commit.Commit != "" }
 
+// CommittedFields returns the names that the status lists for the commit of the edit. The list may be incomplete.
+func (r *Record) CommittedFields() object.FieldNames { return r.Commit.ChangedFields().Fields }
+
 // Result is what the branch worker has done with an edit.
 type Result int
 

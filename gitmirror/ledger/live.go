@@ -131,7 +131,7 @@ func (r *Record) recoverFields(applied writeback.Intent) {
 		r.Intent.Gone, r.fields = true, []*field{{}}
 	}
 	for _, c := range applied.Changes {
-		if r.Commit.Action == v1alpha1.EditUpdate && r.MayHave(v1alpha1.UndoneField{Path: c.Path.Steps()}) {
+		if r.Commit.Action == v1alpha1.EditUpdate && r.MayHave(c.Path) {
 			r.fields = append(r.fields, &field{change: c.Reversed()})
 		}
 	}

@@ -130,9 +130,7 @@ func (l *Ledger) endRefusalsBy(later *Record, now time.Time) {
 	if r == nil {
 		return
 	}
-	r.refusedBefore = slices.DeleteFunc(slices.Clone(r.refusedBefore), func(field v1alpha1.UndoneField) bool {
-		return slices.ContainsFunc(later.Intent.Changes, object.Change{Path: object.PathOf(field)}.Touches)
-	})
+	r.refusedBefore = withoutOverlapping(r.refusedBefore, object.ChangedPaths(later.Intent.Changes))
 	hadChanges := len(r.Intent.Changes) > 0
 	r.Intent.Changes = slices.DeleteFunc(slices.Clone(r.Intent.Changes), func(old object.Change) bool {
 		return slices.ContainsFunc(later.Intent.Changes, func(c object.Change) bool {

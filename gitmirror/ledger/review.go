@@ -91,21 +91,21 @@ func (l *Ledger) followDocument(records []*Record, request pullrequest.Request, 
 
 // accountFor reports whether records have the live fields of all changes of their document.
 func accountFor(records []*Record, changes []object.Change) bool {
-	var fields []v1alpha1.UndoneField
-	var values []string
+	var fields object.Paths
+	var values object.FieldNames
 	for _, r := range records {
 		switch {
 		case r.Commit.Helm == nil:
-			fields = append(fields, r.debt.fields...)
+			fields = append(fields, object.PathsOf(r.debt.fields)...)
 		case len(r.debt.fields) > 0:
 			values = append(values, r.valueNames()...)
 		}
 	}
 	lacksField := func(field v1alpha1.UndoneField) bool {
-		return strings.Contains(nameOf(field), "${") || len(shared(fields, field)) == 0
+		return strings.Contains(nameOf(field), "${") || !fields.Overlaps(object.PathOf(field))
 	}
 	return !slices.ContainsFunc(changes, func(c object.Change) bool {
-		lacksValue := slices.ContainsFunc(ValueChanges(c), func(v object.Change) bool { return !overlapsAny(values, v.Path.String()) })
+		lacksValue := slices.ContainsFunc(ValueChanges(c), func(v object.Change) bool { return !values.Overlaps(v.Path.String()) })
 		byValues := len(values) > 0 && !lacksValue
 		return !byValues && slices.ContainsFunc(fieldsOfChanges(c), lacksField)
 	})
@@ -117,14 +117,20 @@ func (r *Record) divide(changes []object.Change) (stay, left []v1alpha1.UndoneFi
 		return r.divideByValues(ValueChanges(changes...))
 	}
 	proposed := fieldsOfChanges(changes...)
+	proposedPaths := object.PathsOf(proposed)
 	for _, field := range r.debt.fields {
-		parts := shared(proposed, field)
-		stay = append(stay, parts...)
-		if len(parts) == 0 {
-			left = append(left, field)
+		path := object.PathOf(field)
+		if proposedPaths.Contains(path) {
+			stay = append(stay, field)
+			continue
+		}
+		for i, part := range proposed { // the request may still have some keys of a map that the edit has added
+			if path.Contains(proposedPaths[i]) {
+				stay = append(stay, part)
+			}
 		}
 	}
-	return stay, left, true
+	return stay, withoutOverlapping(r.debt.fields, proposedPaths), true
 }
 
 // supersede ends those of the fields that have left a request because of a push. If others stay, the ended ones get a new record.
@@ -145,7 +151,7 @@ func (l *Ledger) supersede(r *Record, left []v1alpha1.UndoneField, superseded []
 	part := l.add(Edit{Author: r.Author, Intent: writeback.Intent{Object: r.Intent.Object, Values: r.Intent.Values}})
 	part.UID, part.debt.fields, part.debt.inherited = r.UID, left, r.debt.inherited
 	l.set(part, v1alpha1.EditSuperseded, now)
-	r.debt.fields = slices.DeleteFunc(slices.Clone(r.debt.fields), func(field v1alpha1.UndoneField) bool { return len(shared(left, field)) > 0 })
+	r.debt.fields = withoutOverlapping(r.debt.fields, object.PathsOf(left))
 	r.fields = slices.DeleteFunc(r.fields, func(f *field) bool { return !r.Proposes(f.name()) })
 }
 
@@ -154,7 +160,7 @@ func (r *Record) Proposes(name string) bool {
 	if r.pending == nil || r.pending.Action == v1alpha1.EditCreate || r.pending.Action == v1alpha1.EditDelete {
 		return true
 	}
-	return slices.ContainsFunc(r.pending.Fields, func(field v1alpha1.UndoneField) bool { return object.FieldsOverlap(nameOf(field), name) })
+	return object.PathsOf(r.pending.Fields).Names().Overlaps(name)
 }
 
 // inheritReviews narrows the records from before the start. A status has one list of fields for all edits of an object, and still
@@ -163,7 +169,7 @@ func (l *Ledger) inheritReviews(p pullrequest.State) {
 	for _, r := range l.In(v1alpha1.EditInReview) {
 		r.debt.fields = slices.DeleteFunc(slices.Clone(r.debt.fields), func(field v1alpha1.UndoneField) bool {
 			names := func(other *Record) bool {
-				return other.State == v1alpha1.EditInReview && overlapsAny(other.Commit.ChangedFields().Fields, nameOf(field))
+				return other.State == v1alpha1.EditInReview && other.CommittedFields().Overlaps(nameOf(field))
 			}
 			named := r.Commit.ChangedFields()
 			namesAll := len(named.Fields) > 0 && named.MoreFields == 0
@@ -185,27 +191,8 @@ func isAmong(e v1alpha1.CommittedEdit, objects []v1alpha1.ReviewedObject) bool {
 	return slices.ContainsFunc(objects, func(o v1alpha1.ReviewedObject) bool { return Touches(e, o.Object, o.ChangedFields) })
 }
 
-// shared returns the parts of a field that others have too.
-func shared(others []v1alpha1.UndoneField, field v1alpha1.UndoneField) (parts []v1alpha1.UndoneField) {
-	for _, other := range others {
-		depth := min(len(other.Path), len(field.Path))
-		switch {
-		case !slices.Equal(other.Path[:depth], field.Path[:depth]):
-		case depth == len(other.Path):
-			return []v1alpha1.UndoneField{field}
-		default:
-			parts = append(parts, other)
-		}
-	}
-	return parts
-}
-
 func fieldsOfChanges(changes ...object.Change) []v1alpha1.UndoneField {
 	return fieldsOf(writeback.Intent{Changes: changes}, false)
 }
 
 func nameOf(field v1alpha1.UndoneField) string { return object.PathOf(field).String() }
-
-func overlapsAny(names []string, name string) bool {
-	return slices.ContainsFunc(names, func(other string) bool { return object.FieldsOverlap(other, name) })
-}

@@ -132,13 +132,12 @@ func withReversed(all, changes []object.Change) []object.Change {
 }
 
 // MayHave reports whether a pushed edit may have changed a field of its live object.
-func (r *Record) MayHave(field v1alpha1.UndoneField) bool {
-	overlaps := func(name string) bool { return object.FieldsOverlap(name, object.PathOf(field).String()) }
-	if changed := r.Commit.ChangedFields(); NamesAll(changed) {
-		return slices.ContainsFunc(changed.Fields, overlaps)
+func (r *Record) MayHave(field object.Path) bool {
+	if NamesAll(r.Commit.ChangedFields()) {
+		return r.CommittedFields().Overlaps(field.String())
 	}
 	isWhole := r.Commit.Action != v1alpha1.EditUpdate || len(r.debt.fields) == 0
-	return isWhole || slices.ContainsFunc(r.debt.fields, func(own v1alpha1.UndoneField) bool { return overlaps(object.PathOf(own).String()) })
+	return isWhole || object.PathsOf(r.debt.fields).Overlaps(field)
 }
 
 // NamesAll reports whether a status has the full name of each changed field.

@@ -53,9 +53,9 @@ func leavesOf(c object.Change) (leaves []object.Change) {
 }
 
 // valueNames returns the paths of ValueChanges for a Helm edit, also after a restart.
-func (r *Record) valueNames() (names []string) {
+func (r *Record) valueNames() (names object.FieldNames) {
 	if r.Intent.Values != nil {
-		return namesOf(ValueChanges(r.Intent.Values.Changes...))
+		return object.ChangedPaths(ValueChanges(r.Intent.Values.Changes...)).Names()
 	}
 	for _, name := range r.Commit.Helm.Values {
 		if !slices.Contains(r.lostValues, name) {
@@ -71,22 +71,14 @@ func (r *Record) valuesAmong(changes []object.Change) []object.Change {
 		return nil
 	}
 	own := r.valueNames()
-	return slices.DeleteFunc(ValueChanges(changes...), func(c object.Change) bool { return !overlapsAny(own, c.Path.String()) })
-}
-
-func namesOf(changes []object.Change) (names []string) {
-	for _, c := range changes {
-		names = append(names, c.Path.String())
-	}
-	return names
+	return slices.DeleteFunc(ValueChanges(changes...), func(c object.Change) bool { return !own.Overlaps(c.Path.String()) })
 }
 
 // inheritValues notes the values that were superseded before the start, if their fields have left the record then.
 func (r *Record) inheritValues(superseded []v1alpha1.ReviewedObject) {
-	hasLeft := func(name string) bool {
-		return !slices.ContainsFunc(r.debt.fields, func(field v1alpha1.UndoneField) bool { return object.FieldsOverlap(nameOf(field), name) })
-	}
-	if !slices.ContainsFunc(r.Commit.ChangedFields().Fields, hasLeft) {
+	remaining := object.PathsOf(r.debt.fields).Names()
+	hasLeft := func(name string) bool { return !remaining.Overlaps(name) }
+	if !slices.ContainsFunc(r.CommittedFields(), hasLeft) {
 		return
 	}
 	for _, name := range r.Commit.Helm.Values {
@@ -100,8 +92,8 @@ func (r *Record) inheritValues(superseded []v1alpha1.ReviewedObject) {
 // divideByValues is divide for a Helm edit. If only some of its values have left the request, each of them must show in exactly one
 // changed field, in which no other value shows.
 func (r *Record) divideByValues(changes []object.Change) (stay, left []v1alpha1.UndoneField, certain bool) {
-	proposed, own := namesOf(changes), r.valueNames()
-	gone := slices.DeleteFunc(slices.Clone(own), func(name string) bool { return overlapsAny(proposed, name) })
+	proposed, own := object.ChangedPaths(changes).Names(), r.valueNames()
+	gone := slices.DeleteFunc(slices.Clone(own), proposed.Overlaps)
 	switch {
 	case len(gone) == 0 && len(proposed) > 0:
 		return r.debt.fields, nil, true
@@ -124,9 +116,9 @@ func (r *Record) divideByValues(changes []object.Change) (stay, left []v1alpha1.
 	}
 	for _, field := range r.debt.fields {
 		switch {
-		case !overlapsAny(namesOf(ofGone), nameOf(field)):
+		case !object.ChangedPaths(ofGone).Overlaps(object.PathOf(field)):
 			stay = append(stay, field)
-		case overlapsAny(namesOf(ofProposed), nameOf(field)):
+		case object.ChangedPaths(ofProposed).Overlaps(object.PathOf(field)):
 			return nil, nil, false
 		default:
 			left = append(left, field)

@@ -13,7 +13,7 @@ func TestAValueHasOneNameWhereverItIs(t *testing.T) {
 		"a values file":                     {Path: object.Through("values", "image"), Remove: true, Old: map[string]any{"tag": "a"}},
 		"a ConfigMap":                       {Path: object.Through("data", "values.yaml"), Old: "replicas: 1\nimage: {tag: a}\n", Value: "replicas: 1\nimage: {tag: b}\n"},
 	} {
-		if got := strings.Join(namesOf(ValueChanges(c)), " "); got != "values.image.tag" {
+		if got := strings.Join(object.ChangedPaths(ValueChanges(c)).Names(), " "); got != "values.image.tag" {
 			t.Errorf("%s: got %q", place, got)
 		}
 	}

@@ -44,7 +44,7 @@ func (l *Ledger) watch(r *Record, o Outcome) {
 	}
 	e := o.Watched
 	if r.Own != nil {
-		mayBeSecret := func(name string) bool { return !overlapsAny(o.Watched.Fields, name) } // the plan has left it out
+		mayBeSecret := func(name string) bool { return !object.FieldNames(o.Watched.Fields).Overlaps(name) } // the plan has left it out
 		e.ChangedFields = object.FieldsOf(r.Own)
 		e.Fields = slices.DeleteFunc(e.Fields, mayBeSecret)
 	}
@@ -100,18 +100,18 @@ func (r *Record) endsWith(c capture.Candidate, byApplier bool) bool {
 	if r.Intent.Gone || c.Gone() {
 		return r.Intent.Gone != c.Gone()
 	}
-	written := c.Intent().Changes
+	written := object.ChangedPaths(c.Intent().Changes)
 	lost, kept := false, false
 	for _, change := range r.Intent.Changes {
 		if c.Keeps(change) {
 			kept = true
-		} else if slices.ContainsFunc(written, change.Touches) {
+		} else if written.Overlaps(change.Path) {
 			lost = true
 		}
 	}
 	if len(r.Intent.Changes) == 0 { // a record from before the start has only names
 		for _, name := range r.Watched.Fields {
-			if overlapsAny(namesOf(written), name) {
+			if written.Names().Overlaps(name) {
 				lost = true
 			} else {
 				kept = true

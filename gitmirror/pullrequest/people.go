@@ -88,7 +88,7 @@ func isStandIn(c Commit) bool { return c.Personal && len(c.Parts) > 0 }
 
 // names reports whether a status names a field of a change.
 func names(o v1alpha1.ReviewedObject, c object.Change) bool {
-	return slices.ContainsFunc(o.Fields, func(field string) bool { return object.FieldsOverlap(field, c.Path.String()) })
+	return object.FieldNames(o.Fields).Overlaps(c.Path.String())
 }
 
 // withoutResolved returns objects without the superseded edits that a person has taken off the branch. Their commits are still there.

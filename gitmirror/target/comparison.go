@@ -14,7 +14,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // phase is how far the comparison has come, which finds the edits that users made while gitmirror did not run, and that no
@@ -41,10 +40,11 @@ type comparison struct {
 }
 
 // changedSince reports whether a user has changed the same value again since the start. That is newer than a found edit.
-func (s *State) changedSince(id object.Identity, change object.Change) bool {
+func (s *State) changedSince(id object.Identity, field object.Path) bool {
 	return slices.ContainsFunc(s.Ledger.Of(id), func(r *ledger.Record) bool {
 		watched := !r.Initial && !r.Found && r.Seen.After(s.comparison.since)
-		return watched && r.Intent.Touches(writeback.Intent{Changes: []object.Change{change}})
+		isWhole := len(r.Intent.Changes) == 0 // a creation or a deletion
+		return watched && (isWhole || object.ChangedPaths(r.Intent.Changes).Overlaps(field))
 	})
 }
 
@@ -135,7 +135,7 @@ func (e Answered) fold(s *State) {
 func (s *State) submitFound(e Answered, a capture.Authored) {
 	in := e.Found.Intent
 	in.Changes = slices.DeleteFunc(a.Changes, func(c object.Change) bool {
-		return s.changedSince(in.Object, c) || s.leaveTakenBack(e.Found, c, a.By)
+		return s.changedSince(in.Object, c.Path) || s.leaveTakenBack(e.Found, c, a.By)
 	})
 	if len(in.Changes) == 0 {
 		return
@@ -190,7 +190,7 @@ func (s *State) submitFoundDeletion(e Answered) {
 	switch {
 	case !e.Until.IsZero():
 		s.out.AskAgain = e.Until
-	case s.changedSince(id, object.Change{}):
+	case s.changedSince(id, nil):
 	case s.withholdExisting(e.Found, ledger.Edit{Intent: e.Found.Intent, Seen: e.Seen, Found: true}, e.Deleter):
 	case e.Deleter == nil:
 		s.Ledger.RefuseUnseen(id, s.now)

@@ -262,16 +262,15 @@ func (e UndoAsked) fold(s *State) {
 func (s *State) tidies(c capture.Candidate, in writeback.Intent) bool {
 	rest := slices.Clone(in.Changes)
 	s.additions = slices.DeleteFunc(s.additions, func(a addition) bool {
-		added := object.Change{Path: a.path}
 		if a.object != in.Object.Reference() || c.Seen.Sub(a.at) > tidiedWithin {
 			return false
 		}
 		rest = slices.DeleteFunc(rest, func(change object.Change) bool {
 			removesIt := change.Remove && slices.Equal(change.Path, a.path) // a removal leaves no field manager
-			byUndo := c.Manager() == v1alpha1.UndoFieldManager && change.Touches(added)
+			byUndo := c.Manager() == v1alpha1.UndoFieldManager && change.Path.Overlaps(a.path)
 			return removesIt || byUndo
 		})
-		return slices.ContainsFunc(in.Changes, added.Touches)
+		return object.ChangedPaths(in.Changes).Overlaps(a.path)
 	})
 	return len(in.Changes) > 0 && len(rest) == 0
 }

@@ -80,12 +80,9 @@ func (s *State) searchExisting(q *Search) {
 
 // mayBeExisting reports whether a change of an object at or below a path may be from before the hold. uid is "" if it is missing.
 func (q Search) mayBeExisting(id object.Identity, uid types.UID, at object.Path) bool {
-	touches := func(field v1alpha1.UndoneField) bool {
-		return object.Change{Path: at}.Touches(object.Change{Path: object.PathOf(field)})
-	}
 	for _, o := range q.existing {
 		if o.ObjectReference == id.Reference() && o.UID == string(uid) {
-			return len(o.Fields) == 0 || slices.ContainsFunc(o.Fields, touches)
+			return len(o.Fields) == 0 || object.PathsOf(o.Fields).Overlaps(at)
 		}
 	}
 	return q.isFirst
@@ -95,19 +92,19 @@ func (q Search) mayBeExisting(id object.Identity, uid types.UID, at object.Path)
 // finds those since a time.
 func (q Search) divide(f Found, changesSince func(time.Time) []object.Change) []Found {
 	id, live := f.Intent.Object, f.Object
-	isExisting := func(c object.Change) bool { return q.mayBeExisting(id, live.GetUID(), c.Path) }
+	isExisting := func(field object.Path) bool { return q.mayBeExisting(id, live.GetUID(), field) }
 	before := f
 	before.Existing = true
-	if isExisting(object.Change{}) {
+	if isExisting(nil) {
 		for _, c := range capture.Separate(changesSince(time.Time{}), live) {
-			if isExisting(c) && !capture.SetByProgram(live, c) {
+			if isExisting(c.Path) && !capture.SetByProgram(live, c) {
 				before.Intent.Changes = append(before.Intent.Changes, c)
 			}
 		}
 	}
 	if !q.wasRefused(live) {
 		f.Intent.Changes = slices.DeleteFunc(changesSince(q.Spec.AppliedAt), func(c object.Change) bool {
-			return isExisting(c) || q.isOldWriteOfProgram(live, c)
+			return isExisting(c.Path) || q.isOldWriteOfProgram(live, c)
 		})
 	}
 	return slices.DeleteFunc([]Found{before, f}, func(part Found) bool { return len(part.Intent.Changes) == 0 })
@@ -230,7 +227,7 @@ func (s *State) isReplaced(live *unstructured.Unstructured, field v1alpha1.Undon
 	value, _ := object.Lookup(live.Object, path)
 	_, isList := value.([]any)
 	switch {
-	case s.changedSince(capture.IdentityOf(live), object.Change{Path: path}):
+	case s.changedSince(capture.IdentityOf(live), path):
 		return true
 	case !object.Has(live.Object, path):
 		return field.Remove

@@ -81,7 +81,7 @@ func (s *State) tellUndoneInReview(r *ledger.Record, applied []object.Change) bo
 	}
 	fields := s.Ledger.TakeUndone(r)
 	for _, c := range applied {
-		if hasField(r.Commit, c.Path.String()) {
+		if r.CommittedFields().Overlaps(c.Path.String()) {
 			fields = append(fields, c.Path.String())
 		}
 	}
@@ -90,10 +90,6 @@ func (s *State) tellUndoneInReview(r *ledger.Record, applied []object.Change) bo
 		s.tell(undoneInReview(r.Commit, fields[0], request.PullRequest))
 	}
 	return len(fields) > 0
-}
-
-func hasField(edit v1alpha1.CommittedEdit, field string) bool {
-	return slices.ContainsFunc(edit.ChangedFields().Fields, func(edited string) bool { return object.FieldsOverlap(edited, field) })
 }
 
 // values returns the changes in review as those of earlier Traces. helm-controller gets them only after the merge.

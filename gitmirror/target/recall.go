@@ -49,22 +49,14 @@ func isAbout(r ledger.Record, live *unstructured.Unstructured) bool {
 }
 
 // fieldsOf returns the names of the fields that an edit has changed in its live object.
-func fieldsOf(r ledger.Record) []string {
-	names := slices.Concat(r.Commit.ChangedFields().Fields, r.Watched.Fields)
-	for _, c := range r.Intent.Changes {
-		names = append(names, c.Path.String())
-	}
+func fieldsOf(r ledger.Record) object.FieldNames {
 	u, _ := r.Owed()
-	for _, field := range u.Fields {
-		names = append(names, object.PathOf(field).String())
-	}
-	return names
+	paths := slices.Concat(object.ChangedPaths(r.Intent.Changes), object.PathsOf(u.Fields))
+	return slices.Concat(r.CommittedFields(), r.Watched.Fields, paths.Names())
 }
 
 // hasEdited reports whether an edit has changed a field, a part of it, or one around it.
-func hasEdited(r ledger.Record, field object.Path) bool {
-	return slices.ContainsFunc(fieldsOf(r), func(name string) bool { return object.FieldsOverlap(name, field.String()) })
-}
+func hasEdited(r ledger.Record, field object.Path) bool { return fieldsOf(r).Overlaps(field.String()) }
 
 // comparable returns a live object without a restart that is no edit. document is what Git gives for it.
 func (t Spec) comparable(live *unstructured.Unstructured, document map[string]any) *unstructured.Unstructured {

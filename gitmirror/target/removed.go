@@ -94,7 +94,7 @@ func stillCounts(r ledger.Record) bool {
 func (s removalSearch) isAmong(m capture.Missing, changes []object.Change) bool {
 	return slices.ContainsFunc(changes, func(c object.Change) bool {
 		covers := !c.Remove || object.Has(s.last.Applied, m.Path)
-		return covers && c.Touches(object.Change{Path: m.Path})
+		return covers && c.Path.Overlaps(m.Path)
 	})
 }
 
@@ -108,9 +108,10 @@ func (s removalSearch) setter(m capture.Missing) (ledger.Record, bool) {
 			if slices.ContainsFunc(r.Intent.Changes, func(c object.Change) bool { return sets(c, m, before) }) {
 				return r, true
 			}
-		case !r.Pushed(), !r.MayHave(v1alpha1.UndoneField{Path: m.Path.Steps()}):
+		case !r.Pushed(), !r.MayHave(m.Path):
 		case r.Commit.Helm != nil:
-			if namesPart(slices.Concat(r.Commit.ChangedFields().Fields, namesOfFields(fieldsOfValues(r))), m) {
+			edited := slices.Concat(r.CommittedFields(), object.PathsOf(fieldsOfValues(r)).Names())
+			if edited.AnyWithin(m.Name) { // an edit of the map around the field proves nothing, because a push may have added the field
 				return r, s.hasSetValue(r, m)
 			}
 		case m.Differs(s.origin(r).Before, s.origin(r).After):
@@ -119,7 +120,7 @@ func (s removalSearch) setter(m capture.Missing) (ledger.Record, bool) {
 	}
 	for _, r := range slices.Backward(records) { // a status lists only the newest commits, but all fields that are not deployed
 		u, _ := r.Owed()
-		if namesPart(addedNames(u.Fields), m) {
+		if addedNames(u.Fields).AnyWithin(m.Name) {
 			return r, true
 		}
 	}
@@ -128,7 +129,7 @@ func (s removalSearch) setter(m capture.Missing) (ledger.Record, bool) {
 
 // sets reports whether a change has set a part, or something in it. before is the document without that change.
 func sets(c object.Change, m capture.Missing, before map[string]any) bool {
-	if c.Remove || !c.Touches(object.Change{Path: m.Path}) {
+	if c.Remove || !c.Path.Overlaps(m.Path) {
 		return false
 	}
 	after := object.MapOf(object.Copy(before))
@@ -140,7 +141,7 @@ func sets(c object.Change, m capture.Missing, before map[string]any) bool {
 // gives an empty value, or a push has brought the part back.
 func (s removalSearch) hasSetValue(r ledger.Record, m capture.Missing) bool {
 	switch {
-	case slices.ContainsFunc(addedNames(fieldsOfValues(r)), func(name string) bool { return object.FieldsOverlap(name, m.Name) }):
+	case addedNames(fieldsOfValues(r)).Overlaps(m.Name):
 		return true
 	case r.Commit.InReview(), !object.Applied(s.last.Tip, object.Change{Path: m.Path, Remove: true}):
 		return false
@@ -182,21 +183,10 @@ func fieldsOfValues(r ledger.Record) []v1alpha1.UndoneField {
 	return nil
 }
 
-func namesOfFields(fields []v1alpha1.UndoneField) (names []string) {
-	for _, field := range fields {
-		names = append(names, object.PathOf(field).String())
-	}
-	return names
-}
-
-func addedNames(fields []v1alpha1.UndoneField) []string {
-	return namesOfFields(slices.DeleteFunc(slices.Clone(fields), func(field v1alpha1.UndoneField) bool { return !field.Remove }))
-}
-
-// namesPart reports whether one of the names is that of a part, or of something in it. A name around it proves nothing, because
-// a push may have added the part there.
-func namesPart(names []string, m capture.Missing) bool {
-	return slices.ContainsFunc(names, func(name string) bool { return len(name) >= len(m.Name) && object.FieldsOverlap(name, m.Name) })
+// addedNames returns the names of those fields that an edit has added.
+func addedNames(fields []v1alpha1.UndoneField) object.FieldNames {
+	added := slices.DeleteFunc(slices.Clone(fields), func(field v1alpha1.UndoneField) bool { return !field.Remove })
+	return object.PathsOf(added).Names()
 }
 
 func removalUnproven(id object.Identity, field object.Path) Notice {

@@ -133,7 +133,7 @@ func (q Search) editsOf(last capture.Last, live *unstructured.Unstructured, edit
 	id := capture.IdentityOf(live)
 	edits, overtaken := capture.Found(last, live, append(capture.Drifting(q.Spec.Drift, live), q.Spec.Ignored...))
 	if len(edits) > 0 && q.lacksValues(id) {
-		edits = slices.DeleteFunc(edits, func(c object.Change) bool { return c.Touches(releaseValues) && capture.ManagerOf(c, live) == "" })
+		edits = slices.DeleteFunc(edits, func(c object.Change) bool { return c.Path.Overlaps(releaseValues) && capture.ManagerOf(c, live) == "" })
 	}
 	removed, notices := q.removals(last, live, slices.Concat(edits, overtaken))
 	edits = append(removed, edits...)
@@ -155,8 +155,8 @@ func (q Search) editsOf(last capture.Last, live *unstructured.Unstructured, edit
 	return edits, notices
 }
 
-// releaseValues touches each change of the values of a HelmRelease.
-var releaseValues = object.Change{Path: object.Through("spec", "values")}
+// releaseValues is the path of the values of a HelmRelease.
+var releaseValues = object.Through("spec", "values")
 
 // lacksValues reports whether runs may have spared a HelmRelease. Then it lacks values of the applied commit that no user has removed.
 func (q Search) lacksValues(id object.Identity) bool {
@@ -224,7 +224,7 @@ func (q Search) explains(id object.Identity, c object.Change) bool {
 			return slices.ContainsFunc(r.Intent.Changes, c.Touches) && c.In(r.Intent.Whole)
 		case r.State == v1alpha1.EditSuperseded:
 			return q.Spec.awaitsTakeBack(r) && hasEdited(r, c.Path)
-		case edit.Review == nil, edit.AppliedWith != "", !hasField(edit, c.Path.String()):
+		case edit.Review == nil, edit.AppliedWith != "", !r.CommittedFields().Overlaps(c.Path.String()):
 			return false
 		}
 		return !r.Commit.InReview() || q.proposed.personal(r.Commit) // else a Trace finds out whether it is new

@@ -60,7 +60,7 @@ func (c Choice) stayingInReview(u Undo) (staying []ledger.Record) {
 
 func (u Undo) sharesField(r ledger.Record) bool {
 	return slices.ContainsFunc(u.Objects, func(o v1alpha1.UndoneObject) bool {
-		overlaps := o.Action != v1alpha1.EditUpdate || slices.ContainsFunc(o.Fields, r.MayHave)
+		overlaps := o.Action != v1alpha1.EditUpdate || slices.ContainsFunc(object.PathsOf(o.Fields), r.MayHave)
 		return overlaps && render.SameObject(o.Object, r.Commit.Object)
 	})
 }
@@ -119,10 +119,7 @@ func withUndone(all []v1alpha1.UndoneObject, later v1alpha1.UndoneObject) []v1al
 		return append(all, *later.DeepCopy())
 	}
 	for _, field := range later.Fields {
-		touches := func(earlier v1alpha1.UndoneField) bool {
-			return object.Change{Path: object.PathOf(earlier)}.Touches(object.Change{Path: object.PathOf(field)})
-		}
-		if !slices.ContainsFunc(all[i].Fields, touches) {
+		if !object.PathsOf(all[i].Fields).Overlaps(object.PathOf(field)) {
 			all[i].Fields = append(all[i].Fields, field)
 		}
 	}

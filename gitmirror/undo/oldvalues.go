@@ -163,19 +163,17 @@ func (v OldValues) fromGit(u Undo, live *unstructured.Unstructured) (inverse []o
 // planned leaves out what else differs between two renders of a chart, such as a checksum, or what else a squash has. It returns nil
 // unless each field of the plan has a change.
 func (u Undo) planned(ref v1alpha1.ObjectReference, changes []object.Change) (parts []object.Change) {
-	var fields []object.Change
-	var names []string
+	var fields object.Paths
 	for _, o := range u.Objects {
-		for _, field := range o.Fields {
-			if o.Object == ref {
-				fields = append(fields, object.Change{Path: object.PathOf(field)})
-				names = append(names, object.PathOf(field).String())
-			}
+		if o.Object == ref {
+			fields = append(fields, object.PathsOf(o.Fields)...)
 		}
 	}
-	if slices.ContainsFunc(fields, func(field object.Change) bool { return !slices.ContainsFunc(changes, field.Touches) }) {
+	changed := object.ChangedPaths(changes)
+	if slices.ContainsFunc(fields, func(field object.Path) bool { return !changed.Overlaps(field) }) {
 		return nil
 	}
+	names := fields.Names()
 	for _, c := range changes {
 		named, _ := writeback.NamedParts(c, names)
 		parts = append(parts, named...)

@@ -105,7 +105,7 @@ func (u Undo) withValuesOf(edit v1alpha1.CommittedEdit) Undo {
 	}
 	isShared := func(name string) bool {
 		list, _, _ := strings.Cut(name, "[")
-		return slices.ContainsFunc(edit.Helm.Values, func(own string) bool { return object.FieldsOverlap(own, list) })
+		return object.FieldNames(edit.Helm.Values).Overlaps(list)
 	}
 	narrow := u
 	narrow.Values = []v1alpha1.CommittedEdit{*edit.DeepCopy()}

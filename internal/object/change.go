@@ -188,10 +188,7 @@ func Same(a, b map[string]any, p Path) bool {
 }
 
 // Touches reports whether c and other change the same value, or one of them a value around the other's.
-func (c Change) Touches(other Change) bool {
-	n := min(len(c.Path), len(other.Path))
-	return slices.Equal(c.Path[:n], other.Path[:n])
-}
+func (c Change) Touches(other Change) bool { return c.Path.Overlaps(other.Path) }
 
 // undone reports whether c leads back to where it began.
 func (c Change) undone() bool { return SameValue(c.Value, c.Old) && c.Remove == (c.Old == nil) }
@@ -222,7 +219,7 @@ func Join(earlier, later []Change) []Change {
 func foldInto(changes []Change, c Change) bool {
 	for i, outer := range changes {
 		depth := len(outer.Path)
-		if outer.Remove || depth >= len(c.Path) || !slices.Equal(outer.Path, c.Path[:depth]) {
+		if outer.Remove || depth >= len(c.Path) || !outer.Path.Contains(c.Path) {
 			continue
 		}
 		if value, err := applyBelow(Copy(outer.Value), c, depth); err == nil {

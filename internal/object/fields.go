@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
@@ -33,13 +32,4 @@ func FieldsOf(changes []Change) (named v1alpha1.ChangedFields) {
 		add(c.Path, c.Value)
 	}
 	return named
-}
-
-// FieldsOverlap reports whether two results of FieldsOf name the same field, or one names a part of the other.
-func FieldsOverlap(a, b string) bool { return isWithin(a, b) || isWithin(b, a) }
-
-// isWithin reports whether a field is another one, or a part of it.
-func isWithin(field, outer string) bool {
-	rest, ok := strings.CutPrefix(field, outer)
-	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }

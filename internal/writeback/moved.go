@@ -20,10 +20,8 @@ func (p *plan) checkBase(j *job) error {
 	if len(differing) == 0 {
 		return nil
 	}
-	edited := p.history().EditedFields(j.Object)
-	differing = slices.DeleteFunc(differing, func(field object.Path) bool {
-		return slices.ContainsFunc(edited, func(name string) bool { return object.FieldsOverlap(name, field.String()) })
-	})
+	edited := object.FieldNames(p.history().EditedFields(j.Object))
+	differing = slices.DeleteFunc(differing, func(field object.Path) bool { return edited.Overlaps(field.String()) })
 	for _, earlier := range []*render.Snapshot{p.since, p.history().LastApplied()} { // a push may not be applied yet
 		if _, content := contentOf(earlier, j.Object); content != nil {
 			content = p.hashless(content)

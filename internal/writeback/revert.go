@@ -21,7 +21,7 @@ type Reversal struct {
 	Before, After render.Tree       // the folder at the commit's parent, and at the commit
 	Edited        []object.Identity // live identities of the commit's objects; a document may lack the namespace
 	Only          bool              // the other objects of the commit keep their edits
-	Stay          []string          // so do these Helm values, such as image.tag
+	Stay          object.FieldNames // so do these Helm values, such as image.tag
 
 	Values []v1alpha1.HelmEdit // those that are taken back
 

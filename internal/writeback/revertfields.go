@@ -1,8 +1,6 @@
 package writeback
 
 import (
-	"slices"
-
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -22,8 +20,8 @@ func onlyFields(names []string, before, after outputObject) outputObject {
 }
 
 // NamedParts returns the parts of a change that are about some fields, and reports whether that is all of it.
-func NamedParts(c object.Change, names []string) (parts []object.Change, all bool) {
-	if !slices.ContainsFunc(names, func(name string) bool { return object.FieldsOverlap(name, c.Path.String()) }) {
+func NamedParts(c object.Change, names object.FieldNames) (parts []object.Change, all bool) {
+	if !names.Overlaps(c.Path.String()) {
 		return nil, false
 	}
 	members := object.Members(c)

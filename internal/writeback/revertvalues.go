@@ -81,7 +81,7 @@ func mergeValues(c object.Change, later any) (any, bool) {
 	}
 	pushed := Reversal{Stay: differingValues(edited, now)}
 	for _, name := range differingValues(old, edited) {
-		if slices.ContainsFunc(pushed.Stay, func(other string) bool { return object.FieldsOverlap(name, other) }) {
+		if pushed.Stay.Overlaps(name) {
 			return c.Value, false
 		}
 	}
@@ -110,7 +110,7 @@ func (rev Reversal) mix(old, edited map[string]any, at object.Path) map[string]a
 	for key := range mixed {
 		path := at.With(object.Step{Key: key})
 		from := old
-		if slices.ContainsFunc(rev.Stay, func(name string) bool { return object.FieldsOverlap(name, path.String()) }) {
+		if rev.Stay.Overlaps(path.String()) {
 			from = edited
 		}
 		value, exists := from[key]

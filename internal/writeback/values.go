@@ -155,7 +155,7 @@ func checkEmptyValues(j *job, o *render.Object, content map[string]any) error {
 			present = c.Old
 		}
 		isEmpty := present == nil || object.SameValue(present, []any{})
-		if isEmpty && c.Touches(object.Change{Path: valuesPath}) {
+		if isEmpty && c.Path.Overlaps(valuesPath) {
 			return inField(c.Path, Overridden.In(o.File, "a kustomization adds or drops the empty value %s; change the values in Git", c.Path))
 		}
 	}

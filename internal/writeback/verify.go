@@ -95,7 +95,7 @@ func (d *draft) verifyJob(j *job, o *render.Object, after *view) error {
 				return true // it was not built before, and kustomize reads some values in its own way, such as yes
 			}
 			// A new object may get more fields. Its selector cannot be changed later.
-			return j.object == nil && c.Remove && !c.Touches(object.Change{Path: object.Path{{Key: "spec"}, {Key: "selector"}}})
+			return j.object == nil && c.Remove && !c.Path.Overlaps(object.Through("spec", "selector"))
 		})
 	}
 	if lacking := lacks(content); len(lacking) > 0 {

@@ -46,10 +46,7 @@ func fieldsStay(o v1alpha1.HandedObject, live map[string]any, why string) string
 		return fmt.Sprintf("the apply may restart the pods of %s again, because the holder could not protect the annotation of the restart: %s",
 			gate.Name(o.ObjectReference), why)
 	}
-	var paths []string
-	for _, field := range o.Fields {
-		paths = append(paths, object.PathOf(field).String())
-	}
+	paths := object.PathsOf(o.Fields).Names()
 	command := kubectl("edit", o.ObjectReference)
 	removal := removalPatch(o.Fields, live)
 	if removal != "" && len(removal) <= maxPatch {

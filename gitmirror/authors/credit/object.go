@@ -61,8 +61,6 @@ func (a Author) fact() *fact.Fact {
 	return &fact.Fact{Username: a.Username, Impersonator: a.Impersonator, Admitted: a.Evidence == fact.ByAdmission, At: a.At}
 }
 
-func (f Field) touches(c object.Change) bool { return c.Touches(object.Change{Path: f.Path}) }
-
 func (o Object) hasAuthor() bool {
 	return slices.ContainsFunc(o.Fields, func(f Field) bool { return f.By.isKnown() })
 }
@@ -84,7 +82,7 @@ func (o Object) with(w Write) Object {
 	}
 	o.Fields = slices.Clone(o.Fields)
 	for _, c := range changes {
-		isTouched := func(f Field) bool { return f.touches(c) }
+		isTouched := func(f Field) bool { return f.Path.Overlaps(c.Path) }
 		next := Field{Path: c.Path}
 		if w.MayEdit {
 			_, wasList := c.Old.([]any)
@@ -94,7 +92,7 @@ func (o Object) with(w Write) Object {
 			}
 		}
 		if !next.Joint {
-			o.Fields = slices.DeleteFunc(o.Fields, func(f Field) bool { return f.touches(c) && len(f.Path) >= len(c.Path) })
+			o.Fields = slices.DeleteFunc(o.Fields, func(f Field) bool { return c.Path.Contains(f.Path) })
 		}
 		if w.MayEdit || slices.ContainsFunc(o.Fields, isTouched) {
 			o.Fields = append(o.Fields, next)
@@ -171,7 +169,7 @@ func (o Object) authorOf(c object.Change, live *unstructured.Unstructured) Autho
 func (o Object) writerOf(c object.Change) (by Author) {
 	for _, f := range o.Fields {
 		switch {
-		case !f.touches(c):
+		case !f.Path.Overlaps(c.Path):
 		case len(f.Path) <= len(c.Path) && !f.Joint:
 			by = f.By
 		default:

@@ -151,6 +151,6 @@ func mayRepeat(c v1alpha1.PushedChange, e v1alpha1.CommittedEdit) bool {
 		return c.Action == e.Action || c.Action == v1alpha1.EditCreate && e.Action == v1alpha1.EditUpdate
 	}
 	return e.Helm != nil || len(c.Fields) == 0 || c.MoreFields > 0 || !slices.ContainsFunc(e.ChangedFields().Fields, func(edited string) bool {
-		return !slices.ContainsFunc(c.Fields, func(changed string) bool { return object.FieldsOverlap(edited, changed) })
+		return !object.FieldNames(c.Fields).Overlaps(edited)
 	})
 }

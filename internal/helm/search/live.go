@@ -30,7 +30,7 @@ func firstDifference(rendered map[string]any, edit Edit, changes []object.Change
 		case object.Same(bare, after, d.Path): // the values have the edit already
 		case isIncidental(d):
 		case managed.mayBeDefault(d) && len(d.Path) > len(carrier):
-		case carrier == nil && slices.ContainsFunc(edit.Unwritten, func(name string) bool { return object.FieldsOverlap(name, d.Path.String()) }):
+		case carrier == nil && edit.Unwritten.Overlaps(d.Path.String()):
 		case carrier != nil, managed.applier == nil, managed.isOfApplier(d.Path):
 			return d.Path
 		}

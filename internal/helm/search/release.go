@@ -45,7 +45,7 @@ type Edit struct {
 	// in the fields that Manager does not own, except in an edited text or list.
 	Manager string
 	// Unwritten names fields that do not count as Manager's, because it has got them from an editor and not from the chart.
-	Unwritten []string
+	Unwritten object.FieldNames
 }
 
 // Answer says how the values give an edit.

@@ -69,9 +69,8 @@ func editedMetadata(doc map[string]any, edit []object.Change) map[string]any {
 
 // observe finds out what the variables stood for before the edit.
 func (k *carrier) observe(t template, live map[string]any, edit []object.Change) {
-	k.after = slices.DeleteFunc(object.LeavesOf(nil, live), func(l object.Leaf) bool {
-		return slices.ContainsFunc(edit, object.Change{Path: l.Path}.Touches)
-	})
+	edited := object.ChangedPaths(edit)
+	k.after = slices.DeleteFunc(object.LeavesOf(nil, live), func(l object.Leaf) bool { return edited.Overlaps(l.Path) })
 	k.before = slices.Clone(k.after)
 	for _, c := range edit {
 		old, new := object.LeavesOf(c.Path, c.Old), object.LeavesOf(c.Path, c.Value)

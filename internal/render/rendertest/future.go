@@ -133,7 +133,7 @@ func (c BaseChange) setBy(edit object.Change) bool {
 	}
 	last := c.Path[len(c.Path)-1].Key
 	merged := c.List && isMerged(last)
-	return edit.Touches(object.Change{Path: c.Path}) && (!merged || len(edit.Path) < len(c.Path))
+	return edit.Path.Overlaps(c.Path) && (!merged || len(edit.Path) < len(c.Path))
 }
 
 func isMerged(list string) bool { return newElements[list] != "" }
