@@ -333,7 +333,7 @@ func TestAnEditIsRevertedIfAPushRestoresItsOldValue(t *testing.T) {
 			d.commit("bob", "set it", valueOf("web", value))
 		}
 		d.review()
-		if got := d.record.Reverted[ledger.PartOf(d.record.Committed[0])]; got != want {
+		if got := d.record.Reverted[ledger.CommitPartOf(d.record.Committed[0])]; got != want {
 			t.Errorf("after pushes of %s: %t", values, got)
 		}
 	}

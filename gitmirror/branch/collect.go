@@ -24,7 +24,7 @@ func (s State) edited(e Edited) State {
 	if wasParked && parked.base.commit != s.base.commit {
 		edit.base = parked.base
 	}
-	if edit.Untraced != nil {
+	if edit.MissingValues != nil {
 		edit.number = cmp.Or(parked.number, edit.number)
 		s.parked = append(s.parked, edit)
 		return s
@@ -69,7 +69,7 @@ func (s State) restored(e Restored) State {
 		return windowEdit{Edit: *k.Edit, number: k.Number, base: bases[k.Base], bytes: weight(*k.Edit)}
 	}
 	for _, k := range e.Edits {
-		if k.Edit.Untraced != nil {
+		if k.Edit.MissingValues != nil {
 			s.parked = append(s.parked, restore(k))
 			continue
 		}

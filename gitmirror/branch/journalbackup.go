@@ -154,7 +154,7 @@ func (s State) endangeredTargets() map[types.NamespacedName]bool {
 		check(w.target, w.author)
 	}
 	for _, e := range s.parked {
-		if s.stopping || e.Untraced.Failure != nil {
+		if s.stopping || e.MissingValues.Failure != nil {
 			targets[e.Target] = true
 		}
 	}

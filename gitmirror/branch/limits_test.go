@@ -45,7 +45,7 @@ func TestDeletionsAreCountedOverTimeAlsoIfEachIsACommit(t *testing.T) {
 			t.Fatalf("%s: %d files are left, and %d deletions wait", step.says, len(left), len(held))
 		}
 		if slices.ContainsFunc(held, func(r *ledger.Record) bool {
-			return r.Refusal.Ground != ledger.Unconfirmed || r.Refusal.Code != writeback.Unsafe || r.Refusal.File != ""
+			return r.Refusal.Kind != ledger.Unconfirmed || r.Refusal.Code != writeback.Unsafe || r.Refusal.File != ""
 		}) {
 			t.Errorf("%s: a restart could not tell these from other refusals: %+v", step.says, held)
 		}

@@ -112,15 +112,15 @@ func (s *State) report(now time.Time, w *pending, commit string) {
 }
 
 func (s *State) refusal(now time.Time, w *pending, edit Edit, r writeback.Refusal) ledger.Outcome {
-	refusal := ledger.Refusal{Ground: ledger.Unwritable, Code: r.Code, File: r.File, Reason: r.Reason, Tip: s.head()}
+	refusal := ledger.Refusal{Kind: ledger.Unwritable, Code: r.Code, File: r.File, Reason: r.Reason, Tip: s.head()}
 	switch {
 	case r.Gone && slices.Contains(w.done.Held, r.Object):
-		refusal.Ground = ledger.Unconfirmed
+		refusal.Kind = ledger.Unconfirmed
 	case r.Withheld:
-		refusal.Ground = ledger.Withheld
+		refusal.Kind = ledger.Withheld
 	}
 	edit.Intent = r.Intent
-	return ledger.Outcome{Edit: edit, Result: ledger.Unwritten, At: now, Refusal: refusal}
+	return ledger.Outcome{Edit: edit, Result: ledger.Refused, At: now, Refusal: refusal}
 }
 
 // TakeOutcomes returns, once, what has become of edits.
@@ -187,6 +187,6 @@ func (all unsettled) of(target types.NamespacedName) (edits []Edit) {
 // recall reports the edits in hand of a target.
 func (s *State) recall(now time.Time, target types.NamespacedName) {
 	for _, e := range s.unsettled().of(target) {
-		s.outcomes = append(s.outcomes, ledger.Outcome{Edit: e, Result: ledger.Restored, At: now})
+		s.outcomes = append(s.outcomes, ledger.Outcome{Edit: e, Result: ledger.AlreadyQueued, At: now})
 	}
 }

@@ -21,9 +21,9 @@ func TestTwoRefusalsOfOneObjectAtOnceKeepBothReasons(t *testing.T) {
 	}
 	p.state.report(now, w, "")
 	for _, o := range p.state.TakeOutcomes() {
-		records.Settle(o)
+		records.NoteOutcome(o)
 	}
-	if news := records.TakeNews(); len(news) != 1 || news[0].Refusal.Reason != "annotation has a secret. Before that: env has a secret" {
+	if news := records.DrainNews(); len(news) != 1 || news[0].Refusal.Reason != "annotation has a secret. Before that: env has a secret" {
 		t.Errorf("%+v", news)
 	}
 	if got := unwritten(w); got != "2 of the edits cannot be written to Git; Pod web: env has a secret" {

@@ -56,7 +56,7 @@ type Snapshot struct {
 
 // with returns s as it will be when the core has handled an edit that still waits in the inbox.
 func (s Snapshot) with(e Edited) Snapshot {
-	if e.Edit.Untraced != nil {
+	if e.Edit.MissingValues != nil {
 		return s
 	}
 	s.Busy, s.StuckSince, s.Collecting = true, time.Time{}, true

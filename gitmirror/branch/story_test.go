@@ -321,7 +321,7 @@ func (p *player) known() string {
 			out += " rejected=" + t.Rejected.Author.Name
 		}
 		for _, o := range outcomes {
-			if o.Result == ledger.Unwritten && o.Edit.Target == n {
+			if o.Result == ledger.Refused && o.Edit.Target == n {
 				out += " refused=" + o.Edit.Intent.Object.Name
 			}
 		}

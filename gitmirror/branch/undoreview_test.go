@@ -45,7 +45,7 @@ func (w reviewed) set(by, key, old, value string) {
 
 func (w reviewed) follow() branch.Snapshot {
 	s := w.settled()
-	w.records().FollowProposal(s.Proposal, s.Outdated, morning)
+	w.records().NotePullRequests(s.Proposal, s.Outdated, morning)
 	return s
 }
 

@@ -179,7 +179,7 @@ var holdfast = branch.Author{Name: "Holdfast", Email: "holdfast@holdfast.invalid
 func (w *world) records() *ledger.Ledger {
 	_, outcomes := w.worker.Take(name("apps"))
 	for _, o := range outcomes {
-		w.ledger.Settle(o)
+		w.ledger.NoteOutcome(o)
 	}
 	return w.ledger
 }

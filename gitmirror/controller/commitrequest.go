@@ -167,7 +167,7 @@ func (r *CommitRequestReconciler) save(key requestKey, seen *conditions.RequestS
 		Again: conditions.ClaimedBefore(c, r.Start()),
 	}
 	r.remember(key, s)
-	if state, _ := r.Mirror.State(target); state.Resuming || slices.Contains(state.Tracing, c.Status.Author) { // the branch worker lacks that edit yet
+	if state, _ := r.Mirror.State(target); state.Resuming || slices.Contains(state.AwaitingValues, c.Status.Author) { // the branch worker lacks that edit yet
 		seen.Mirrored, seen.Phase = true, v1alpha1.ReasonWaitingForWorker
 	} else {
 		seen.Mirrored = r.Mirror.Save(s)

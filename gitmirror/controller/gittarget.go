@@ -46,7 +46,7 @@ type Mirror interface {
 	Reported(name types.NamespacedName, marks bookmark.Set)
 	// Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or
 	// empty during an operation.
-	Undone(name types.NamespacedName, applied string, ended time.Time) []ledger.Undone
+	Undone(name types.NamespacedName, applied string, ended time.Time) []ledger.ResetField
 	// Ran tells a target of the newest operation of its trigger.
 	Ran(name types.NamespacedName, run ledger.Run)
 	// Releases returns those of the HelmReleases that a target can read, with their uids.
@@ -164,7 +164,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	if err == nil && result.IsZero() {
 		result = retry
 		if isMirrored {
-			r.Mirror.Reported(req.NamespacedName, state.Marks)
+			r.Mirror.Reported(req.NamespacedName, state.Bookmarks)
 		}
 	}
 	return result, err

@@ -45,7 +45,7 @@ type fakeMirror struct {
 	paused  []types.NamespacedName
 	removed []types.NamespacedName
 	pushed  []types.NamespacedName
-	undone  []ledger.Undone
+	undone  []ledger.ResetField
 	applied string // what Undone was told last
 
 	changed   map[string][]object.Identity // by the commit since which
@@ -96,7 +96,7 @@ func (m *fakeMirror) Reported(types.NamespacedName, bookmark.Set) {}
 
 func (m *fakeMirror) HasEdits(name types.NamespacedName) bool { return m.states[name.Name].Busy }
 
-func (m *fakeMirror) Undone(_ types.NamespacedName, applied string, _ time.Time) []ledger.Undone {
+func (m *fakeMirror) Undone(_ types.NamespacedName, applied string, _ time.Time) []ledger.ResetField {
 	m.applied = applied
 	return m.undone
 }
@@ -416,16 +416,16 @@ func TestAnEditThatAnApplyHasUndoneIsAppliedAtOnce(t *testing.T) {
 	}
 	web := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
 	a.mirror.states["web"] = core.Report{Branch: core.Branch{Tip: "c1", MovedAt: noon, Queue: core.Queue{Busy: true}}}
-	a.mirror.undone = []ledger.Undone{{Object: web, Field: "spec.replicas", Fate: v1alpha1.EditWaiting, Since: noon}}
+	a.mirror.undone = []ledger.ResetField{{Object: web, Field: "spec.replicas", State: v1alpha1.EditWaiting, Since: noon}}
 	if f, _ = a.pass(); f.Status.Request != nil || !f.Status.RepairPending || len(a.mirror.pushed) != 1 || a.mirror.applied != "c00" {
 		t.Fatalf("in hand: %+v, pushed %v, applied %s", f.Status, a.mirror.pushed, a.mirror.applied)
 	}
 	a.mirror.states["web"] = core.Report{Branch: core.Branch{Tip: "c2", MovedAt: noon}}
-	a.mirror.undone[0].Fate, a.mirror.undone[0].New = v1alpha1.EditOvertaken, true
+	a.mirror.undone[0].State, a.mirror.undone[0].New = v1alpha1.EditOvertaken, true
 	if f, _ = a.pass(); f.Status.Request == nil || f.Status.Request.Reason != v1alpha1.ApplyRepair || f.Status.Request.Commit != "c2" || !f.Status.RepairPending {
 		t.Fatalf("pushed: %+v", f.Status)
 	}
-	a.mirror.undone[0].Fate = v1alpha1.EditOverridden
+	a.mirror.undone[0].State = v1alpha1.EditOverridden
 	if f, _ = a.pass(); f.Status.RepairPending {
 		t.Error("what the Kustomization overrides is to be repaired")
 	}
@@ -450,7 +450,7 @@ func TestTheCommandThatDeletesAnObjectNamesANamespaceOnlyIfItHasOne(t *testing.T
 		"kubectl delete clusterrole.rbac.authorization.k8s.io web": {Group: "rbac.authorization.k8s.io", Kind: "ClusterRole", Name: "web"},
 	} {
 		a := ask(t)
-		a.mirror.undone = []ledger.Undone{{Object: id, Field: ledger.Deleted, Fate: v1alpha1.EditOverridden, New: true}}
+		a.mirror.undone = []ledger.ResetField{{Object: id, Field: ledger.Deleted, State: v1alpha1.EditOverridden, New: true}}
 		a.pass()
 		var events eventsv1.EventList
 		if err := a.client.List(t.Context(), &events); err != nil {

@@ -135,7 +135,7 @@ func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, targ
 		commit = t.Reported().AtRest.Commit
 	}
 	for _, u := range r.Mirror.Undone(client.ObjectKeyFromObject(target), commit, ended) {
-		switch u.Fate {
+		switch u.State {
 		case v1alpha1.EditOvertaken:
 			found.repairPending = true
 			if found.repairSince.IsZero() || u.Since.Before(found.repairSince) {

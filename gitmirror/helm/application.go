@@ -149,7 +149,7 @@ func (a Application) Rendered(ctx context.Context, live *unstructured.Unstructur
 
 // Trace returns the values that give an edit, or that say why it is refused. They are nil for an object with a document.
 // After an error, another try may succeed.
-func (a Application) Trace(ctx context.Context, q target.Trace) (*writeback.Values, error) {
+func (a Application) Trace(ctx context.Context, q target.ValuesSearch) (*writeback.Values, error) {
 	values, err := a.traceOfChart(ctx, q)
 	if problem, refused := errors.AsType[*render.Problem](err); refused {
 		if _, errFile := a.Folder.Read(problem.File); problem.Code == render.Unreadable && errors.Is(errFile, fs.ErrNotExist) {
@@ -163,7 +163,7 @@ func (a Application) Trace(ctx context.Context, q target.Trace) (*writeback.Valu
 	return values, err
 }
 
-func (a Application) traceOfChart(ctx context.Context, q target.Trace) (*writeback.Values, error) {
+func (a Application) traceOfChart(ctx context.Context, q target.ValuesSearch) (*writeback.Values, error) {
 	switch {
 	case a.Name != q.Release && a.Folder.Find(q.Intent.Object) == nil:
 		return nil, render.Chart.In("", "its Application was handed back before its values were found; change the values in Git")
@@ -205,7 +205,7 @@ func (s *synced) checkParent(document object.Identity, all []argocd.Application)
 // trace needs a commit whose render is the live object. If a push waits for its apply, that is an older one. The values are
 // then searched again at the tip, where they are written. An edit from before the start keeps those of the older commit, so
 // that a push to them wins.
-func (s *synced) trace(ctx context.Context, q target.Trace, rules values.ArgoRules) (*writeback.Values, error) {
+func (s *synced) trace(ctx context.Context, q target.ValuesSearch, rules values.ArgoRules) (*writeback.Values, error) {
 	traceAt := func(at state, before *unstructured.Unstructured, kept ...*writeback.Values) (*writeback.Values, error) {
 		r, rendered, err := s.open(ctx, at, q.Before, slices.Concat(kept, q.Earlier))
 		if err != nil {

@@ -52,7 +52,7 @@ func TestWhichEditOfAnApplicationIsTriedAgain(t *testing.T) {
 		{"not one whose file cannot be read", "web", rendertest.Files{"prod.yaml": "- list"}, "cannot be read"},
 		{"not one of an Application that is not held any more", "former", nil, "handed back"},
 	} {
-		values, err := applicationOf(t, row.files).Trace(t.Context(), target.Trace{Release: v1alpha1.NamespacedReference{Name: row.of}})
+		values, err := applicationOf(t, row.files).Trace(t.Context(), target.ValuesSearch{Release: v1alpha1.NamespacedReference{Name: row.of}})
 		if (err != nil) != (row.refusal == "") || err == nil && !strings.Contains(values.Refusal.Message, row.refusal) {
 			t.Errorf("%s: %+v, %v", row.rule, values, err)
 		}

@@ -130,7 +130,7 @@ func (r Releases) Rendered(ctx context.Context, live *unstructured.Unstructured,
 }
 
 // Trace returns the values that give an edit, or that say why it is refused. After an error, another try may succeed.
-func (r Releases) Trace(ctx context.Context, q target.Trace) (*writeback.Values, error) {
+func (r Releases) Trace(ctx context.Context, q target.ValuesSearch) (*writeback.Values, error) {
 	from := basis{r.Folder, q.Earlier}
 	if q.Found { // a push to its values is newer, and wins
 		from = basis{r.Own, slices.Concat(q.Proposed, q.Earlier)}
@@ -152,7 +152,7 @@ func (r Releases) Trace(ctx context.Context, q target.Trace) (*writeback.Values,
 }
 
 // trace searches a release. It also returns the closed chart, which is zero if it has not started.
-func (r Releases) trace(ctx context.Context, q target.Trace, from basis) (*writeback.Values, values.FluxChart, error) {
+func (r Releases) trace(ctx context.Context, q target.ValuesSearch, from basis) (*writeback.Values, values.FluxChart, error) {
 	o, err := r.open(ctx, q.Release, q.Before, from)
 	if err != nil {
 		return nil, values.FluxChart{}, err
@@ -198,7 +198,7 @@ func rejectsBasis(err error) bool {
 
 // editOf returns the edit of a Trace in a state of its object. manager is the field manager of its applier.
 // The edit leaves out a change that has no place in that state. misfit then names it, and the caller must not write the rest.
-func editOf(before *unstructured.Unstructured, q target.Trace, manager string) (edit search.Edit, misfit error) {
+func editOf(before *unstructured.Unstructured, q target.ValuesSearch, manager string) (edit search.Edit, misfit error) {
 	after := before.DeepCopy()
 	for _, c := range q.Intent.Changes {
 		if _, err := object.Apply(after.Object, c); err != nil {
@@ -209,7 +209,7 @@ func editOf(before *unstructured.Unstructured, q target.Trace, manager string) (
 }
 
 // beforeNow returns the object that the cluster has now, without the edit.
-func beforeNow(ctx context.Context, in *cluster.Cluster, q target.Trace) (*unstructured.Unstructured, error) {
+func beforeNow(ctx context.Context, in *cluster.Cluster, q target.ValuesSearch) (*unstructured.Unstructured, error) {
 	id := q.Intent.Object
 	resource := schema.GroupVersionResource{Group: id.Group, Version: id.Version, Resource: q.Intent.Resource}
 	live, err := in.Objects.Resource(resource).Namespace(id.Namespace).Get(ctx, id.Name, metav1.GetOptions{})

@@ -130,11 +130,11 @@ func decoded(t *testing.T, text string) map[string]any {
 	return content
 }
 
-func editOfThing(t *testing.T, before, after string) target.Trace {
+func editOfThing(t *testing.T, before, after string) target.ValuesSearch {
 	t.Helper()
 	live := &unstructured.Unstructured{Object: decoded(t, thing(before))}
 	intent := writeback.Intent{Object: object.IdentityOf(live.Object), Resource: "things", Changes: object.Diff(live.Object, decoded(t, thing(after)))}
-	return target.Trace{Intent: intent, Release: web, Before: live}
+	return target.ValuesSearch{Intent: intent, Release: web, Before: live}
 }
 
 // commit traces and plans an edit of the object's spec. It returns the written files, or the refusal.

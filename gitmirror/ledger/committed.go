@@ -39,9 +39,9 @@ func (l *Ledger) commit(r *Record, o Outcome) {
 	}
 }
 
-// FollowProposal notes what has become of the edits in review. p is nil if the target has no pull requests. If outdated, p may lack
+// NotePullRequests notes what has become of the edits in review. p is nil if the target has no pull requests. If outdated, p may lack
 // the newest edits.
-func (l *Ledger) FollowProposal(p *pullrequest.State, outdated bool, now time.Time) {
+func (l *Ledger) NotePullRequests(p *pullrequest.State, outdated bool, now time.Time) {
 	var followed []*Record
 	for _, r := range l.records {
 		if r.Pushed() && r.Commit.InReview() {
@@ -93,7 +93,7 @@ func reviewOf(edit v1alpha1.CommittedEdit, p *pullrequest.State, outdated bool) 
 		return r
 	}
 	hasEdit := func(c pullrequest.Commit) bool {
-		return c.Hash == edit.Commit || IsCopy(edit, c.Message)
+		return c.Hash == edit.Commit || IsNamedIn(edit, c.Message)
 	}
 	if ended := p.EndOf(r.Branch); ended != nil && slices.ContainsFunc(ended.Carried, hasEdit) {
 		r.Branch = ended.CarriedTo
@@ -122,8 +122,8 @@ func lacks(ended *pullrequest.Ended, e v1alpha1.CommittedEdit) bool {
 	return isAmong(e, ended.Objects)
 }
 
-// OnBranch returns the commit by which the target's branch has an edit, or "" if no merge has brought it there.
-func OnBranch(edit v1alpha1.CommittedEdit) string {
+// CommitOnBranch returns the commit by which the target's branch has an edit, or "" if no merge has brought it there.
+func CommitOnBranch(edit v1alpha1.CommittedEdit) string {
 	switch {
 	case edit.State == v1alpha1.EditNotMerged:
 		return ""
@@ -133,8 +133,8 @@ func OnBranch(edit v1alpha1.CommittedEdit) string {
 	return edit.Commit
 }
 
-// Touches reports whether a change of a document may concern an edit, by the names of their fields.
-func Touches(e v1alpha1.CommittedEdit, document v1alpha1.ObjectReference, changed v1alpha1.ChangedFields) bool {
+// MayOverlap reports whether a change of a document may concern an edit, by the names of their fields.
+func MayOverlap(e v1alpha1.CommittedEdit, document v1alpha1.ObjectReference, changed v1alpha1.ChangedFields) bool {
 	edited := e.ChangedFields()
 	if e.Helm != nil {
 		edited = v1alpha1.ChangedFields{Fields: []string{"data"}} // a ConfigMap has all values in one text
@@ -145,14 +145,14 @@ func Touches(e v1alpha1.CommittedEdit, document v1alpha1.ObjectReference, change
 	return object.MayOverlap(edited, changed) && render.SameObject(e.Document(), document)
 }
 
-// Part identifies the edits of one object in one commit.
-type Part struct {
+// CommitPart identifies the edits of one object in one commit.
+type CommitPart struct {
 	Commit string
 	Object v1alpha1.ObjectReference
 }
 
-// PartOf returns the Part of an edit.
-func PartOf(e v1alpha1.CommittedEdit) Part { return Part{e.Commit, e.Object} }
+// CommitPartOf returns the Part of an edit.
+func CommitPartOf(e v1alpha1.CommittedEdit) CommitPart { return CommitPart{e.Commit, e.Object} }
 
 func (l *Ledger) recordsOf(e v1alpha1.CommittedEdit) []*Record {
 	return slices.DeleteFunc(slices.Clone(l.byObject[e.Object]), func(r *Record) bool { return r.Commit.Commit != e.Commit })
@@ -163,19 +163,19 @@ type Scan struct {
 	Tip       string // up to which the branch was read; "": not since the start
 	Committed []v1alpha1.CommittedEdit
 	Changes   []v1alpha1.PushedChange
-	Reverted  map[Part]bool // false: a later push has brought the edit back
+	Reverted  map[CommitPart]bool // false: a later push has brought the edit back
 }
 
 // Arrivals counts the edits that have reached the branch. A Scan is due after each.
 func (l *Ledger) Arrivals() int { return l.arrivals }
 
-// TakeScan notes which edits the branch has lost or reverted.
-func (l *Ledger) TakeScan(scan Scan, now time.Time) {
+// NoteScan notes which edits the branch has lost or reverted.
+func (l *Ledger) NoteScan(scan Scan, now time.Time) {
 	for _, e := range slices.Backward(scan.Committed) {
 		for _, r := range l.recordsOf(e) {
 			was := r.view()
 			r.Commit.Changed, r.Commit.Undoes, r.Commit.Rewritten, r.Commit.DroppedAt = e.Changed, e.Undoes, e.Rewritten, e.DroppedAt
-			switch reverted, known := scan.Reverted[PartOf(e)]; {
+			switch reverted, known := scan.Reverted[CommitPartOf(e)]; {
 			case reverted:
 				r.end = cmp.Or(r.end, v1alpha1.EditReverted)
 			case known && r.end == v1alpha1.EditReverted:
@@ -198,7 +198,7 @@ func (r *Record) awaitedIn() string {
 	if r.Commit.AppliedWith != "" || r.awaitsUpgrade() || r.Commit.DroppedAt != nil {
 		return ""
 	}
-	return cmp.Or(r.rebasedIn, r.sparedIn, OnBranch(r.view()))
+	return cmp.Or(r.rebasedIn, r.sparedIn, CommitOnBranch(r.view()))
 }
 
 // Unapplied returns the commits with edits that an apply may still bring, and the applied commit that lacks them all, or "".
@@ -211,10 +211,10 @@ func (l *Ledger) Unapplied() (commits map[string]bool, lacking string) {
 	return commits, l.applied
 }
 
-// TakeApply notes a newly applied commit. sought are from Unapplied, and found are in its history. An apply only gives values to
+// NoteApply notes a newly applied commit. sought are from Unapplied, and found are in its history. An apply only gives values to
 // helm-controller, so an edit of an object of a HelmRelease is applied when its release is deployed. spared are the objects
 // that the run has skipped.
-func (l *Ledger) TakeApply(commit string, sought, found map[string]bool, now time.Time, spared ...v1alpha1.ObjectReference) {
+func (l *Ledger) NoteApply(commit string, sought, found map[string]bool, now time.Time, spared ...v1alpha1.ObjectReference) {
 	l.applied = commit
 	for _, r := range l.records {
 		switch {
@@ -256,8 +256,8 @@ func (r *Record) awaitsUpgrade() bool {
 // Upgrading returns the edits whose releases are to be read. Call TakeUpgrade with the result for each.
 func (l *Ledger) Upgrading() []v1alpha1.CommittedEdit { return views(l.parts((*Record).awaitsUpgrade)) }
 
-// TakeUpgrade notes what has become of the upgrade for an edit, and reports whether that is new.
-func (l *Ledger) TakeUpgrade(e v1alpha1.CommittedEdit, u Upgrade, now time.Time) (isNew bool) {
+// NoteUpgrade notes what has become of the upgrade for an edit, and reports whether that is new.
+func (l *Ledger) NoteUpgrade(e v1alpha1.CommittedEdit, u Upgrade, now time.Time) (isNew bool) {
 	for _, r := range l.recordsOf(e) {
 		if !r.awaitsUpgrade() {
 			continue

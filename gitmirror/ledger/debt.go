@@ -69,9 +69,9 @@ type Run struct {
 	HandOver *v1alpha1.HandOver // may be nil
 }
 
-// TakeRun ends the debts that a run has paid, and reports whether there was one. If needsHandOver returns false for an edit, the run
+// NoteRun ends the debts that a run has paid, and reports whether there was one. If needsHandOver returns false for an edit, the run
 // alone is enough.
-func (l *Ledger) TakeRun(run Run, needsHandOver func(Undeployed) bool, now time.Time) (changed bool) {
+func (l *Ledger) NoteRun(run Run, needsHandOver func(Undeployed) bool, now time.Time) (changed bool) {
 	stamps := map[v1alpha1.ObjectReference]string{}
 	handOver := cmp.Or(run.HandOver, &v1alpha1.HandOver{})
 	for _, o := range handOver.Objects {

@@ -36,18 +36,18 @@ type Edit struct {
 	At           time.Time            `json:"At"`   // when it was made, UTC; dates the commit
 	Seen         time.Time            `json:"Seen"` // when gitmirror saw it, before it waited for its author
 
-	Initial   bool      `json:"-"`                   // the object existed before gitmirror started, so the next start finds it again
-	Found     bool      `json:"Found,omitempty"`     // its fields were changed while gitmirror did not run
-	Resumed   bool      `json:"Resumed,omitempty"`   // it was made before the start, so a commit that is newer than At wins
-	Confirmed bool      `json:"Confirmed,omitempty"` // a user has confirmed this deletion, so it does not count against the limit
-	Untraced  *Untraced `json:"Untraced,omitempty"`  // set while the edit lacks its Helm values
+	Initial       bool           `json:"-"`                   // the object existed before gitmirror started, so the next start finds it again
+	Found         bool           `json:"Found,omitempty"`     // its fields were changed while gitmirror did not run
+	Resumed       bool           `json:"Resumed,omitempty"`   // it was made before the start, so a commit that is newer than At wins
+	Confirmed     bool           `json:"Confirmed,omitempty"` // a user has confirmed this deletion, so it does not count against the limit
+	MissingValues *MissingValues `json:"Untraced,omitempty"`  // set while the edit lacks its Helm values
 
 	// Own are the changes that the author has made. It is nil unless Intent also has those of earlier watched edits.
 	Own []object.Change `json:"-"`
 }
 
-// Untraced is what the search for the Helm values of an edit needs. It is replaced, never changed.
-type Untraced struct {
+// MissingValues is what the search for the Helm values of an edit needs. It is replaced, never changed.
+type MissingValues struct {
 	Release       v1alpha1.NamespacedReference `json:"Release"` // the HelmRelease or the Application
 	OfApplication bool                         `json:"OfApplication,omitempty"`
 	Before        *unstructured.Unstructured   `json:"Before"`            // the live object before the edit
@@ -99,12 +99,12 @@ type Result int
 
 // Values of Result.
 const (
-	Needless  Result = iota // the branch has its values, or names its ID
-	Restored                // the edit is older than the ledger, and is still in hand
-	Pushed                  // see Outcome.Commit
-	Unwritten               // see Outcome.Refusal
-	Withdrawn               // by an undo
-	Previewed               // see Outcome.Watched
+	AlreadyInGit  Result = iota // the branch has its values, or names its ID
+	AlreadyQueued               // the edit is older than the ledger, and is still in hand
+	Pushed                      // see Outcome.Commit
+	Refused                     // see Outcome.Refusal
+	Withdrawn                   // by an undo
+	Previewed                   // see Outcome.Watched
 )
 
 // Outcome is the report of the branch worker about one edit. The commit of an undo counts as an edit of each of its objects.

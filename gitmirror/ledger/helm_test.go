@@ -27,7 +27,7 @@ func TestValuesAreAppliedWhenTheirReleaseIsDeployed(t *testing.T) {
 		l, news := opened(v1alpha1.CommittedEdit{Commit: "1", Helm: &v1alpha1.HelmEdit{}}), false
 		applyAll(l, "2")
 		for _, u := range row.upgrades {
-			news = l.TakeUpgrade(l.Committed()[0], u, time.Now())
+			news = l.NoteUpgrade(l.Committed()[0], u, time.Now())
 		}
 		if e := l.Committed()[0]; e.AppliedWith != row.appliedWith || e.Helm.Failure != row.failure || news != row.lastIsNews {
 			t.Errorf("%s: applied with %q, failure %q, news: %t", row.rule, e.AppliedWith, e.Helm.Failure, news)

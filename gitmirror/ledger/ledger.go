@@ -33,7 +33,7 @@ type Ledger struct {
 	counts   map[v1alpha1.EditState]int
 
 	news     []Record         // for TakeNews
-	missed   []Undone         // for TakeMissed
+	missed   []ResetField     // for TakeMissed
 	withheld []string         // objects that were withheld before the start. The value of their secret may not be known any more
 	applied  string           // the applied commit that all records know of
 	ended    string           // the review branch whose end all records know of
@@ -121,8 +121,8 @@ func (l *Ledger) In(states ...v1alpha1.EditState) []*Record {
 	return slices.DeleteFunc(slices.Clone(l.records), func(r *Record) bool { return !slices.Contains(states, r.State) })
 }
 
-// HasFoundInHand reports whether a comparison has found edits that are not pushed.
-func (l *Ledger) HasFoundInHand() bool {
+// HasUnpushedFoundEdits reports whether a comparison has found edits that are not pushed.
+func (l *Ledger) HasUnpushedFoundEdits() bool {
 	return slices.ContainsFunc(l.In(v1alpha1.EditFindingValues, v1alpha1.EditWaiting), func(r *Record) bool { return r.Found })
 }
 
@@ -165,7 +165,7 @@ func (l *Ledger) Accept(e Edit, now time.Time) bool {
 
 func (l *Ledger) queue(r *Record, e Edit, now time.Time) {
 	state := v1alpha1.EditWaiting
-	if e.Untraced != nil {
+	if e.MissingValues != nil {
 		state = v1alpha1.EditFindingValues
 	}
 	r.Edit = e
@@ -179,10 +179,10 @@ func (l *Ledger) Forget(e Edit, state v1alpha1.EditState) {
 	}
 }
 
-// Settle takes a report of the branch worker.
-func (l *Ledger) Settle(o Outcome) {
+// NoteOutcome takes a report of the branch worker.
+func (l *Ledger) NoteOutcome(o Outcome) {
 	r := l.inHand(o.Edit)
-	if o.Result == Restored {
+	if o.Result == AlreadyQueued {
 		if r.State == v1alpha1.EditSeen || r.Initial { // the watch may begin before the journal is read
 			l.queue(r, o.Edit, o.At)
 		}
@@ -196,7 +196,7 @@ func (l *Ledger) Settle(o Outcome) {
 	r.debt.fields = fieldsOf(o.Edit.Intent, o.Commit.Action == v1alpha1.EditCreate)
 	r.debt.created = o.Edit.Intent.Made && !o.Edit.Initial && o.Commit.Action != v1alpha1.EditUpdate
 	switch o.Result {
-	case Unwritten:
+	case Refused:
 		l.refuse(r, o.Refusal, o.At)
 		return
 	case Pushed:
@@ -213,8 +213,8 @@ func (l *Ledger) Settle(o Outcome) {
 	r.Intent.Whole = nil
 }
 
-// TakeNews returns, once, the records that need an Event, as they were at the time. A commit counts once for each object.
-func (l *Ledger) TakeNews() []Record {
+// DrainNews returns, once, the records that need an Event, as they were at the time. A commit counts once for each object.
+func (l *Ledger) DrainNews() []Record {
 	news, told := l.news, map[v1alpha1.CommittedEdit]bool{}
 	l.news = nil
 	return slices.DeleteFunc(news, func(r Record) bool {
@@ -225,8 +225,8 @@ func (l *Ledger) TakeNews() []Record {
 	})
 }
 
-// TakeUnchecked returns, once, the edits that were taken back, and for which due returns true.
-func (l *Ledger) TakeUnchecked(due func(*Record) bool) (records []Record) {
+// DrainTakenBack returns, once, the edits that were taken back, and for which due returns true.
+func (l *Ledger) DrainTakenBack(due func(*Record) bool) (records []Record) {
 	for _, r := range l.records {
 		if r.unchecked && due(r) {
 			r.unchecked, records = false, append(records, *r)

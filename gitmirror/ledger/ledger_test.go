@@ -30,7 +30,7 @@ func opened(committed ...v1alpha1.CommittedEdit) *Ledger {
 // applyAll applies a commit that has all edits of the branch.
 func applyAll(l *Ledger, commit string) {
 	sought, _ := l.Unapplied()
-	l.TakeApply(commit, sought, sought, time.Now())
+	l.NoteApply(commit, sought, sought, time.Now())
 }
 
 func editOf(name string, id ID) Edit {
@@ -40,7 +40,7 @@ func editOf(name string, id ID) Edit {
 // push has a commit with an edit of web pushed. undoes may be empty.
 func push(l *Ledger, commit, undoes string) {
 	e := editOf("web", ID(commit))
-	l.Settle(Outcome{Edit: e, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: e.Intent.Object.Reference(), Commit: commit, Undoes: undoes}})
+	l.NoteOutcome(Outcome{Edit: e, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: e.Intent.Object.Reference(), Commit: commit, Undoes: undoes}})
 }
 
 func TestWhichEditsTheStatusLists(t *testing.T) {
@@ -56,10 +56,10 @@ func TestWhichEditsTheStatusLists(t *testing.T) {
 	} {
 		l := opened()
 		for _, e := range slices.Backward(committedEdits(row.all)) {
-			l.Settle(Outcome{Edit: editOf(e.Object.Name, ""), Result: Pushed, Commit: e})
+			l.NoteOutcome(Outcome{Edit: editOf(e.Object.Name, ""), Result: Pushed, Commit: e})
 		}
 		got, want := l.Listed(), committedEdits(row.want)
-		if !slices.EqualFunc(got, want, func(a, b v1alpha1.CommittedEdit) bool { return PartOf(a) == PartOf(b) }) {
+		if !slices.EqualFunc(got, want, func(a, b v1alpha1.CommittedEdit) bool { return CommitPartOf(a) == CommitPartOf(b) }) {
 			t.Errorf("%s: got %v", row.says, got)
 		}
 	}
@@ -67,7 +67,7 @@ func TestWhichEditsTheStatusLists(t *testing.T) {
 
 func TestAllWaitingEditsAreCountedAndTwentyObjectsNamed(t *testing.T) {
 	l, untraced := opened(), editOf("o0", "untraced")
-	untraced.Untraced = &Untraced{}
+	untraced.MissingValues = &MissingValues{}
 	l.Accept(untraced, time.Now())
 	for i := range 25 {
 		l.Accept(editOf(fmt.Sprint("o", i), ID(fmt.Sprint(i))), time.Now())
@@ -125,7 +125,7 @@ func TestAnEditCountsAgainIfAForcePushDropsItsUndo(t *testing.T) {
 	push(l, "2", "1")
 	scan := Scan{Committed: l.Committed()}
 	scan.Committed[0].DroppedAt = new(metav1.Now())
-	l.TakeScan(scan, time.Now())
+	l.NoteScan(scan, time.Now())
 	if got := l.records[0].State; got != v1alpha1.EditCommitted {
 		t.Errorf("the edit is %s", got)
 	}

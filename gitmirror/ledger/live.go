@@ -19,20 +19,20 @@ const clockSkew = 2
 // Deleted is the Field of an object that a user has deleted and the applier has created again.
 const Deleted = "deletion"
 
-// Undone is one field of an edit that the applier has set to another value.
-type Undone struct {
+// ResetField is one field of an edit that the applier has set to another value.
+type ResetField struct {
 	Object object.Identity
 	Field  string
-	Fate   v1alpha1.EditState // see FateOf
+	State  v1alpha1.EditState // see FateOf
 	Since  time.Time
 	New    bool // the edit is Overtaken or Overridden, and Judge has not said so before
 	ByHelm bool // helm-controller has undone it, and no applier
 	Again  bool // a user has set the field since
 }
 
-// FateOf returns the state of an undone edit, from whether the applied commit and the tip have it, and whether edits are on their
+// StateAfterReset returns the state of an undone edit, from whether the applied commit and the tip have it, and whether edits are on their
 // way to the branch. A deletion is Overridden if the applier does not prune.
-func FateOf(applied, tip, inHand bool) v1alpha1.EditState {
+func StateAfterReset(applied, tip, inHand bool) v1alpha1.EditState {
 	switch {
 	case applied:
 		return v1alpha1.EditOverridden
@@ -46,10 +46,10 @@ func FateOf(applied, tip, inHand bool) v1alpha1.EditState {
 
 // Moment is what is known of the branch and its applier when undone edits are judged.
 type Moment struct {
-	Applied string // commit of the last operation; "" while one is under way
-	Ended   int64  // when that operation ended, in Unix seconds
-	Tip     string
-	InHand  bool // edits are on their way to the branch
+	Applied  string // commit of the last operation; "" while one is under way
+	Ended    int64  // when that operation ended, in Unix seconds
+	Tip      string
+	InFlight bool // edits are on their way to the branch
 }
 
 // field is one field that an edit has changed, or its deletion. It is watched, to see when an apply undoes it.
@@ -74,9 +74,9 @@ func (r *Record) fate() v1alpha1.EditState {
 	return ""
 }
 
-// Saw takes a change from the watch. A change by an applier may undo edits, and any other gets a record. Its fields are watched
+// NoteChange takes a change from the watch. A change by an applier may undo edits, and any other gets a record. Its fields are watched
 // if held. Saw reports whether an edit was undone or is live again.
-func (l *Ledger) Saw(id ID, c capture.Candidate, held bool) (turned bool) {
+func (l *Ledger) NoteChange(id ID, c capture.Candidate, held bool) (turned bool) {
 	in := c.Intent()
 	changes := slices.Clone(in.Changes)
 	for _, r := range l.Of(in.Object) {
@@ -114,7 +114,7 @@ func (l *Ledger) Saw(id ID, c capture.Candidate, held bool) (turned bool) {
 // Pass no change from before the start, because that may be the override itself.
 func (l *Ledger) EndOverrides(in writeback.Intent) {
 	for _, r := range l.Of(in.Object) {
-		if r.end == v1alpha1.EditOverridden && Touches(r.Commit, r.Commit.Document(), object.FieldsOf(in.Changes)) {
+		if r.end == v1alpha1.EditOverridden && MayOverlap(r.Commit, r.Commit.Document(), object.FieldsOf(in.Changes)) {
 			r.end = ""
 		}
 	}
@@ -131,7 +131,7 @@ func (r *Record) recoverFields(applied writeback.Intent) {
 		r.Intent.Gone, r.fields = true, []*field{{}}
 	}
 	for _, c := range applied.Changes {
-		if r.Commit.Action == v1alpha1.EditUpdate && r.MayHave(c.Path) {
+		if r.Commit.Action == v1alpha1.EditUpdate && r.MayHaveChanged(c.Path) {
 			r.fields = append(r.fields, &field{change: c.Reversed()})
 		}
 	}
@@ -159,7 +159,7 @@ func (l *Ledger) follow(r *Record, f *field, c capture.Candidate) (over bool) {
 // an edit during the apply of those values. No Judge calls that edit Overtaken.
 func (l *Ledger) noteMissed(r *Record, f *field) {
 	if f.early && f.told == "" {
-		l.missed = append(l.missed, Undone{Object: r.Intent.Object, Field: f.name()})
+		l.missed = append(l.missed, ResetField{Object: r.Intent.Object, Field: f.name()})
 	}
 	f.early = false
 }
@@ -170,20 +170,20 @@ func (l *Ledger) noteEditedAgain(r *Record, f *field, c capture.Candidate) {
 	untold := !f.undone.IsZero() && !f.pruned && f.told == ""
 	wasOnItsWay := r.Unpushed() || f.undone.Before(r.PushedAt)
 	if untold && wasOnItsWay && !c.Deployed() && slices.ContainsFunc(c.Intent().Changes, f.change.Touches) {
-		l.missed = append(l.missed, Undone{Object: r.Intent.Object, Field: f.name(), Again: true})
+		l.missed = append(l.missed, ResetField{Object: r.Intent.Object, Field: f.name(), Again: true})
 		f.early = false
 	}
 }
 
-// TakeMissed returns, once, the undone edits that need no apply any more, unless Judge has named them.
-func (l *Ledger) TakeMissed() []Undone {
+// DrainEndedResets returns, once, the undone edits that need no apply any more, unless Judge has named them.
+func (l *Ledger) DrainEndedResets() []ResetField {
 	missed := l.missed
 	l.missed = nil
 	return missed
 }
 
-// TakeUndone stops watching the undone fields of an edit in review, and returns them. No apply can bring them back.
-func (l *Ledger) TakeUndone(r *Record) (names []string) {
+// DrainResetFields stops watching the undone fields of an edit in review, and returns them. No apply can bring them back.
+func (l *Ledger) DrainResetFields(r *Record) (names []string) {
 	r.fields = slices.DeleteFunc(r.fields, func(f *field) bool {
 		if !f.undone.IsZero() {
 			names = append(names, f.name())
@@ -193,8 +193,8 @@ func (l *Ledger) TakeUndone(r *Record) (names []string) {
 	return names
 }
 
-// Doubts are the undone fields whose fate depends on what two commits say.
-type Doubts struct {
+// ResetQuery are the undone fields whose fate depends on what two commits say.
+type ResetQuery struct {
 	Moment
 	Edits            []writeback.Intent // one for each field
 	InApplied, InTip []bool             // the caller says which commits have them
@@ -204,9 +204,9 @@ type Doubts struct {
 	spared []bool      // the applied commit does not count, because no run has deployed the edit
 }
 
-// Doubts returns those fields, for Judge. The ledger may be used meanwhile.
-func (l *Ledger) Doubts(at Moment) Doubts {
-	d := Doubts{Moment: at}
+// ResetQuery returns those fields, for Judge. The ledger may be used meanwhile.
+func (l *Ledger) QueryResets(at Moment) ResetQuery {
+	d := ResetQuery{Moment: at}
 	for _, r := range l.records {
 		// No commit has such an edit yet. During an upgrade it is not in hand either, so Judge would call it Obsolete.
 		if r.State == v1alpha1.EditFindingValues {
@@ -225,11 +225,11 @@ func (l *Ledger) Doubts(at Moment) Doubts {
 	return d
 }
 
-// Judge returns the fields that are undone, with their fate. It stops watching those that Git has replaced.
-func (l *Ledger) Judge(d Doubts, now time.Time) (all []Undone) {
+// JudgeResets returns the fields that are undone, with their fate. It stops watching those that Git has replaced.
+func (l *Ledger) JudgeResets(d ResetQuery, now time.Time) (all []ResetField) {
 	for i, f := range d.fields {
 		if f.undone.Equal(d.undone[i]) { // else it was live again meanwhile
-			f.fate, f.judged = FateOf(d.InApplied[i] && !d.spared[i], d.InTip[i], d.InHand), d.Moment
+			f.fate, f.judged = StateAfterReset(d.InApplied[i] && !d.spared[i], d.InTip[i], d.InFlight), d.Moment
 		}
 	}
 	for _, r := range l.records {
@@ -238,7 +238,7 @@ func (l *Ledger) Judge(d Doubts, now time.Time) (all []Undone) {
 			case f.undone.IsZero(), f.pruned && f.fate == v1alpha1.EditWaiting:
 				return false
 			case f.fate == v1alpha1.EditObsolete && !f.pruned && f.told == "" && f.undone.Before(r.PushedAt): // so the push has not undone it
-				l.missed = append(l.missed, Undone{Object: r.Intent.Object, Field: f.name(), Fate: f.fate})
+				l.missed = append(l.missed, ResetField{Object: r.Intent.Object, Field: f.name(), State: f.fate})
 				return true
 			case f.fate == v1alpha1.EditObsolete, f.pruned && f.fate == v1alpha1.EditOverridden:
 				return true
@@ -248,7 +248,7 @@ func (l *Ledger) Judge(d Doubts, now time.Time) (all []Undone) {
 			case f.fate == v1alpha1.EditOverridden && f.judged.Ended+clockSkew < f.undone.Unix():
 				f.fate = v1alpha1.EditWaiting // a later operation has undone it, and is not known yet
 			}
-			u := Undone{Object: r.Intent.Object, Field: f.name(), Fate: f.fate, Since: f.undone, ByHelm: r.Intent.Values.OfHelmRelease()}
+			u := ResetField{Object: r.Intent.Object, Field: f.name(), State: f.fate, Since: f.undone, ByHelm: r.Intent.Values.OfHelmRelease()}
 			if f.fate != f.told && f.fate != v1alpha1.EditWaiting {
 				f.told, u.New = f.fate, true
 			}

@@ -29,7 +29,7 @@ func TestFateOfAnUndoneEdit(t *testing.T) {
 		{"it may be in hand still", no, no, yes, v1alpha1.EditWaiting},
 		{"a later commit changed the field on purpose", no, no, no, v1alpha1.EditObsolete},
 	} {
-		if got := FateOf(row.applied, row.tip, row.inHand); got != row.want {
+		if got := StateAfterReset(row.applied, row.tip, row.inHand); got != row.want {
 			t.Errorf("%s: %s, want %s", row.says, got, row.want)
 		}
 	}
@@ -53,7 +53,7 @@ func TestEditsAreUndoneByTheApplierOnly(t *testing.T) {
 			e := newWatch(t)
 			stamp := 10
 			e.write("web", applier, map[string]any{"replicas": int64(1), "paused": false}, 0)
-			b, commits := Moment{Applied: "c0", Tip: "c0", InHand: true}, map[string]int{"c0": 1}
+			b, commits := Moment{Applied: "c0", Tip: "c0", InFlight: true}, map[string]int{"c0": 1}
 			var got []string
 			for _, word := range strings.Fields(row.story) {
 				verb, value, _ := strings.Cut(word, "=")
@@ -61,7 +61,7 @@ func TestEditsAreUndoneByTheApplierOnly(t *testing.T) {
 				_, _ = fmt.Sscan(value, &n)
 				switch verb {
 				case "git":
-					b.Tip, b.InHand = fmt.Sprint("c", len(commits)), false
+					b.Tip, b.InFlight = fmt.Sprint("c", len(commits)), false
 					commits[b.Tip] = n
 				case "later":
 					stamp += 100
@@ -75,7 +75,7 @@ func TestEditsAreUndoneByTheApplierOnly(t *testing.T) {
 						if u.Field != "spec.replicas" || u.Object.Name != "web" {
 							t.Errorf("undone: %+v", u)
 						}
-						now = append(now, string(u.Fate)+map[bool]string{true: "!"}[u.New])
+						now = append(now, string(u.State)+map[bool]string{true: "!"}[u.New])
 					}
 					got = append(got, strings.Join(now, " "))
 				default:
@@ -97,16 +97,16 @@ func TestAnEditThatIsUndoneWhileItWaitsForItsValuesIsOvertaken(t *testing.T) {
 	w.write("web", "", map[string]any{"image": "edited"}, 2)
 	traced := Copies(w.records)[0].Edit
 	untraced := traced
-	untraced.Untraced = &Untraced{}
+	untraced.MissingValues = &MissingValues{}
 	w.Accept(untraced, traced.Seen)
 	w.write("web", applier, map[string]any{"image": "pushed"}, 3)
 	says := func(commit string, _ []writeback.Intent) []bool { return []bool{commit == "with"} }
 	judge(w, Moment{Applied: "without", Ended: 3, Tip: "without"}, says)
 
 	w.Accept(traced, traced.Seen)
-	w.Settle(Outcome{Edit: traced, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: traced.Intent.Object.Reference(), Commit: "with"}})
+	w.NoteOutcome(Outcome{Edit: traced, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: traced.Intent.Object.Reference(), Commit: "with"}})
 	undone := judge(w, Moment{Applied: "without", Ended: 3, Tip: "with"}, says)
-	if len(undone) != 1 || undone[0].Fate != v1alpha1.EditOvertaken || !undone[0].New {
+	if len(undone) != 1 || undone[0].State != v1alpha1.EditOvertaken || !undone[0].New {
 		t.Errorf("undone: %+v", undone)
 	}
 }
@@ -134,7 +134,7 @@ func TestADeletionIsUndoneIfTheApplierMakesTheObjectAgain(t *testing.T) {
 		for _, u := range judge(e, b, func(commit string, edits []writeback.Intent) []bool {
 			return []bool{edits[0].Gone && commit == "without"}
 		}) {
-			all += string(u.Fate) + " " + u.Field
+			all += string(u.State) + " " + u.Field
 		}
 		return all
 	}
@@ -171,7 +171,7 @@ func TestAllUndoneEditsAreLookedForInACommitAtOnce(t *testing.T) {
 		looks = append(looks, commit)
 		return slices.Repeat([]bool{commit == "b"}, len(edits))
 	})
-	if len(undone) != 300 || undone[299].Fate != v1alpha1.EditOvertaken || strings.Join(looks, " ") != "a b" {
+	if len(undone) != 300 || undone[299].State != v1alpha1.EditOvertaken || strings.Join(looks, " ") != "a b" {
 		t.Errorf("%d are undone, after looks into %v", len(undone), looks)
 	}
 }
@@ -189,12 +189,12 @@ func TestEditsOfTwoLinesOfATextAreBothRemembered(t *testing.T) {
 }
 
 // judge returns the undone edits, with the fate that says gives them.
-func judge(w *watch, at Moment, says func(commit string, edits []writeback.Intent) []bool) []Undone {
-	d := w.Doubts(at)
+func judge(w *watch, at Moment, says func(commit string, edits []writeback.Intent) []bool) []ResetField {
+	d := w.QueryResets(at)
 	if len(d.Edits) > 0 {
 		d.InApplied, d.InTip = says(at.Applied, d.Edits), says(at.Tip, d.Edits)
 	}
-	return w.Judge(d, time.Time{})
+	return w.JudgeResets(d, time.Time{})
 }
 
 const applier = "kustomize-controller"
@@ -226,7 +226,7 @@ func (w *watch) write(name, manager string, spec map[string]any, second int64) {
 		w.t.Fatal(skip)
 	}
 	c.Seen = time.Unix(second, 0)
-	w.Saw(ID(fmt.Sprint(w.version)), c, true)
+	w.NoteChange(ID(fmt.Sprint(w.version)), c, true)
 }
 
 func TestAnEditThatIsUndoneAnewDuringAJudgementWaitsForTheNext(t *testing.T) {
@@ -242,7 +242,7 @@ func TestAnEditThatIsUndoneAnewDuringAJudgementWaitsForTheNext(t *testing.T) {
 		saw(1, "kustomize-controller", 4)
 		return []bool{false}
 	})
-	if len(undone) != 1 || undone[0].Fate != v1alpha1.EditWaiting {
+	if len(undone) != 1 || undone[0].State != v1alpha1.EditWaiting {
 		t.Errorf("undone: %+v", undone)
 	}
 }
@@ -269,7 +269,7 @@ func TestAnEditThatWasUndoneBeforeItsPushIsNamedAlsoIfAPushReplacesIt(t *testing
 		edit := e.records[len(e.records)-1]
 		edit.PushedAt = edit.fields[0].undone.Add(pushedAfter)
 		judge(e, Moment{Applied: "later", Tip: "later"}, func(string, []writeback.Intent) []bool { return []bool{false} })
-		if missed := e.TakeMissed(); len(missed) != want {
+		if missed := e.DrainEndedResets(); len(missed) != want {
 			t.Errorf("pushed %s after the apply: %v", pushedAfter, missed)
 		}
 	}
@@ -281,7 +281,7 @@ func TestAnEditThatWasUndoneBeforeItsPushIsNamedAlsoIfAUserRepeatsIt(t *testing.
 		for i, manager := range []string{applier, "", applier, lastWriter} {
 			e.write("web", manager, map[string]any{"replicas": int64(i % 2)}, int64(i+1))
 		}
-		if missed := e.TakeMissed(); len(missed) != want {
+		if missed := e.DrainEndedResets(); len(missed) != want {
 			t.Errorf("written again by %q: %v", lastWriter, missed)
 		}
 	}
@@ -295,7 +295,7 @@ func TestTheStatusShowsAnUndoneEditAlsoIfANewerOneOfItsCommitIsLive(t *testing.T
 		w.write("web", "", map[string]any{"a": "new", "b": "new"}, 3)
 		for _, r := range Copies(w.records) {
 			w.Accept(r.Edit, r.Seen)
-			w.Settle(Outcome{Edit: r.Edit, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: r.Intent.Object.Reference(), Commit: "with"}})
+			w.NoteOutcome(Outcome{Edit: r.Edit, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: r.Intent.Object.Reference(), Commit: "with"}})
 		}
 		w.write("web", applier, map[string]any{"a": "old", "b": "new"}, 4)
 		judge(w, Moment{Applied: applied, Ended: 4, Tip: "with"}, func(commit string, _ []writeback.Intent) []bool { return []bool{commit == "with"} })

@@ -36,7 +36,7 @@ func TestAnEditInReviewFollowsItsRequest(t *testing.T) {
 		{"after a close", ended(v1alpha1.ReviewClosed), false, v1alpha1.ReviewClosed},
 	} {
 		l := opened(inReview)
-		l.FollowProposal(row.state, row.outdated, time.Now())
+		l.NotePullRequests(row.state, row.outdated, time.Now())
 		applyAll(l, "tip")
 		if got := l.Committed()[0]; got.Review.State != row.want || (got.AppliedWith != "") != (row.want == v1alpha1.ReviewMerged) {
 			t.Errorf("%s: %s, applied with %q", row.rule, got.Review.State, got.AppliedWith)
@@ -54,7 +54,7 @@ func TestAnEditThatAMergeLacksIsNotMerged(t *testing.T) {
 		lost := v1alpha1.ReviewedObject{Object: inReview.Object, ChangedFields: v1alpha1.ChangedFields{Fields: []string{lacking}}}
 		merged := &v1alpha1.PullRequest{Branch: "1", State: v1alpha1.ReviewMerged, Commit: "tip", Objects: []v1alpha1.ReviewedObject{lost}}
 		l := opened(inReview)
-		l.FollowProposal(&pullrequest.State{Tip: "tip", Ended: []pullrequest.Ended{{PullRequest: *merged}}}, false, time.Now())
+		l.NotePullRequests(&pullrequest.State{Tip: "tip", Ended: []pullrequest.Ended{{PullRequest: *merged}}}, false, time.Now())
 		applyAll(l, "tip")
 		if got := opened(l.Listed()...).Committed()[0].State; got != want {
 			t.Errorf("after a merge without %s, and a restart: %s", lacking, got)

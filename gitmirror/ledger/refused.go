@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// Ground says why Git does not get an edit, and so when that ends.
+// RefusalKind says why Git does not get an edit, and so when that ends.
 //
 //	ground       ends when                                     after a restart
 //	Unwritable   the live object or Git changes                Inherited
@@ -25,21 +25,21 @@ import (
 //	Unseen       the object is written, or an apply succeeds   Unseen
 //	Lapsed       the same                                      Lapsed
 //	Inherited    the same, and no listed field is edited       Inherited
-type Ground string
+type RefusalKind string
 
 // Values of Ground.
 const (
-	Unwritable  Ground = "refused"     // no line gives the edit
-	Withheld    Ground = "withheld"    // it has made an object with a value that may come from a Secret
-	Unconfirmed Ground = "unconfirmed" // it is one of too many deletions
-	Unseen      Ground = "unseen"      // the object was missing at the start, and no user is known to have deleted it
-	Inherited   Ground = "inherited"   // an earlier process has refused it, so its values are not known
-	Lapsed      Ground = "lapsed"      // it was unconfirmed, and its author is not known any more
+	Unwritable  RefusalKind = "refused"     // no line gives the edit
+	Withheld    RefusalKind = "withheld"    // it has made an object with a value that may come from a Secret
+	Unconfirmed RefusalKind = "unconfirmed" // it is one of too many deletions
+	Unseen      RefusalKind = "unseen"      // the object was missing at the start, and no user is known to have deleted it
+	Inherited   RefusalKind = "inherited"   // an earlier process has refused it, so its values are not known
+	Lapsed      RefusalKind = "lapsed"      // it was unconfirmed, and its author is not known any more
 )
 
 // Refusal says why an edit cannot be written to Git.
 type Refusal struct {
-	Ground       Ground
+	Kind         RefusalKind
 	Code         render.Code
 	File, Reason string
 	Checksum     string // of the live object, for an edit from before the start
@@ -51,18 +51,18 @@ type Refusal struct {
 
 // HasFields reports whether this process has seen the edit.
 func (f Refusal) HasFields() bool {
-	return f.Ground != Unseen && f.Ground != Inherited && f.Ground != Lapsed
+	return f.Kind != Unseen && f.Kind != Inherited && f.Kind != Lapsed
 }
 
 // inherit adds a refusal of a status. Only the limit on deletions refuses an edit as Unsafe without a file.
 func (l *Ledger) inherit(e v1alpha1.RefusedEdit) {
 	r := l.add(Edit{Author: AuthorOf(e.Author), Intent: writeback.Intent{Object: object.Referred(object.ParseReference(e.Object))}})
-	r.Refusal = Refusal{Ground: Inherited, Code: render.Code(e.Code), File: e.File, Reason: e.Reason, Checksum: e.Checksum}
+	r.Refusal = Refusal{Kind: Inherited, Code: render.Code(e.Code), File: e.File, Reason: e.Reason, Checksum: e.Checksum}
 	switch {
 	case r.Refusal.Code == writeback.Unseen:
-		r.Refusal.Ground = Unseen
+		r.Refusal.Kind = Unseen
 	case r.Refusal.Code == writeback.Unsafe && e.File == "" && e.Checksum == capture.Fingerprint(nil):
-		r.Refusal.Ground = Lapsed
+		r.Refusal.Kind = Lapsed
 	}
 	l.set(r, v1alpha1.EditRefused, e.At.Time)
 }
@@ -143,19 +143,19 @@ func (l *Ledger) endRefusalsBy(later *Record, now time.Time) {
 	}
 }
 
-// Replanned takes the plan of refused edits on a new tip. A refusal ends if the document has the edit's value now, or another new
+// NoteReplan takes the plan of refused edits on a new tip. A refusal ends if the document has the edit's value now, or another new
 // value in its place. If the edit could be written now, it stays refused, because the tip may be newer than the edit.
-func (l *Ledger) Replanned(refused []Record, tip string, plan writeback.Result, failure error, now time.Time) {
+func (l *Ledger) NoteReplan(refused []Record, tip string, plan writeback.Result, failure error, now time.Time) {
 	for _, asked := range refused {
 		stays := failure != nil || slices.Contains(plan.Written, asked.Intent.Object) ||
 			slices.ContainsFunc(plan.Refused, func(again writeback.Refusal) bool { return refusedAgain(asked.Intent, again) })
 		asked.Refusal.Tip = tip
-		l.Compared(asked, !stays, now)
+		l.NoteRefusalCheck(asked, !stays, now)
 	}
 }
 
-// Compared takes the copy of a refused edit with a new Tip or Revision, and whether that has ended the refusal.
-func (l *Ledger) Compared(asked Record, ended bool, now time.Time) {
+// NoteRefusalCheck takes the copy of a refused edit with a new Tip or Revision, and whether that has ended the refusal.
+func (l *Ledger) NoteRefusalCheck(asked Record, ended bool, now time.Time) {
 	switch r := l.refusalOf(asked.Intent.Object); {
 	case r == nil, r.ID != asked.ID:
 	case ended:
@@ -178,9 +178,9 @@ func refusedAgain(in writeback.Intent, again writeback.Refusal) bool {
 // Live returns a watched object, or nil.
 type Live func(object.Identity) *unstructured.Unstructured
 
-// Standing returns the refused edits that the live objects still have, newest first, each with only its live changes. It ends the
+// LiveRefusals returns the refused edits that the live objects still have, newest first, each with only its live changes. It ends the
 // refusals from before the start whose objects have changed, unless blind; and all of them if outdated. One with an edited field stays.
-func (l *Ledger) Standing(live Live, blind, outdated bool) (standing []Record) {
+func (l *Ledger) LiveRefusals(live Live, blind, outdated bool) (standing []Record) {
 	for _, r := range slices.Backward(l.In(v1alpha1.EditRefused)) {
 		obj := live(r.Intent.Object)
 		edited := r.stillEdited(obj, outdated)
@@ -220,7 +220,7 @@ func (r *Record) stillEdited(live *unstructured.Unstructured, applied bool) []v1
 func (l *Ledger) WithheldObjects() []string {
 	names := slices.Clone(l.withheld)
 	for _, r := range l.In(v1alpha1.EditRefused) {
-		if r.Refusal.Ground == Withheld {
+		if r.Refusal.Kind == Withheld {
 			names = append(names, r.Intent.Object.String())
 		}
 	}

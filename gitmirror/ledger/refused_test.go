@@ -33,9 +33,9 @@ func TestTheUndoOfARefusalLeavesOutAChangeThatHasEnded(t *testing.T) {
 	l := Open(v1alpha1.GitTargetStatus{})
 	for _, states := range [][2]*unstructured.Unstructured{{pod("old", first), pod("old", twice)}, {pod("old", pushed), live}} {
 		in := writeback.Intent{Object: capture.IdentityOf(live), Changes: object.Diff(states[0].Object, states[1].Object), Whole: states[1].Object}
-		l.Settle(Outcome{Edit: Edit{Intent: in}, Result: Unwritten})
+		l.NoteOutcome(Outcome{Edit: Edit{Intent: in}, Result: Refused})
 	}
-	got := l.Standing(func(object.Identity) *unstructured.Unstructured { return live }, false, false)
+	got := l.LiveRefusals(func(object.Identity) *unstructured.Unstructured { return live }, false, false)
 	if len(got) != 1 || len(got[0].Intent.Changes) != 1 || got[0].Intent.Changes[0].Path.String() != "spec.hostname" {
 		t.Errorf("the undo takes back %+v", got)
 	}
@@ -61,8 +61,8 @@ func TestARefusalEndsIfANewTipAgreesOrSaysSomethingNew(t *testing.T) {
 		{"it cannot be planned", writeback.Result{}, errors.New("no folder"), true},
 	} {
 		l := Open(v1alpha1.GitTargetStatus{})
-		l.Settle(Outcome{Edit: Edit{Intent: again(a, b).Refused[0].Intent}, Result: Unwritten})
-		l.Replanned(Copies(l.records), "tip", row.plan, row.failure, time.Now())
+		l.NoteOutcome(Outcome{Edit: Edit{Intent: again(a, b).Refused[0].Intent}, Result: Refused})
+		l.NoteReplan(Copies(l.records), "tip", row.plan, row.failure, time.Now())
 		if got := l.records[0].State; (got == v1alpha1.EditRefused) != row.stays {
 			t.Errorf("%s: %s", row.rule, got)
 		}
@@ -87,8 +87,8 @@ func TestARefusalOutlivesARestartWhileItsFieldIsEdited(t *testing.T) {
 		{"an upgrade has set it", "helm-controller", nil, false, "[]"},
 		{"it was removed", "", nil, false, "[data.a]"},
 		{"a removal ends with a run", "", nil, true, "[]"},
-		{"a later edit has set it back", "kubectl", later("a", Needless), false, "[]"},
-		{"a later refusal joins it", "kubectl", later("b", Unwritten), false, "[data.a data.b]"},
+		{"a later edit has set it back", "kubectl", later("a", AlreadyInGit), false, "[]"},
+		{"a later refusal joins it", "kubectl", later("b", Refused), false, "[data.a data.b]"},
 	} {
 		live := &unstructured.Unstructured{}
 		text := `{apiVersion: v1, kind: ConfigMap, data: {a: new, b: new}, metadata: {name: web,
@@ -106,10 +106,10 @@ func TestARefusalOutlivesARestartWhileItsFieldIsEdited(t *testing.T) {
 		status.Undeployed = []v1alpha1.UndeployedObject{{EditedObject: listed, State: v1alpha1.EditRefused}}
 		l := Open(status)
 		if row.later != nil {
-			l.Settle(*row.later)
+			l.NoteOutcome(*row.later)
 		}
 		var got []object.Path
-		for _, u := range l.Undeployed(l.Standing(func(object.Identity) *unstructured.Unstructured { return live }, false, row.applied)) {
+		for _, u := range l.Undeployed(l.LiveRefusals(func(object.Identity) *unstructured.Unstructured { return live }, false, row.applied)) {
 			for _, field := range u.Fields {
 				got = append(got, object.PathOf(field))
 			}

@@ -23,8 +23,8 @@ func (l *Ledger) SetRestored(ref v1alpha1.ObjectReference, edits []Record, resto
 	}
 }
 
-// Recreated notes that an undo has brought a deleted object back, with its earlier edits.
-func (l *Ledger) Recreated(ref v1alpha1.ObjectReference, uid types.UID) {
+// NoteRecreated notes that an undo has brought a deleted object back, with its earlier edits.
+func (l *Ledger) NoteRecreated(ref v1alpha1.ObjectReference, uid types.UID) {
 	for _, r := range l.byObject[ref] {
 		r.UID = uid
 	}

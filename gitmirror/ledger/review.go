@@ -188,7 +188,7 @@ func WasSuperseded(r v1alpha1.PullRequest) bool {
 
 // isAmong reports whether one of the objects of a request may have an edit.
 func isAmong(e v1alpha1.CommittedEdit, objects []v1alpha1.ReviewedObject) bool {
-	return slices.ContainsFunc(objects, func(o v1alpha1.ReviewedObject) bool { return Touches(e, o.Object, o.ChangedFields) })
+	return slices.ContainsFunc(objects, func(o v1alpha1.ReviewedObject) bool { return MayOverlap(e, o.Object, o.ChangedFields) })
 }
 
 func fieldsOfChanges(changes ...object.Change) []v1alpha1.UndoneField {

@@ -37,7 +37,7 @@ func (u Undeployed) IsIn(objects []v1alpha1.ObjectReference) bool {
 }
 
 func (r *Record) undeployed() Undeployed {
-	u := Undeployed{Since: r.Since, Commit: OnBranch(r.view()), Base: r.debt.base, Gone: r.Intent.Gone, Restored: r.Restored}
+	u := Undeployed{Since: r.Since, Commit: CommitOnBranch(r.view()), Base: r.debt.base, Gone: r.Intent.Gone, Restored: r.Restored}
 	u.Changes = r.Intent.Changes
 	var release v1alpha1.NamespacedReference
 	switch values := r.Intent.Values; {
@@ -45,8 +45,8 @@ func (r *Record) undeployed() Undeployed {
 		u.UndeployedObject = *r.debt.inherited
 	case values != nil:
 		release, u.Document, u.Values = values.Release, new(values.Document.Reference()), values.Changes
-	case r.Untraced != nil && !r.Untraced.OfApplication:
-		u.HelmRelease = &r.Untraced.Release
+	case r.MissingValues != nil && !r.MissingValues.OfApplication:
+		u.HelmRelease = &r.MissingValues.Release
 	case r.Commit.Helm != nil:
 		release, u.Document = r.Commit.Helm.Release, &r.Commit.Helm.Document
 	}
@@ -93,10 +93,10 @@ func (l *Ledger) Undeployed(refused []Record) (all []Undeployed) {
 	return all
 }
 
-// InHand is Undeployed for the edits that wait for their push. stuckAt is the tip if none can be pushed. If it is "", only the
+// UnpushedAtRisk is Undeployed for the edits that wait for their push. stuckAt is the tip if none can be pushed. If it is "", only the
 // edits of HelmReleases count, because no other write comes before their push. So do those on their way to a pull request,
 // because no repair would follow a run that is under way.
-func (l *Ledger) InHand(stuckAt string) (all []Undeployed) {
+func (l *Ledger) UnpushedAtRisk(stuckAt string) (all []Undeployed) {
 	for _, r := range l.In(v1alpha1.EditWaiting) {
 		r.debt.base = cmp.Or(r.debt.base, stuckAt)
 		hasValues := r.Intent.Values.OfHelmRelease() && r.Intent.Values.Refusal == nil
@@ -112,5 +112,5 @@ func (l *Ledger) InHand(stuckAt string) (all []Undeployed) {
 	return all
 }
 
-// Owed returns the fields and the document of an edit, also after a restart. It reports whether a run has yet to deal with the edit.
-func (r *Record) Owed() (Undeployed, bool) { return r.undeployed(), r.debt.open() }
+// OwedToRun returns the fields and the document of an edit, also after a restart. It reports whether a run has yet to deal with the edit.
+func (r *Record) OwedToRun() (Undeployed, bool) { return r.undeployed(), r.debt.open() }

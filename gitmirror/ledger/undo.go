@@ -49,7 +49,7 @@ func (r *Record) isEndedBy(undo *Record) bool {
 	if Cancels(undo.Commit, r.Commit) {
 		return undo.State != v1alpha1.EditUndone
 	}
-	return Undoes(undo.Commit, r.Commit) && OnBranch(undo.view()) != "" && editstate.For(undo.State).Stage != editstate.TakenBack
+	return Undoes(undo.Commit, r.Commit) && CommitOnBranch(undo.view()) != "" && editstate.For(undo.State).Stage != editstate.TakenBack
 }
 
 // followUndo ends the edits that an undo takes back. If the undo is itself taken back, they count again.
@@ -131,23 +131,23 @@ func withReversed(all, changes []object.Change) []object.Change {
 	return all
 }
 
-// MayHave reports whether a pushed edit may have changed a field of its live object.
-func (r *Record) MayHave(field object.Path) bool {
-	if NamesAll(r.Commit.ChangedFields()) {
+// MayHaveChanged reports whether a pushed edit may have changed a field of its live object.
+func (r *Record) MayHaveChanged(field object.Path) bool {
+	if NamesAllFields(r.Commit.ChangedFields()) {
 		return r.CommittedFields().Overlaps(field.String())
 	}
 	isWhole := r.Commit.Action != v1alpha1.EditUpdate || len(r.debt.fields) == 0
 	return isWhole || object.PathsOf(r.debt.fields).Overlaps(field)
 }
 
-// NamesAll reports whether a status has the full name of each changed field.
-func NamesAll(changed v1alpha1.ChangedFields) bool {
+// NamesAllFields reports whether a status has the full name of each changed field.
+func NamesAllFields(changed v1alpha1.ChangedFields) bool {
 	isCut := func(name string) bool { return len(name) >= object.MaxFieldRunes }
 	return len(changed.Fields) > 0 && changed.MoreFields == 0 && !slices.ContainsFunc(changed.Fields, isCut)
 }
 
-// IsCopy reports whether a commit message is that of an edit. An undo has no id.
-func IsCopy(edit v1alpha1.CommittedEdit, message string) bool {
+// IsNamedIn reports whether a commit message is that of an edit. An undo has no id.
+func IsNamedIn(edit v1alpha1.CommittedEdit, message string) bool {
 	if edit.Undoes != "" {
 		return trailer.Undoes.Of(message) == edit.Undoes
 	}

@@ -24,7 +24,7 @@ func reviewedAs(l *Ledger, commit, branch, field string) {
 		o.Undo.Edits = Copies(l.recordsOf(v1alpha1.CommittedEdit{Object: o.Commit.Object, Commit: "bad"}))
 		o.Undo.Objects = []v1alpha1.UndoneObject{{Object: o.Commit.Object, Fields: []v1alpha1.UndoneField{{Path: object.Through("image").Steps()}}}}
 	}
-	l.Settle(o)
+	l.NoteOutcome(o)
 }
 
 // restartedInReview returns the ledger of the next process. A status joins the fields in review.
@@ -64,9 +64,9 @@ func TestWhatAnUndoOnAReviewBranchAsksOfARun(t *testing.T) {
 				l = restartedInReview(l)
 			case "run":
 				applyAll(l, "tip")
-				l.TakeRun(Run{Began: time.Now(), Applied: true}, func(Undeployed) bool { return false }, time.Now())
+				l.NoteRun(Run{Began: time.Now(), Applied: true}, func(Undeployed) bool { return false }, time.Now())
 			default:
-				l.FollowProposal(&pullrequest.State{Tip: "tip", Next: ended.CarriedTo, Ended: []pullrequest.Ended{ended}}, step == "late", time.Now())
+				l.NotePullRequests(&pullrequest.State{Tip: "tip", Next: ended.CarriedTo, Ended: []pullrequest.Ended{ended}}, step == "late", time.Now())
 				branch = "2"
 			}
 		}

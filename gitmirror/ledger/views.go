@@ -23,10 +23,10 @@ func views(records []*Record) (edits []v1alpha1.CommittedEdit) {
 
 // parts returns the newest selected record of each Part, newest first.
 func (l *Ledger) parts(selects func(*Record) bool) (records []*Record) {
-	known := map[Part]bool{}
+	known := map[CommitPart]bool{}
 	for _, r := range slices.Backward(l.records) {
-		if selects(r) && !known[PartOf(r.Commit)] {
-			known[PartOf(r.Commit)], records = true, append(records, r)
+		if selects(r) && !known[CommitPartOf(r.Commit)] {
+			known[CommitPartOf(r.Commit)], records = true, append(records, r)
 		}
 	}
 	return records

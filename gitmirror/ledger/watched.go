@@ -124,8 +124,8 @@ func (r *Record) endsWith(c capture.Candidate, byApplier bool) bool {
 	return lost && !kept
 }
 
-// WatchedBeneath returns the changes of earlier edits that an edit builds on. Git would have them in the mode Mirror.
-func (l *Ledger) WatchedBeneath(e Edit) (changes []object.Change) {
+// EarlierWatchedChanges returns the changes of earlier edits that an edit builds on. Git would have them in the mode Mirror.
+func (l *Ledger) EarlierWatchedChanges(e Edit) (changes []object.Change) {
 	isApart := func(c object.Change) bool { return !slices.ContainsFunc(e.Intent.Changes, c.Touches) }
 	for _, r := range l.standingBefore(e.Intent.Object, e.Seen) {
 		changes = object.Join(changes, slices.DeleteFunc(slices.Clone(r.Intent.Changes), isApart))

@@ -9,7 +9,7 @@ import (
 )
 
 // compare runs a Search, and waits for the authors of what it finds. If the mirror stops before, the next start finds the edits again.
-func (r *running) compare(t *setup, q target.Search) {
+func (r *running) compare(t *setup, q target.EditSearch) {
 	began := time.Now()
 	commits := r.patientCommits(t)
 	commits.Tips = append(commits.Tips, q.Tip)
@@ -28,7 +28,7 @@ func (r *running) compare(t *setup, q target.Search) {
 			"target", r.name, "commit", t.Applied, "cause", findings.Unread.Error())
 	}
 	r.notify(r.ctx, findings.Notices)
-	r.send(target.Searched{Err: err})
+	r.send(target.EditsSearched{Err: err})
 	if err != nil {
 		return
 	}
@@ -49,12 +49,12 @@ func (r *running) compare(t *setup, q target.Search) {
 }
 
 // askAuthors returns what is known so far about the authors of found edits.
-func (r *running) askAuthors(f target.Found, seen, now time.Time) target.Answered {
+func (r *running) askAuthors(f target.Found, seen, now time.Time) target.FoundAttributed {
 	if f.Object != nil {
 		patches, until := r.cluster.Authors.Patches(f.Object.GetUID(), f.Written, seen, now)
-		return target.Answered{Found: f, Seen: seen, Patches: patches, Credits: r.creditsOf(f.Object), Until: until}
+		return target.FoundAttributed{Found: f, Seen: seen, Patches: patches, Credits: r.creditsOf(f.Object), Until: until}
 	}
 	id := f.Intent.Object
 	answer := r.cluster.Authors.Deleter(fact.Ref{Group: id.Group, Resource: f.Intent.Resource, Namespace: id.Namespace, Name: id.Name}, seen, now)
-	return target.Answered{Found: f, Seen: seen, Deleter: answer.By, Until: answer.Until}
+	return target.FoundAttributed{Found: f, Seen: seen, Deleter: answer.By, Until: answer.Until}
 }

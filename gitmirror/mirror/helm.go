@@ -48,10 +48,10 @@ func (r *running) application(t *setup, all helm.Releases) helm.Application {
 }
 
 // trace runs a Trace, and gives its edit to the branch worker.
-func (r *running) trace(t *setup, q target.Trace) {
+func (r *running) trace(t *setup, q target.ValuesSearch) {
 	ctx, cancel := context.WithTimeout(r.ctx, helm.Within)
 	defer cancel()
-	var answer target.Traced
+	var answer target.ValuesSearched
 	all, err := r.releases(ctx, t)
 	all.AllowSideEffects = helm.Allowance(ctx, t.Helm, r.cluster.Client, q.Author, target.World{Live: t.live}.Lookup())
 	switch {
@@ -65,29 +65,29 @@ func (r *running) trace(t *setup, q target.Trace) {
 		answer.Elsewhere = r.tracedElsewhere(q)
 	}
 	r.send(answer)
-	r.send(target.TraceEnded{})
+	r.send(target.ValuesSubmitted{})
 }
 
 // tracedElsewhere reports whether another target of the cluster gets the edit, and has its HelmRelease.
-func (r *running) tracedElsewhere(q target.Trace) bool {
+func (r *running) tracedElsewhere(q target.ValuesSearch) bool {
 	return slices.ContainsFunc(r.mirror.all(), func(other *running) bool {
 		if other == r || !r.mayLeaveTo(other) {
 			return false
 		}
-		return other.asNeighbour(other.target.Load()).Traces(q)
+		return other.asNeighbour(other.target.Load()).WritesValuesFor(q)
 	})
 }
 
 // findInReleases returns the edits of the objects of Helm releases that a Search finds.
-func (r *running) findInReleases(t *setup, q target.Search, began time.Time) (found []target.Found) {
+func (r *running) findInReleases(t *setup, q target.EditSearch, began time.Time) (found []target.Found) {
 	editors := r.snapshot.Load().Editors
-	for _, live := range q.OfReleases(editors) {
+	for _, live := range q.HelmObjects(editors) {
 		rendered, err := r.rendered(t, q, live)
 		if err != nil {
 			r.notify(r.ctx, []target.Notice{target.ReleaseUnread(capture.IdentityOf(live), err)})
-			found = append(found, q.Uncompared(live)...)
+			found = append(found, q.ExistingWithoutChart(live)...)
 		}
-		edits, notices := q.EditsOfRelease(live, rendered, editors, began)
+		edits, notices := q.EditsOfHelmObject(live, rendered, editors, began)
 		r.notify(r.ctx, notices)
 		found = append(found, edits...)
 	}
@@ -95,7 +95,7 @@ func (r *running) findInReleases(t *setup, q target.Search, began time.Time) (fo
 }
 
 // rendered returns what its chart gives for a live object, or nil if the folder does not have its release.
-func (r *running) rendered(t *setup, q target.Search, live *unstructured.Unstructured) (map[string]any, error) {
+func (r *running) rendered(t *setup, q target.EditSearch, live *unstructured.Unstructured) (map[string]any, error) {
 	ctx, cancel := context.WithTimeout(r.waits, helm.Within)
 	defer cancel()
 	all, err := r.releases(ctx, t)
@@ -121,7 +121,7 @@ func (r *running) tick(ctx context.Context) {
 		r.logUnlessEnded(ctx, err, "cannot find out whether a release is deployed")
 		r.own(func() {
 			for i, upgrade := range upgrades {
-				if r.state.Ledger.TakeUpgrade(edits[i], upgrade, time.Now()) {
+				if r.state.Ledger.NoteUpgrade(edits[i], upgrade, time.Now()) {
 					r.mirror.news.Add(news{target: r.name})
 				}
 			}
@@ -152,7 +152,7 @@ func (r *running) checkRefusals() {
 			revision, has, err := all.HasRefused(ctx, edit, live(edit.Intent.Object))
 			r.logUnlessEnded(r.ctx, err, "cannot find out whether a release has a refused edit")
 			edit.Refusal.Revision = revision
-			r.own(func() { r.state.Ledger.Compared(edit, has, time.Now()) })
+			r.own(func() { r.state.Ledger.NoteRefusalCheck(edit, has, time.Now()) })
 			if has {
 				r.mirror.news.Add(news{target: r.name})
 			}

@@ -190,7 +190,7 @@ func (in *install) reconcile() {
 func (in *install) status() v1alpha1.GitTargetStatus {
 	in.mirror.Undone(apps, in.applied, time.Now())
 	report, _ := in.mirror.State(apps)
-	in.mirror.Reported(apps, report.Marks)
+	in.mirror.Reported(apps, report.Bookmarks)
 	return in.statusOf(report)
 }
 
@@ -284,7 +284,7 @@ func (in *install) quiet() {
 	in.Helper()
 	outdated := ""
 	in.until("all to be dealt with", func(st core.Report) bool {
-		if st.Blind || st.Busy || len(st.Tracing) > 0 || st.Tip == outdated {
+		if st.Blind || st.Busy || len(st.AwaitingValues) > 0 || st.Tip == outdated {
 			return false
 		}
 		outdated = st.Tip // so that git runs once for each tip

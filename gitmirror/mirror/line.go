@@ -31,7 +31,7 @@ func (r *running) consider(sub *watch.Subscription, res target.Resource) {
 		}
 		t := r.target.Load().Spec
 		seen := capture.Seen{Resource: res.Resource, Old: ev.Old, New: ev.New, Initial: ev.Type == watch.Initial, Replayed: ev.Replayed}
-		c, skip := t.Consider(t.Recall(seen, r.records))
+		c, skip := t.Consider(t.WithEarlierEdits(seen, r.records))
 		c.Seen = time.Now()
 		r.memory.saw(ev.Old, c, skip == "" && t.MayHaveSecrets)
 		var admitted *fact.Fact
@@ -89,14 +89,14 @@ func (r *running) awaitCreator(sub *watch.Subscription, c target.Change, created
 		}
 		r.send(target.Attributed{Change: c, By: by})
 	}
-	r.send(target.Handed{Change: c})
+	r.send(target.Submitted{Change: c})
 }
 
 // attributed passes a change from the queue to the core, and its edit to the branch worker.
 func (r *running) attributed(c target.Change, by *fact.Fact) {
 	author := r.send(target.Attributed{Change: c, By: by}).Credited
 	r.mirror.withCredits(func(book *credit.Book) bool { return book.Settle(r.cluster.UID, c.Key, author) })
-	r.send(target.Handed{Change: c})
+	r.send(target.Submitted{Change: c})
 }
 
 // submit gives the edits of a step to the branch worker. It blocks while that has too many.

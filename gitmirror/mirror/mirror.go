@@ -163,7 +163,7 @@ func (m *Mirror) Start(ctx context.Context) error {
 		if err != nil {
 			m.opts.Log.Error(err, "the status lacks the last edits", "target", r.name)
 		} else {
-			m.Reported(r.name, last.Marks)
+			m.Reported(r.name, last.Bookmarks)
 		}
 		r.end()
 	}

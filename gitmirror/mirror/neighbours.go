@@ -8,7 +8,7 @@ import (
 
 // amongNeighbours returns an intent with what follows from the other targets that mirror its object, in the same cluster.
 func (r *running) amongNeighbours(t *setup, in writeback.Intent) writeback.Intent {
-	return r.asNeighbour(t).Among(r.neighbours, in)
+	return r.asNeighbour(t).PlaceAmong(r.neighbours, in)
 }
 
 // neighbours yields the other targets of the namespace that can take an edit in this one's place.

@@ -70,7 +70,7 @@ func (r *running) look(ctx context.Context) {
 		snap := r.followBranch()
 		w, notices := r.world(snap), r.showProposal(snap)
 		w.Checkable = checkable
-		out = r.step(target.Looked{World: w})
+		out = r.step(target.WorldObserved{World: w})
 		out.Notices = append(out.Notices, notices...)
 	})
 	r.perform(ctx, out)

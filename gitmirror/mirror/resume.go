@@ -65,7 +65,7 @@ func (r *running) progress(res target.Resource, ev watch.Event) {
 		r.mirror.opts.Log.Info("a watch cannot resume; edits from before the start are looked for in the cluster",
 			"target", r.name, "watch", scopeOf(res).String(), "cause", ev.Gap.Error())
 	}
-	r.send(target.Progressed{Watch: res, Version: ev.Version, Expired: ev.Gap != nil})
+	r.send(target.WatchProgressed{Watch: res, Version: ev.Version, Expired: ev.Gap != nil})
 }
 
 // auditedUntil returns until when the API server may send the audit event of a resumed change again.

@@ -83,7 +83,7 @@ func (m *Mirror) newRunning(t Target, b *owned, marks bookmark.Set) *running {
 		inbox: make(chan func()), ended: make(chan struct{}), state: target.New(t.Spec, t.Before, time.Now()), listed: t.Before.EditTrail,
 	}
 	r.queue.Name = func(c target.Change) string { return c.Intent().Object.String() }
-	r.state.Inherit(marks, b.key.journal())
+	r.state.LoadBookmarks(marks, b.key.journal())
 	r.resumes = len(marks.Watches) > 0
 	r.ctx, r.cancel = context.WithCancel(m.ctx)
 	r.waits, r.endWaits = context.WithCancel(r.ctx)
@@ -141,14 +141,14 @@ func (r *running) step(e target.Event) target.Effects {
 	if out.Unpark != "" {
 		r.branch.worker.Unpark(out.Unpark)
 	}
-	if out.Search != nil {
-		r.carry(func() { r.compare(t, *out.Search) })
+	if out.EditSearch != nil {
+		r.carry(func() { r.compare(t, *out.EditSearch) })
 	}
 	if out.Check != nil {
 		r.mirror.lines.Go(func() { r.checkApply(t, *out.Check) })
 	}
-	if out.Trace != nil {
-		r.carry(func() { r.trace(t, *out.Trace) })
+	if out.ValuesSearch != nil {
+		r.carry(func() { r.trace(t, *out.ValuesSearch) })
 	}
 	if out.News {
 		r.mirror.news.Add(news{target: r.name})
@@ -188,7 +188,7 @@ func (r *running) notify(ctx context.Context, notices []target.Notice) {
 // set changes how the target is mirrored. Only the owner calls it.
 func (r *running) set(t Target, repo *gitstore.Repository) {
 	t.Resources = r.step(target.Set{Spec: t.Spec}).Watch
-	r.step(target.Held{WithoutRun: t.HeldWithoutRun, Listed: t.Before.Existing})
+	r.step(target.HoldObserved{WithoutRun: t.HeldWithoutRun, Listed: t.Before.Existing})
 	r.connect(t, repo)
 	r.followBranch()
 }

@@ -52,7 +52,7 @@ func (r *running) scan(ctx context.Context) {
 	}
 	r.scanned, r.scanned.next = now, time.Now().Add(scanEvery)
 	r.own(func() {
-		r.state.Ledger.TakeScan(found, time.Now())
+		r.state.Ledger.NoteScan(found, time.Now())
 		r.listed.Changes = found.Changes
 	})
 	if len(found.Reverted) > 0 || !reflect.DeepEqual(found.Changes, old.Changes) || !reflect.DeepEqual(found.Committed, old.Committed) {
@@ -90,7 +90,7 @@ func (r *running) replanRefused(t *setup) {
 	if errors.As(err, new(*render.UnavailableError)) {
 		return
 	}
-	r.own(func() { r.state.Ledger.Replanned(refused, head, plan, err, time.Now()) })
+	r.own(func() { r.state.Ledger.NoteReplan(refused, head, plan, err, time.Now()) })
 	r.mirror.news.Add(news{target: r.name})
 }
 
@@ -107,6 +107,6 @@ func (r *running) markApplied() {
 		return
 	}
 	if found, err := r.commits(t).Among(sought, applied, since); err == nil { // else the commit is not fetched yet
-		r.own(func() { r.state.Ledger.TakeApply(applied, sought, found, time.Now(), t.Spared...) })
+		r.own(func() { r.state.Ledger.NoteApply(applied, sought, found, time.Now(), t.Spared...) })
 	}
 }

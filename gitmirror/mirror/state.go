@@ -45,7 +45,7 @@ func (r *running) report() target.Report {
 // followBranch gives the reports of the branch worker to the ledger, and returns the snapshot after them. Only the owner calls it.
 func (r *running) followBranch() branch.Snapshot {
 	snap, outcomes := r.branch.worker.Take(r.name)
-	r.step(target.Followed{Branch: r.branchOf(snap), Outcomes: outcomes})
+	r.step(target.BranchReported{Branch: r.branchOf(snap), Outcomes: outcomes})
 	return snap
 }
 
@@ -54,7 +54,7 @@ func (r *running) showProposal(snap branch.Snapshot) []target.Notice {
 	if snap.Proposal == nil {
 		return nil
 	}
-	return r.step(target.Proposed{State: *snap.Proposal}).Notices
+	return r.step(target.PullRequests{State: *snap.Proposal}).Notices
 }
 
 // world returns what is around the target. For a step, the owner must call it, so that the watches are those of the core.
@@ -98,7 +98,7 @@ func (r *running) branchOf(snap branch.Snapshot) target.Branch {
 func (m *Mirror) HasEdits(name types.NamespacedName) bool {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	if r := m.targets[name]; r != nil && r.snapshot.Load().InHand {
+	if r := m.targets[name]; r != nil && r.snapshot.Load().InFlight {
 		return true
 	}
 	for _, b := range m.branches {

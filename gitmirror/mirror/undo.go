@@ -31,10 +31,10 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 	var waits, resuming bool
 	r.own(func() {
 		snap = r.followBranch()
-		choice.Branch, choice.Head, choice.Standing = r.branchOf(snap), snap.Head(), r.state.Standing(r.world(snap))
+		choice.Branch, choice.Head, choice.Standing = r.branchOf(snap), snap.Head(), r.state.LiveRefusals(r.world(snap))
 		choice.Records, choice.Committed = r.state.Ledger.ByObject(), r.state.Ledger.Committed()
 		listing := slices.ContainsFunc(r.world(snap).Streams, func(s target.Stream) bool { return !s.Synced && s.Err == "" })
-		old.Past, waits = r.state.Past(), listing || r.state.AwaitsEdits()
+		old.Past, waits = r.state.ObjectsBeforeEdits(), listing || r.state.AwaitsEdits()
 		resuming = r.state.Resuming()
 	})
 	waits = waits && patient

@@ -15,19 +15,19 @@ import (
 
 // Undone returns the edits of a target that applies have undone. applied is the commit that was applied last, or empty
 // during an operation. ended is when that was.
-func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Time) []ledger.Undone {
+func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Time) []ledger.ResetField {
 	r := m.running(name)
 	if r == nil {
 		return nil
 	}
-	t, inHand := r.target.Load(), r.snapshot.Load().InHand // read it before the branch, or a change on its way may be missed in both
+	t, inHand := r.target.Load(), r.snapshot.Load().InFlight // read it before the branch, or a change on its way may be missed in both
 	snap := r.branchState()
-	applied = target.Judgeable(r.commits(t), applied, snap.Tip, time.Since(ended))
-	var doubts ledger.Doubts
+	applied = target.AppliedIfFetched(r.commits(t), applied, snap.Tip, time.Since(ended))
+	var doubts ledger.ResetQuery
 	var notices []target.Notice
 	r.own(func() {
 		notices = r.showProposal(r.followBranch())
-		doubts = r.state.Ledger.Doubts(ledger.Moment{Applied: applied, Ended: ended.Unix(), Tip: snap.Tip, InHand: inHand || snap.Targets[name].Busy})
+		doubts = r.state.Ledger.QueryResets(ledger.Moment{Applied: applied, Ended: ended.Unix(), Tip: snap.Tip, InFlight: inHand || snap.Targets[name].Busy})
 	})
 	r.notify(r.ctx, notices)
 	if len(doubts.Edits) > 0 {
@@ -36,7 +36,7 @@ func (m *Mirror) Undone(name types.NamespacedName, applied string, ended time.Ti
 		doubts.InTip, errTip = r.commits(t).Says(snap.Tip, doubts.Edits)
 		r.logUnlessEnded(r.ctx, errors.Join(errApplied, errTip), "cannot find out whether a commit has the edits that were undone")
 	}
-	return r.send(target.Judged{Doubts: doubts}).Undone
+	return r.send(target.ResetsJudged{Query: doubts}).Resets
 }
 
 // Ran tells a target of the newest operation of its trigger.

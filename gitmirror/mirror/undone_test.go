@@ -32,7 +32,7 @@ func TestAnEditThatTheApplierUndoesIsJudgedByWhatTheCommitsSay(t *testing.T) {
 		{tip, v1alpha1.EditOverridden, "ConfigMap shop/web (data.value)"},
 	} {
 		undone := s.mirror.Undone(apps, row.applied, time.Now())
-		if len(undone) != 1 || undone[0].Fate != row.want {
+		if len(undone) != 1 || undone[0].State != row.want {
 			t.Errorf("with %s applied: %+v, want %s", row.applied, undone, row.want)
 		}
 		if st, _ := s.mirror.State(apps); strings.Join(st.Overridden, "") != row.shown {

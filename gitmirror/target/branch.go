@@ -45,19 +45,19 @@ type Queue struct {
 	FolderErr error
 }
 
-// Followed brings the reports of the branch worker, with its state after them.
-type Followed struct {
+// BranchReported brings the reports of the branch worker, with its state after them.
+type BranchReported struct {
 	Branch   Branch
 	Outcomes []ledger.Outcome
 }
 
-func (e Followed) fold(s *State) {
+func (e BranchReported) fold(s *State) {
 	for _, o := range e.Outcomes {
-		s.Ledger.Settle(o)
+		s.Ledger.NoteOutcome(o)
 	}
 	if p := e.Branch.Proposal; p != s.followed { // each snapshot has its own
 		s.followed = p
-		s.Ledger.FollowProposal(p, e.Branch.Outdated, s.now)
+		s.Ledger.NotePullRequests(p, e.Branch.Outdated, s.now)
 	}
 	if len(e.Outcomes) > 0 {
 		s.Ledger.Prune(s.now, s.spec.Applier.Name != "")

@@ -62,18 +62,18 @@ func (s *State) beginComparison(w World) {
 		s.comparison = comparison{phase: compared, existing: s.comparison.existing}
 	case w.Branch.Ready && s.spec.Applied != "" && !s.choosingVersions():
 		s.comparison.phase = searching
-		s.out.Search = &Search{Spec: s.spec, Tip: w.Branch.Tip, Live: w.live(), proposed: s.proposed, records: s.Ledger.ByObject()}
-		s.searchExisting(s.out.Search)
+		s.out.EditSearch = &EditSearch{Spec: s.spec, Tip: w.Branch.Tip, Live: w.live(), proposed: s.proposed, records: s.Ledger.ByObject()}
+		s.searchExisting(s.out.EditSearch)
 	}
 	if s.comparison.phase != waiting {
 		s.resumption.before.Compared = false // the marks stand in for the first comparison only
 	}
 }
 
-// Searched says that a Search has ended. Without an error, an Answered follows for each Found, and then Compared.
-type Searched struct{ Err error }
+// EditsSearched says that a Search has ended. Without an error, an Answered follows for each Found, and then Compared.
+type EditsSearched struct{ Err error }
 
-func (e Searched) fold(s *State) {
+func (e EditsSearched) fold(s *State) {
 	s.comparison.phase, s.comparison.err = naming, e.Err
 	if e.Err != nil {
 		s.comparison.phase = waiting // there is no news, so the next poll tries again
@@ -89,8 +89,8 @@ func (Compared) fold(s *State) {
 	s.out.News = true
 }
 
-// Answered says what is known so far about the authors of found edits.
-type Answered struct {
+// FoundAttributed says what is known so far about the authors of found edits.
+type FoundAttributed struct {
 	Found   Found
 	Seen    time.Time      // when the Search ended
 	Patches []fact.Reading // of an object that exists
@@ -99,7 +99,7 @@ type Answered struct {
 	Until   time.Time      // until when more may become known; zero if the answer is final
 }
 
-func (e Answered) fold(s *State) {
+func (e FoundAttributed) fold(s *State) {
 	if e.Found.Object == nil {
 		s.submitFoundDeletion(e)
 		return
@@ -132,7 +132,7 @@ func (e Answered) fold(s *State) {
 }
 
 // submitFound submits the found edits of one author. It leaves out what users have changed again since the start.
-func (s *State) submitFound(e Answered, a capture.Authored) {
+func (s *State) submitFound(e FoundAttributed, a capture.Authored) {
 	in := e.Found.Intent
 	in.Changes = slices.DeleteFunc(a.Changes, func(c object.Change) bool {
 		return s.changedSince(in.Object, c.Path) || s.leaveTakenBack(e.Found, c, a.By)
@@ -147,7 +147,7 @@ func (s *State) submitFound(e Answered, a capture.Authored) {
 	live := e.Found.Object
 	key := fact.Key{UID: live.GetUID(), ResourceVersion: live.GetResourceVersion() + in.Changes[0].Path.String()} // one for each author
 	before := &unstructured.Unstructured{Object: object.Before(live.Object, e.Found.Intent.Changes)}
-	found := ledger.Edit{ID: s.spec.idOf(key), Intent: in, Seen: e.Seen, Found: true, Untraced: s.spec.untraced(before)}
+	found := ledger.Edit{ID: s.spec.idOf(key), Intent: in, Seen: e.Seen, Found: true, MissingValues: s.spec.untraced(before)}
 	if !s.withholdExisting(e.Found, found, a.By) {
 		s.submit(found, edit, "")
 	}
@@ -176,7 +176,7 @@ func (s *State) leaveTakenBack(f Found, c object.Change, by *fact.Fact) bool {
 
 // awaitsTakeBack reports whether an edit was taken back, and no run has dealt with that.
 func (t Spec) awaitsTakeBack(r ledger.Record) bool {
-	_, owed := r.Owed()
+	_, owed := r.OwedToRun()
 	if owed && t.TracksEdits() {
 		return isTakenBack(r)
 	}
@@ -185,7 +185,7 @@ func (t Spec) awaitsTakeBack(r ledger.Record) bool {
 
 // submitFoundDeletion submits the deletion of a missing object. One without an author is refused, because the object may never
 // have existed.
-func (s *State) submitFoundDeletion(e Answered) {
+func (s *State) submitFoundDeletion(e FoundAttributed) {
 	id := e.Found.Intent.Object
 	switch {
 	case !e.Until.IsZero():

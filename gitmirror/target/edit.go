@@ -100,7 +100,7 @@ func (e Attributed) fold(s *State) {
 	if skip == "" && s.tidies(c, edit.Intent) {
 		skip = capture.Unchanged
 	}
-	record := ledger.Edit{ID: e.Change.id, Seen: c.Seen, Initial: c.Initial, Untraced: s.spec.untraced(c.Before())}
+	record := ledger.Edit{ID: e.Change.id, Seen: c.Seen, Initial: c.Initial, MissingValues: s.spec.untraced(c.Before())}
 	record.Resumed, edit.Made = !e.Change.resumed.IsZero(), cmp.Or(edit.Made, e.Change.resumed)
 	if skip == "" {
 		s.keepPast(e.Change.old)
@@ -115,10 +115,10 @@ func (e Attributed) fold(s *State) {
 	s.endWatched(c, byApplier)
 }
 
-// Handed says that the branch worker has the edit of a change, or that there is none.
-type Handed struct{ Change Change }
+// Submitted says that the branch worker has the edit of a change, or that there is none.
+type Submitted struct{ Change Change }
 
-func (e Handed) fold(s *State) {
+func (e Submitted) fold(s *State) {
 	s.Ledger.Forget(ledger.Edit{ID: e.Change.id, Intent: e.Change.Intent()}, v1alpha1.EditSeen)
 	if e.Change.inHand {
 		s.inHand--
@@ -141,9 +141,9 @@ func (s *State) submit(edit ledger.Edit, decided capture.Edit, skip capture.Skip
 	if decided.Resync {
 		edit.Author = s.spec.Committer
 	}
-	if edit.Untraced != nil {
-		edit.Untraced = new(*edit.Untraced)
-		edit.Untraced.Subject = decided.Subject
+	if edit.MissingValues != nil {
+		edit.MissingValues = new(*edit.MissingValues)
+		edit.MissingValues.Subject = decided.Subject
 	}
 	edit.Intent = s.spec.KeepingDeleted(decided.Intent)
 	edit.Intent.Withheld = s.Ledger.Withholds(edit.Intent)
@@ -152,7 +152,7 @@ func (s *State) submit(edit ledger.Edit, decided capture.Edit, skip capture.Skip
 		s.out.Skipped = capture.Unchanged
 		return
 	}
-	if edit.Untraced != nil && len(s.Ledger.In(v1alpha1.EditFindingValues)) >= ledger.MaxRecords {
+	if edit.MissingValues != nil && len(s.Ledger.In(v1alpha1.EditFindingValues)) >= ledger.MaxRecords {
 		edit = withoutValues(edit, fmt.Sprintf("%d edits wait for their values already", ledger.MaxRecords))
 	}
 	s.passOn(edit)
@@ -164,7 +164,7 @@ func (s *State) passOn(edit ledger.Edit) {
 	case s.tracing != nil && s.Ledger.IsWithdrawn(edit): // during its Trace
 	case !s.Ledger.Accept(edit, s.now):
 		s.out.Skipped = capture.SeenBefore
-	case edit.Untraced != nil:
+	case edit.MissingValues != nil:
 		s.out.Park = append(s.out.Park, edit)
 		s.beginTrace()
 	default:

@@ -43,7 +43,7 @@ func TestAStartFindsThatAUserHasSetAWaitingEditBack(t *testing.T) {
 	}
 	waiting := playAll("git a1 web=1, live web=1 kustomize-controller, start applied=a1, edit web=2").Edits[0]
 	playAll("restart web=1")
-	p.step(Followed{Outcomes: []ledger.Outcome{{Edit: waiting, Result: ledger.Restored}}})
+	p.step(BranchReported{Outcomes: []ledger.Outcome{{Edit: waiting, Result: ledger.AlreadyQueued}}})
 	if found := playAll("look all-ready, searched, answer bob").Edits; len(found) != 1 || editOf(found[0]) != "web=1 by bob" {
 		t.Errorf("the start finds %+v", found)
 	}

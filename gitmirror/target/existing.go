@@ -29,13 +29,13 @@ type existing struct {
 	next   *v1alpha1.ExistingObjects // what the running comparison has left so far
 }
 
-// Held says how the hold has begun. It follows each Set.
-type Held struct {
+// HoldObserved says how the hold has begun. It follows each Set.
+type HoldObserved struct {
 	WithoutRun time.Time                 // when the trigger was created; zero if it has had an operation, or lacks onEdit: RunIfNeeded
 	Listed     *v1alpha1.ExistingObjects // of the status; may be nil
 }
 
-func (e Held) fold(s *State) {
+func (e HoldObserved) fold(s *State) {
 	known := &s.comparison.existing
 	known.heldAt = e.WithoutRun
 	known.listed = cmp.Or(known.listed, e.Listed)
@@ -62,7 +62,7 @@ func (s *State) hasNewChoice() bool {
 }
 
 // searchExisting tells a Search that begins which changes are from before the hold.
-func (s *State) searchExisting(q *Search) {
+func (s *State) searchExisting(q *EditSearch) {
 	known := &s.comparison.existing
 	known.choice = s.spec.ExistingChanges
 	switch {
@@ -79,7 +79,7 @@ func (s *State) searchExisting(q *Search) {
 }
 
 // mayBeExisting reports whether a change of an object at or below a path may be from before the hold. uid is "" if it is missing.
-func (q Search) mayBeExisting(id object.Identity, uid types.UID, at object.Path) bool {
+func (q EditSearch) mayBeExisting(id object.Identity, uid types.UID, at object.Path) bool {
 	for _, o := range q.existing {
 		if o.ObjectReference == id.Reference() && o.UID == string(uid) {
 			return len(o.Fields) == 0 || object.PathsOf(o.Fields).Overlaps(at)
@@ -90,7 +90,7 @@ func (q Search) mayBeExisting(id object.Identity, uid types.UID, at object.Path)
 
 // divide returns the changes of one object from before the hold, and the edits after it. f has no changes yet, and changesSince
 // finds those since a time.
-func (q Search) divide(f Found, changesSince func(time.Time) []object.Change) []Found {
+func (q EditSearch) divide(f Found, changesSince func(time.Time) []object.Change) []Found {
 	id, live := f.Intent.Object, f.Object
 	isExisting := func(field object.Path) bool { return q.mayBeExisting(id, live.GetUID(), field) }
 	before := f
@@ -111,12 +111,12 @@ func (q Search) divide(f Found, changesSince func(time.Time) []object.Change) []
 }
 
 // isOldWriteOfProgram reports whether a controller has made a change before the hold. No list has it, and it is no edit.
-func (q Search) isOldWriteOfProgram(live *unstructured.Unstructured, c object.Change) bool {
+func (q EditSearch) isOldWriteOfProgram(live *unstructured.Unstructured, c object.Change) bool {
 	return !q.heldAt.IsZero() && capture.SetByProgram(live, c) && !capture.SetAfter(live, c.Path, q.heldAt)
 }
 
-// Uncompared returns the changes from before the hold for one of OfReleases whose chart cannot be read. They have only paths.
-func (q Search) Uncompared(live *unstructured.Unstructured) []Found {
+// ExistingWithoutChart returns the changes from before the hold for one of OfReleases whose chart cannot be read. They have only paths.
+func (q EditSearch) ExistingWithoutChart(live *unstructured.Unstructured) []Found {
 	f := Found{Object: live, Intent: writeback.Intent{Object: capture.IdentityOf(live)}, Existing: true, onlyPaths: true}
 	for _, path := range capture.ChangedByPeople(live) {
 		if q.mayBeExisting(f.Intent.Object, live.GetUID(), path) {
@@ -143,13 +143,13 @@ func (s *State) withholdExisting(f Found, edit ledger.Edit, by *fact.Fact) bool 
 		return false
 	case choice == v1alpha1.ExistingChangesDiscard:
 		var values *writeback.Values
-		u := edit.Untraced
+		u := edit.MissingValues
 		if u != nil && !u.OfApplication {
 			values = &writeback.Values{Release: u.Release, Document: HelmRelease(u.Release)}
 		}
 		edit.Target = s.spec.Name
 		edit.At = s.now.UTC()
-		s.Ledger.Settle(ledger.Outcome{Edit: withValues(edit, values), Result: ledger.Withdrawn, At: s.now})
+		s.Ledger.NoteOutcome(ledger.Outcome{Edit: withValues(edit, values), Result: ledger.Withdrawn, At: s.now})
 	default:
 		s.listExisting(f.Object, edit.Intent)
 	}

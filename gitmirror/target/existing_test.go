@@ -19,7 +19,7 @@ func adopted(t *testing.T) *player {
 	p := newPlayer(t)
 	p.spec.OnEdit, p.spec.OnTakeBack = v1alpha1.OnEditRunIfNeeded, v1alpha1.OnTakeBackRemove
 	p.outcome("git a1 web=1 db=1, live web=1 kustomize-controller, live db=1 kustomize-controller, live web=2, start, look")
-	p.step(Held{WithoutRun: p.now})
+	p.step(HoldObserved{WithoutRun: p.now})
 	p.outcome("set apply=a1")
 	return p
 }
@@ -34,7 +34,7 @@ func (p *player) outcome(commands string) string {
 		}
 		if command == "compare" {
 			steps = []string{"searched", "answer", "answer", "compared"}
-			if p.play([]string{"look", "all-ready"}).Search == nil {
+			if p.play([]string{"look", "all-ready"}).EditSearch == nil {
 				continue
 			}
 		}
@@ -66,7 +66,7 @@ func TestAPortThatWasRemovedBeforeTheHoldIsListedUntilAnApply(t *testing.T) {
 	}
 	git := service(`{"port":80},{"port":81}`).Object
 	live := service(`{"port":80}`)
-	found := Search{isFirst: true}.divide(Found{Object: live}, func(time.Time) []object.Change {
+	found := EditSearch{isFirst: true}.divide(Found{Object: live}, func(time.Time) []object.Change {
 		edits, _ := capture.Found(capture.Last{Applied: git, Tried: git, Own: git, Tip: git}, live, nil)
 		return edits
 	})
@@ -115,7 +115,7 @@ func TestAWriteOfAControllerBeforeTheHoldNeverBecomesAnEdit(t *testing.T) {
 	} {
 		p := adopted(t)
 		p.outcome("live db=2 mesh-operator")
-		p.step(Held{WithoutRun: p.now})
+		p.step(HoldObserved{WithoutRun: p.now})
 		if got := p.outcome(commands); got != want {
 			t.Errorf("%s: %q, want %q", commands, got, want)
 		}
@@ -125,7 +125,7 @@ func TestAWriteOfAControllerBeforeTheHoldNeverBecomesAnEdit(t *testing.T) {
 func TestATargetIsUnlistedUntilItsFirstComparison(t *testing.T) {
 	p := newPlayer(t)
 	p.outcome("git a1 web=1, live web=1 kustomize-controller, live web=2, start, look")
-	p.step(Held{WithoutRun: p.now})
+	p.step(HoldObserved{WithoutRun: p.now})
 	if !p.state.Report(p.now, p.world()).Unlisted {
 		t.Error("it is listed before it knows the applied commit")
 	}

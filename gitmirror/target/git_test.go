@@ -50,7 +50,7 @@ func TestASearchGoesOnWithoutACommitOnlyIfNoRetryCanReadIt(t *testing.T) {
 		{name: "the commit of a failed apply was dropped", tried: "gone", faults: map[string]error{"gone": failure}, deletions: 1},
 		{name: "the folder cannot be edited", faults: map[string]error{"old": ErrUnfit, "tip": ErrUnfit}},
 	} {
-		q := Search{Spec: Spec{Resources: []Resource{res}, Applied: cmp.Or(row.applied, "old"), Tried: row.tried}, Tip: "tip"}
+		q := EditSearch{Spec: Spec{Resources: []Resource{res}, Applied: cmp.Or(row.applied, "old"), Tried: row.tried}, Tip: "tip"}
 		git := fakeGit{commits: map[string]Documents{"old": docs, "tip": docs}, faults: row.faults}
 		got, err := q.Run(git, capture.Editors{}, time.Now())
 		if len(got.Found) != row.deletions || (got.Unread != nil) != row.unread || (err != nil) != row.fails {
@@ -70,7 +70,7 @@ func TestACommitThatIsNewerThanTheLastFetchIsNotJudged(t *testing.T) {
 		{"new", 0, ""},
 		{"dropped", fetchedWithin, "dropped"},
 	} {
-		if got := Judgeable(git, row.applied, "tip", row.age); got != row.want {
+		if got := AppliedIfFetched(git, row.applied, "tip", row.age); got != row.want {
 			t.Errorf("%+v: got %q", row, got)
 		}
 	}

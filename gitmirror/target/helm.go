@@ -31,8 +31,8 @@ const (
 	traceFor         = 15 * time.Minute
 )
 
-// Trace asks for the values that give an edit.
-type Trace struct {
+// ValuesSearch asks for the values that give an edit.
+type ValuesSearch struct {
 	Intent        writeback.Intent
 	Release       v1alpha1.NamespacedReference // the HelmRelease or the Application
 	OfApplication bool
@@ -51,9 +51,9 @@ type Trace struct {
 func (s *State) traceable() (edits []*ledger.Edit) {
 	failing := map[v1alpha1.NamespacedReference]bool{}
 	for _, r := range s.Ledger.In(v1alpha1.EditFindingValues) {
-		if !failing[r.Untraced.Release] {
+		if !failing[r.MissingValues.Release] {
 			edits = append(edits, &r.Edit)
-			failing[r.Untraced.Release] = r.Untraced.Failure != nil
+			failing[r.MissingValues.Release] = r.MissingValues.Failure != nil
 		}
 	}
 	return edits
@@ -66,7 +66,7 @@ func (s *State) tracesInHand() bool {
 	if s.tracing != nil {
 		edits = append(edits, s.tracing)
 	}
-	return slices.ContainsFunc(edits, func(e *ledger.Edit) bool { return e.Untraced.Failure == nil || e.Untraced.OfApplication })
+	return slices.ContainsFunc(edits, func(e *ledger.Edit) bool { return e.MissingValues.Failure == nil || e.MissingValues.OfApplication })
 }
 
 // reportTraces returns the users whose edits wait for their values, and why the oldest of those that have failed still waits.
@@ -76,8 +76,8 @@ func (s *State) reportTraces() (users []string, failure string) {
 	}
 	for _, r := range s.Ledger.In(v1alpha1.EditFindingValues) {
 		users = append(users, r.Author.User)
-		if r.Untraced.Failure != nil && failure == "" {
-			failure = chartUnavailable(r.Intent.Object, r.Untraced.Failure).Message
+		if r.MissingValues.Failure != nil && failure == "" {
+			failure = chartUnavailable(r.Intent.Object, r.MissingValues.Failure).Message
 		}
 	}
 	return slices.Compact(users), failure
@@ -93,20 +93,20 @@ func (t Spec) MayBeOfChart(live *unstructured.Unstructured) bool {
 	return t.Charts && capture.TrackedBy(live, t.Applier.NamespacedReference)
 }
 
-// Traces reports whether n gets the edit of a Trace too, and writes the values of its HelmRelease.
-func (n Neighbour) Traces(q Trace) bool {
+// WritesValuesFor reports whether n gets the edit of a Trace too, and writes the values of its HelmRelease.
+func (n Neighbour) WritesValuesFor(q ValuesSearch) bool {
 	return n.Helm.WriteValues && n.Mirrors(q.Intent) && n.Has(HelmRelease(q.Release))
 }
 
 // untraced returns nil unless the edits of a live object need values. before may be nil.
-func (t Spec) untraced(before *unstructured.Unstructured) *ledger.Untraced {
+func (t Spec) untraced(before *unstructured.Unstructured) *ledger.MissingValues {
 	switch {
 	case !t.WritesValuesOf(before):
 		return nil
 	case t.MayBeOfChart(before):
-		return &ledger.Untraced{Release: t.Applier.NamespacedReference, OfApplication: true, Before: before}
+		return &ledger.MissingValues{Release: t.Applier.NamespacedReference, OfApplication: true, Before: before}
 	}
-	return &ledger.Untraced{Release: capture.ReleaseOf(before), Before: before}
+	return &ledger.MissingValues{Release: capture.ReleaseOf(before), Before: before}
 }
 
 // withValues returns an edit after its Trace. values may be nil.
@@ -115,17 +115,17 @@ func withValues(e ledger.Edit, values *writeback.Values) ledger.Edit {
 		e.Intent.Values = new(*values)
 		e.Intent.Values.Found = e.Found
 	}
-	e.Untraced = nil
+	e.MissingValues = nil
 	return e
 }
 
 // withoutValues returns an edit that the branch worker refuses.
 func withoutValues(e ledger.Edit, cause string) ledger.Edit {
-	document := HelmRelease(e.Untraced.Release)
-	if e.Untraced.OfApplication {
+	document := HelmRelease(e.MissingValues.Release)
+	if e.MissingValues.OfApplication {
 		document = render.ValuesFile("")
 	}
-	return withValues(e, &writeback.Values{Release: e.Untraced.Release, Document: document, Refusal: render.Chart.In("", "Helm makes it, and %s", cause)})
+	return withValues(e, &writeback.Values{Release: e.MissingValues.Release, Document: document, Refusal: render.Chart.In("", "Helm makes it, and %s", cause)})
 }
 
 // HelmRelease returns the identity of a HelmRelease.
@@ -136,24 +136,24 @@ func HelmRelease(name v1alpha1.NamespacedReference) object.Identity {
 // beginTrace asks for the Trace of the oldest new edit, or else of the oldest that is due again, unless one runs.
 func (s *State) beginTrace() {
 	ready := s.traceable()
-	i := slices.IndexFunc(ready, func(e *ledger.Edit) bool { return e.Untraced.Failure == nil })
+	i := slices.IndexFunc(ready, func(e *ledger.Edit) bool { return e.MissingValues.Failure == nil })
 	if i < 0 {
-		i = slices.IndexFunc(ready, func(e *ledger.Edit) bool { return !s.now.Before(e.Untraced.AgainAt) })
+		i = slices.IndexFunc(ready, func(e *ledger.Edit) bool { return !s.now.Before(e.MissingValues.AgainAt) })
 	}
 	if i < 0 || s.tracing != nil {
 		return
 	}
-	e, u := *ready[i], ready[i].Untraced
+	e, u := *ready[i], ready[i].MissingValues
 	s.tracing = &e
-	s.out.Trace = &Trace{Intent: e.Intent, Release: u.Release, OfApplication: u.OfApplication, Found: e.Found, Before: u.Before,
+	s.out.ValuesSearch = &ValuesSearch{Intent: e.Intent, Release: u.Release, OfApplication: u.OfApplication, Found: e.Found, Before: u.Before,
 		Author: u.Subject, Proposed: s.proposed.values()}
 	if !s.spec.Watches {
-		s.out.Trace.Earlier = s.unpushedValues(e.Intent.Object, u.Release)
+		s.out.ValuesSearch.Earlier = s.unpushedValues(e.Intent.Object, u.Release)
 	}
 	for _, r := range s.Ledger.Of(e.Intent.Object) {
 		onlyLive := s.spec.Watches && r.ID != e.ID
 		if r.State == v1alpha1.EditRefused || isTakenBack(*r) || onlyLive {
-			s.out.Trace.Unwritten = append(s.out.Trace.Unwritten, fieldsOf(*r)...)
+			s.out.ValuesSearch.Unwritten = append(s.out.ValuesSearch.Unwritten, fieldsOf(*r)...)
 		}
 	}
 }
@@ -184,15 +184,15 @@ func (s *State) unpushedValues(id object.Identity, release v1alpha1.NamespacedRe
 	return all
 }
 
-// Traced answers a Trace. Its fields are all zero if the folder of no target has the HelmRelease, or if the object has a document.
-type Traced struct {
+// ValuesSearched answers a Trace. Its fields are all zero if the folder of no target has the HelmRelease, or if the object has a document.
+type ValuesSearched struct {
 	Values    *writeback.Values
 	Elsewhere bool  // the folder of another target has the HelmRelease
 	Err       error // another try may succeed
 }
 
-func (e Traced) fold(s *State) {
-	edit, u := s.tracing, *s.tracing.Untraced
+func (e ValuesSearched) fold(s *State) {
+	edit, u := s.tracing, *s.tracing.MissingValues
 	if e.Err != nil && u.Failure == nil {
 		u.FailedAt = s.now
 		s.tell(chartUnavailable(edit.Intent.Object, e.Err))
@@ -200,7 +200,7 @@ func (e Traced) fold(s *State) {
 	switch waited := s.now.Sub(u.FailedAt); {
 	case e.Err != nil && waited < traceFor:
 		u.Failure, u.AgainAt = e.Err, s.now.Add(min(max(waited/2, time.Second), traceAgainWithin))
-		edit.Untraced = &u
+		edit.MissingValues = &u
 		s.passOn(*edit)
 	case e.Err != nil:
 		s.passOn(withoutValues(*edit, fmt.Sprintf("its values could not be found for %.0f minutes: %v", traceFor.Minutes(), e.Err)))
@@ -212,18 +212,18 @@ func (e Traced) fold(s *State) {
 	}
 }
 
-// TraceEnded says that the branch worker has the edit of a Traced, or that there is none.
-type TraceEnded struct{}
+// ValuesSubmitted says that the branch worker has the edit of a Traced, or that there is none.
+type ValuesSubmitted struct{}
 
-func (TraceEnded) fold(s *State) {
+func (ValuesSubmitted) fold(s *State) {
 	s.tracing = nil
 	s.beginTrace()
 	_, failure := s.reportTraces()
 	s.out.News = !s.tracesInHand() || failure != ""
 }
 
-// OfReleases returns the live objects of Helm releases that an editor may have written since the last apply, or before the hold.
-func (q Search) OfReleases(editors capture.Editors) (objects []*unstructured.Unstructured) {
+// HelmObjects returns the live objects of Helm releases that an editor may have written since the last apply, or before the hold.
+func (q EditSearch) HelmObjects(editors capture.Editors) (objects []*unstructured.Unstructured) {
 	for _, live := range q.Live.Objects {
 		if !q.Spec.WritesValuesOf(live) {
 			continue
@@ -238,8 +238,8 @@ func (q Search) OfReleases(editors capture.Editors) (objects []*unstructured.Uns
 	return objects
 }
 
-// EditsOfRelease is Edits for one of OfReleases. rendered is what the chart gives for it, and may be nil.
-func (q Search) EditsOfRelease(live *unstructured.Unstructured, rendered map[string]any, editors capture.Editors, began time.Time) ([]Found, []Notice) {
+// EditsOfHelmObject is Edits for one of OfReleases. rendered is what the chart gives for it, and may be nil.
+func (q EditSearch) EditsOfHelmObject(live *unstructured.Unstructured, rendered map[string]any, editors capture.Editors, began time.Time) ([]Found, []Notice) {
 	if rendered == nil {
 		return nil, nil
 	}
@@ -259,7 +259,7 @@ func (q Search) EditsOfRelease(live *unstructured.Unstructured, rendered map[str
 }
 
 // ProposedValues is Trace.Proposed for the charts that a Search renders.
-func (q Search) ProposedValues() []*writeback.Values { return q.proposed.values() }
+func (q EditSearch) ProposedValues() []*writeback.Values { return q.proposed.values() }
 
 // Shared says that helm-controller shares fields of an object with an editor. That may end a refusal, and a hand-over will hide it.
 type Shared struct{ Live *unstructured.Unstructured }
@@ -267,20 +267,20 @@ type Shared struct{ Live *unstructured.Unstructured }
 func (e Shared) fold(s *State) {
 	for _, r := range s.Ledger.Of(capture.IdentityOf(e.Live)) {
 		if r.State == v1alpha1.EditRefused && capture.DeployedSince(r.Intent, e.Live) {
-			s.Ledger.Compared(*r, true, s.now)
+			s.Ledger.NoteRefusalCheck(*r, true, s.now)
 		}
 	}
 }
 
 // tellMissed names the undone edits for which the trigger gets no Event.
 func (s *State) tellMissed() {
-	for _, u := range s.Ledger.TakeMissed() {
+	for _, u := range s.Ledger.DrainEndedResets() {
 		if u.Again {
 			s.tell(notice(u.Object, v1alpha1.ReasonEditOvertaken,
 				"an apply or an upgrade has undone an edit of %s (%s) before its push. That field was edited again since", u.Object, u.Field))
 			continue
 		}
-		if u.Fate == v1alpha1.EditObsolete {
+		if u.State == v1alpha1.EditObsolete {
 			s.tell(notice(u.Object, v1alpha1.ReasonEditOvertaken,
 				"an apply or an upgrade has undone an edit of %s (%s) before its push. A later commit has changed that field, and counts", u.Object, u.Field))
 			continue

@@ -29,17 +29,17 @@ func asReleased(live *unstructured.Unstructured) {
 }
 
 // traced answers the running Trace.
-func (p *player) traced(how string) Traced {
+func (p *player) traced(how string) ValuesSearched {
 	switch how {
 	case "failed":
-		return Traced{Err: errors.New("no answer")}
+		return ValuesSearched{Err: errors.New("no answer")}
 	case "document":
-		return Traced{}
+		return ValuesSearched{}
 	case "elsewhere":
-		return Traced{Elsewhere: true}
+		return ValuesSearched{Elsewhere: true}
 	}
 	u := p.state.tracing
-	return Traced{Values: &writeback.Values{Release: u.Untraced.Release, Document: HelmRelease(u.Untraced.Release), Changes: u.Intent.Changes}}
+	return ValuesSearched{Values: &writeback.Values{Release: u.MissingValues.Release, Document: HelmRelease(u.MissingValues.Release), Changes: u.Intent.Changes}}
 }
 
 var editOfWeb = writeback.Intent{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "web"}, Resource: "configmaps"}
@@ -57,7 +57,7 @@ func TestWhichNeighbourTracesAnEdit(t *testing.T) {
 	} {
 		n := Neighbour{Spec: newPlayer(t).spec, Has: func(object.Identity) bool { return row.has }}
 		n.Helm.WriteValues, n.Resources = row.writes, row.resources
-		if n.Traces(Trace{Intent: editOfWeb}) != row.want {
+		if n.WritesValuesFor(ValuesSearch{Intent: editOfWeb}) != row.want {
 			t.Errorf("%s: want %t", row.rule, row.want)
 		}
 	}
@@ -71,10 +71,10 @@ func TestANewObjectGoesToANeighbourWithManifests(t *testing.T) {
 	}
 	older, newer, created := neighbour("a", true), neighbour("b", false), editOfWeb
 	created.Create = true
-	if older.Among(slices.Values([]Neighbour{newer}), created).Create || !newer.Among(slices.Values([]Neighbour{older}), created).Create {
+	if older.PlaceAmong(slices.Values([]Neighbour{newer}), created).Create || !newer.PlaceAmong(slices.Values([]Neighbour{older}), created).Create {
 		t.Error("the target of a chart takes the object")
 	}
-	if !older.Among(slices.Values([]Neighbour{neighbour("c", true)}), created).Create {
+	if !older.PlaceAmong(slices.Values([]Neighbour{neighbour("c", true)}), created).Create {
 		t.Error("no target refuses the object")
 	}
 }
@@ -120,9 +120,9 @@ func TestAnEditThatHelmUndoesIsNamedOnce(t *testing.T) {
 			p.play(strings.Fields(command))
 		}
 		for _, applied := range row.applied {
-			doubts := p.state.Ledger.Doubts(ledger.Moment{Applied: applied, Tip: "new"})
+			doubts := p.state.Ledger.QueryResets(ledger.Moment{Applied: applied, Tip: "new"})
 			doubts.InApplied, doubts.InTip = []bool{applied == "new"}, []bool{true}
-			missed += len(p.step(Judged{Doubts: doubts}).Notices)
+			missed += len(p.step(ResetsJudged{Query: doubts}).Notices)
 		}
 		if missed != row.missed {
 			t.Errorf("%s: %d Events", row.rule, missed)
@@ -134,7 +134,7 @@ func TestARestoredEditCountsAsUndoneBeforeItsUndoIsPushed(t *testing.T) {
 	p := newPlayer(t)
 	p.outcome("live web=1 helm-controller, start helm, edit web=2, traced, trace-ended")
 	edit := p.submitted["web"]
-	p.state.Ledger.Settle(ledger.Outcome{Edit: edit, Result: ledger.Pushed, Commit: v1alpha1.CommittedEdit{Commit: "1"}})
+	p.state.Ledger.NoteOutcome(ledger.Outcome{Edit: edit, Result: ledger.Pushed, Commit: v1alpha1.CommittedEdit{Commit: "1"}})
 	if got := p.state.unpushedValues(editOfWeb.Object, edit.Intent.Values.Release); len(got) > 0 {
 		t.Errorf("a pushed edit counts again: %v", got)
 	}

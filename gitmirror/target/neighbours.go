@@ -17,9 +17,9 @@ type Neighbour struct {
 	OnlyCharts func() bool
 }
 
-// Among returns an intent of n with what follows from the others. It names the folders of those that write another part of what
+// PlaceAmong returns an intent of n with what follows from the others. It names the folders of those that write another part of what
 // the same applier applies.
-func (n Neighbour) Among(neighbours iter.Seq[Neighbour], in writeback.Intent) writeback.Intent {
+func (n Neighbour) PlaceAmong(neighbours iter.Seq[Neighbour], in writeback.Intent) writeback.Intent {
 	if n.Applier.Name == "" {
 		return in
 	}

@@ -43,7 +43,7 @@ type process struct {
 	branch    Branch
 	changes   []Change // wait for their authors
 	submitted map[string]ledger.Edit
-	search    Search
+	search    EditSearch
 	found     []Found
 }
 
@@ -81,18 +81,18 @@ func (p *player) play(words []string) Effects {
 	case "handed":
 		change := p.changes[0]
 		p.changes = p.changes[1:]
-		return p.step(Handed{Change: change})
+		return p.step(Submitted{Change: change})
 	case "edit": // NAME=VALUE: all three, by alice
 		p.changed(p.write(first, ""))
 		out := p.play([]string{"author", "alice"})
 		p.play([]string{"handed"})
 		return out
 	case "refuse": // NAME STATE: the branch worker refuses the object's newest edit
-		p.refuse(first, ledger.Ground(second))
-		return p.step(Looked{p.world()})
+		p.refuse(first, ledger.RefusalKind(second))
+		return p.step(WorldObserved{p.world()})
 	case "look": // [watch-down | watch-up | branch-ready | all-ready | rejected | pushed | journal-failed]
 		p.turn(first)
-		return p.step(Looked{p.world()})
+		return p.step(WorldObserved{p.world()})
 	case "folder": // VERSION of its document
 		return p.step(FolderRead{Tip: p.tip, Listed: true, Objects: []object.Identity{{Version: first, Kind: "ConfigMap"}}})
 	case "searched": // [ERROR]
@@ -102,15 +102,15 @@ func (p *player) play(words []string) Effects {
 	case "compared":
 		return p.step(Compared{})
 	case "judge": // APPLIED [in-hand]
-		doubts := p.state.Ledger.Doubts(ledger.Moment{Applied: first, Ended: p.now.Unix(), Tip: p.tip, InHand: second != ""})
+		doubts := p.state.Ledger.QueryResets(ledger.Moment{Applied: first, Ended: p.now.Unix(), Tip: p.tip, InFlight: second != ""})
 		doubts.InApplied, doubts.InTip = p.says(first, doubts.Edits), p.says(p.tip, doubts.Edits)
-		return p.step(Judged{Doubts: doubts})
+		return p.step(ResetsJudged{Query: doubts})
 	case "traced": // [failed | elsewhere]
 		return p.step(p.traced(first))
 	case "request": // STATE NAME=VALUE: a pull request with that edit
 		return p.step(p.proposed(v1alpha1.ReviewState(first), second))
 	case "trace-ended":
-		return p.step(TraceEnded{})
+		return p.step(ValuesSubmitted{})
 	case "tick": // [DURATION] later
 		pause, _ := time.ParseDuration(first)
 		p.now = p.now.Add(pause)
@@ -127,8 +127,8 @@ func (p *player) step(e Event) Effects {
 	if out.Await != nil {
 		p.changes = append(p.changes, *out.Await)
 	}
-	if out.Search != nil {
-		p.search = *out.Search
+	if out.EditSearch != nil {
+		p.search = *out.EditSearch
 	}
 	for _, edit := range out.Edits {
 		p.submitted[edit.Intent.Object.Name] = edit
@@ -185,7 +185,7 @@ func (p *player) restart(writes []string) Effects {
 	report := p.state.Report(p.now, p.world())
 	status := v1alpha1.GitTargetStatus{Refused: report.Refused, Withheld: report.Withheld, LeftOut: report.LeftOut, EditTrail: report.Trail}
 	p.state.proposed.Store(&status)
-	held := Held{WithoutRun: p.state.comparison.existing.heldAt, Listed: p.state.Existing(p.world())}
+	held := HoldObserved{WithoutRun: p.state.comparison.existing.heldAt, Listed: p.state.Existing(p.world())}
 	for _, write := range writes {
 		p.write(write, "")
 	}
@@ -269,7 +269,7 @@ func (p *player) write(assignment, manager string) capture.Seen {
 
 func (p *player) changed(seen capture.Seen) Effects {
 	seen.Resource = configMaps.Resource
-	c, skip := p.spec.Consider(p.spec.Recall(seen, func(id object.Identity) []ledger.Record { return ledger.Copies(p.state.Ledger.Of(id)) }))
+	c, skip := p.spec.Consider(p.spec.WithEarlierEdits(seen, func(id object.Identity) []ledger.Record { return ledger.Copies(p.state.Ledger.Of(id)) }))
 	c.Seen = p.now
 	return p.step(Changed{Candidate: c, Skip: skip, Old: seen.Old, New: seen.New})
 }
@@ -285,24 +285,24 @@ func (p *player) factOf(user string) *fact.Fact {
 	return &fact.Fact{Username: user, At: p.now}
 }
 
-func (p *player) refuse(name string, ground ledger.Ground) {
-	refusal := ledger.Refusal{Ground: ground, Reason: "no", Code: writeback.Unsafe}
+func (p *player) refuse(name string, ground ledger.RefusalKind) {
+	refusal := ledger.Refusal{Kind: ground, Reason: "no", Code: writeback.Unsafe}
 	switch ground {
 	case ledger.Withheld:
 		refusal.Code = writeback.Withheld
 	case ledger.Unwritable:
 		refusal.File = "apps/" + name + ".yaml"
 	}
-	p.step(Followed{Outcomes: []ledger.Outcome{{Edit: p.submitted[name], Result: ledger.Unwritten, At: p.now, Refusal: refusal}}})
+	p.step(BranchReported{Outcomes: []ledger.Outcome{{Edit: p.submitted[name], Result: ledger.Refused, At: p.now, Refusal: refusal}}})
 }
 
 func (p *player) searched(failure string) Effects {
 	if failure != "" {
-		return p.step(Searched{Err: errors.New(failure)})
+		return p.step(EditsSearched{Err: errors.New(failure)})
 	}
 	findings, err := p.search.Run(fakeGit{commits: p.commits}, p.state.Snapshot().Editors, p.now)
 	p.found = findings.Found
-	out := p.step(Searched{Err: err})
+	out := p.step(EditsSearched{Err: err})
 	out.Notices = findings.Notices
 	return out
 }
@@ -311,7 +311,7 @@ func (p *player) answer(user string) Effects {
 	if len(p.found) == 0 {
 		return Effects{}
 	}
-	e := Answered{Found: p.found[0], Seen: p.now}
+	e := FoundAttributed{Found: p.found[0], Seen: p.now}
 	switch {
 	case user == "later":
 		e.Until = p.now.Add(time.Second)

@@ -13,10 +13,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// Proposed says how the pull request of the target stands. Package pullrequest decides that; this core tells the user.
-type Proposed struct{ pullrequest.State }
+// PullRequests says how the pull request of the target stands. Package pullrequest decides that; this core tells the user.
+type PullRequests struct{ pullrequest.State }
 
-func (e Proposed) fold(s *State) {
+func (e PullRequests) fold(s *State) {
 	was := s.proposed
 	s.proposed = e
 	for _, ended := range e.Ended {
@@ -79,7 +79,7 @@ func (s *State) tellUndoneInReview(r *ledger.Record, applied []object.Change) bo
 	if r.State != v1alpha1.EditInReview || request == nil {
 		return false
 	}
-	fields := s.Ledger.TakeUndone(r)
+	fields := s.Ledger.DrainResetFields(r)
 	for _, c := range applied {
 		if r.CommittedFields().Overlaps(c.Path.String()) {
 			fields = append(fields, c.Path.String())
@@ -93,7 +93,7 @@ func (s *State) tellUndoneInReview(r *ledger.Record, applied []object.Change) bo
 }
 
 // values returns the changes in review as those of earlier Traces. helm-controller gets them only after the merge.
-func (e Proposed) values() []*writeback.Values {
+func (e PullRequests) values() []*writeback.Values {
 	var all []*writeback.Values
 	for _, o := range e.Objects() {
 		all = append(all, &writeback.Values{Document: object.Referred(o.Object), Changes: o.Sum.Changes})
@@ -103,7 +103,7 @@ func (e Proposed) values() []*writeback.Values {
 
 // expects reports whether a pull request explains why a live object differs from the branch. It returns what the edits in
 // review make of a document, or nil if a Search cannot compare the object. appliedAt is when the last apply began.
-func (e Proposed) expects(id object.Identity, document map[string]any, appliedAt time.Time) (edited map[string]any, explained bool) {
+func (e PullRequests) expects(id object.Identity, document map[string]any, appliedAt time.Time) (edited map[string]any, explained bool) {
 	isIt := func(o v1alpha1.ReviewedObject) bool { return render.SameObject(o.Object, id.Reference()) }
 	for _, o := range e.Objects() {
 		switch {
@@ -121,7 +121,7 @@ func (e Proposed) expects(id object.Identity, document map[string]any, appliedAt
 }
 
 // personal reports whether a person has changed the request of an edit in review.
-func (e Proposed) personal(edit v1alpha1.CommittedEdit) bool {
+func (e PullRequests) personal(edit v1alpha1.CommittedEdit) bool {
 	request := e.On(edit.Review.Branch)
 	return request != nil && request.Personal
 }

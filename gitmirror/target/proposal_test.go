@@ -20,7 +20,7 @@ import (
 )
 
 // proposed returns the state of a request with one edit, NAME=VALUE. Without a value, it is a deletion.
-func (p *player) proposed(state v1alpha1.ReviewState, assignment string) Proposed {
+func (p *player) proposed(state v1alpha1.ReviewState, assignment string) PullRequests {
 	name, value, _ := strings.Cut(assignment, "=")
 	edited := configMap(name, value)
 	o := pullrequest.Object{First: pullrequest.Commit{Hash: "r1"}}
@@ -32,13 +32,13 @@ func (p *player) proposed(state v1alpha1.ReviewState, assignment string) Propose
 	request := &v1alpha1.PullRequest{
 		Branch: "1", URL: "URL", State: state, Since: status.Moment(p.now), ObjectCount: 1, Objects: []v1alpha1.ReviewedObject{o.ReviewedObject},
 	}
-	e := Proposed{State: pullrequest.State{Tip: "tip", Next: "2"}}
+	e := PullRequests{State: pullrequest.State{Tip: "tip", Next: "2"}}
 	if state == v1alpha1.ReviewOpen {
 		e.Open = []pullrequest.Request{{PullRequest: *request, Edited: []pullrequest.Object{o}}}
 	} else {
 		e.Ended = []pullrequest.Ended{{PullRequest: *request, Lost: []pullrequest.Object{o}}}
 	}
-	followed := Followed{Branch: Branch{Proposal: &e.State}}
+	followed := BranchReported{Branch: Branch{Proposal: &e.State}}
 	for _, r := range p.state.Ledger.In(v1alpha1.EditWaiting) {
 		commit := v1alpha1.CommittedEdit{Object: o.Object, Commit: "r1", Changed: &o.ChangedFields, Review: &v1alpha1.EditReview{Branch: "1", State: v1alpha1.ReviewOpen}}
 		followed.Outcomes = append(followed.Outcomes, ledger.Outcome{Edit: r.Edit, Result: ledger.Pushed, At: p.now, Commit: commit})
@@ -97,7 +97,7 @@ func TestASupersededEditAndAnUnprovenBranchAreToldOnce(t *testing.T) {
 		{pullrequest.State{Open: open, Unproven: []string{"posing"}}, "UnprovenBranch .*posing"},
 		{pullrequest.State{Ended: []pullrequest.Ended{{PullRequest: request}}, Unproven: []string{"posing"}}, "PullRequestObsolete .*later pushes"},
 	} {
-		got := s.Step(time.Now(), Proposed{row.state}).Notices
+		got := s.Step(time.Now(), PullRequests{row.state}).Notices
 		if len(got) != 1 || !regexp.MustCompile(row.want).MatchString(fmt.Sprint(got)) {
 			t.Errorf("got %v, want %s", got, row.want)
 		}
@@ -123,7 +123,7 @@ func TestAStartComparesAnObjectInReviewWithItsPushes(t *testing.T) {
 		{"a later push wins over that", "c", "a", 0, 1},
 	} {
 		live := &unstructured.Unstructured{Object: version("2", row.live)}
-		q := Search{Live: Live{Objects: map[object.Identity]*unstructured.Unstructured{id: live}}}
+		q := EditSearch{Live: Live{Objects: map[object.Identity]*unstructured.Unstructured{id: live}}}
 		q.proposed.Open = []pullrequest.Request{{Edited: []pullrequest.Object{o}}}
 		applied := Documents{id: version("1", "b")}
 		found, notices := q.edits(versions{applied, applied, applied, Documents{id: version("1", row.tip)}}, capture.Editors{}, time.Now())

@@ -43,7 +43,7 @@ func editSuperseded(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v
 	live := o.Object
 	var authors []string
 	for _, e := range edits {
-		if e.Author != "" && e.Review != nil && e.Review.Branch == r.Branch && ledger.Touches(e, o.Object, o.ChangedFields) {
+		if e.Author != "" && e.Review != nil && e.Review.Branch == r.Branch && ledger.MayOverlap(e, o.Object, o.ChangedFields) {
 			live, authors = e.Object, append(authors, e.Author)
 		}
 	}
@@ -125,7 +125,7 @@ func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, spec Spec) str
 func editsInValues(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alpha1.CommittedEdit) (lost []v1alpha1.CommittedEdit) {
 	for _, e := range edits {
 		named := slices.ContainsFunc(lost, func(other v1alpha1.CommittedEdit) bool { return other.Object == e.Object })
-		if !named && e.Helm != nil && e.Review != nil && e.Review.Branch == r.Branch && ledger.Touches(e, o.Object, o.ChangedFields) {
+		if !named && e.Helm != nil && e.Review != nil && e.Review.Branch == r.Branch && ledger.MayOverlap(e, o.Object, o.ChangedFields) {
 			lost = append(lost, e)
 		}
 	}

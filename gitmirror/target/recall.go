@@ -13,8 +13,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
-// Recall completes an event with what earlier edits mean for it. It calls records only for the few objects where that matters.
-func (t Spec) Recall(seen capture.Seen, records func(object.Identity) []ledger.Record) capture.Seen {
+// WithEarlierEdits completes an event with what earlier edits mean for it. It calls records only for the few objects where that matters.
+func (t Spec) WithEarlierEdits(seen capture.Seen, records func(object.Identity) []ledger.Record) capture.Seen {
 	id := capture.IdentityOf(cmp.Or(seen.New, seen.Old))
 	restarted := capture.HasRestart(seen.Old) || capture.HasRestart(seen.New)
 	skipsRestarts := t.RunsOnlyIfNeeded() || t.Watches // a watch shows what a hold by adopt would do
@@ -50,7 +50,7 @@ func isAbout(r ledger.Record, live *unstructured.Unstructured) bool {
 
 // fieldsOf returns the names of the fields that an edit has changed in its live object.
 func fieldsOf(r ledger.Record) object.FieldNames {
-	u, _ := r.Owed()
+	u, _ := r.OwedToRun()
 	paths := slices.Concat(object.ChangedPaths(r.Intent.Changes), object.PathsOf(u.Fields))
 	return slices.Concat(r.CommittedFields(), r.Watched.Fields, paths.Names())
 }

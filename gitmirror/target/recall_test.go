@@ -34,7 +34,7 @@ func annotated(manager string, pairs ...string) *unstructured.Unstructured {
 }
 
 func recalled(spec Spec, seen capture.Seen, records ...ledger.Record) writeback.Intent {
-	c, _ := spec.Consider(spec.Recall(seen, func(object.Identity) []ledger.Record { return records }))
+	c, _ := spec.Consider(spec.WithEarlierEdits(seen, func(object.Identity) []ledger.Record { return records }))
 	return c.Intent()
 }
 
@@ -71,7 +71,7 @@ func TestARestartIsAnEditOnlyIfGitSetsItsAnnotation(t *testing.T) {
 }
 
 // searchOf returns what a start finds in a live object, if each commit has the same document.
-func searchOf(q Search, document, live *unstructured.Unstructured) []Found {
+func searchOf(q EditSearch, document, live *unstructured.Unstructured) []Found {
 	id := capture.IdentityOf(live)
 	q.Live.Objects = map[object.Identity]*unstructured.Unstructured{id: live}
 	docs := Documents{id: document.Object}
@@ -82,9 +82,9 @@ func searchOf(q Search, document, live *unstructured.Unstructured) []Found {
 func TestAStartFindsNoRestart(t *testing.T) {
 	document, live := annotated(flux), annotated("kubectl", restartKey, "1")
 	for setting, want := range map[v1alpha1.OnEdit]int{v1alpha1.OnEditRun: 1, v1alpha1.OnEditRunIfNeeded: 0} {
-		q := Search{Spec: Spec{Settings: binding.Settings{OnEdit: setting}}}
+		q := EditSearch{Spec: Spec{Settings: binding.Settings{OnEdit: setting}}}
 		plain := searchOf(q, document, live)
-		released, _ := q.EditsOfRelease(live, document.Object, capture.Editors{}, time.Now())
+		released, _ := q.EditsOfHelmObject(live, document.Object, capture.Editors{}, time.Now())
 		if len(plain) != want || len(released) != want {
 			t.Errorf("%s: %v and %v", setting, plain, released)
 		}
@@ -94,11 +94,11 @@ func TestAStartFindsNoRestart(t *testing.T) {
 func TestTheValuesThatASparedReleaseLacksAreNoRemoval(t *testing.T) {
 	live, document := annotated(flux, "a", "b"), annotated(flux, "a", "b")
 	object.MapOf(document.Object["spec"])["values"] = map[string]any{"size": "2"}
-	if len(searchOf(Search{}, document, live)) != 1 {
+	if len(searchOf(EditSearch{}, document, live)) != 1 {
 		t.Error("a user's removal is not found")
 	}
 	edit := v1alpha1.CommittedEdit{Helm: &v1alpha1.HelmEdit{Document: capture.IdentityOf(live).Reference()}}
-	q := Search{records: map[v1alpha1.ObjectReference][]ledger.Record{{}: {{Commit: edit}}}}
+	q := EditSearch{records: map[v1alpha1.ObjectReference][]ledger.Record{{}: {{Commit: edit}}}}
 	if found := searchOf(q, document, live); len(found) > 0 {
 		t.Error(found)
 	}

@@ -18,7 +18,7 @@ func (s *State) confirm(w World) {
 		return
 	}
 	s.confirmed = value
-	held := slices.DeleteFunc(s.Standing(w), func(r ledger.Record) bool { return r.Refusal.Ground != ledger.Unconfirmed })
+	held := slices.DeleteFunc(s.LiveRefusals(w), func(r ledger.Record) bool { return r.Refusal.Kind != ledger.Unconfirmed })
 	number, _, _ := strings.Cut(value, "-")
 	n, _ := strconv.Atoi(number)
 	if n != len(held) && value != "" {
@@ -33,12 +33,12 @@ func (s *State) confirm(w World) {
 	}
 }
 
-// Standing returns the refused edits that the live objects still have, newest first.
-func (s *State) Standing(w World) []ledger.Record {
+// LiveRefusals returns the refused edits that the live objects still have, newest first.
+func (s *State) LiveRefusals(w World) []ledger.Record {
 	// The values of edits from before the start are not known. So only an apply shows that Git agrees now, or without a trigger, a push.
 	applied := !s.spec.AppliedAt.Before(s.started) && s.spec.Tried == ""
 	pushed := s.spec.Applier.Name == "" && w.Branch.ForeignMoves > 0
-	return s.Ledger.Standing(w.Lookup(), s.blind(w), applied || pushed)
+	return s.Ledger.LiveRefusals(w.Lookup(), s.blind(w), applied || pushed)
 }
 
 // withheldObjects returns the names of the live objects that get no file, sorted.

@@ -32,7 +32,7 @@ type Origin struct {
 
 // removalSearch looks for the removals in one object.
 type removalSearch struct {
-	Search
+	EditSearch
 	last    capture.Last
 	live    *unstructured.Unstructured
 	id      object.Identity
@@ -41,8 +41,8 @@ type removalSearch struct {
 
 // removals returns what users have removed of the fields that edits have set, unless found has it. If a run may have removed such a
 // field, it returns a Notice instead.
-func (q Search) removals(last capture.Last, live *unstructured.Unstructured, found []object.Change) (_ []object.Change, notices []Notice) {
-	s := removalSearch{Search: q, last: last, live: live, id: capture.IdentityOf(live), origins: map[string]Origin{}}
+func (q EditSearch) removals(last capture.Last, live *unstructured.Unstructured, found []object.Change) (_ []object.Change, notices []Notice) {
+	s := removalSearch{EditSearch: q, last: last, live: live, id: capture.IdentityOf(live), origins: map[string]Origin{}}
 	if last.Tip == nil || !q.mayLackEdit(live) {
 		return nil, nil
 	}
@@ -67,7 +67,7 @@ func (q Search) removals(last capture.Last, live *unstructured.Unstructured, fou
 }
 
 // mayLackEdit reports whether an object may have lost a field of an edit, so that no applied document shows it.
-func (q Search) mayLackEdit(live *unstructured.Unstructured) bool {
+func (q EditSearch) mayLackEdit(live *unstructured.Unstructured) bool {
 	isMissing := func(field v1alpha1.UndoneField) bool { return !object.Has(live.Object, object.PathOf(field)) }
 	return slices.ContainsFunc(q.records[capture.IdentityOf(live).Reference()], func(r ledger.Record) bool {
 		mayLack := r.Commit.AppliedWith == "" || slices.ContainsFunc(fieldsOfValues(r), isMissing)
@@ -108,7 +108,7 @@ func (s removalSearch) setter(m capture.Missing) (ledger.Record, bool) {
 			if slices.ContainsFunc(r.Intent.Changes, func(c object.Change) bool { return sets(c, m, before) }) {
 				return r, true
 			}
-		case !r.Pushed(), !r.MayHave(m.Path):
+		case !r.Pushed(), !r.MayHaveChanged(m.Path):
 		case r.Commit.Helm != nil:
 			edited := slices.Concat(r.CommittedFields(), object.PathsOf(fieldsOfValues(r)).Names())
 			if edited.AnyWithin(m.Name) { // an edit of the map around the field proves nothing, because a push may have added the field
@@ -119,7 +119,7 @@ func (s removalSearch) setter(m capture.Missing) (ledger.Record, bool) {
 		}
 	}
 	for _, r := range slices.Backward(records) { // a status lists only the newest commits, but all fields that are not deployed
-		u, _ := r.Owed()
+		u, _ := r.OwedToRun()
 		if addedNames(u.Fields).AnyWithin(m.Name) {
 			return r, true
 		}

@@ -73,7 +73,7 @@ func (a absence) search(t *testing.T, manager string) (map[string]any, []Notice)
 	}
 	var status v1alpha1.GitTargetStatus
 	status.Committed = append(status.Committed, edit)
-	q := Search{Spec: Spec{AppliedAt: made}, Origins: oneOrigin{made, before, after}, records: ledger.Open(status).ByObject()}
+	q := EditSearch{Spec: Spec{AppliedAt: made}, Origins: oneOrigin{made, before, after}, records: ledger.Open(status).ByObject()}
 	q.Live.Objects = map[object.Identity]*unstructured.Unstructured{id: live}
 	inGit := tip
 	if a.state == v1alpha1.EditWaiting {
@@ -85,7 +85,7 @@ func (a absence) search(t *testing.T, manager string) (map[string]any, []Notice)
 	applied, newest := Documents{id: before}, Documents{id: inGit}
 	found, notices := q.edits(versions{applied, applied, newest, newest}, capture.Editors{}, made)
 	if manager == helm {
-		found, notices = q.EditsOfRelease(live, inGit, capture.Editors{}, made)
+		found, notices = q.EditsOfHelmObject(live, inGit, capture.Editors{}, made)
 	}
 	for _, f := range found {
 		for _, c := range f.Intent.Changes {

@@ -11,10 +11,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// Looked says what the shell has seen after news of the target.
-type Looked struct{ World World }
+// WorldObserved says what the shell has seen after news of the target.
+type WorldObserved struct{ World World }
 
-func (e Looked) fold(s *State) {
+func (e WorldObserved) fold(s *State) {
 	w := e.World
 	s.tellRejection(w.Branch)
 	s.tellNews(w.Branch)
@@ -27,7 +27,7 @@ func (e Looked) fold(s *State) {
 // tellNews turns the news of the ledger into Events.
 func (s *State) tellNews(b Branch) {
 	var dropped []v1alpha1.CommittedEdit
-	for _, r := range s.Ledger.TakeNews() {
+	for _, r := range s.Ledger.DrainNews() {
 		switch {
 		case r.IsWatched():
 			s.tell(editWatched(r))
@@ -92,21 +92,21 @@ type Report struct {
 	PathErr  string // why the folder cannot be edited
 	ChartErr string // why the values of an edit cannot be found now
 
-	Trail      v1alpha1.EditTrail     // the shell adds changes, files and undeployed objects
-	Refused    []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
-	Unwanted   []ledger.Record        // these edits, and those that the branch has lost or reverted
-	Undeployed []ledger.Undeployed    // empty unless the trigger needs them
-	Stuck      []ledger.StuckObject   // all edited objects while StuckSince is set
-	Unpushed   []v1alpha1.WaitingEdit // as Trail.Waiting, but not a second behind
-	Tracing    []string               // the users whose edits wait for their Helm values
-	Overridden []string               // objects and fields of edits that the applier overrides
-	Withheld   []string               // new objects that get no file, because they had a secret
-	LeftOut    []v1alpha1.LeftOutAccount
+	Trail          v1alpha1.EditTrail     // the shell adds changes, files and undeployed objects
+	Refused        []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
+	Unwanted       []ledger.Record        // these edits, and those that the branch has lost or reverted
+	Undeployed     []ledger.Undeployed    // empty unless the trigger needs them
+	Stuck          []ledger.StuckObject   // all edited objects while StuckSince is set
+	Unpushed       []v1alpha1.WaitingEdit // as Trail.Waiting, but not a second behind
+	AwaitingValues []string               // the users whose edits wait for their Helm values
+	Overridden     []string               // objects and fields of edits that the applier overrides
+	Withheld       []string               // new objects that get no file, because they had a secret
+	LeftOut        []v1alpha1.LeftOutAccount
 
 	Uneditable *v1alpha1.Uneditable // the shell sets it; nil: it has not looked yet
 
-	Resuming bool         // edits from before the start are about to reach the branch worker
-	Marks    bookmark.Set // to store after the status
+	Resuming  bool         // edits from before the start are about to reach the branch worker
+	Bookmarks bookmark.Set // to store after the status
 }
 
 // blind reports whether gitmirror may miss edits.
@@ -119,16 +119,16 @@ func (s *State) blind(w World) bool {
 func (s *State) Report(now time.Time, w World) Report {
 	r := Report{
 		Branch: w.Branch, Streams: w.Streams, Unserved: w.Unserved, Blind: s.blind(w), LeftOut: s.editors.LeftOut,
-		Withheld: s.withheldObjects(w), Overridden: s.Ledger.Overridden(), Unwanted: s.Standing(w),
+		Withheld: s.withheldObjects(w), Overridden: s.Ledger.Overridden(), Unwanted: s.LiveRefusals(w),
 	}
-	r.Resuming, r.Marks = s.Resuming(), s.marks(now)
+	r.Resuming, r.Bookmarks = s.Resuming(), s.marks(now)
 	r.Unlisted = s.isUnlisted()
 	r.PushErr, r.FetchErr = w.Branch.errors(now)
 	if err := cmp.Or(w.Branch.FolderErr, s.folder.unfit, s.comparison.err); err != nil {
 		r.PathErr = err.Error()
 	}
-	r.Tracing, r.ChartErr = s.reportTraces()
-	if s.Snapshot().InHand {
+	r.AwaitingValues, r.ChartErr = s.reportTraces()
+	if s.Snapshot().InFlight {
 		r.Busy, r.StuckSince = true, time.Time{}
 	}
 	if !r.StuckSince.IsZero() {

@@ -57,8 +57,8 @@ const (
 	UndoFailed
 )
 
-// Past returns live objects as they were before their newest edits, oldest first.
-func (s *State) Past() []*unstructured.Unstructured { return slices.Clone(s.past) }
+// ObjectsBeforeEdits returns live objects as they were before their newest edits, oldest first.
+func (s *State) ObjectsBeforeEdits() []*unstructured.Unstructured { return slices.Clone(s.past) }
 
 func (s *State) keepPast(old *unstructured.Unstructured) {
 	if old != nil && s.spec.LetsUndoRestore() {
@@ -69,7 +69,7 @@ func (s *State) keepPast(old *unstructured.Unstructured) {
 
 // AwaitsEdits reports whether an undo should wait, because the ledger is about to change.
 func (s *State) AwaitsEdits() bool {
-	isFirstTry := func(e *ledger.Edit) bool { return e != nil && e.Untraced.Failure == nil }
+	isFirstTry := func(e *ledger.Edit) bool { return e != nil && e.MissingValues.Failure == nil }
 	return s.inHand > 0 || s.awaitsRestore() || isFirstTry(s.tracing) || slices.ContainsFunc(s.traceable(), isFirstTry)
 }
 
@@ -154,7 +154,7 @@ func (e UndoEnded) fold(s *State) {
 // endRefusals ends the refused edits of an undo. An object with a secret stays refused, so that it never gets a file.
 func (s *State) endRefusals(edits []ledger.Record) {
 	for _, edit := range edits {
-		if edit.State == v1alpha1.EditRefused && edit.Refusal.Ground != ledger.Withheld {
+		if edit.State == v1alpha1.EditRefused && edit.Refusal.Kind != ledger.Withheld {
 			s.Ledger.Withdraw(edit, s.now)
 		}
 	}
@@ -170,7 +170,7 @@ func (s *State) matchRestore(e Changed) *restoring {
 			r.phase, s.out.News = restoreOver, true
 			s.Ledger.SetRestored(r.Object, r.edits, true)
 			if r.Action == v1alpha1.EditCreate {
-				s.Ledger.Recreated(r.Object, obj.GetUID())
+				s.Ledger.NoteRecreated(r.Object, obj.GetUID())
 			}
 			return r
 		case e.Skip == "" && in.Touches(writeback.Intent{Changes: r.Changes}):

@@ -75,7 +75,7 @@ func TestAnApplyMustSpareARestoredObjectUntilGitHasTheUndo(t *testing.T) {
 	p.playUndo("git a1 web=1, live web=1 kustomize-controller, start applied=a1, edit web=2")
 	edit := p.submitted["web"]
 	commit := v1alpha1.CommittedEdit{Object: edit.Intent.Object.Reference(), Commit: "a2"}
-	p.step(Followed{Outcomes: []ledger.Outcome{{Edit: edit, Result: ledger.Pushed, Commit: commit}}})
+	p.step(BranchReported{Outcomes: []ledger.Outcome{{Edit: edit, Result: ledger.Pushed, Commit: commit}}})
 	p.playUndo("undo, edit web=1, tick 1h")
 	before := p.state.AheadOfGit()
 	p.playUndo("succeeds")

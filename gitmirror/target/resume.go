@@ -56,8 +56,8 @@ func (res Resource) markName() string {
 	return path.Join(res.Group, res.Version, res.Resource, res.Namespace)
 }
 
-// Inherit takes the marks of the last process. Call it before the first step. journal names where waiting edits are stored.
-func (s *State) Inherit(marks bookmark.Set, journal string) {
+// LoadBookmarks takes the marks of the last process. Call it before the first step. journal names where waiting edits are stored.
+func (s *State) LoadBookmarks(marks bookmark.Set, journal string) {
 	s.resumption.owner = ledger.NewID(s.spec.Created.UTC().String(), s.spec.ClusterUID, s.spec.Folder, journal)
 	if marks.Owner == s.resumption.owner {
 		marks.Watches = maps.Clone(marks.Watches)
@@ -74,14 +74,14 @@ func (s *State) BeginWatch(res Resource) bookmark.Mark {
 	return before
 }
 
-// Progressed says that a watch has brought all changes up to a version.
-type Progressed struct {
+// WatchProgressed says that a watch has brought all changes up to a version.
+type WatchProgressed struct {
 	Watch   Resource
 	Version string
 	Expired bool // it could not resume
 }
 
-func (e Progressed) fold(s *State) {
+func (e WatchProgressed) fold(s *State) {
 	p := s.positionOf(e.Watch)
 	if e.Expired {
 		p.before = bookmark.Mark{}
@@ -193,7 +193,7 @@ func (s *State) marks(now time.Time) bookmark.Set {
 	if s.replays() {
 		set.At = r.before.At
 	}
-	isCompared := s.comparison.phase == compared && !s.Ledger.HasFoundInHand()
+	isCompared := s.comparison.phase == compared && !s.Ledger.HasUnpushedFoundEdits()
 	set.Compared = isCompared || s.hasNoGap()
 	for _, res := range s.spec.Resources {
 		p := s.positionOf(res)

@@ -16,15 +16,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// Search asks for the edits that users made while gitmirror did not run. The shell calls Run.
-type Search struct {
+// EditSearch asks for the edits that users made while gitmirror did not run. The shell calls Run.
+type EditSearch struct {
 	Spec Spec
 	Tip  string
 	Live Live
 
 	Origins Origins // the shell sets it
 
-	proposed Proposed
+	proposed PullRequests
 	records  map[v1alpha1.ObjectReference][]ledger.Record
 	heldAt   time.Time               // zero unless the hold has begun without a run
 	isFirst  bool                    // of that hold
@@ -52,7 +52,7 @@ type Findings struct {
 }
 
 // Run compares the live objects with the commits. began is when the Search began.
-func (q Search) Run(git Git, editors capture.Editors, began time.Time) (out Findings, err error) {
+func (q EditSearch) Run(git Git, editors capture.Editors, began time.Time) (out Findings, err error) {
 	ids := slices.Collect(maps.Keys(q.Live.Objects))
 	documents := func(commit string) (Documents, error) {
 		docs, err := git.Documents(commit, ids)
@@ -87,7 +87,7 @@ func (q Search) Run(git Git, editors capture.Editors, began time.Time) (out Find
 }
 
 // deletionsSince reads the documents for deletions. commit is gitmirror's newest one.
-func (q Search) deletionsSince(git Git, commit string) []Found {
+func (q EditSearch) deletionsSince(git Git, commit string) []Found {
 	ids, err := git.Objects(commit)
 	own, errOwn := git.Documents(commit, ids)
 	newest, errTip := git.Documents(q.Tip, ids)
@@ -99,7 +99,7 @@ func (q Search) deletionsSince(git Git, commit string) []Found {
 
 // edits returns the edits of live objects that are newer than the last apply, and a Notice for those that Git does not get.
 // began is when the Search began.
-func (q Search) edits(in versions, editors capture.Editors, began time.Time) (found []Found, notices []Notice) {
+func (q EditSearch) edits(in versions, editors capture.Editors, began time.Time) (found []Found, notices []Notice) {
 	for id, live := range q.Live.Objects {
 		last := capture.Last{Applied: in.Applied[id], Tried: in.Tried[id], Own: in.Own[id], Tip: in.Tip[id], At: q.Spec.AppliedAt}
 		proposed, explained := q.proposed.expects(id, last.Tip, q.Spec.AppliedAt)
@@ -129,7 +129,7 @@ func (q Search) edits(in versions, editors capture.Editors, began time.Time) (fo
 }
 
 // editsOf is edits for one object.
-func (q Search) editsOf(last capture.Last, live *unstructured.Unstructured, editors capture.Editors) (_ []object.Change, notices []Notice) {
+func (q EditSearch) editsOf(last capture.Last, live *unstructured.Unstructured, editors capture.Editors) (_ []object.Change, notices []Notice) {
 	id := capture.IdentityOf(live)
 	edits, overtaken := capture.Found(last, live, append(capture.Drifting(q.Spec.Drift, live), q.Spec.Ignored...))
 	if len(edits) > 0 && q.lacksValues(id) {
@@ -159,10 +159,10 @@ func (q Search) editsOf(last capture.Last, live *unstructured.Unstructured, edit
 var releaseValues = object.Through("spec", "values")
 
 // lacksValues reports whether runs may have spared a HelmRelease. Then it lacks values of the applied commit that no user has removed.
-func (q Search) lacksValues(id object.Identity) bool {
+func (q EditSearch) lacksValues(id object.Identity) bool {
 	for _, records := range q.records {
 		for _, r := range records {
-			u, owed := r.Owed()
+			u, owed := r.OwedToRun()
 			unapplied := r.Commit.Helm != nil && r.Commit.AppliedWith == ""
 			undeployed := owed || unapplied
 			if undeployed && u.Document != nil && *u.Document == id.Reference() {
@@ -174,7 +174,7 @@ func (q Search) lacksValues(id object.Identity) bool {
 }
 
 // withWaiting adds to the documents of an object the edits that cannot be pushed yet. A user may have set those back.
-func (q Search) withWaiting(id object.Identity, last capture.Last) capture.Last {
+func (q EditSearch) withWaiting(id object.Identity, last capture.Last) capture.Last {
 	for _, r := range q.records[id.Reference()] {
 		for _, c := range r.Intent.Changes {
 			if r.Unpushed() && last.Own != nil && last.Tip != nil && object.Same(last.Own, last.Tip, c.Path) {
@@ -188,7 +188,7 @@ func (q Search) withWaiting(id object.Identity, last capture.Last) capture.Last 
 
 // deletions returns the deletions of objects that Git had at gitmirror's newest commit, and that the next apply would create. own
 // has all documents of that commit.
-func (q Search) deletions(own, tip Documents) (found []Found) {
+func (q EditSearch) deletions(own, tip Documents) (found []Found) {
 	for id, doc := range own {
 		i := slices.IndexFunc(q.Spec.Resources, func(res Resource) bool {
 			return res.Group == id.Group && res.Kind == id.Kind && (res.Namespace == "" || res.Namespace == id.Namespace)
@@ -209,7 +209,7 @@ func (q Search) deletions(own, tip Documents) (found []Found) {
 }
 
 // wasRefused reports whether live is as a refused edit left it before the start.
-func (q Search) wasRefused(live *unstructured.Unstructured) bool {
+func (q EditSearch) wasRefused(live *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(q.records[capture.IdentityOf(live).Reference()], func(r ledger.Record) bool {
 		return !r.Refusal.HasFields() && capture.HasFingerprint(live, r.Refusal.Checksum)
 	})
@@ -217,7 +217,7 @@ func (q Search) wasRefused(live *unstructured.Unstructured) bool {
 
 // explains reports whether the ledger has a change that a Search finds in an object of Helm. It is in hand then, or it went to a pull
 // request and was never deployed.
-func (q Search) explains(id object.Identity, c object.Change) bool {
+func (q EditSearch) explains(id object.Identity, c object.Change) bool {
 	return slices.ContainsFunc(q.records[id.Reference()], func(r ledger.Record) bool {
 		switch edit := r.Commit; {
 		case r.Unpushed():

@@ -39,7 +39,7 @@ type State struct {
 	tracing    *ledger.Edit // until TraceEnded; may be nil
 	folder     folder
 	told       told
-	proposed   Proposed
+	proposed   PullRequests
 	followed   *pullrequest.State // the newest that the ledger knows
 	checked    string             // the applied commit of the newest Check
 	confirmed  string             // the newest Spec.Confirmed that was used
@@ -75,14 +75,14 @@ type Effects struct {
 	Outdated  bool          // answers RestoreAsked: the undo must be planned again
 	Credited  credit.Author // answers Attributed in the mode Watch; zero unless an editor is proven
 	Notices   []Notice
-	Undone    []ledger.Undone          // answers Judged
+	Resets    []ledger.ResetField      // answers Judged
 	Upgrading []v1alpha1.CommittedEdit // answers Ticked: their releases are to be read now
 
-	Search   *Search           // to run in the background
-	Trace    *Trace            // the same; Traced and TraceEnded follow
-	AskAgain time.Time         // when to send the same Answered again; zero if it is settled
-	Check    *Check            // to run in the background
-	Deleted  *writeback.Intent // a deletion to remember for the plans of the branch worker
+	EditSearch   *EditSearch       // to run in the background
+	ValuesSearch *ValuesSearch     // the same; Traced and TraceEnded follow
+	AskAgain     time.Time         // when to send the same Answered again; zero if it is settled
+	Check        *Check            // to run in the background
+	Deleted      *writeback.Intent // a deletion to remember for the plans of the branch worker
 
 	// These are for the log and the metrics.
 	Skipped    capture.Skip
@@ -112,14 +112,14 @@ func (s *State) tell(n Notice) { s.out.Notices = append(s.out.Notices, n) }
 
 // Snapshot is the part of a State that other goroutines read.
 type Snapshot struct {
-	InHand  bool // changes are between their watch and the branch worker, or holdfast undo is about to write
-	Editors capture.Editors
-	Checked string // the applied commit of the newest Check
+	InFlight bool // changes are between their watch and the branch worker, or holdfast undo is about to write
+	Editors  capture.Editors
+	Checked  string // the applied commit of the newest Check
 }
 
 // Snapshot returns the Snapshot. Later steps do not change it.
 func (s *State) Snapshot() Snapshot {
-	return Snapshot{InHand: s.inHand > 0 || s.tracesInHand() || s.awaitsRestore(), Editors: s.editors, Checked: s.checked}
+	return Snapshot{InFlight: s.inHand > 0 || s.tracesInHand() || s.awaitsRestore(), Editors: s.editors, Checked: s.checked}
 }
 
 // Set says that the target has these settings now.

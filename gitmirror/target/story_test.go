@@ -73,10 +73,10 @@ func effectsOf(out Effects) string {
 	}
 	add(out.Skipped != "", "skip %s", out.Skipped)
 	add(out.Await != nil, "await author")
-	add(out.Search != nil, "search")
+	add(out.EditSearch != nil, "search")
 	add(!out.AskAgain.IsZero(), "ask again")
-	if out.Trace != nil {
-		add(true, "trace %s after %d", editOf(ledger.Edit{Intent: out.Trace.Intent}), len(out.Trace.Earlier))
+	if out.ValuesSearch != nil {
+		add(true, "trace %s after %d", editOf(ledger.Edit{Intent: out.ValuesSearch.Intent}), len(out.ValuesSearch.Earlier))
 	}
 	if out.Check != nil {
 		add(true, "check %s..%s", out.Check.Before, out.Check.Applied)
@@ -88,9 +88,9 @@ func effectsOf(out Effects) string {
 		add(!edit.Confirmed, "submit %s", editOf(edit))
 		add(edit.Confirmed, "submit confirmed %s", edit.Intent.Object.Name)
 	}
-	for _, u := range out.Undone {
-		add(u.New, "%s newly %s", u.Object.Name, u.Fate)
-		add(!u.New, "%s %s", u.Object.Name, u.Fate)
+	for _, u := range out.Resets {
+		add(u.New, "%s newly %s", u.Object.Name, u.State)
+		add(!u.New, "%s %s", u.Object.Name, u.State)
 	}
 	for _, n := range out.Notices {
 		add(true, "%s %.56q", n.Reason, n.Message)
@@ -137,12 +137,12 @@ func (p *player) knowledge() string {
 		}
 	}
 	add(report.Blind, "blind")
-	add(s.Snapshot().InHand, "in-hand")
+	add(s.Snapshot().InFlight, "in-hand")
 	untraced := len(s.Ledger.In(v1alpha1.EditFindingValues))
 	add(untraced > 0, "untraced=%d", untraced)
 	add(report.PathErr != "", "error=%s", report.PathErr)
-	for _, edit := range s.Standing(p.world()) {
-		add(true, "%s:%s", edit.Intent.Object.Name, edit.Refusal.Ground)
+	for _, edit := range s.LiveRefusals(p.world()) {
+		add(true, "%s:%s", edit.Intent.Object.Name, edit.Refusal.Kind)
 	}
 	add(len(report.Withheld) > 0, "no-file=%q", report.Withheld)
 	add(len(report.Overridden) > 0, "overridden=%q", report.Overridden)

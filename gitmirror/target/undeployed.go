@@ -25,7 +25,7 @@ func (e Ran) fold(s *State) {
 		return
 	}
 	live := e.World.Lookup()
-	s.out.News = s.Ledger.TakeRun(e.Run, func(u ledger.Undeployed) bool {
+	s.out.News = s.Ledger.NoteRun(e.Run, func(u ledger.Undeployed) bool {
 		return s.spec.RemovesOnTakeBack() && s.objectOf(u.EditedObject, live) != nil
 	}, s.now)
 }
@@ -53,7 +53,7 @@ func (s *State) undeployed(w World, refused []ledger.Record) []ledger.Undeployed
 	if !w.Branch.StuckSince.IsZero() && !w.Branch.FetchFails && !w.Branch.Suspended {
 		stuckAt = w.Branch.Tip
 	}
-	for _, u := range s.Ledger.InHand(stuckAt) {
+	for _, u := range s.Ledger.UnpushedAtRisk(stuckAt) {
 		if u.Base != "" || !s.spec.MayHaveSecrets { // only a plan finds the secrets that the name of a field may have
 			all = append(all, u)
 		}

@@ -15,7 +15,7 @@ func (s *State) remember(e Changed) {
 	if !c.Initial && !e.Resumed {
 		s.Ledger.EndOverrides(c.Intent())
 	}
-	if s.Ledger.Saw(s.spec.idOfChange(c), c, s.spec.Triggered && !s.spec.Watches) {
+	if s.Ledger.NoteChange(s.spec.idOfChange(c), c, s.spec.Triggered && !s.spec.Watches) {
 		s.out.News = true
 	}
 	s.tellMissed()
@@ -29,22 +29,22 @@ func (s *State) remember(e Changed) {
 // fetchedWithin is how long after its apply a commit may still be missing from the store.
 const fetchedWithin = 30 * time.Second
 
-// Judgeable returns the commit that was applied age ago, or "" if it is newer than the last fetch. Then the tip is out of date too.
-func Judgeable(git Git, applied, tip string, age time.Duration) string {
+// AppliedIfFetched returns the commit that was applied age ago, or "" if it is newer than the last fetch. Then the tip is out of date too.
+func AppliedIfFetched(git Git, applied, tip string, age time.Duration) string {
 	if applied != "" && applied != tip && age < fetchedWithin && !git.Has(applied) {
 		return ""
 	}
 	return applied
 }
 
-// Judged says which commits have the edits that ledger.Doubts has returned.
-type Judged struct{ Doubts ledger.Doubts }
+// ResetsJudged says which commits have the edits that ledger.Doubts has returned.
+type ResetsJudged struct{ Query ledger.ResetQuery }
 
-func (e Judged) fold(s *State) {
+func (e ResetsJudged) fold(s *State) {
 	overridden := s.Ledger.Overridden()
-	s.out.Undone = s.Ledger.Judge(e.Doubts, s.now)
+	s.out.Resets = s.Ledger.JudgeResets(e.Query, s.now)
 	s.tellMissed()
-	s.out.News = !slices.Equal(overridden, s.Ledger.Overridden()) || slices.ContainsFunc(s.out.Undone, func(u ledger.Undone) bool { return u.New })
+	s.out.News = !slices.Equal(overridden, s.Ledger.Overridden()) || slices.ContainsFunc(s.out.Resets, func(u ledger.ResetField) bool { return u.New })
 }
 
 // Check asks what an apply has left of the edits that were taken back. The shell calls undo.Leftovers.
@@ -61,7 +61,7 @@ func (s *State) checkApply(w World) {
 	if s.stopping || applied == "" || !fetched {
 		return
 	}
-	takenBack := s.Ledger.TakeUnchecked(func(r *ledger.Record) bool {
+	takenBack := s.Ledger.DrainTakenBack(func(r *ledger.Record) bool {
 		since := r.Since.Truncate(time.Second)
 		if r.State != v1alpha1.EditNotMerged && r.Pushed() && applied == w.Branch.Tip { // the apply of a push may be quicker than its scan
 			since = r.Commit.At.Time

@@ -35,7 +35,7 @@ func (s *State) rebaseWatched(edit ledger.Edit) (ledger.Edit, bool) {
 	if !s.spec.Watches {
 		return edit, true
 	}
-	beneath := s.Ledger.WatchedBeneath(edit)
+	beneath := s.Ledger.EarlierWatchedChanges(edit)
 	if len(beneath) == 0 {
 		return edit, true
 	}
@@ -46,9 +46,9 @@ func (s *State) rebaseWatched(edit ledger.Edit) (ledger.Edit, bool) {
 		}
 	}
 	edit.Intent.Changes = joined
-	if edit.Untraced != nil {
-		edit.Untraced = new(*edit.Untraced)
-		edit.Untraced.Before = &unstructured.Unstructured{Object: object.Before(edit.Untraced.Before.Object, beneath)}
+	if edit.MissingValues != nil {
+		edit.MissingValues = new(*edit.MissingValues)
+		edit.MissingValues.Before = &unstructured.Unstructured{Object: object.Before(edit.MissingValues.Before.Object, beneath)}
 	}
 	return edit, len(edit.Own) > 0
 }

@@ -27,7 +27,7 @@ const whyUnseen = "is in Git and was not there when gitmirror started, and gitmi
 // worded returns a refused edit as the status shows it.
 func worded(r ledger.Record) v1alpha1.RefusedEdit {
 	f := r.Refusal
-	switch f.Ground {
+	switch f.Kind {
 	case ledger.Unseen:
 		f.Reason = "it " + whyUnseen
 	case ledger.Lapsed:

@@ -60,7 +60,7 @@ func (c Choice) stayingInReview(u Undo) (staying []ledger.Record) {
 
 func (u Undo) sharesField(r ledger.Record) bool {
 	return slices.ContainsFunc(u.Objects, func(o v1alpha1.UndoneObject) bool {
-		overlaps := o.Action != v1alpha1.EditUpdate || slices.ContainsFunc(object.PathsOf(o.Fields), r.MayHave)
+		overlaps := o.Action != v1alpha1.EditUpdate || slices.ContainsFunc(object.PathsOf(o.Fields), r.MayHaveChanged)
 		return overlaps && render.SameObject(o.Object, r.Commit.Object)
 	})
 }

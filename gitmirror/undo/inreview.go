@@ -50,7 +50,7 @@ func (c Choice) routed(edits []v1alpha1.CommittedEdit) (head string, proposed bo
 // planReviewed is planCommit for edits that went to a review branch.
 func (c Choice) planReviewed(u Undo, edits []v1alpha1.CommittedEdit) (Undo, string, error) {
 	edit := edits[0]
-	merged := ledger.OnBranch(edit) != "" && edit.DroppedAt == nil
+	merged := ledger.CommitOnBranch(edit) != "" && edit.DroppedAt == nil
 	if inGit := merged || edit.InReview(); !inGit || edit.State == v1alpha1.EditSuperseded {
 		return Undo{}, fmt.Sprintf("commit %.10s is neither in review nor merged: %s; name an earlier edit with --commit",
 			edit.Commit, editstate.For(editstate.Of(edit)).Meaning), nil
@@ -78,7 +78,7 @@ func (c Choice) copyInReview(edit v1alpha1.CommittedEdit) (hash string) {
 		switch {
 		case commit.Hash == edit.Commit:
 			return commit.Hash
-		case ledger.IsCopy(edit, commit.Message) && slices.ContainsFunc(commit.Parts, isOfDocument):
+		case ledger.IsNamedIn(edit, commit.Message) && slices.ContainsFunc(commit.Parts, isOfDocument):
 			hash = commit.Hash
 		}
 	}
@@ -89,7 +89,7 @@ func (c Choice) copyInReview(edit v1alpha1.CommittedEdit) (hash string) {
 // other changes too. To stays empty if the edits cannot be told from those.
 func (c Choice) withMerge(u Undo, edits []v1alpha1.CommittedEdit) (Undo, error) {
 	u.To, u.Only, u.Fields = "", true, map[object.Identity][]string{}
-	mergedIn, named := ledger.OnBranch(edits[0]), true
+	mergedIn, named := ledger.CommitOnBranch(edits[0]), true
 	for _, e := range edits {
 		id, names := object.Referred(e.Document()), fieldsInGit(e)
 		u.Fields[id] = append(u.Fields[id], names...)
@@ -116,13 +116,13 @@ func (c Choice) withMerge(u Undo, edits []v1alpha1.CommittedEdit) (Undo, error) 
 
 // fieldsInGit names the fields of its document that an edit has changed. It returns nil unless all are known.
 func fieldsInGit(e v1alpha1.CommittedEdit) (names []string) {
-	if e.Helm == nil && ledger.NamesAll(e.ChangedFields()) {
+	if e.Helm == nil && ledger.NamesAllFields(e.ChangedFields()) {
 		return e.Changed.Fields
 	}
 	if e.Helm == nil || e.Helm.Document.Kind == "ConfigMap" { // that has all values in one text
 		return nil
 	}
-	if len(e.Helm.Values) == v1alpha1.MaxFields || !ledger.NamesAll(v1alpha1.ChangedFields{Fields: e.Helm.Values}) {
+	if len(e.Helm.Values) == v1alpha1.MaxFields || !ledger.NamesAllFields(v1alpha1.ChangedFields{Fields: e.Helm.Values}) {
 		return nil
 	}
 	for _, name := range e.Helm.Values {
@@ -134,7 +134,7 @@ func fieldsInGit(e v1alpha1.CommittedEdit) (names []string) {
 // touches reports whether another edit may have changed a field of one of the edits.
 func touches(other v1alpha1.CommittedEdit, edits []v1alpha1.CommittedEdit) bool {
 	return slices.ContainsFunc(edits, func(e v1alpha1.CommittedEdit) bool {
-		return ledger.Touches(other, e.Document(), v1alpha1.ChangedFields{Fields: fieldsInGit(e)})
+		return ledger.MayOverlap(other, e.Document(), v1alpha1.ChangedFields{Fields: fieldsInGit(e)})
 	})
 }
 
@@ -154,7 +154,7 @@ func (c Choice) copiesBefore(head string, edits []v1alpha1.CommittedEdit) (map[s
 	copies, walked := map[string]string{}, 0
 	err := c.Store.Walk(head, "", func(hash, message string) bool {
 		for _, e := range edits {
-			if ledger.IsCopy(e, message) {
+			if ledger.IsNamedIn(e, message) {
 				copies[e.Commit] = cmp.Or(copies[e.Commit], hash)
 			}
 		}

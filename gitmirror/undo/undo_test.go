@@ -58,7 +58,7 @@ func choiceAfter(story string) Choice {
 		case "InReview":
 			c.Branch.Proposal = &pullrequest.State{Open: []pullrequest.Request{{Edited: pullrequest.Named([]v1alpha1.ReviewedObject{{Object: commit.Object}})}}}
 		case "inherited":
-			r.State, r.Refusal.Ground = v1alpha1.EditRefused, ledger.Inherited
+			r.State, r.Refusal.Kind = v1alpha1.EditRefused, ledger.Inherited
 		case "undo":
 			r.Commit, r.Commit.Undoes = commit, "an earlier one"
 		case "Applied", "Undone":

@@ -92,7 +92,7 @@ func (t Target) advise(w Write, now time.Time) advice {
 			return advice{fate: maybeKept}
 		}
 	}
-	c, skip := t.Consider(t.Recall(w.seen(), t.Records))
+	c, skip := t.Consider(t.WithEarlierEdits(w.seen(), t.Records))
 	if skip != "" {
 		return advice{}
 	}
@@ -125,7 +125,7 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 		verdict, known = t.verdictOnValues(in, w, o)
 	}
 	if o != nil && !known {
-		verdict, known = o.Forecast.Judge(in, t.InHand || slices.ContainsFunc(records, o.lacks))
+		verdict, known = o.Forecast.Judge(in, t.InFlight || slices.ContainsFunc(records, o.lacks))
 	}
 	ofRelease := t.adviseOfRelease(in)
 	switch {
@@ -160,7 +160,7 @@ func (t Target) adviseUnmirrored(w Write) advice {
 	if o == nil || steersAppliers(w.Resource.Group) || !o.Forecast.Applies(capture.IdentityOf(w.Old)) {
 		return advice{}
 	}
-	_, skip := t.Consider(t.Recall(w.seen(), t.Records))
+	_, skip := t.Consider(t.WithEarlierEdits(w.seen(), t.Records))
 	switch {
 	case skip == "":
 		return advice{unwatched, warnUnwatched(w.Resource.GroupResource(), w.New == nil)}

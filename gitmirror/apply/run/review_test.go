@@ -93,7 +93,7 @@ func (w *world) addToRequest(o ledger.Outcome) {
 	r.used, r.sum = true, r.sum.To(after)
 	o.Commit.Commit, o.Commit.Changed = w.now.String(), new(object.FieldsOf(in.Changes))
 	o.Commit.Review = &v1alpha1.EditReview{Branch: r.branch(), State: v1alpha1.ReviewOpen}
-	w.ledger.Settle(o)
+	w.ledger.NoteOutcome(o)
 }
 
 // proposeRevert undoes the newest edit, which is merged.
@@ -108,7 +108,7 @@ func (w *world) proposeRevert() {
 	undo.Review = &v1alpha1.EditReview{Branch: w.reviews.branch(), State: v1alpha1.ReviewOpen}
 	o := ledger.Outcome{Result: ledger.Pushed, At: w.now, Commit: undo, Undo: ledger.Undoing{Edits: []ledger.Record{*edit}}}
 	o.Edit.Intent.Object = id
-	w.ledger.Settle(o)
+	w.ledger.NoteOutcome(o)
 }
 
 // follow tells the ledger how the request stands at the tip.
@@ -128,7 +128,7 @@ func (w *world) follow() {
 		}
 	}
 	open.Branch, open.Superseded = r.branch(), r.superseded
-	w.ledger.FollowProposal(&pullrequest.State{Tip: w.tip, Open: []pullrequest.Request{open}, Ended: r.ended}, false, w.now)
+	w.ledger.NotePullRequests(&pullrequest.State{Tip: w.tip, Open: []pullrequest.Request{open}, Ended: r.ended}, false, w.now)
 }
 
 func played(t *testing.T, steps string) *world {
@@ -201,7 +201,7 @@ func TestARequestFromBeforeAMergeKeepsItsFields(t *testing.T) {
 func TestAnEditOnItsWayToARequestIsKept(t *testing.T) {
 	w := played(t, "propose chart b; start")
 	w.edit("web", "b")
-	seen := run.Seen{Settings: binding.Settings{PendingEdits: v1alpha1.PendingEditsKeepFields}, Status: &w.status, Edits: w.ledger.InHand("")}
+	seen := run.Seen{Settings: binding.Settings{PendingEdits: v1alpha1.PendingEditsKeepFields}, Status: &w.status, Edits: w.ledger.UnpushedAtRisk("")}
 	if run.Decide(seen).Keeping(nil).Keep == nil {
 		t.Error("the run in flight can undo it")
 	}

@@ -81,7 +81,7 @@ func TestEditsDoNotExpireAndRunAtTheirBound(t *testing.T) {
 		}
 		o := w.edit(fmt.Sprint("o", i), "b")
 		o.Commit.Commit = w.tip
-		w.ledger.Settle(o)
+		w.ledger.NoteOutcome(o)
 	}
 	if p := w.plan(); p.Live || !p.Full {
 		t.Errorf("above the bound: live %t, full %t", p.Live, p.Full)

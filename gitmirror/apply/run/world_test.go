@@ -128,9 +128,9 @@ func (w *world) play(step string) {
 		o := w.edit(name, "b")
 		w.write(name, "a: x, b: x")
 		o.Commit.Commit, o.Commit.Live = w.tip, verb == "edit"
-		w.ledger.Settle(o)
+		w.ledger.NoteOutcome(o)
 	case "refused":
-		w.ledger.Settle(ledger.Outcome{Edit: w.edit(name, "r").Edit, Result: ledger.Unwritten, At: w.now})
+		w.ledger.NoteOutcome(ledger.Outcome{Edit: w.edit(name, "r").Edit, Result: ledger.Refused, At: w.now})
 	case "stuck":
 		w.edit(name, "b")
 	case "undo", "quick-undo":
@@ -174,7 +174,7 @@ func (w *world) undo(name string, restored bool) {
 	if edit.Helm != nil {
 		undo.Helm = &v1alpha1.HelmEdit{Release: edit.Helm.Release, Document: edit.Helm.Document}
 	}
-	w.ledger.Settle(ledger.Outcome{Edit: ledger.Edit{Intent: writeback.Intent{Object: id}}, Result: ledger.Pushed, At: w.now, Commit: undo})
+	w.ledger.NoteOutcome(ledger.Outcome{Edit: ledger.Edit{Intent: writeback.Intent{Object: id}}, Result: ledger.Pushed, At: w.now, Commit: undo})
 }
 
 // run applies the tip. failure is the reason of Flux, or "".
@@ -186,14 +186,14 @@ func (w *world) run(failure string) {
 	if failure == "BuildFailed" || failure == "ReconciliationFailed" {
 		op.HandOver.State = v1alpha1.HandOverGiven
 	}
-	w.ledger.TakeRun(run.RunOf(&w.status), func(ledger.Undeployed) bool { return true }, w.now)
+	w.ledger.NoteRun(run.RunOf(&w.status), func(ledger.Undeployed) bool { return true }, w.now)
 	if failure != "" {
 		op.Phase, op.Result, op.Retry = v1alpha1.OperationFailed, v1alpha1.ReasonNotReady, &v1alpha1.Retry{}
 		return
 	}
 	w.status.AtRest.Commit = w.tip
 	sought, _ := w.ledger.Unapplied()
-	w.ledger.TakeApply(w.tip, sought, sought, w.now, ask.Spare...)
+	w.ledger.NoteApply(w.tip, sought, sought, w.now, ask.Spare...)
 }
 
 func (w *world) plan() run.Plan {
@@ -201,7 +201,7 @@ func (w *world) plan() run.Plan {
 		Settings: binding.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
 		ArgoCD:   w.argoCD, Asked: w.asked,
 		Status: &w.status, Git: w.git, Proven: w.proof, Commits: run.Range{To: w.tip, Listed: w.ledger.Listed()},
-		Edits: append(w.ledger.Undeployed(ledger.Copies(w.ledger.In(v1alpha1.EditRefused))), w.ledger.InHand(w.tip)...),
+		Edits: append(w.ledger.Undeployed(ledger.Copies(w.ledger.In(v1alpha1.EditRefused))), w.ledger.UnpushedAtRisk(w.tip)...),
 	})
 	w.proof = p.Proof
 	p.Cleared = w.status.ClearanceRequest != nil

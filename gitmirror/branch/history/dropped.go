@@ -21,7 +21,7 @@ type move struct {
 	lost       map[string]bool   // the commits of the record that are not in the history of tip
 	between    func(span) ([]difference, error)
 	mirrored   map[object.Identity]bool
-	reverted   map[ledger.Part]bool
+	reverted   map[ledger.CommitPart]bool
 }
 
 // lostCommits returns the commits of a record that are not in the history of the tip. If the branch has moved forward, only the edits
@@ -41,7 +41,7 @@ func (r Reader) lostCommits(old ledger.Scan, m move) (map[string]bool, error) {
 		}
 	}
 	for _, e := range old.Committed {
-		switch commit := ledger.OnBranch(e); {
+		switch commit := ledger.CommitOnBranch(e); {
 		case commit == "": // the end of its pull request says what has become of it
 		case m.forward && (e.Rewritten || e.DroppedAt != nil):
 			lost[commit] = !slices.ContainsFunc(m.line, func(c gitstore.Logged) bool { return c.Hash == commit })
@@ -71,7 +71,7 @@ func (r Reader) judgeEdits(edits []v1alpha1.CommittedEdit, m move, changes []v1a
 	oldTip := ""
 	for i := range edits {
 		e := &edits[i]
-		if !m.lost[ledger.OnBranch(*e)] {
+		if !m.lost[ledger.CommitOnBranch(*e)] {
 			e.Rewritten, e.DroppedAt = false, nil
 			continue
 		}
@@ -82,7 +82,7 @@ func (r Reader) judgeEdits(edits []v1alpha1.CommittedEdit, m move, changes []v1a
 			continue
 		}
 		if oldTip == "" {
-			oldTip = r.newerOf(ledger.OnBranch(*e), m.since)
+			oldTip = r.newerOf(ledger.CommitOnBranch(*e), m.since)
 		}
 		later := slices.DeleteFunc(slices.Clone(changes), func(c v1alpha1.PushedChange) bool {
 			return !render.SameObject(c.Object, e.Document()) || c.At.Before(&e.At)

@@ -28,7 +28,7 @@ const (
 // and marks the edits that it has lost or reverted. No edit of old may be newer than tip. The lists of old stay as they are.
 func (r Reader) Scan(ctx context.Context, old ledger.Scan, tip string, mirrors Selector, now time.Time) (ledger.Scan, error) {
 	r = r.OfFolder()
-	m := move{since: old.Tip, tip: tip, mirrored: map[object.Identity]bool{}, reverted: map[ledger.Part]bool{}}
+	m := move{since: old.Tip, tip: tip, mirrored: map[object.Identity]bool{}, reverted: map[ledger.CommitPart]bool{}}
 	m.between = r.comparer(ctx, old.Committed, mirrors, m.mirrored)
 	if m.since == "" && len(old.Changes) > 0 {
 		m.since = old.Changes[0].Commit
@@ -45,7 +45,7 @@ func (r Reader) Scan(ctx context.Context, old ledger.Scan, tip string, mirrors S
 	var changes []v1alpha1.PushedChange
 	// An edit and its revert together leave the folder as it was.
 	hasEdit := slices.ContainsFunc(old.Committed, func(e v1alpha1.CommittedEdit) bool {
-		return slices.ContainsFunc(m.line, func(c gitstore.Logged) bool { return c.Hash == ledger.OnBranch(e) })
+		return slices.ContainsFunc(m.line, func(c gitstore.Logged) bool { return c.Hash == ledger.CommitOnBranch(e) })
 	})
 	if !m.forward || old.Tip == "" || hasEdit || !r.Same(m.since, tip) { // most commits are of other folders
 		changes, err = r.changesOf(m, old.Committed)
@@ -209,17 +209,17 @@ func (r Reader) findReverts(push span, edits []v1alpha1.CommittedEdit, m move) {
 	all, _ := m.between(push)
 	for _, d := range all {
 		touched := slices.DeleteFunc(slices.Clone(edits), func(e v1alpha1.CommittedEdit) bool {
-			return ledger.OnBranch(e) == "" || !ledger.Touches(e, d.Object.Reference(), object.FieldsOf(d.Changes))
+			return ledger.CommitOnBranch(e) == "" || !ledger.MayOverlap(e, d.Object.Reference(), object.FieldsOf(d.Changes))
 		})
 		for _, e := range touched[:min(len(touched), v1alpha1.MaxEditsPerObject)] {
 			edit, known := r.transitionOf(e, m)
-			_, decided := m.reverted[ledger.PartOf(e)]
+			_, decided := m.reverted[ledger.CommitPartOf(e)]
 			switch {
 			case decided, !known:
 			case edit.In(d.After):
-				m.reverted[ledger.PartOf(e)] = false
+				m.reverted[ledger.CommitPartOf(e)] = false
 			case edit.In(d.Before) && edit.Reversed().In(d.After):
-				m.reverted[ledger.PartOf(e)] = true
+				m.reverted[ledger.CommitPartOf(e)] = true
 			}
 		}
 	}
