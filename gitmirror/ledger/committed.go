@@ -13,34 +13,35 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// restate gives a pushed edit the state that follows from what is known of it.
-func (l *Ledger) restate(r *Record, now time.Time) {
+// updatePushedState derives the state of a pushed edit. The first of these wins: its fixedState, the state of a reset field, and
+// the state that editstate.Of reads from its commit. Committed becomes NotDeployed if the edit is live and needs no run.
+func (l *Ledger) updatePushedState(r *Record, now time.Time) {
 	if !r.Pushed() {
 		return
 	}
-	state := cmp.Or(r.end, r.fate(), editstate.Of(r.Commit))
-	if state == v1alpha1.EditCommitted && l.settings.RunsOnlyIfNeeded() && r.Commit.Live && r.Commit.Review == nil && !r.debt.given {
+	state := cmp.Or(r.fixedState, r.stateOfResetFields(), editstate.Of(r.Commit))
+	if state == v1alpha1.EditCommitted && l.settings.RunsOnlyIfNeeded() && r.Commit.Live && r.Commit.Review == nil && !r.owed.hadRun {
 		state = v1alpha1.EditNotDeployed
 	}
-	l.set(r, state, now)
+	l.setState(r, state, now)
 }
 
-func (l *Ledger) commit(r *Record, o Outcome) {
+func (l *Ledger) notePushed(r *Record, o Outcome) {
 	r.Commit, r.PushedAt = o.Commit, o.At
 	if !r.Initial {
 		r.Commit.ID = string(r.ID)
 	}
 	l.arrivals++
-	l.restate(r, o.At)
-	l.takeUndo(r, o)
-	l.followUndo(r, o.At)
+	l.updatePushedState(r, o.At)
+	l.completeUndoInReview(r, o)
+	l.updateUndoneEdits(r, o.At)
 	if r.Commit.Note != "" {
 		l.news = append(l.news, *r)
 	}
 }
 
-// NotePullRequests notes what has become of the edits in review. p is nil if the target has no pull requests. If outdated, p may lack
-// the newest edits.
+// NotePullRequests updates the edits in review from their pull requests. p is nil if the target has no pull requests. If outdated
+// is set, p may lack the newest edits.
 func (l *Ledger) NotePullRequests(p *pullrequest.State, outdated bool, now time.Time) {
 	var followed []*Record
 	for _, r := range l.records {
@@ -50,42 +51,44 @@ func (l *Ledger) NotePullRequests(p *pullrequest.State, outdated bool, now time.
 	}
 	l.reviews = p != nil
 	if p != nil && p.Tip != "" {
-		l.followFields(followed, p, outdated, now)
+		l.updatePending(followed, p, outdated, now)
 	}
 	for _, r := range followed {
 		if r.Commit.Review.State == v1alpha1.ReviewMerged {
 			l.applied = "" // the apply may have come before the host's answer
 			l.arrivals++
-			if lacks(p.EndOf(r.Commit.Review.Branch), r.Commit) {
-				r.end = cmp.Or(r.end, v1alpha1.EditNotMerged)
+			if endedWithout(p.EndOf(r.Commit.Review.Branch), r.Commit) {
+				r.fixedState = cmp.Or(r.fixedState, v1alpha1.EditNotMerged)
 			}
 		}
-		l.restate(r, now)
-		l.followUndo(r, now)
+		l.updatePushedState(r, now)
+		l.updateUndoneEdits(r, now)
 	}
 	if p == nil {
 		return
 	}
-	known := slices.IndexFunc(p.Ended, func(e pullrequest.Ended) bool { return e.Branch == l.ended })
+	known := slices.IndexFunc(p.Ended, func(e pullrequest.Ended) bool { return e.Branch == l.endedBranch })
 	for _, ended := range p.Ended[known+1:] {
-		l.ended = ended.Branch
-		l.addLost(ended)
+		l.endedBranch = ended.Branch
+		l.addNotMerged(ended)
 	}
 }
 
-// addLost records the edits that a request has not brought. After a restart, only the review branch has their values.
-func (l *Ledger) addLost(ended pullrequest.Ended) {
+// addNotMerged adds records for the edits that an ended pull request has not brought to the branch. After a restart, only the
+// review branch has their values.
+func (l *Ledger) addNotMerged(ended pullrequest.Ended) {
 	if WasSuperseded(ended.PullRequest) {
 		return
 	}
 	for _, o := range ended.Lost {
 		lost := Edit{Intent: writeback.Intent{Object: object.Referred(o.Object), Changes: o.Sum.Changes}}
 		r := l.add(lost)
-		r.debt.fields = fieldsOf(lost.Intent, false)
-		l.set(r, v1alpha1.EditNotMerged, ended.Since.Time)
+		r.owed.fields = fieldsOf(lost.Intent, false)
+		l.setState(r, v1alpha1.EditNotMerged, ended.Since.Time)
 	}
 }
 
+// reviewOf returns the Review of an edit, updated from the pull request that has the edit now.
 func reviewOf(edit v1alpha1.CommittedEdit, p *pullrequest.State, outdated bool) v1alpha1.EditReview {
 	r := *edit.Review
 	if p == nil {
@@ -107,7 +110,7 @@ func reviewOf(edit v1alpha1.CommittedEdit, p *pullrequest.State, outdated bool) 
 		}
 	case ended != nil:
 		r.State, r.URL = ended.State, ended.URL
-		partlyMerged := ended.Message != "" && int(ended.ObjectCount) == len(ended.Objects) && !lacks(ended, edit) // the host has not said how the request ended
+		partlyMerged := ended.Message != "" && int(ended.ObjectCount) == len(ended.Objects) && !endedWithout(ended, edit) // the host has not said how the request ended
 		if r.State == v1alpha1.ReviewMerged || partlyMerged {
 			r.State, r.MergedIn = v1alpha1.ReviewMerged, ended.Commit
 		}
@@ -117,12 +120,13 @@ func reviewOf(edit v1alpha1.CommittedEdit, p *pullrequest.State, outdated bool) 
 	return r
 }
 
-// lacks reports whether a request has ended without bringing an edit to the branch.
-func lacks(ended *pullrequest.Ended, e v1alpha1.CommittedEdit) bool {
-	return isAmong(e, ended.Objects)
+// endedWithout reports whether a pull request has ended without bringing an edit to the branch.
+func endedWithout(ended *pullrequest.Ended, e v1alpha1.CommittedEdit) bool {
+	return mayBeAmong(e, ended.Objects)
 }
 
-// CommitOnBranch returns the commit by which the target's branch has an edit, or "" if no merge has brought it there.
+// CommitOnBranch returns the commit that has brought an edit to the target's branch: its own, or the merge of its pull request.
+// It returns "" if the edit is not merged.
 func CommitOnBranch(edit v1alpha1.CommittedEdit) string {
 	switch {
 	case edit.State == v1alpha1.EditNotMerged:
@@ -133,7 +137,8 @@ func CommitOnBranch(edit v1alpha1.CommittedEdit) string {
 	return edit.Commit
 }
 
-// MayOverlap reports whether a change of a document may concern an edit, by the names of their fields.
+// MayOverlap reports whether an edit and a change of a document may share a field. For a Helm edit, it compares the edit's
+// values.
 func MayOverlap(e v1alpha1.CommittedEdit, document v1alpha1.ObjectReference, changed v1alpha1.ChangedFields) bool {
 	edited := e.ChangedFields()
 	if e.Helm != nil {
@@ -151,14 +156,14 @@ type CommitPart struct {
 	Object v1alpha1.ObjectReference
 }
 
-// CommitPartOf returns the Part of an edit.
+// CommitPartOf returns the CommitPart of an edit.
 func CommitPartOf(e v1alpha1.CommittedEdit) CommitPart { return CommitPart{e.Commit, e.Object} }
 
 func (l *Ledger) recordsOf(e v1alpha1.CommittedEdit) []*Record {
 	return slices.DeleteFunc(slices.Clone(l.byObject[e.Object]), func(r *Record) bool { return r.Commit.Commit != e.Commit })
 }
 
-// Scan is what the commits of the branch say. Its lists are as in a status.
+// Scan is the result of reading the history of the branch. Committed and Changes have the form of the GitTarget's status.
 type Scan struct {
 	Tip       string // up to which the branch was read; "": not since the start
 	Committed []v1alpha1.CommittedEdit
@@ -173,54 +178,55 @@ func (l *Ledger) Arrivals() int { return l.arrivals }
 func (l *Ledger) NoteScan(scan Scan, now time.Time) {
 	for _, e := range slices.Backward(scan.Committed) {
 		for _, r := range l.recordsOf(e) {
-			was := r.view()
+			was := r.statusEntry()
 			r.Commit.Changed, r.Commit.Undoes, r.Commit.Rewritten, r.Commit.DroppedAt = e.Changed, e.Undoes, e.Rewritten, e.DroppedAt
 			switch reverted, known := scan.Reverted[CommitPartOf(e)]; {
 			case reverted:
-				r.end = cmp.Or(r.end, v1alpha1.EditReverted)
-			case known && r.end == v1alpha1.EditReverted:
-				r.end = ""
+				r.fixedState = cmp.Or(r.fixedState, v1alpha1.EditReverted)
+			case known && r.fixedState == v1alpha1.EditReverted:
+				r.fixedState = ""
 			}
 			r.rebasedIn = ""
 			if e.Rewritten && r.Commit.AppliedWith == "" {
 				r.rebasedIn, l.applied = scan.Tip, ""
 			}
-			l.restate(r, now)
+			l.updatePushedState(r, now)
 			if r.State != was.State || e.Undoes != was.Undoes {
-				l.followUndo(r, now)
+				l.updateUndoneEdits(r, now)
 			}
 		}
 	}
 }
 
-// awaitedIn returns the commit whose apply the edit waits for, or "".
-func (r *Record) awaitedIn() string {
+// awaitedCommit returns the commit whose apply the edit waits for, or "".
+func (r *Record) awaitedCommit() string {
 	if r.Commit.AppliedWith != "" || r.awaitsUpgrade() || r.Commit.DroppedAt != nil {
 		return ""
 	}
-	return cmp.Or(r.rebasedIn, r.sparedIn, CommitOnBranch(r.view()))
+	return cmp.Or(r.rebasedIn, r.sparedIn, CommitOnBranch(r.statusEntry()))
 }
 
-// Unapplied returns the commits with edits that an apply may still bring, and the applied commit that lacks them all, or "".
+// Unapplied returns the commits whose edits wait for an apply. lacking is an applied commit that is known to have none of them,
+// or "".
 func (l *Ledger) Unapplied() (commits map[string]bool, lacking string) {
 	commits = map[string]bool{}
 	for _, r := range l.records {
-		commits[r.awaitedIn()] = true
+		commits[r.awaitedCommit()] = true
 	}
 	delete(commits, "")
 	return commits, l.applied
 }
 
-// NoteApply notes a newly applied commit. sought are from Unapplied, and found are in its history. An apply only gives values to
-// helm-controller, so an edit of an object of a HelmRelease is applied when its release is deployed. spared are the objects
-// that the run has skipped.
+// NoteApply records a newly applied commit. sought is the result of Unapplied, and found are those of its commits that the
+// applied commit includes. spared are the objects that the run has skipped. An edit of an object of a HelmRelease becomes
+// Upgrading, because the apply only gives its values to helm-controller.
 func (l *Ledger) NoteApply(commit string, sought, found map[string]bool, now time.Time, spared ...v1alpha1.ObjectReference) {
 	l.applied = commit
 	for _, r := range l.records {
 		switch {
-		case r.awaitedIn() != "" && !sought[r.awaitedIn()]: // it has reached the branch meanwhile
+		case r.awaitedCommit() != "" && !sought[r.awaitedCommit()]: // it has reached the branch meanwhile
 			l.applied = ""
-		case !found[r.awaitedIn()]:
+		case !found[r.awaitedCommit()]:
 			continue
 		case l.settings.RunsOnlyIfNeeded() && slices.Contains(spared, r.Commit.Document()):
 			r.sparedIn, l.applied = commit, ""
@@ -230,11 +236,11 @@ func (l *Ledger) NoteApply(commit string, sought, found map[string]bool, now tim
 		default:
 			r.Commit.AppliedWith = commit
 		}
-		l.restate(r, now)
+		l.updatePushedState(r, now)
 	}
 }
 
-// Upgrade is what has become of the values that a HelmRelease has now. The zero Upgrade has not ended.
+// Upgrade is the result of the upgrade to a HelmRelease's current values. It is zero while the upgrade has not ended.
 type Upgrade struct {
 	Deployed   bool
 	Failed     bool
@@ -242,7 +248,7 @@ type Upgrade struct {
 	Remedy     string // of capture.RemedyFor
 }
 
-// failures are the values of HelmEdit.Failure.
+// Values of HelmEdit.Failure.
 const (
 	failed     = "has failed"
 	rolledBack = "has failed, and was rolled back"
@@ -253,8 +259,10 @@ func (r *Record) awaitsUpgrade() bool {
 	return r.Commit.Helm != nil && r.Commit.Helm.AppliedWith != "" && r.Commit.AppliedWith == ""
 }
 
-// Upgrading returns the edits whose releases are to be read. Call TakeUpgrade with the result for each.
-func (l *Ledger) Upgrading() []v1alpha1.CommittedEdit { return views(l.parts((*Record).awaitsUpgrade)) }
+// Upgrading returns the edits that wait for an upgrade. The caller reads the HelmRelease of each, and calls NoteUpgrade.
+func (l *Ledger) Upgrading() []v1alpha1.CommittedEdit {
+	return statusEntries(l.newestOfEachPart((*Record).awaitsUpgrade))
+}
 
 // NoteUpgrade notes what has become of the upgrade for an edit, and reports whether that is new.
 func (l *Ledger) NoteUpgrade(e v1alpha1.CommittedEdit, u Upgrade, now time.Time) (isNew bool) {
@@ -276,7 +284,7 @@ func (l *Ledger) NoteUpgrade(e v1alpha1.CommittedEdit, u Upgrade, now time.Time)
 		}
 		helm.Remedy = u.Remedy
 		r.Commit.Helm, isNew = &helm, true
-		l.restate(r, now)
+		l.updatePushedState(r, now)
 		if helm.Failure != "" {
 			l.news = append(l.news, *r)
 		}

@@ -37,16 +37,16 @@ type Edit struct {
 	Seen         time.Time            `json:"Seen"` // when gitmirror saw it, before it waited for its author
 
 	Initial       bool           `json:"-"`                   // the object existed before gitmirror started, so the next start finds it again
-	Found         bool           `json:"Found,omitempty"`     // its fields were changed while gitmirror did not run
+	Found         bool           `json:"Found,omitempty"`     // a comparison with Git has found it, because gitmirror did not watch when it was made
 	Resumed       bool           `json:"Resumed,omitempty"`   // it was made before the start, so a commit that is newer than At wins
 	Confirmed     bool           `json:"Confirmed,omitempty"` // a user has confirmed this deletion, so it does not count against the limit
-	MissingValues *MissingValues `json:"Untraced,omitempty"`  // set while the edit lacks its Helm values
+	MissingValues *MissingValues `json:"Untraced,omitempty"`  // nil unless the edit waits for its Helm values
 
-	// Own are the changes that the author has made. It is nil unless Intent also has those of earlier watched edits.
+	// Own are the author's own changes, if Intent also has those of earlier edits in the mode Watch. Otherwise it is nil.
 	Own []object.Change `json:"-"`
 }
 
-// MissingValues is what the search for the Helm values of an edit needs. It is replaced, never changed.
+// MissingValues is the input of the search for the Helm values of an edit. Goroutines share it, so copy it before a change.
 type MissingValues struct {
 	Release       v1alpha1.NamespacedReference `json:"Release"` // the HelmRelease or the Application
 	OfApplication bool                         `json:"OfApplication,omitempty"`
@@ -57,7 +57,7 @@ type MissingValues struct {
 	FailedAt, AgainAt time.Time `json:"-"` // of the first failure, and of the next search
 }
 
-// Record is an edit with its state. A record from before the start has no values.
+// Record is an edit with its state. A status stores no values, so a record that Open has loaded has no Intent.Changes.
 type Record struct {
 	Edit
 	State v1alpha1.EditState
@@ -72,20 +72,20 @@ type Record struct {
 
 	WasOvertaken bool // an apply had undone it before the start
 
-	end       v1alpha1.EditState // its state, if neither Commit nor fields tell that
-	rebasedIn string             // a commit that has the edit, if Commit is Rewritten
-	unchecked bool               // it was taken back, and may have left something in the cluster
-	fields    []*field
-	debt      debt
-	sparedIn  string // an applied commit that has the edit, if its run has skipped the HelmRelease
+	fixedState         v1alpha1.EditState // a state that Commit and fields cannot show, such as Reverted; it wins in updatePushedState
+	rebasedIn          string             // a commit that has the edit, if Commit is Rewritten
+	needsLeftoverCheck bool               // it was taken back, and may have left something in the cluster
+	tracked            []*trackedField    // the fields that an apply may reset
+	owed               owedToRun          // what a run has yet to do for the edit
+	sparedIn           string             // an applied commit that has the edit, if its run has skipped the HelmRelease
 
-	pending    *Pending // nil unless its request was compared with it
+	pending    *Pending // nil until the edit was compared with its pull request
 	lostValues []string // those of Commit.Helm.Values that were superseded before the start
 
 	refusedBefore []v1alpha1.UndoneField // the fields of a refusal that an earlier process has listed
 }
 
-// Unpushed reports whether gitmirror has the edit in hand.
+// Unpushed reports whether the edit is Seen, FindingValues or Waiting.
 func (r *Record) Unpushed() bool { return editstate.For(r.State).Stage == editstate.Unpushed }
 
 // Pushed reports whether a commit has the edit, or had it.
@@ -99,11 +99,11 @@ type Result int
 
 // Values of Result.
 const (
-	AlreadyInGit  Result = iota // the branch has its values, or names its ID
-	AlreadyQueued               // the edit is older than the ledger, and is still in hand
+	AlreadyInGit  Result = iota // the branch has the edit's values, or a commit names its ID
+	AlreadyQueued               // the worker had the edit before the ledger was opened, as from its journal
 	Pushed                      // see Outcome.Commit
 	Refused                     // see Outcome.Refusal
-	Withdrawn                   // by an undo
+	Withdrawn                   // a user has taken the edit back before its push
 	Previewed                   // see Outcome.Watched
 )
 
@@ -114,6 +114,6 @@ type Outcome struct {
 	At      time.Time
 	Commit  v1alpha1.CommittedEdit
 	Refusal Refusal
-	Watched v1alpha1.WatchedEdit // what the plan says; the ledger adds what the edit says
+	Watched v1alpha1.WatchedEdit // the lines that the edit would change; the ledger adds its object, author and state
 	Undo    Undoing              // zero unless Commit is an undo
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// fieldsOf returns the fields that an edit has set or removed. whole reports whether Git has got all of its object.
+// fieldsOf returns the fields that an edit has set or removed. Remove marks those that it has added. If whole is set, or if the
+// edit has created its object, it returns all fields of the object.
 func fieldsOf(in writeback.Intent, whole bool) (fields []v1alpha1.UndoneField) {
 	changes := in.Changes
 	if whole || in.Made {
@@ -32,14 +33,14 @@ func fieldsOf(in writeback.Intent, whole bool) (fields []v1alpha1.UndoneField) {
 	return fields
 }
 
-// changedFieldsOf is fieldsOf for the changes alone, also if the edit has created its object.
+// changedFieldsOf returns only the fields of in.Changes, even if the edit has created its object.
 func changedFieldsOf(in writeback.Intent) []v1alpha1.UndoneField {
 	in.Made = false
 	return fieldsOf(in, false)
 }
 
-// addedToRelease returns the fields whose removal takes back a change of an object of a HelmRelease: one that had its default, or
-// new elements of a list. A client-side upgrade would leave them, because no manifest has them.
+// addedToRelease returns the fields to remove in order to take back a change in an object of a HelmRelease. Example: alice sets
+// timeoutSeconds, which had its default, or adds a port. No manifest has these, so a client-side upgrade would leave them.
 func addedToRelease(in writeback.Intent, c object.Change) []v1alpha1.UndoneField {
 	if !in.Values.OfHelmRelease() || in.Whole == nil || c.Remove || c.Old == nil {
 		return nil

@@ -1,10 +1,3 @@
-// Package ledger has one record for each edit of a GitTarget, with an id and one state. Only this package changes a state.
-//
-//	Seen ─► FindingValues ─► Waiting ─► InReview ─► Committed ─► Upgrading ─► Applied
-//
-// The watch reports to live.go, the branch worker to ledger.go, and the pull request, Git and Helm to committed.go. refused.go has
-// the edits that Git does not get, undeployed.go those that no run has dealt with, and views.go what the status and the requests for applies read.
-// review.go and values.go follow the single fields of an edit in review, and watched.go has the mode Watch. internal/status/editstate has the words.
 package ledger
 
 import (
@@ -22,7 +15,7 @@ import (
 const (
 	// MaxRecords bounds the records of each state. The branch worker bounds those that are not pushed.
 	MaxRecords = 1000
-	// keepFor is how long a record stays that no apply needs, and that the status does not list.
+	// keepFor is how long a finished record stays, if no apply needs it and the status does not list it.
 	keepFor = time.Hour
 )
 
@@ -32,17 +25,18 @@ type Ledger struct {
 	byObject map[v1alpha1.ObjectReference][]*Record
 	counts   map[v1alpha1.EditState]int
 
-	news     []Record         // for TakeNews
-	missed   []ResetField     // for TakeMissed
-	withheld []string         // objects that were withheld before the start. The value of their secret may not be known any more
-	applied  string           // the applied commit that all records know of
-	ended    string           // the review branch whose end all records know of
-	settings binding.Settings // of the trigger
-	reviews  bool             // edits go to pull requests
-	arrivals int              // how many edits have reached the branch
+	news        []Record         // the records that need an Event; see DrainNews
+	endedResets []ResetField     // see DrainEndedResets
+	withheld    []string         // new objects that got no file before the start, because they had a secret value
+	applied     string           // the applied commit with which all records were compared; "" if some were not
+	endedBranch string           // the review branch of the newest ended pull request that was noted
+	settings    binding.Settings // of the trigger
+	reviews     bool             // edits go to pull requests
+	arrivals    int              // how many edits have reached the branch
 }
 
-// Open returns a Ledger with the records that a status keeps. Those of the journal come later, as Outcomes.
+// Open returns a Ledger with the records that the last process has stored in the status. The unpushed edits of the journal come
+// later, through NoteOutcome.
 func Open(before v1alpha1.GitTargetStatus) *Ledger {
 	l := &Ledger{byObject: map[v1alpha1.ObjectReference][]*Record{}, counts: map[v1alpha1.EditState]int{}, withheld: slices.Clone(before.Withheld)}
 	for _, e := range slices.Backward(before.Committed[:min(len(before.Committed), v1alpha1.MaxCommittedEdits)]) {
@@ -52,20 +46,20 @@ func Open(before v1alpha1.GitTargetStatus) *Ledger {
 		r := l.add(Edit{ID: ID(e.ID), Author: AuthorOf(e.Author), Intent: writeback.Intent{Object: object.Referred(e.Object)}})
 		takenBack := e.DroppedAt == nil && editstate.For(e.State).Stage == editstate.TakenBack
 		if takenBack || e.State == v1alpha1.EditOverridden {
-			r.end = e.State
+			r.fixedState = e.State
 		}
 		r.Commit, r.Commit.State = e, ""
 		r.WasOvertaken = e.State == v1alpha1.EditOvertaken
-		r.debt.given = e.State != v1alpha1.EditNotDeployed && !e.InReview()
-		l.restate(r, e.At.Time)
-		r.unchecked, r.debt = false, debt{given: r.debt.given}
+		r.owed.hadRun = e.State != v1alpha1.EditNotDeployed && !e.InReview()
+		l.updatePushedState(r, e.At.Time)
+		r.needsLeftoverCheck, r.owed = false, owedToRun{hadRun: r.owed.hadRun}
 	}
 	for _, e := range slices.Backward(before.Refused) {
-		l.inherit(e)
+		l.loadRefusal(e)
 	}
-	l.inheritWatched(before.Watched)
-	l.inheritDebts(before.Undeployed)
-	l.inheritReviews(pullrequest.Stored(before))
+	l.loadWatched(before.Watched)
+	l.loadUndeployed(before.Undeployed)
+	l.narrowLoadedReviews(pullrequest.Stored(before))
 	slices.SortStableFunc(l.records, func(a, b *Record) int { return a.Since.Compare(b.Since) })
 	l.news = nil
 	return l
@@ -78,18 +72,18 @@ func (l *Ledger) add(e Edit) *Record {
 	return r
 }
 
-// set is the one place that changes a state.
-func (l *Ledger) set(r *Record, state v1alpha1.EditState, now time.Time) {
+// setState is the only function that changes the state of a record.
+func (l *Ledger) setState(r *Record, state v1alpha1.EditState, now time.Time) {
 	if r.State == state {
 		return
 	}
 	l.counts[r.State]--
 	l.counts[state]++
-	r.incur(state, now)
+	r.markOwedToRun(state, now)
 	r.State, r.Since = state, now
-	r.unchecked = editstate.For(state).Stage == editstate.TakenBack
-	if r.unchecked || state == v1alpha1.EditRefused {
-		r.fields = nil // an apply is meant to undo the edit
+	r.needsLeftoverCheck = editstate.For(state).Stage == editstate.TakenBack
+	if r.needsLeftoverCheck || state == v1alpha1.EditRefused {
+		r.tracked = nil // an apply is meant to undo the edit
 	}
 	if state == v1alpha1.EditDropped {
 		l.news = append(l.news, *r)
@@ -121,7 +115,7 @@ func (l *Ledger) In(states ...v1alpha1.EditState) []*Record {
 	return slices.DeleteFunc(slices.Clone(l.records), func(r *Record) bool { return !slices.Contains(states, r.State) })
 }
 
-// HasUnpushedFoundEdits reports whether a comparison has found edits that are not pushed.
+// HasUnpushedFoundEdits reports whether the comparison at the start has found edits that are not pushed yet.
 func (l *Ledger) HasUnpushedFoundEdits() bool {
 	return slices.ContainsFunc(l.In(v1alpha1.EditFindingValues, v1alpha1.EditWaiting), func(r *Record) bool { return r.Found })
 }
@@ -138,16 +132,16 @@ func (l *Ledger) Find(of object.Identity, id ID) *Record {
 	return nil
 }
 
-// inHand returns the record of an edit that is not pushed. It adds one if there is none.
-func (l *Ledger) inHand(e Edit) *Record {
+// findOrAddUnpushed returns the record of an edit that is not pushed. It adds one if there is none.
+func (l *Ledger) findOrAddUnpushed(e Edit) *Record {
 	if r := l.find(e); r != nil && r.Unpushed() {
 		return r
 	}
 	return l.add(e)
 }
 
-// Accept notes that an edit has its author, and goes on to its values or to the branch worker. It reports false if the edit has
-// been there before. An edit that was refused or needless gets another try, and so does an object without an edit.
+// Accept moves an edit whose author is decided to FindingValues or Waiting. It reports false for a duplicate, such as a committed
+// edit that a watch replays. An edit that was Refused or Obsolete is accepted again, and so is an Initial object that was pushed.
 func (l *Ledger) Accept(e Edit, now time.Time) bool {
 	for _, r := range slices.Backward(l.Of(e.Intent.Object)) {
 		if r.ID == e.ID && r.State == v1alpha1.EditFindingValues && !e.Initial {
@@ -159,7 +153,7 @@ func (l *Ledger) Accept(e Edit, now time.Time) bool {
 			return false
 		}
 	}
-	l.queue(l.inHand(e), e, now)
+	l.queue(l.findOrAddUnpushed(e), e, now)
 	return true
 }
 
@@ -169,19 +163,20 @@ func (l *Ledger) queue(r *Record, e Edit, now time.Time) {
 		state = v1alpha1.EditFindingValues
 	}
 	r.Edit = e
-	l.set(r, state, now)
+	l.setState(r, state, now)
 }
 
-// Forget removes the record of a change that does not go to the branch worker, if it is still in that state.
+// Forget removes the record of an edit if it is still in the given state. Example: a change is Seen, and its author turns out to
+// be a controller.
 func (l *Ledger) Forget(e Edit, state v1alpha1.EditState) {
 	if r := l.find(e); r != nil && r.State == state {
 		l.remove(r)
 	}
 }
 
-// NoteOutcome takes a report of the branch worker.
+// NoteOutcome records what the branch worker has done with an edit.
 func (l *Ledger) NoteOutcome(o Outcome) {
-	r := l.inHand(o.Edit)
+	r := l.findOrAddUnpushed(o.Edit)
 	if o.Result == AlreadyQueued {
 		if r.State == v1alpha1.EditSeen || r.Initial { // the watch may begin before the journal is read
 			l.queue(r, o.Edit, o.At)
@@ -193,27 +188,28 @@ func (l *Ledger) NoteOutcome(o Outcome) {
 		return
 	}
 	r.Edit, l.records = o.Edit, append(without(l.records, r), r)
-	r.debt.fields = fieldsOf(o.Edit.Intent, o.Commit.Action == v1alpha1.EditCreate)
-	r.debt.created = o.Edit.Intent.Made && !o.Edit.Initial && o.Commit.Action != v1alpha1.EditUpdate
+	r.owed.fields = fieldsOf(o.Edit.Intent, o.Commit.Action == v1alpha1.EditCreate)
+	r.owed.created = o.Edit.Intent.Made && !o.Edit.Initial && o.Commit.Action != v1alpha1.EditUpdate
 	switch o.Result {
 	case Refused:
 		l.refuse(r, o.Refusal, o.At)
 		return
 	case Pushed:
-		l.commit(r, o)
+		l.notePushed(r, o)
 		l.endRefusalsBy(r, o.At)
 	case Previewed:
-		l.watch(r, o)
+		l.notePreview(r, o)
 	case Withdrawn:
-		l.set(r, v1alpha1.EditUndone, o.At)
+		l.setState(r, v1alpha1.EditUndone, o.At)
 	default:
-		l.set(r, v1alpha1.EditObsolete, o.At)
+		l.setState(r, v1alpha1.EditObsolete, o.At)
 		l.endRefusalsBy(r, o.At)
 	}
 	r.Intent.Whole = nil
 }
 
-// DrainNews returns, once, the records that need an Event, as they were at the time. A commit counts once for each object.
+// DrainNews returns copies of the records that need an Event, and clears that list. If one commit has several edits of an object
+// in one state, it returns only the first.
 func (l *Ledger) DrainNews() []Record {
 	news, told := l.news, map[v1alpha1.CommittedEdit]bool{}
 	l.news = nil
@@ -225,25 +221,27 @@ func (l *Ledger) DrainNews() []Record {
 	})
 }
 
-// DrainTakenBack returns, once, the edits that were taken back, and for which due returns true.
+// DrainTakenBack returns the edits that were taken back and are due, so that the caller can check what the cluster still has of
+// them. It returns each edit once.
 func (l *Ledger) DrainTakenBack(due func(*Record) bool) (records []Record) {
 	for _, r := range l.records {
-		if r.unchecked && due(r) {
-			r.unchecked, records = false, append(records, *r)
+		if r.needsLeftoverCheck && due(r) {
+			r.needsLeftoverCheck, records = false, append(records, *r)
 		}
 	}
 	return records
 }
 
-// needed reports whether an apply or a user has yet to deal with the edit.
-func (r *Record) needed() bool {
+// needsAction reports whether an apply or a user has yet to deal with the edit.
+func (r *Record) needsAction() bool {
 	stage := editstate.For(r.State).Stage
 	isOver := stage == editstate.Finished || stage == editstate.TakenBack
-	return !isOver || r.unchecked || r.debt.open()
+	return !isOver || r.needsLeftoverCheck || r.owed.isOpen()
 }
 
-// Prune keeps the ledger within its bounds. Unless applies are known, an edit is finished when the branch has it.
-func (l *Ledger) Prune(now time.Time, applies bool) {
+// Prune removes finished records after keepFor, and the oldest records above MaxRecords. Records that the status lists stay. If
+// the GitTarget has no known applier, a Committed edit counts as finished.
+func (l *Ledger) Prune(now time.Time, hasApplier bool) {
 	listed, kept := append(l.listed(), l.listedWatched()...), map[v1alpha1.EditState]int{}
 	for _, r := range slices.Backward(slices.Clone(l.records)) {
 		if r.Unpushed() {
@@ -251,17 +249,17 @@ func (l *Ledger) Prune(now time.Time, applies bool) {
 		}
 		kept[r.State]++
 		if r.State != v1alpha1.EditNotDeployed {
-			r.fields = slices.DeleteFunc(r.fields, func(f *field) bool { return f.undone.IsZero() && now.Sub(r.Seen) > keepFor })
+			r.tracked = slices.DeleteFunc(r.tracked, func(f *trackedField) bool { return f.resetAt.IsZero() && now.Sub(r.Seen) > keepFor })
 		}
 		if !l.settings.TracksEdits() && now.Sub(r.Since) > keepFor {
-			r.debt.at = time.Time{}
+			r.owed.last = time.Time{}
 		}
-		r.unchecked = r.unchecked && applies
-		atItsEnd := !applies && r.State == v1alpha1.EditCommitted
-		finished := atItsEnd || !r.needed()
-		expired := finished && len(r.fields) == 0 && now.Sub(r.Since) > keepFor
-		spare := expired || kept[r.State] > MaxRecords
-		if spare && !slices.Contains(listed, r) {
+		r.needsLeftoverCheck = r.needsLeftoverCheck && hasApplier
+		atItsEnd := !hasApplier && r.State == v1alpha1.EditCommitted
+		finished := atItsEnd || !r.needsAction()
+		expired := finished && len(r.tracked) == 0 && now.Sub(r.Since) > keepFor
+		removable := expired || kept[r.State] > MaxRecords
+		if removable && !slices.Contains(listed, r) {
 			l.remove(r)
 		}
 	}

@@ -18,18 +18,18 @@ import (
 
 // RefusalKind says why Git does not get an edit, and so when that ends.
 //
-//	ground       ends when                                     after a restart
-//	Unwritable   the live object or Git changes                Inherited
-//	Withheld     the same                                      Inherited; the object still gets no file
-//	Unconfirmed  the same, or a user confirms it               Lapsed
-//	Unseen       the object is written, or an apply succeeds   Unseen
-//	Lapsed       the same                                      Lapsed
-//	Inherited    the same, and no listed field is edited       Inherited
+//	kind         ends when                                               after a restart
+//	Unwritable   the live object or Git changes                          Inherited
+//	Withheld     the live object or Git changes                          Inherited; the object still gets no file
+//	Unconfirmed  the live object or Git changes, or a user confirms it   Lapsed
+//	Unseen       the object is written, or an apply succeeds             Unseen
+//	Lapsed       the object is written, or an apply succeeds             Lapsed
+//	Inherited    a write or an apply leaves no listed field edited       Inherited
 type RefusalKind string
 
-// Values of Ground.
+// Values of RefusalKind.
 const (
-	Unwritable  RefusalKind = "refused"     // no line gives the edit
+	Unwritable  RefusalKind = "refused"     // no change of a file renders to the edited value
 	Withheld    RefusalKind = "withheld"    // it has made an object with a value that may come from a Secret
 	Unconfirmed RefusalKind = "unconfirmed" // it is one of too many deletions
 	Unseen      RefusalKind = "unseen"      // the object was missing at the start, and no user is known to have deleted it
@@ -49,13 +49,13 @@ type Refusal struct {
 	Revision int
 }
 
-// HasFields reports whether this process has seen the edit.
+// HasFields reports whether the record has the fields and values of the refused edit, because this process has seen it.
 func (f Refusal) HasFields() bool {
 	return f.Kind != Unseen && f.Kind != Inherited && f.Kind != Lapsed
 }
 
-// inherit adds a refusal of a status. Only the limit on deletions refuses an edit as Unsafe without a file.
-func (l *Ledger) inherit(e v1alpha1.RefusedEdit) {
+// loadRefusal adds a record for an entry of status.refused. The code Unsafe without a file means an unconfirmed deletion.
+func (l *Ledger) loadRefusal(e v1alpha1.RefusedEdit) {
 	r := l.add(Edit{Author: AuthorOf(e.Author), Intent: writeback.Intent{Object: object.Referred(object.ParseReference(e.Object))}})
 	r.Refusal = Refusal{Kind: Inherited, Code: render.Code(e.Code), File: e.File, Reason: e.Reason, Checksum: e.Checksum}
 	switch {
@@ -64,17 +64,18 @@ func (l *Ledger) inherit(e v1alpha1.RefusedEdit) {
 	case r.Refusal.Code == writeback.Unsafe && e.File == "" && e.Checksum == capture.Fingerprint(nil):
 		r.Refusal.Kind = Lapsed
 	}
-	l.set(r, v1alpha1.EditRefused, e.At.Time)
+	l.setState(r, v1alpha1.EditRefused, e.At.Time)
 }
 
-// RefuseUnseen adds a missing object whose deletion has no author.
+// RefuseUnseen records a refusal for an object that Git has and the cluster lacks, if no user is known to have deleted it.
 func (l *Ledger) RefuseUnseen(id object.Identity, now time.Time) {
 	if l.refusalOf(id) == nil {
-		l.inherit(v1alpha1.RefusedEdit{Object: id.String(), Code: v1alpha1.RefusalCode(writeback.Unseen), At: metav1.NewTime(now), Checksum: capture.Fingerprint(nil)})
+		l.loadRefusal(v1alpha1.RefusedEdit{Object: id.String(), Code: v1alpha1.RefusalCode(writeback.Unseen), At: metav1.NewTime(now), Checksum: capture.Fingerprint(nil)})
 	}
 }
 
-// refusalOf returns the refused edit of an object, or nil. There is one at most, because an apply cannot take back only some.
+// refusalOf returns the refused edit of an object, or nil. An object has at most one, because an apply resets all its refused
+// changes together.
 func (l *Ledger) refusalOf(id object.Identity) *Record {
 	for _, r := range l.Of(id) {
 		if r.State == v1alpha1.EditRefused {
@@ -84,8 +85,8 @@ func (l *Ledger) refusalOf(id object.Identity) *Record {
 	return nil
 }
 
-// refuse lets r take the place of the object's earlier refusal, with those of its changes that are still live. If r sets them all
-// back, the object has no refusal any more.
+// refuse makes r the one refused record of its object. r takes over those changes of an earlier refusal that are still live.
+// Example: a scale from 2 to 3 was refused, and r scales back to 2. Then no change is left, and r is Obsolete.
 func (l *Ledger) refuse(r *Record, refusal Refusal, now time.Time) {
 	earlier, state := l.refusalOf(r.Intent.Object), v1alpha1.EditRefused
 	switch {
@@ -114,7 +115,7 @@ func (l *Ledger) refuse(r *Record, refusal Refusal, now time.Time) {
 		l.remove(earlier)
 	}
 	r.Refusal = refusal
-	l.set(r, state, now)
+	l.setState(r, state, now)
 	if state == v1alpha1.EditRefused {
 		l.news = append(l.news, *r)
 	}
@@ -124,7 +125,7 @@ func liveChanges(changes []object.Change, live map[string]any) []object.Change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c object.Change) bool { return !c.In(live) })
 }
 
-// endRefusalsBy removes from the object's refusal what a later edit has set with success.
+// endRefusalsBy removes from an object's refusal the changes that a later edit has brought to Git.
 func (l *Ledger) endRefusalsBy(later *Record, now time.Time) {
 	r := l.refusalOf(later.Intent.Object)
 	if r == nil {
@@ -139,12 +140,12 @@ func (l *Ledger) endRefusalsBy(later *Record, now time.Time) {
 	})
 	nothingLeft := hadChanges && len(r.Intent.Changes) == 0
 	if nothingLeft || later.Confirmed {
-		l.set(r, v1alpha1.EditObsolete, now)
+		l.setState(r, v1alpha1.EditObsolete, now)
 	}
 }
 
-// NoteReplan takes the plan of refused edits on a new tip. A refusal ends if the document has the edit's value now, or another new
-// value in its place. If the edit could be written now, it stays refused, because the tip may be newer than the edit.
+// NoteReplan records the result of planning refused edits again on a new tip. A refusal ends if a push has changed its field in
+// the document, to any value. If the edit could be written now, it stays refused, because the tip may be newer than the edit.
 func (l *Ledger) NoteReplan(refused []Record, tip string, plan writeback.Result, failure error, now time.Time) {
 	for _, asked := range refused {
 		stays := failure != nil || slices.Contains(plan.Written, asked.Intent.Object) ||
@@ -154,12 +155,13 @@ func (l *Ledger) NoteReplan(refused []Record, tip string, plan writeback.Result,
 	}
 }
 
-// NoteRefusalCheck takes the copy of a refused edit with a new Tip or Revision, and whether that has ended the refusal.
+// NoteRefusalCheck ends a refusal, or else stores the Tip and Revision with which it was compared. asked is a copy of its record.
+// It does nothing if a newer refusal has replaced that record.
 func (l *Ledger) NoteRefusalCheck(asked Record, ended bool, now time.Time) {
 	switch r := l.refusalOf(asked.Intent.Object); {
 	case r == nil, r.ID != asked.ID:
 	case ended:
-		l.set(r, v1alpha1.EditObsolete, now)
+		l.setState(r, v1alpha1.EditObsolete, now)
 	default:
 		r.Refusal = asked.Refusal
 	}
@@ -178,8 +180,11 @@ func refusedAgain(in writeback.Intent, again writeback.Refusal) bool {
 // Live returns a watched object, or nil.
 type Live func(object.Identity) *unstructured.Unstructured
 
-// LiveRefusals returns the refused edits that the live objects still have, newest first, each with only its live changes. It ends the
-// refusals from before the start whose objects have changed, unless blind; and all of them if outdated. One with an edited field stays.
+// LiveRefusals returns the refused edits that the live objects still have, newest first, each with only its live changes.
+//
+// It also removes a refusal from before the start if the object has none of its listed fields any more, and has changed. blind
+// means that the watches may be behind, so that a change proves nothing. outdated means that an apply or a push has happened
+// since the start, which counts as a change.
 func (l *Ledger) LiveRefusals(live Live, blind, outdated bool) (standing []Record) {
 	for _, r := range slices.Backward(l.In(v1alpha1.EditRefused)) {
 		obj := live(r.Intent.Object)
@@ -191,7 +196,7 @@ func (l *Ledger) LiveRefusals(live Live, blind, outdated bool) (standing []Recor
 			r.Refusal.Checksum = capture.Fingerprint(obj) // an older release has stored one of the content
 		case blind && len(r.refusedBefore) > 0: // the comparison needs the old checksum
 		case len(edited) > 0:
-			r.Refusal.Checksum, r.debt.fields = capture.Fingerprint(obj), edited
+			r.Refusal.Checksum, r.owed.fields = capture.Fingerprint(obj), edited
 		case outdated, !blind:
 			l.remove(r)
 			continue
@@ -206,7 +211,7 @@ func (l *Ledger) LiveRefusals(live Live, blind, outdated bool) (standing []Recor
 	return standing
 }
 
-// stillEdited returns those of refusedBefore that an object has. live may be nil.
+// stillEdited returns the fields of refusedBefore that are still edited in the live object. live may be nil.
 func (r *Record) stillEdited(live *unstructured.Unstructured, applied bool) []v1alpha1.UndoneField {
 	if live == nil {
 		return nil
@@ -228,7 +233,8 @@ func (l *Ledger) WithheldObjects() []string {
 	return slices.Compact(names)
 }
 
-// Withholds reports whether the object of an intent was withheld before the start. One that is made anew is not any more.
+// Withholds reports whether an object got no file before the start, because it had a secret value. If the intent creates the
+// object anew, the ledger forgets that.
 func (l *Ledger) Withholds(in writeback.Intent) bool {
 	i := slices.Index(l.withheld, in.Object.String())
 	if i >= 0 && in.Made {

@@ -9,16 +9,17 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// among returns the records of an object that these copies stand for. The record of an undo has no ID, so the commit counts too.
-func (l *Ledger) among(ref v1alpha1.ObjectReference, copies []Record) []*Record {
+// originalsOf returns the records of an object from which these copies were made. The record of an undo has no ID, so the commit
+// must match too.
+func (l *Ledger) originalsOf(ref v1alpha1.ObjectReference, copies []Record) []*Record {
 	return slices.DeleteFunc(slices.Clone(l.byObject[ref]), func(r *Record) bool {
 		return !slices.ContainsFunc(copies, func(c Record) bool { return c.ID == r.ID && c.Commit.Commit == r.Commit.Commit })
 	})
 }
 
-// SetRestored notes whether a live object is rid of the edits that an undo takes back. The commit of the undo may come later.
+// SetRestored notes whether holdfast undo has removed these edits from the live object. The commit of the undo may come later.
 func (l *Ledger) SetRestored(ref v1alpha1.ObjectReference, edits []Record, restored bool) {
-	for _, r := range l.among(ref, edits) {
+	for _, r := range l.originalsOf(ref, edits) {
 		r.Restored = restored
 	}
 }
@@ -30,16 +31,17 @@ func (l *Ledger) NoteRecreated(ref v1alpha1.ObjectReference, uid types.UID) {
 	}
 }
 
-// Withdraw ends an edit that is in no write of the branch worker. It reports false if the edit has left the state of its copy.
+// Withdraw makes an edit Undone that the branch worker is not writing, such as a refused one. edit is a copy of its record. It
+// reports false if the state has changed since that copy was made.
 func (l *Ledger) Withdraw(edit Record, now time.Time) bool {
 	r := l.find(edit.Edit)
 	if r == nil || r.State != edit.State {
 		return false
 	}
 	if len(r.Intent.Changes) > 0 {
-		r.debt.fields = fieldsOf(r.Intent, false)
+		r.owed.fields = fieldsOf(r.Intent, false)
 	}
-	l.set(r, v1alpha1.EditUndone, now)
+	l.setState(r, v1alpha1.EditUndone, now)
 	return true
 }
 

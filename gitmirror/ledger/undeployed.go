@@ -10,14 +10,14 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
-// Undeployed is an edit that no run has dealt with. Remove marks each field that it has added. In the state Applied, the values
-// agree with Git, and only their owner does not.
+// Undeployed is an edit that no run has dealt with. In its Fields, Remove marks those that the edit has added. The state Applied
+// means here that the live values agree with Git, but the editor's field manager still owns them.
 type Undeployed struct {
 	v1alpha1.UndeployedObject
 	Since    time.Time       // when it got its state
-	Commit   string          // by which the branch has it, or had it; may be ""
-	Base     string          // if it cannot be pushed, or was proposed since the start: the newest commit that is older than the edit
-	Values   []object.Change // of Document; unknown after a restart
+	Commit   string          // the result of CommitOnBranch
+	Base     string          // the tip when its push got stuck, or when this process proposed it; else ""
+	Values   []object.Change // the changes of Helm values in Document; unknown after a restart
 	Changes  []object.Change // of the live object; unknown after a restart
 	Gone     bool            // it is a deletion
 	Restored bool            // holdfast undo has set the live object back
@@ -37,12 +37,12 @@ func (u Undeployed) IsIn(objects []v1alpha1.ObjectReference) bool {
 }
 
 func (r *Record) undeployed() Undeployed {
-	u := Undeployed{Since: r.Since, Commit: CommitOnBranch(r.view()), Base: r.debt.base, Gone: r.Intent.Gone, Restored: r.Restored}
+	u := Undeployed{Since: r.Since, Commit: CommitOnBranch(r.statusEntry()), Base: r.owed.base, Gone: r.Intent.Gone, Restored: r.Restored}
 	u.Changes = r.Intent.Changes
 	var release v1alpha1.NamespacedReference
 	switch values := r.Intent.Values; {
-	case r.debt.inherited != nil:
-		u.UndeployedObject = *r.debt.inherited
+	case r.owed.stored != nil:
+		u.UndeployedObject = *r.owed.stored
 	case values != nil:
 		release, u.Document, u.Values = values.Release, new(values.Document.Reference()), values.Changes
 	case r.MissingValues != nil && !r.MissingValues.OfApplication:
@@ -54,16 +54,16 @@ func (r *Record) undeployed() Undeployed {
 		u.HelmRelease = &release
 	}
 	u.ObjectReference, u.Version, u.UID = r.Intent.Object.Reference(), cmp.Or(r.Intent.Object.Version, u.Version), string(r.UID)
-	u.State, u.Fields, u.Created = r.State, r.debt.fields, r.debt.created
-	if r.debt.open() {
-		u.Edit = stampOf(r.debt.at)
+	u.State, u.Fields, u.Created = r.State, r.owed.fields, r.owed.created
+	if r.owed.isOpen() {
+		u.Edit = stampOf(r.owed.last)
 	}
 	u.Proposed = r.Commit.Review != nil
 	switch r.State {
 	case v1alpha1.EditInReview:
 		u.Pending = *cmp.Or(r.pending, &Pending{Fields: u.Fields})
 	case v1alpha1.EditUndone:
-		if r.Restored && !r.debt.given && !r.Commit.Helm.HasSideEffects() {
+		if r.Restored && !r.owed.hadRun && !r.Commit.Helm.HasSideEffects() {
 			u.State = v1alpha1.EditApplied
 		}
 	case v1alpha1.EditUpgrading, v1alpha1.EditUpgradeFailed, v1alpha1.EditOverridden, v1alpha1.EditObsolete:
@@ -73,36 +73,38 @@ func (r *Record) undeployed() Undeployed {
 	return u
 }
 
-// Undeployed returns the edits that no run has dealt with, oldest first. refused is the result of Standing.
+// Undeployed returns the edits that no run has dealt with, oldest first, and then the refused edits. refused is the result of
+// LiveRefusals.
 func (l *Ledger) Undeployed(refused []Record) (all []Undeployed) {
 	for _, r := range l.records {
-		inReview := r.State == v1alpha1.EditInReview && l.proposes(r)
-		if r.debt.open() || inReview {
+		inReview := r.State == v1alpha1.EditInReview && l.proposesChange(r)
+		if r.owed.isOpen() || inReview {
 			all = append(all, r.undeployed())
 		}
 	}
 	for _, r := range refused {
 		if r.Refusal.HasFields() {
-			r.debt.fields = slices.Concat(r.refusedBefore, changedFieldsOf(r.Intent))
+			r.owed.fields = slices.Concat(r.refusedBefore, changedFieldsOf(r.Intent))
 		}
-		r.debt.created = false
-		if len(r.debt.fields) > 0 {
+		r.owed.created = false
+		if len(r.owed.fields) > 0 {
 			all = append(all, r.undeployed())
 		}
 	}
 	return all
 }
 
-// UnpushedAtRisk is Undeployed for the edits that wait for their push. stuckAt is the tip if none can be pushed. If it is "", only the
-// edits of HelmReleases count, because no other write comes before their push. So do those on their way to a pull request,
-// because no repair would follow a run that is under way.
+// UnpushedAtRisk returns the Waiting edits that a write could reset before their push. stuckAt is the tip if pushes fail; then
+// all are at risk. If stuckAt is "", applies wait for the push, and only two kinds are at risk. helm-controller is not held, so
+// it may reset an edit of a HelmRelease. And if a running apply resets an edit that goes to a pull request, no later apply
+// repairs that.
 func (l *Ledger) UnpushedAtRisk(stuckAt string) (all []Undeployed) {
 	for _, r := range l.In(v1alpha1.EditWaiting) {
-		r.debt.base = cmp.Or(r.debt.base, stuckAt)
+		r.owed.base = cmp.Or(r.owed.base, stuckAt)
 		hasValues := r.Intent.Values.OfHelmRelease() && r.Intent.Values.Refusal == nil
 		unwritable := r.Intent.Values != nil && r.Intent.Values.Refusal != nil
 		proposed := l.settings.KeepsFields() && l.reviews && !r.Initial && !unwritable
-		if r.debt.base != "" || hasValues || proposed {
+		if r.owed.base != "" || hasValues || proposed {
 			u := r.undeployed()
 			u.Proposed = proposed
 			u.Fields, u.Created = changedFieldsOf(r.Intent), r.Intent.Made || r.Intent.Create
@@ -113,4 +115,4 @@ func (l *Ledger) UnpushedAtRisk(stuckAt string) (all []Undeployed) {
 }
 
 // OwedToRun returns the fields and the document of an edit, also after a restart. It reports whether a run has yet to deal with the edit.
-func (r *Record) OwedToRun() (Undeployed, bool) { return r.undeployed(), r.debt.open() }
+func (r *Record) OwedToRun() (Undeployed, bool) { return r.undeployed(), r.owed.isOpen() }

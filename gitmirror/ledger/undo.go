@@ -14,8 +14,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// An undo in the request of its edit cancels that edit at once. In another request it is an edit in review itself, and the edit
-// that it takes back keeps its state until the merge.
+// If an undo goes to the pull request that has its edit, the edit is Undone at once. If it goes to another pull request, the undo
+// is InReview itself, and the edit keeps its state until the merge.
 
 // Undoing is what the commit of an undo takes back.
 type Undoing struct {
@@ -34,32 +34,34 @@ func ShareRequest(a, b v1alpha1.CommittedEdit) bool {
 	return a.Review != nil && b.Review != nil && a.Review.Branch == b.Review.Branch
 }
 
-// Cancels reports whether a commit takes an edit out of its request.
+// Cancels reports whether a commit is the undo of an edit in the same pull request.
 func Cancels(undo, edit v1alpha1.CommittedEdit) bool {
 	return Undoes(undo, edit) && ShareRequest(undo, edit)
 }
 
-// proposes reports whether a record asks its request for a change, as all do but an undo that Cancels.
-func (l *Ledger) proposes(r *Record) bool {
+// proposesChange reports whether a record adds a change to its pull request. Only an undo of an edit in that pull request does
+// not.
+func (l *Ledger) proposesChange(r *Record) bool {
 	return r.Commit.Undoes == "" || !slices.ContainsFunc(l.records, func(edit *Record) bool { return Cancels(r.Commit, edit.Commit) })
 }
 
-// isEndedBy reports whether an undo has taken the edit back, and still counts.
+// isEndedBy reports whether an undo has taken the edit back, and was not taken back itself.
 func (r *Record) isEndedBy(undo *Record) bool {
 	if Cancels(undo.Commit, r.Commit) {
 		return undo.State != v1alpha1.EditUndone
 	}
-	return Undoes(undo.Commit, r.Commit) && CommitOnBranch(undo.view()) != "" && editstate.For(undo.State).Stage != editstate.TakenBack
+	return Undoes(undo.Commit, r.Commit) && CommitOnBranch(undo.statusEntry()) != "" && editstate.For(undo.State).Stage != editstate.TakenBack
 }
 
-// followUndo ends the edits that an undo takes back. If the undo is itself taken back, they count again.
-func (l *Ledger) followUndo(undo *Record, now time.Time) {
+// updateUndoneEdits makes the edits Undone that an undo takes back. If the undo is itself taken back, they get their earlier
+// states again. It does nothing for a record that is no undo.
+func (l *Ledger) updateUndoneEdits(undo *Record, now time.Time) {
 	if undo.Commit.Undoes == "" {
 		return
 	}
-	declined := undo.State == v1alpha1.EditNotMerged && undo.debt.first.IsZero() && l.proposes(undo)
+	declined := undo.State == v1alpha1.EditNotMerged && undo.owed.first.IsZero() && l.proposesChange(undo)
 	if declined { // a run must bring the edit back
-		undo.debt.first, undo.debt.at = now, now
+		undo.owed.first, undo.owed.last = now, now
 	}
 	for _, r := range l.records[:slices.Index(l.records, undo)] {
 		if !Undoes(undo.Commit, r.Commit) {
@@ -67,39 +69,40 @@ func (l *Ledger) followUndo(undo *Record, now time.Time) {
 		}
 		r.Restored = r.Restored && !declined
 		switch ended := slices.ContainsFunc(l.records, r.isEndedBy); {
-		case ended == (r.end == v1alpha1.EditUndone):
+		case ended == (r.fixedState == v1alpha1.EditUndone):
 			continue
 		case ended:
-			r.end = v1alpha1.EditUndone
+			r.fixedState = v1alpha1.EditUndone
 		case r.Commit.InReview():
-			r.end, r.debt.first, r.debt.at = "", time.Time{}, time.Time{}
+			r.fixedState, r.owed.first, r.owed.last = "", time.Time{}, time.Time{}
 		default:
-			r.end = ""
+			r.fixedState = ""
 		}
-		l.restate(r, now)
-		l.followUndo(r, now)
+		l.updatePushedState(r, now)
+		l.updateUndoneEdits(r, now)
 	}
 }
 
-// takeUndo completes the record of an undo that has gone to a review branch. Each needs its fields, because one that misses the
-// merge of its edit goes on to the next request.
-func (l *Ledger) takeUndo(undo *Record, o Outcome) {
+// completeUndoInReview gives the record of an undo on a review branch its fields. It needs them if its edit is merged without it,
+// because the undo then goes on to the next pull request.
+func (l *Ledger) completeUndoInReview(undo *Record, o Outcome) {
 	if undo.Commit.Undoes == "" || undo.Commit.Review == nil {
 		return
 	}
-	edits := l.among(undo.Commit.Object, o.Undo.Edits)
-	undo.reverse(edits, o.Undo.Objects)
+	edits := l.originalsOf(undo.Commit.Object, o.Undo.Edits)
+	undo.setOppositeOf(edits, o.Undo.Objects)
 	for _, r := range edits {
 		if r.Commit.Commit != undo.Commit.Undoes && ShareRequest(r.Commit, undo.Commit) { // the commit names only the newest
-			r.end = v1alpha1.EditUndone
-			l.restate(r, o.At)
+			r.fixedState = v1alpha1.EditUndone
+			l.updatePushedState(r, o.At)
 		}
 	}
 }
 
-// reverse gives the record of an undo the opposite of its edits. After a restart, only the plan has their fields.
-func (r *Record) reverse(edits []*Record, planned []v1alpha1.UndoneObject) {
-	r.Intent.Gone, r.debt.created = r.Commit.Action == v1alpha1.EditDelete, r.Commit.Action == v1alpha1.EditCreate
+// setOppositeOf gives the record of an undo the reversed changes of its edits. After a restart the edits have no changes, so the
+// fields come from the plan of the undo.
+func (r *Record) setOppositeOf(edits []*Record, planned []v1alpha1.UndoneObject) {
+	r.Intent.Gone, r.owed.created = r.Commit.Action == v1alpha1.EditDelete, r.Commit.Action == v1alpha1.EditCreate
 	if r.Commit.Action != v1alpha1.EditUpdate {
 		return
 	}
@@ -111,11 +114,11 @@ func (r *Record) reverse(edits []*Record, planned []v1alpha1.UndoneObject) {
 			back.Values.Changes = withReversed(back.Values.Changes, values.Changes)
 		}
 	}
-	r.Intent.Values, r.debt.fields = back.Values, fieldsOf(back, false)
+	r.Intent.Values, r.owed.fields = back.Values, fieldsOf(back, false)
 	for _, o := range planned {
 		for _, field := range o.Fields {
 			if len(back.Changes) == 0 && o.Object == r.Commit.Object {
-				r.debt.fields = append(r.debt.fields, v1alpha1.UndoneField{Path: field.Path})
+				r.owed.fields = append(r.owed.fields, v1alpha1.UndoneField{Path: field.Path})
 			}
 		}
 	}
@@ -136,8 +139,8 @@ func (r *Record) MayHaveChanged(field object.Path) bool {
 	if NamesAllFields(r.Commit.ChangedFields()) {
 		return r.CommittedFields().Overlaps(field.String())
 	}
-	isWhole := r.Commit.Action != v1alpha1.EditUpdate || len(r.debt.fields) == 0
-	return isWhole || object.PathsOf(r.debt.fields).Overlaps(field)
+	isWhole := r.Commit.Action != v1alpha1.EditUpdate || len(r.owed.fields) == 0
+	return isWhole || object.PathsOf(r.owed.fields).Overlaps(field)
 }
 
 // NamesAllFields reports whether a status has the full name of each changed field.
@@ -146,7 +149,8 @@ func NamesAllFields(changed v1alpha1.ChangedFields) bool {
 	return len(changed.Fields) > 0 && changed.MoreFields == 0 && !slices.ContainsFunc(changed.Fields, isCut)
 }
 
-// IsNamedIn reports whether a commit message is that of an edit. An undo has no id.
+// IsNamedIn reports whether the trailers of a commit message name an edit, as they still do after a rebase. An undo has no id, so
+// the commit that it undoes identifies it.
 func IsNamedIn(edit v1alpha1.CommittedEdit, message string) bool {
 	if edit.Undoes != "" {
 		return trailer.Undoes.Of(message) == edit.Undoes

@@ -52,7 +52,8 @@ func leavesOf(c object.Change) (leaves []object.Change) {
 	return leaves
 }
 
-// valueNames returns the paths of ValueChanges for a Helm edit, also after a restart.
+// valueNames returns the names of the Helm values that an edit has changed, such as values.image.tag. It works after a restart
+// too.
 func (r *Record) valueNames() (names object.FieldNames) {
 	if r.Intent.Values != nil {
 		return object.ChangedPaths(ValueChanges(r.Intent.Values.Changes...)).Names()
@@ -74,37 +75,39 @@ func (r *Record) valuesAmong(changes []object.Change) []object.Change {
 	return slices.DeleteFunc(ValueChanges(changes...), func(c object.Change) bool { return !own.Overlaps(c.Path.String()) })
 }
 
-// inheritValues notes the values that were superseded before the start, if their fields have left the record then.
-func (r *Record) inheritValues(superseded []v1alpha1.ReviewedObject) {
-	remaining := object.PathsOf(r.debt.fields).Names()
+// findLostValues notes which Helm values of a loaded record a push has superseded. It does nothing if the record still has each
+// field of its commit.
+func (r *Record) findLostValues(superseded []v1alpha1.ReviewedObject) {
+	remaining := object.PathsOf(r.owed.fields).Names()
 	hasLeft := func(name string) bool { return !remaining.Overlaps(name) }
 	if !slices.ContainsFunc(r.CommittedFields(), hasLeft) {
 		return
 	}
 	for _, name := range r.Commit.Helm.Values {
 		one := v1alpha1.CommittedEdit{Helm: &v1alpha1.HelmEdit{Document: r.Commit.Document(), Values: []string{name}}}
-		if isAmong(one, superseded) {
+		if mayBeAmong(one, superseded) {
 			r.lostValues = append(r.lostValues, name)
 		}
 	}
 }
 
-// divideByValues is divide for a Helm edit. If only some of its values have left the request, each of them must show in exactly one
-// changed field, in which no other value shows.
-func (r *Record) divideByValues(changes []object.Change) (stay, left []v1alpha1.UndoneField, certain bool) {
+// splitByProposedValues splits the live fields of a Helm edit into those whose values a pull request still changes, and the
+// others. Example: image.tag: v2 has left the pull request, so the field with nginx:v2 has left too. If only some values have
+// left, the result is certain only if each appears in exactly one changed field, and no proposed value appears there.
+func (r *Record) splitByProposedValues(changes []object.Change) (stay, left []v1alpha1.UndoneField, certain bool) {
 	proposed, own := object.ChangedPaths(changes).Names(), r.valueNames()
 	gone := slices.DeleteFunc(slices.Clone(own), proposed.Overlaps)
 	switch {
 	case len(gone) == 0 && len(proposed) > 0:
-		return r.debt.fields, nil, true
+		return r.owed.fields, nil, true
 	case len(gone) == len(own):
-		return nil, r.debt.fields, true
+		return nil, r.owed.fields, true
 	case r.Intent.Values == nil:
 		return nil, nil, false
 	}
 	var ofGone, ofProposed []object.Change
 	for _, value := range ValueChanges(r.Intent.Values.Changes...) {
-		showing := slices.DeleteFunc(slices.Clone(r.Intent.Changes), func(c object.Change) bool { return !shows(c.Value, value.Value) })
+		showing := slices.DeleteFunc(slices.Clone(r.Intent.Changes), func(c object.Change) bool { return !containsValue(c.Value, value.Value) })
 		switch {
 		case !slices.Contains(gone, value.Path.String()):
 			ofProposed = append(ofProposed, showing...)
@@ -114,7 +117,7 @@ func (r *Record) divideByValues(changes []object.Change) (stay, left []v1alpha1.
 			return nil, nil, false
 		}
 	}
-	for _, field := range r.debt.fields {
+	for _, field := range r.owed.fields {
 		switch {
 		case !object.ChangedPaths(ofGone).Overlaps(object.PathOf(field)):
 			stay = append(stay, field)
@@ -127,8 +130,8 @@ func (r *Record) divideByValues(changes []object.Change) (stay, left []v1alpha1.
 	return stay, left, true
 }
 
-// shows reports whether a live value has a Helm value as a whole word, as an image has its tag.
-func shows(live, value any) bool {
+// containsValue reports whether a live value has a Helm value as a whole word, as nginx:v2 has v2.
+func containsValue(live, value any) bool {
 	spaced := strings.NewReplacer(":", " ", "@", " ", "=", " ", "[", " ", "]", " ")
 	return strings.Contains(spaced.Replace(fmt.Sprintf(" %v ", live)), spaced.Replace(fmt.Sprintf(" %v ", value)))
 }

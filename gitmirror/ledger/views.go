@@ -8,21 +8,21 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-func (r *Record) view() v1alpha1.CommittedEdit {
+func (r *Record) statusEntry() v1alpha1.CommittedEdit {
 	e := r.Commit
 	e.State = r.State
 	return e
 }
 
-func views(records []*Record) (edits []v1alpha1.CommittedEdit) {
+func statusEntries(records []*Record) (edits []v1alpha1.CommittedEdit) {
 	for _, r := range records {
-		edits = append(edits, r.view())
+		edits = append(edits, r.statusEntry())
 	}
 	return edits
 }
 
-// parts returns the newest selected record of each Part, newest first.
-func (l *Ledger) parts(selects func(*Record) bool) (records []*Record) {
+// newestOfEachPart returns the newest selected record of each CommitPart, newest first.
+func (l *Ledger) newestOfEachPart(selects func(*Record) bool) (records []*Record) {
 	known := map[CommitPart]bool{}
 	for _, r := range slices.Backward(l.records) {
 		if selects(r) && !known[CommitPartOf(r.Commit)] {
@@ -33,18 +33,22 @@ func (l *Ledger) parts(selects func(*Record) bool) (records []*Record) {
 }
 
 // Committed returns all pushed edits, newest first.
-func (l *Ledger) Committed() []v1alpha1.CommittedEdit { return views(l.parts((*Record).Pushed)) }
+func (l *Ledger) Committed() []v1alpha1.CommittedEdit {
+	return statusEntries(l.newestOfEachPart((*Record).Pushed))
+}
 
-// Listed is Committed within the bounds of a status. The edits that are still needed stay, so that they outlive a restart.
+// Listed returns the pushed edits that fit into a status, newest first. It leaves out finished edits first, so that the others
+// outlive a restart.
 func (l *Ledger) Listed() []v1alpha1.CommittedEdit {
-	edits := views(l.listed())
+	edits := statusEntries(l.listed())
 	for i, e := range edits {
 		edits[i].State = l.stateOfPart(e)
 	}
 	return edits
 }
 
-// stateOfPart returns the state of all edits of a Part, given the newest. The Part is not live while an apply has undone one of them.
+// stateOfPart returns the one state that a status shows for all edits of a CommitPart. That is the state of the newest, unless
+// that edit is live and an apply has reset an older one.
 func (l *Ledger) stateOfPart(newest v1alpha1.CommittedEdit) v1alpha1.EditState {
 	live := []v1alpha1.EditState{v1alpha1.EditCommitted, v1alpha1.EditNotDeployed, v1alpha1.EditApplied}
 	if !slices.Contains(live, newest.State) {
@@ -60,19 +64,20 @@ func (l *Ledger) stateOfPart(newest v1alpha1.CommittedEdit) v1alpha1.EditState {
 
 func (l *Ledger) listed() []*Record {
 	perObject := map[v1alpha1.ObjectReference]int{}
-	records := slices.DeleteFunc(l.parts((*Record).Pushed), func(r *Record) bool {
+	records := slices.DeleteFunc(l.newestOfEachPart((*Record).Pushed), func(r *Record) bool {
 		perObject[r.Commit.Object]++
 		return perObject[r.Commit.Object] > v1alpha1.MaxEditsPerObject
 	})
 	for i := len(records) - 1; i > 0 && len(records) > v1alpha1.MaxCommittedEdits; i-- {
-		if !records[i].needed() {
+		if !records[i].needsAction() {
 			records = slices.Delete(records, i, i+1)
 		}
 	}
 	return records[:min(len(records), v1alpha1.MaxCommittedEdits)]
 }
 
-// Waiting returns the first objects whose edits have their authors and are not pushed, and the number of all such edits.
+// Waiting returns one entry for each object with an edit that is FindingValues or Waiting, up to the bound of a status. count is
+// the number of all such edits.
 func (l *Ledger) Waiting() (first []v1alpha1.WaitingEdit, count int32) {
 	for _, r := range l.records {
 		if len(first) == v1alpha1.MaxWaitingEdits {
@@ -92,7 +97,7 @@ type StuckObject struct {
 	Gone   bool // its newest edit is a deletion
 }
 
-// Stuck returns the objects through which an apply would undo the edits that the branch worker has, oldest first.
+// Stuck returns the objects whose apply would reset a Waiting edit, oldest first.
 func (l *Ledger) Stuck() (objects []StuckObject) {
 	places := map[object.Identity]int{}
 	for _, r := range l.In(v1alpha1.EditWaiting) {

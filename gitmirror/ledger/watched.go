@@ -12,18 +12,16 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// In the mode Watch, the way of an edit ends after its plan. An edit that would be refused takes the same way, so that its record
+// In the mode Watch, an edit is planned and never committed. An edit that would be refused becomes Watched too, so that its record
 // outlives the next apply.
-//
-//	Waiting ─► Watched ─► WatchedUndone or WatchedReplaced
 
 var watchedStates = []v1alpha1.EditState{v1alpha1.EditWatched, v1alpha1.EditWatchedUndone, v1alpha1.EditWatchedReplaced}
 
 // IsWatched reports whether the edit was planned in the mode Watch.
 func (r *Record) IsWatched() bool { return slices.Contains(watchedStates, r.State) }
 
-// inheritWatched adds the watched edits of a status.
-func (l *Ledger) inheritWatched(edits []v1alpha1.WatchedEdit) {
+// loadWatched adds the watched edits of a status.
+func (l *Ledger) loadWatched(edits []v1alpha1.WatchedEdit) {
 	for _, e := range slices.Backward(edits[:min(len(edits), v1alpha1.MaxWatchedEdits)]) {
 		if !slices.Contains(watchedStates, e.State) { // a tenant may be able to write a status
 			continue
@@ -31,12 +29,12 @@ func (l *Ledger) inheritWatched(edits []v1alpha1.WatchedEdit) {
 		intent := writeback.Intent{Object: object.Referred(e.Object), Gone: e.Action == v1alpha1.EditDelete}
 		r := l.add(Edit{ID: ID(e.ID), Author: AuthorOf(e.Author), Intent: intent})
 		r.Watched = e
-		l.set(r, e.State, e.At.Time)
+		l.setState(r, e.State, e.At.Time)
 	}
 }
 
-// watch takes the plan of an edit. A later write may have ended the edit already.
-func (l *Ledger) watch(r *Record, o Outcome) {
+// notePreview records what an edit would change in Git. A later write may have ended the edit already.
+func (l *Ledger) notePreview(r *Record, o Outcome) {
 	isKnown := func(other *Record) bool { return other.State == v1alpha1.EditWatched }
 	if r.Initial && slices.ContainsFunc(l.Of(r.Intent.Object), isKnown) { // each start finds the object again
 		l.remove(r)
@@ -56,17 +54,17 @@ func (l *Ledger) watch(r *Record, o Outcome) {
 	l.setWatched(r, e.State, o.At)
 }
 
-// setWatched is set, with an Event for a new edit and for one that the applier has undone.
+// setWatched changes the state of a watched edit. It queues an Event if the edit is new, or if the applier has undone it.
 func (l *Ledger) setWatched(r *Record, state v1alpha1.EditState, now time.Time) {
 	isNews := r.State != state && state != v1alpha1.EditWatchedReplaced && !r.Watched.Existing
-	l.set(r, state, now)
+	l.setState(r, state, now)
 	if isNews {
 		l.news = append(l.news, *r)
 	}
 }
 
-// standingBefore returns the edits of an object that were seen before a time, and that no write has ended.
-func (l *Ledger) standingBefore(id object.Identity, seen time.Time) (records []*Record) {
+// liveEditsBefore returns the edits of an object that were seen before a time, and that no write has ended.
+func (l *Ledger) liveEditsBefore(id object.Identity, seen time.Time) (records []*Record) {
 	for _, r := range l.Of(id) {
 		isEdit := r.Unpushed() || r.State == v1alpha1.EditWatched
 		if isEdit && r.Watched.EndedAt == nil && r.Seen.Before(seen) {
@@ -82,7 +80,7 @@ func (l *Ledger) EndWatched(c capture.Candidate, byApplier bool) (ended bool) {
 	if byApplier {
 		state = v1alpha1.EditWatchedUndone
 	}
-	for _, r := range l.standingBefore(c.Intent().Object, c.Seen) {
+	for _, r := range l.liveEditsBefore(c.Intent().Object, c.Seen) {
 		if !r.endsWith(c, byApplier) {
 			continue
 		}
@@ -95,7 +93,8 @@ func (l *Ledger) EndWatched(c capture.Candidate, byApplier bool) (ended bool) {
 	return ended
 }
 
-// endsWith reports whether a write ends a watched edit. An applier does that with one field, and another writer only with all.
+// endsWith reports whether a write ends a watched edit. An applier ends it by changing one of its fields. Another writer must
+// change all of them.
 func (r *Record) endsWith(c capture.Candidate, byApplier bool) bool {
 	if r.Intent.Gone || c.Gone() {
 		return r.Intent.Gone != c.Gone()
@@ -124,10 +123,11 @@ func (r *Record) endsWith(c capture.Candidate, byApplier bool) bool {
 	return lost && !kept
 }
 
-// EarlierWatchedChanges returns the changes of earlier edits that an edit builds on. Git would have them in the mode Mirror.
+// EarlierWatchedChanges returns the changes of earlier watched edits that overlap an edit. Git would have them in the mode
+// Mirror.
 func (l *Ledger) EarlierWatchedChanges(e Edit) (changes []object.Change) {
 	isApart := func(c object.Change) bool { return !slices.ContainsFunc(e.Intent.Changes, c.Touches) }
-	for _, r := range l.standingBefore(e.Intent.Object, e.Seen) {
+	for _, r := range l.liveEditsBefore(e.Intent.Object, e.Seen) {
 		changes = object.Join(changes, slices.DeleteFunc(slices.Clone(r.Intent.Changes), isApart))
 	}
 	return changes
@@ -141,7 +141,8 @@ func (l *Ledger) Watched() (edits []v1alpha1.WatchedEdit) {
 	return edits
 }
 
-// listedWatched puts the objects from before the start last, so that they displace no edit.
+// listedWatched returns the watched records that fit into a status. Objects that existed before the start come last, so that they
+// displace no edit.
 func (l *Ledger) listedWatched() []*Record {
 	var edits, existing []*Record
 	perObject := map[v1alpha1.ObjectReference]int{}

@@ -16,11 +16,11 @@ type Branch struct {
 	Queue
 	Name, Tip    string
 	Ready        bool // the worker knows the tip and the target, and has pushed what it can of the edits from before the start
-	ForeignMoves int
+	ForeignMoves int  // how often a fetch has found commits of other clients
 	MovedAt      time.Time
-	Proposal     *pullrequest.State
-	Outdated     bool
-	Remedy       string // what to do about Rejected, if its text names a known cause
+	Proposal     *pullrequest.State // nil if the target has no pull requests
+	Outdated     bool               // Proposal lacks the newest push to a review branch
+	Remedy       string             // what to do about Rejected, if its text names a known cause
 
 	Err        error
 	ErrSince   time.Time
@@ -29,7 +29,7 @@ type Branch struct {
 	JournalErr error
 }
 
-// Queue is how the writes of one target stand in the branch worker.
+// Queue is the state of one target's writes in the branch worker.
 type Queue struct {
 	Busy       bool      // a commit window is open, or a write is not settled
 	StuckSince time.Time // since when none of these can be pushed; zero if one can
@@ -55,8 +55,8 @@ func (e BranchReported) fold(s *State) {
 	for _, o := range e.Outcomes {
 		s.Ledger.NoteOutcome(o)
 	}
-	if p := e.Branch.Proposal; p != s.followed { // each snapshot has its own
-		s.followed = p
+	if p := e.Branch.Proposal; p != s.notedRequests { // each snapshot has its own
+		s.notedRequests = p
 		s.Ledger.NotePullRequests(p, e.Branch.Outdated, s.now)
 	}
 	if len(e.Outcomes) > 0 {
@@ -80,8 +80,8 @@ func (b Branch) Unfetchable(now time.Time) bool {
 	return b.FetchFails && now.Sub(b.ErrSince) >= FetchPatience
 }
 
-// errors returns what the failures of a branch mean for the target. A lasting one concerns each target. A failed push concerns
-// only the targets that have edits.
+// errors returns the failures of the branch that this target reports. Each target reports a Lasting error. Only a target with
+// waiting edits reports a failed push.
 func (b Branch) errors(now time.Time) (pushErr, fetchErr string) {
 	if b.Rejected != nil {
 		pushErr = whyRejected(b)
@@ -96,14 +96,14 @@ func (b Branch) errors(now time.Time) (pushErr, fetchErr string) {
 	return pushErr, fetchErr
 }
 
-// told is what the user knows already of the branch.
+// told remembers which Events about the branch were sent, so that none is repeated.
 type told struct {
 	rejected     ledger.Author // of the newest rejected commits
 	pushedBefore *string       // the target's newest commit at that rejection; nil: PushRecovered is not due
 	journal      bool
 }
 
-// tellRejection tells once of each author whose commits the server rejects, and of the end of that.
+// tellRejection sends one Event when the server begins to reject an author's commits, and one when a push succeeds again.
 func (s *State) tellRejection(b Branch) {
 	if b.Rejected == nil {
 		s.told.rejected = ledger.Author{}

@@ -16,31 +16,33 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// phase is how far the comparison has come, which finds the edits that users made while gitmirror did not run, and that no
-// watch replays. Until it has ended, the target counts as blind, so that no apply undoes them. A restart in any phase finds them again.
+// phase is the progress of the comparison. The comparison finds the edits that users made while gitmirror did not run, and that
+// no watch replays. Until it has ended, the Report says Blind, so that no apply undoes them. A restart in any phase finds them
+// again.
 //
-// The phases follow each other in this order. The comparison waits again after a failed Search, when a watch changes its
+// The phases follow each other in this order. The comparison waits again after a failed EditSearch, when a watch changes its API
 // version after the end, and for the changes from before a hold.
 type phase int
 
 const (
-	waiting   phase = iota // for the watches, the tip and the applied commit
-	searching              // a Search reads Git
-	naming                 // the edits that it has found wait for their authors
+	waiting     phase = iota // for the watches, the tip and the applied commit
+	searching                // an EditSearch reads Git
+	attributing              // the edits that it has found wait for their authors
 	compared
 )
 
-// comparison is the state of the comparison.
+// comparison is the state of the search for edits from before the start.
 type comparison struct {
 	phase phase
-	err   error     // why the last Search has failed
+	err   error     // why the last EditSearch has failed
 	since time.Time // when the watches began
 
 	existing existing
 }
 
-// changedSince reports whether a user has changed the same value again since the start. That is newer than a found edit.
-func (s *State) changedSince(id object.Identity, field object.Path) bool {
+// editedSinceStart reports whether the watch has brought an edit that overlaps a field. Such an edit is newer than one that the
+// comparison finds. A nil field is the whole object.
+func (s *State) editedSinceStart(id object.Identity, field object.Path) bool {
 	return slices.ContainsFunc(s.Ledger.Of(id), func(r *ledger.Record) bool {
 		watched := !r.Initial && !r.Found && r.Seen.After(s.comparison.since)
 		isWhole := len(r.Intent.Changes) == 0 // a creation or a deletion
@@ -48,39 +50,39 @@ func (s *State) changedSince(id object.Identity, field object.Path) bool {
 	})
 }
 
-// beginComparison asks for a Search as soon as all that it needs is known.
+// beginComparison asks for an EditSearch as soon as all that it needs is known.
 func (s *State) beginComparison(w World) {
-	if s.isDueAgain() && s.comparison.phase == compared {
+	if s.existingNeedsComparison() && s.comparison.phase == compared {
 		s.comparison.phase = waiting
 	}
 	switch {
-	case s.comparison.phase != waiting, s.stopping, !w.watching(), s.replays():
-	case s.hasNoGap() && w.Branch.Ready && !s.choosingVersions() && !s.isDueAgain():
+	case s.comparison.phase != waiting, s.stopping, !w.watching(), s.isReplaying():
+	case s.hasNoGap() && w.Branch.Ready && !s.choosingVersions() && !s.existingNeedsComparison():
 		s.comparison.phase = compared
 	case s.spec.Unheld:
 	case !s.spec.Compare:
 		s.comparison = comparison{phase: compared, existing: s.comparison.existing}
 	case w.Branch.Ready && s.spec.Applied != "" && !s.choosingVersions():
 		s.comparison.phase = searching
-		s.out.EditSearch = &EditSearch{Spec: s.spec, Tip: w.Branch.Tip, Live: w.live(), proposed: s.proposed, records: s.Ledger.ByObject()}
-		s.searchExisting(s.out.EditSearch)
+		s.out.EditSearch = &EditSearch{Spec: s.spec, Tip: w.Branch.Tip, Live: w.live(), pullRequests: s.pullRequests, records: s.Ledger.ByObject()}
+		s.addExistingTo(s.out.EditSearch)
 	}
 	if s.comparison.phase != waiting {
-		s.resumption.before.Compared = false // the marks stand in for the first comparison only
+		s.resumption.before.Compared = false // the bookmarks stand in for the first comparison only
 	}
 }
 
-// EditsSearched says that a Search has ended. Without an error, an Answered follows for each Found, and then Compared.
+// EditsSearched says that an EditSearch has ended. Without an error, a FoundAttributed follows for each Found, and then Compared.
 type EditsSearched struct{ Err error }
 
 func (e EditsSearched) fold(s *State) {
-	s.comparison.phase, s.comparison.err = naming, e.Err
+	s.comparison.phase, s.comparison.err = attributing, e.Err
 	if e.Err != nil {
 		s.comparison.phase = waiting // there is no news, so the next poll tries again
 	}
 }
 
-// Compared says that the branch worker has all edits that the Search has found.
+// Compared says that the branch worker has all edits that the EditSearch has found.
 type Compared struct{}
 
 func (Compared) fold(s *State) {
@@ -92,10 +94,10 @@ func (Compared) fold(s *State) {
 // FoundAttributed says what is known so far about the authors of found edits.
 type FoundAttributed struct {
 	Found   Found
-	Seen    time.Time      // when the Search ended
-	Patches []fact.Reading // of an object that exists
-	Credits credit.Object  // the same
-	Deleter *fact.Fact     // of one that does not; nil if it is not known
+	Seen    time.Time      // when the EditSearch ended
+	Patches []fact.Reading // the audited patches of the object, if it exists
+	Credits credit.Object  // the authors that the mode Watch has stored for the object, if it exists
+	Deleter *fact.Fact     // the user who has deleted a missing object; nil if that is not known
 	Until   time.Time      // until when more may become known; zero if the answer is final
 }
 
@@ -135,7 +137,7 @@ func (e FoundAttributed) fold(s *State) {
 func (s *State) submitFound(e FoundAttributed, a capture.Authored) {
 	in := e.Found.Intent
 	in.Changes = slices.DeleteFunc(a.Changes, func(c object.Change) bool {
-		return s.changedSince(in.Object, c.Path) || s.leaveTakenBack(e.Found, c, a.By)
+		return s.editedSinceStart(in.Object, c.Path) || s.skipIfTakenBack(e.Found, c, a.By)
 	})
 	if len(in.Changes) == 0 {
 		return
@@ -147,15 +149,16 @@ func (s *State) submitFound(e FoundAttributed, a capture.Authored) {
 	live := e.Found.Object
 	key := fact.Key{UID: live.GetUID(), ResourceVersion: live.GetResourceVersion() + in.Changes[0].Path.String()} // one for each author
 	before := &unstructured.Unstructured{Object: object.Before(live.Object, e.Found.Intent.Changes)}
-	found := ledger.Edit{ID: s.spec.idOf(key), Intent: in, Seen: e.Seen, Found: true, MissingValues: s.spec.untraced(before)}
-	if !s.withholdExisting(e.Found, found, a.By) {
+	found := ledger.Edit{ID: s.spec.idOf(key), Intent: in, Seen: e.Seen, Found: true, MissingValues: s.spec.missingValues(before)}
+	if !s.listOrDiscardExisting(e.Found, found, a.By) {
 		s.submit(found, edit, "")
 	}
 }
 
-// leaveTakenBack reports whether a found change is an edit that was taken back, and that no apply has undone yet. It may be a new
-// edit without a time, so the user is told. by may be nil.
-func (s *State) leaveTakenBack(f Found, c object.Change, by *fact.Fact) bool {
+// skipIfTakenBack reports whether a found change is an edit that was taken back and is still live. Example: a push reverts
+// alice's edit, and gitmirror restarts before the apply. Her value must not be committed again. It could also be a new edit whose
+// time is not known, so an Event names it. by may be nil.
+func (s *State) skipIfTakenBack(f Found, c object.Change, by *fact.Fact) bool {
 	records := s.Ledger.Of(f.Intent.Object)
 	for i, r := range records {
 		at := cmp.Or(r.Commit.At.Time, r.Since)
@@ -190,8 +193,8 @@ func (s *State) submitFoundDeletion(e FoundAttributed) {
 	switch {
 	case !e.Until.IsZero():
 		s.out.AskAgain = e.Until
-	case s.changedSince(id, nil):
-	case s.withholdExisting(e.Found, ledger.Edit{Intent: e.Found.Intent, Seen: e.Seen, Found: true}, e.Deleter):
+	case s.editedSinceStart(id, nil):
+	case s.listOrDiscardExisting(e.Found, ledger.Edit{Intent: e.Found.Intent, Seen: e.Seen, Found: true}, e.Deleter):
 	case e.Deleter == nil:
 		s.Ledger.RefuseUnseen(id, s.now)
 		s.tell(deletionUnseen(id))

@@ -1,11 +1,20 @@
 // Package target is the core of one GitTarget. It decides which changes are edits, takes them from the watch to the branch worker,
 // and tells the user what becomes of them. gitmirror/ledger has their records.
 //
-//	watch ─► Changed ─► (author) ─► Attributed ─► (branch worker) ─► Handed … Followed
+// Step applies one event to the State and returns the Effects, which gitmirror/mirror performs. A step never reads Git or the
+// cluster, and never decides what becomes a commit. One edit causes these events:
 //
-// edit.go has this way, also for the edits from before the start (resume.go). comparison.go finds those if a watch cannot resume.
-// helm.go has the further step for an object that Helm makes. words.go has the Events.
+//	watch ─► Changed ─► (wait for the author) ─► Attributed ─► Submitted ─► (commit and push) ─► BranchReported
 //
-// Step folds one event into the State and returns the Effects. Package mirror is the shell. This package never reads Git or the
-// cluster, and never decides what becomes a commit.
+// The files answer these questions:
+//
+//	edit.go, records.go                    Is this change an edit?
+//	helm.go                                When are the Helm values of an edit searched?
+//	resume.go, versions.go                 Where does a watch resume, and in which API version?
+//	comparison.go, search.go, removed.go   Which edits were made while no watch ran?
+//	existing.go                            What becomes of changes from before the hold?
+//	restore.go                             Is this write from holdfast undo?
+//	undone.go, undeployed.go               What has an apply reset, and which edits must the next run know of?
+//	neighbours.go                          Which of several GitTargets gets a new object?
+//	report.go, words.go, pullrequest.go    What do the status and the Events say?
 package target

@@ -20,27 +20,27 @@ const (
 	// maxUnproven is how many objects that existed before the start get an Event because their creator is not known. The log
 	// names all.
 	maxUnproven = 20
-	// tidiedWithin is how long after an undo the command may remove what the apply has left.
-	tidiedWithin = 10 * time.Minute
+	// undoCleanupWithin is how long after an undo the command holdfast undo may remove the fields that the apply has left.
+	undoCleanupWithin = 10 * time.Minute
 )
 
 // Change is a candidate that waits for its author.
 type Change struct {
 	capture.Candidate
-	id     ledger.ID
-	inHand bool // it counts in State.inHand. A busy operator's changes do not, or no apply would find the branch quiet
+	id       ledger.ID
+	inFlight bool // it delays applies. A busy operator's changes do not, or the branch would never be quiet
 
 	resumed  time.Time                  // about when it was made; zero unless that was before the start
-	vanished bool                       // as in Changed
+	vanished bool                       // it is from before the start, and its object does not exist any more
 	old      *unstructured.Unstructured // nil for a new object
-	restores *restoring                 // nil unless it is the write of an undo
+	restores *expectedRestore           // nil unless it is the write of an undo
 }
 
 // Changed says that a watch has brought a change. Candidate and Skip are the results of Spec.Consider.
 type Changed struct {
 	Candidate capture.Candidate
 	Skip      capture.Skip
-	Old, New  *unstructured.Unstructured // as in capture.Seen
+	Old, New  *unstructured.Unstructured // Old is nil for a new object, and New for a deleted one
 
 	Watch    Resource
 	Version  string // of the watch after the change; may be empty
@@ -49,13 +49,13 @@ type Changed struct {
 }
 
 func (e Changed) fold(s *State) {
-	if c := e.Candidate; s.pass(e) {
+	if c := e.Candidate; s.advancePast(e) {
 		s.out.Skipped = capture.SeenBefore
 		if c.Deployed() {
 			s.endWatched(c, true)
 		}
-		if c.Deployed() || s.isUnpushed(c.Intent().Object, s.spec.idOfChange(c)) { // an apply may have undone an edit in hand
-			s.remember(e)
+		if c.Deployed() || s.isUnpushed(c.Intent().Object, s.spec.idOfChange(c)) { // an apply may have undone an unpushed edit
+			s.recordChange(e)
 		}
 		return
 	}
@@ -64,20 +64,20 @@ func (e Changed) fold(s *State) {
 		s.out.Skipped = e.Skip
 		s.out.News = s.out.News || s.sampled.refused // an apply may have undone a refused edit
 		if e.Skip == capture.PlacedByApplier && !c.Initial {
-			s.remember(e)
+			s.recordChange(e)
 			s.endWatched(c, true)
 		}
 		return
 	}
-	s.remember(e)
-	s.out.Await = &Change{Candidate: c, id: s.spec.idOfChange(c), inHand: c.Initial || !s.editors.Unlikely(c), old: e.Old, restores: restores}
+	s.recordChange(e)
+	s.out.Await = &Change{Candidate: c, id: s.spec.idOfChange(c), inFlight: c.Initial || !s.editors.Unlikely(c), old: e.Old, restores: restores}
 	if e.Resumed {
 		s.out.Await.resumed, s.out.Await.vanished = s.madeAt(e), e.Vanished
-		s.resumption.inHand++
+		s.resumption.inFlight++
 	}
-	if s.out.Await.inHand {
-		s.inHand++
-		s.out.News = s.out.News || s.inHand == 1 // a request that waits must be taken back
+	if s.out.Await.inFlight {
+		s.inFlight++
+		s.out.News = s.out.News || s.inFlight == 1 // a waiting request for an apply must be withdrawn
 	}
 }
 
@@ -95,15 +95,15 @@ func (e Attributed) fold(s *State) {
 		skip = capture.BeingDeleted
 	}
 	if skip == "" {
-		edit, skip = s.admitOrFinish(edit, c, e.By)
+		edit, skip = s.admitEditOrCleanup(edit, c, e.By)
 	}
-	if skip == "" && s.tidies(c, edit.Intent) {
+	if skip == "" && s.isUndoCleanup(c, edit.Intent) {
 		skip = capture.Unchanged
 	}
-	record := ledger.Edit{ID: e.Change.id, Seen: c.Seen, Initial: c.Initial, MissingValues: s.spec.untraced(c.Before())}
+	record := ledger.Edit{ID: e.Change.id, Seen: c.Seen, Initial: c.Initial, MissingValues: s.spec.missingValues(c.Before())}
 	record.Resumed, edit.Made = !e.Change.resumed.IsZero(), cmp.Or(edit.Made, e.Change.resumed)
 	if skip == "" {
-		s.keepPast(e.Change.old)
+		s.rememberBeforeEdit(e.Change.old)
 		s.supersedeRestores(edit.Intent)
 		s.creditWatched(edit)
 	}
@@ -115,17 +115,17 @@ func (e Attributed) fold(s *State) {
 	s.endWatched(c, byApplier)
 }
 
-// Submitted says that the branch worker has the edit of a change, or that there is none.
+// Submitted says that the shell has given the edit of a change to the branch worker, or that the change was no edit.
 type Submitted struct{ Change Change }
 
 func (e Submitted) fold(s *State) {
 	s.Ledger.Forget(ledger.Edit{ID: e.Change.id, Intent: e.Change.Intent()}, v1alpha1.EditSeen)
-	if e.Change.inHand {
-		s.inHand--
+	if e.Change.inFlight {
+		s.inFlight--
 	}
-	s.out.News = e.Change.inHand && s.inHand == 0 || s.sampled.refused // an apply may have undone a refused edit
+	s.out.News = e.Change.inFlight && s.inFlight == 0 || s.sampled.refused // an apply may have undone a refused edit
 	if !e.Change.resumed.IsZero() {
-		s.resumption.inHand--
+		s.resumption.inFlight--
 		s.out.News = s.out.News || !s.Resuming()
 	}
 }
@@ -153,27 +153,28 @@ func (s *State) submit(edit ledger.Edit, decided capture.Edit, skip capture.Skip
 		return
 	}
 	if edit.MissingValues != nil && len(s.Ledger.In(v1alpha1.EditFindingValues)) >= ledger.MaxRecords {
-		edit = withoutValues(edit, fmt.Sprintf("%d edits wait for their values already", ledger.MaxRecords))
+		edit = withRefusedValues(edit, fmt.Sprintf("%d edits wait for their values already", ledger.MaxRecords))
 	}
-	s.passOn(edit)
+	s.enqueue(edit)
 }
 
-// passOn gives an edit to the ledger and to the branch worker.
-func (s *State) passOn(edit ledger.Edit) {
+// enqueue gives an edit to the ledger and to the branch worker. An edit that lacks its Helm values is parked.
+func (s *State) enqueue(edit ledger.Edit) {
 	switch {
-	case s.tracing != nil && s.Ledger.IsWithdrawn(edit): // during its Trace
+	case s.searchingValues != nil && s.Ledger.IsWithdrawn(edit): // an undo has ended the edit during its ValuesSearch
 	case !s.Ledger.Accept(edit, s.now):
 		s.out.Skipped = capture.SeenBefore
 	case edit.MissingValues != nil:
 		s.out.Park = append(s.out.Park, edit)
-		s.beginTrace()
+		s.beginValuesSearch()
 	default:
 		s.out.Edits = append(s.out.Edits, edit)
 	}
 }
 
-// admitOrFinish is admit, except that it also admits a program's removal of what an edit has added.
-func (s *State) admitOrFinish(write capture.Edit, c capture.Candidate, f *fact.Fact) (capture.Edit, capture.Skip) {
+// admitEditOrCleanup returns the part of a write that Git gets: what an editor has changed, or a program's removal of what an
+// edit has added.
+func (s *State) admitEditOrCleanup(write capture.Edit, c capture.Candidate, f *fact.Fact) (capture.Edit, capture.Skip) {
 	if c.Gone() {
 		s.out.Deleted = new(write.Intent)
 	}
@@ -189,7 +190,7 @@ func (s *State) admitOrFinish(write capture.Edit, c capture.Candidate, f *fact.F
 	return edit, skip
 }
 
-// admit returns the part of an edit that an editor has made, and reports what is left out.
+// admit returns the part of a write that an editor has made, and tells the user what is left out.
 func (s *State) admit(edit capture.Edit, c capture.Candidate, f *fact.Fact) (capture.Edit, capture.Skip) {
 	edit, skip := s.editors.Admit(edit, c, f)
 	switch {
@@ -206,7 +207,7 @@ func (s *State) admit(edit capture.Edit, c capture.Candidate, f *fact.Fact) (cap
 	return edit, skip
 }
 
-// leaveOut reports whether the request of f is no edit. Then it remembers the account, and names a new one in an Event.
+// leaveOut reports whether the author f is no editor. If so, it remembers the account, and names a new account in an Event.
 func (s *State) leaveOut(id object.Identity, f *fact.Fact, manager string) bool {
 	skip := s.editors.Excludes(f)
 	if skip == "" {
@@ -247,7 +248,7 @@ type UndoAsked struct {
 }
 
 func (e UndoAsked) fold(s *State) {
-	s.additions = slices.DeleteFunc(s.additions, func(old addition) bool { return s.now.Sub(old.at) > tidiedWithin })
+	s.additions = slices.DeleteFunc(s.additions, func(old addition) bool { return s.now.Sub(old.at) > undoCleanupWithin })
 	for _, o := range e.Objects {
 		s.Ledger.SetRestored(o.Object, e.Edits, false) // an earlier undo of them may have been taken back
 		for _, field := range o.Fields {
@@ -258,11 +259,12 @@ func (e UndoAsked) fold(s *State) {
 	}
 }
 
-// tidies reports whether an edit only removes additions. Each counts until the next edit of its field.
-func (s *State) tidies(c capture.Candidate, in writeback.Intent) bool {
+// isUndoCleanup reports whether a write only removes fields that undone edits had added. It forgets each addition whose field the
+// write changes.
+func (s *State) isUndoCleanup(c capture.Candidate, in writeback.Intent) bool {
 	rest := slices.Clone(in.Changes)
 	s.additions = slices.DeleteFunc(s.additions, func(a addition) bool {
-		if a.object != in.Object.Reference() || c.Seen.Sub(a.at) > tidiedWithin {
+		if a.object != in.Object.Reference() || c.Seen.Sub(a.at) > undoCleanupWithin {
 			return false
 		}
 		rest = slices.DeleteFunc(rest, func(change object.Change) bool {

@@ -25,7 +25,7 @@ func TestWhatAnUndoRemovesIsNoEdit(t *testing.T) {
 	} {
 		s, got := State{additions: []addition{{path: path}}}, false
 		for _, c := range row.changes {
-			got = s.tidies(capture.Candidate{}, writeback.Intent{Changes: []object.Change{c}})
+			got = s.isUndoCleanup(capture.Candidate{}, writeback.Intent{Changes: []object.Change{c}})
 		}
 		if got != row.want {
 			t.Errorf("%s: %t", row.rule, got)

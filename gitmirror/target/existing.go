@@ -21,12 +21,12 @@ import (
 // A hold that begins without a run leaves what people have changed before it. The first comparison lists those fields in the
 // status, and each later one leaves them out of its edits, until the GitTarget chooses to commit or to discard them.
 
-// existing is what a State knows of those changes.
+// existing is what a State knows of the changes from before the hold.
 type existing struct {
-	heldAt time.Time                 // see Held.WithoutRun
+	heldAt time.Time                 // see HoldObserved.WithoutRun
 	listed *v1alpha1.ExistingObjects // nil before the first comparison; it is replaced, never changed
-	choice v1alpha1.ExistingChanges  // when the newest comparison began
-	next   *v1alpha1.ExistingObjects // what the running comparison has left so far
+	choice v1alpha1.ExistingChanges  // spec.existingChanges when the newest comparison began
+	next   *v1alpha1.ExistingObjects // the list that the running comparison is building
 }
 
 // HoldObserved says how the hold has begun. It follows each Set.
@@ -39,34 +39,34 @@ func (e HoldObserved) fold(s *State) {
 	known := &s.comparison.existing
 	known.heldAt = e.WithoutRun
 	known.listed = cmp.Or(known.listed, e.Listed)
-	s.out.News = s.comparison.phase == compared && s.isDueAgain()
+	s.out.News = s.comparison.phase == compared && s.existingNeedsComparison()
 }
 
-// isDueAgain reports whether the changes from before the hold need another comparison.
-func (s *State) isDueAgain() bool {
-	needsList := s.spec.Compare && s.isUnlisted()
+// existingNeedsComparison reports whether the changes from before the hold need another comparison.
+func (s *State) existingNeedsComparison() bool {
+	needsList := s.spec.Compare && s.existingIsUnlisted()
 	return needsList || s.hasNewChoice()
 }
 
-// isUnlisted reports whether no comparison has listed the changes from before this hold.
-func (s *State) isUnlisted() bool {
+// existingIsUnlisted reports whether no comparison has listed the changes from before this hold.
+func (s *State) existingIsUnlisted() bool {
 	listed := s.comparison.existing.listed
 	isOld := listed == nil || listed.HeldAt.Time.Before(s.comparison.existing.heldAt)
 	return isOld && len(s.spec.Resources) > 0 && !s.comparison.existing.heldAt.IsZero()
 }
 
-// hasNewChoice reports whether listed changes wait for a choice that no comparison knows.
+// hasNewChoice reports whether changes are listed, and spec.existingChanges has changed since the last comparison began.
 func (s *State) hasNewChoice() bool {
 	e := s.comparison.existing
 	return s.spec.Compare && e.listed != nil && len(e.listed.Objects) > 0 && e.choice != s.spec.ExistingChanges
 }
 
-// searchExisting tells a Search that begins which changes are from before the hold.
-func (s *State) searchExisting(q *EditSearch) {
+// addExistingTo tells a new EditSearch which changes are from before the hold.
+func (s *State) addExistingTo(q *EditSearch) {
 	known := &s.comparison.existing
 	known.choice = s.spec.ExistingChanges
 	switch {
-	case s.isUnlisted():
+	case s.existingIsUnlisted():
 		q.isFirst = true
 		q.heldAt = known.heldAt
 	case known.listed != nil:
@@ -78,7 +78,8 @@ func (s *State) searchExisting(q *EditSearch) {
 	known.next = &v1alpha1.ExistingObjects{HeldAt: metav1.NewTime(q.heldAt)}
 }
 
-// mayBeExisting reports whether a change of an object at or below a path may be from before the hold. uid is "" if it is missing.
+// mayBeExisting reports whether a change that overlaps a path may be from before the hold. A nil path is the whole object. uid is
+// "" if the object is missing.
 func (q EditSearch) mayBeExisting(id object.Identity, uid types.UID, at object.Path) bool {
 	for _, o := range q.existing {
 		if o.ObjectReference == id.Reference() && o.UID == string(uid) {
@@ -88,9 +89,9 @@ func (q EditSearch) mayBeExisting(id object.Identity, uid types.UID, at object.P
 	return q.isFirst
 }
 
-// divide returns the changes of one object from before the hold, and the edits after it. f has no changes yet, and changesSince
-// finds those since a time.
-func (q EditSearch) divide(f Found, changesSince func(time.Time) []object.Change) []Found {
+// splitAtHold returns up to two copies of f: one with the object's changes from before the hold, and one with the later edits.
+// changesSince returns the object's changes since a time.
+func (q EditSearch) splitAtHold(f Found, changesSince func(time.Time) []object.Change) []Found {
 	id, live := f.Intent.Object, f.Object
 	isExisting := func(field object.Path) bool { return q.mayBeExisting(id, live.GetUID(), field) }
 	before := f
@@ -110,12 +111,14 @@ func (q EditSearch) divide(f Found, changesSince func(time.Time) []object.Change
 	return slices.DeleteFunc([]Found{before, f}, func(part Found) bool { return len(part.Intent.Changes) == 0 })
 }
 
-// isOldWriteOfProgram reports whether a controller has made a change before the hold. No list has it, and it is no edit.
+// isOldWriteOfProgram reports whether a controller has made a change before the hold. That is no edit, and status.existing does
+// not list it.
 func (q EditSearch) isOldWriteOfProgram(live *unstructured.Unstructured, c object.Change) bool {
 	return !q.heldAt.IsZero() && capture.SetByProgram(live, c) && !capture.SetAfter(live, c.Path, q.heldAt)
 }
 
-// ExistingWithoutChart returns the changes from before the hold for one of OfReleases whose chart cannot be read. They have only paths.
+// ExistingWithoutChart returns the changes from before the hold for an object whose chart cannot be read. They come from its
+// field managers, so they have paths and no values.
 func (q EditSearch) ExistingWithoutChart(live *unstructured.Unstructured) []Found {
 	f := Found{Object: live, Intent: writeback.Intent{Object: capture.IdentityOf(live)}, Existing: true, onlyPaths: true}
 	for _, path := range capture.ChangedByPeople(live) {
@@ -129,8 +132,9 @@ func (q EditSearch) ExistingWithoutChart(live *unstructured.Unstructured) []Foun
 	return []Found{f}
 }
 
-// withholdExisting lists or discards a found edit from before the hold, and reports whether it has. by may be nil.
-func (s *State) withholdExisting(f Found, edit ledger.Edit, by *fact.Fact) bool {
+// listOrDiscardExisting lists or discards a found change from before the hold, as spec.existingChanges says. It reports false if
+// the change is to be committed. by may be nil.
+func (s *State) listOrDiscardExisting(f Found, edit ledger.Edit, by *fact.Fact) bool {
 	if !f.Existing {
 		return false
 	}
@@ -182,7 +186,8 @@ func (s *State) listExisting(live *unstructured.Unstructured, in writeback.Inten
 	}
 }
 
-// Existing returns the list, and forgets what an apply or a later edit has replaced.
+// Existing returns status.existing, the changes from before the hold. It forgets those that an apply or a later edit has
+// replaced.
 func (s *State) Existing(w World) *v1alpha1.ExistingObjects {
 	listed := s.comparison.existing.listed
 	if listed == nil || s.blind(w) || len(s.spec.Resources) == 0 {
@@ -211,7 +216,7 @@ func (s *State) Existing(w World) *v1alpha1.ExistingObjects {
 	return left
 }
 
-// ExistingWithoutSecrets returns a copy of a list, with the paths of WithoutSecrets.
+// ExistingWithoutSecrets returns a copy of status.existing in which each path ends above the first key that has a secret.
 func ExistingWithoutSecrets(listed *v1alpha1.ExistingObjects, secrets []postbuild.Substitute) *v1alpha1.ExistingObjects {
 	listed = listed.DeepCopy()
 	for i, o := range listed.Objects {
@@ -222,12 +227,13 @@ func ExistingWithoutSecrets(listed *v1alpha1.ExistingObjects, secrets []postbuil
 	return listed
 }
 
+// isReplaced reports whether an apply or a later edit has replaced a field of status.existing.
 func (s *State) isReplaced(live *unstructured.Unstructured, field v1alpha1.UndoneField) bool {
 	path := object.PathOf(field)
 	value, _ := object.Lookup(live.Object, path)
 	_, isList := value.([]any)
 	switch {
-	case s.changedSince(capture.IdentityOf(live), path):
+	case s.editedSinceStart(capture.IdentityOf(live), path):
 		return true
 	case !object.Has(live.Object, path):
 		return field.Remove

@@ -66,7 +66,7 @@ func TestAPortThatWasRemovedBeforeTheHoldIsListedUntilAnApply(t *testing.T) {
 	}
 	git := service(`{"port":80},{"port":81}`).Object
 	live := service(`{"port":80}`)
-	found := EditSearch{isFirst: true}.divide(Found{Object: live}, func(time.Time) []object.Change {
+	found := EditSearch{isFirst: true}.splitAtHold(Found{Object: live}, func(time.Time) []object.Change {
 		edits, _ := capture.Found(capture.Last{Applied: git, Tried: git, Own: git, Tip: git}, live, nil)
 		return edits
 	})

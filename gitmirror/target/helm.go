@@ -18,20 +18,20 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// An edit of an object that Helm makes has one more step on its way: a Trace finds the values that give it. That runs a chart, so
-// it runs in the background, one Trace at a time for each target. Other edits do not wait for it.
+// An edit of an object that Helm makes is parked in the journal until a ValuesSearch has found its values. The search renders a
+// chart, so it runs in the background, one at a time for each target. Other edits do not wait for it.
 //
-//	Attributed ─► parked ─► Trace ─► Traced ─► (branch worker) ─► TraceEnded
-//	                 ▲                  │ failure
-//	                 └──────────────────┘
+//	Attributed ─► parked ─► ValuesSearch ─► ValuesSearched ─► (branch worker) ─► ValuesSubmitted
+//	                 ▲                            │ failure
+//	                 └────────────────────────────┘
 
 const (
-	// traceAgainWithin is the longest pause after a failed Trace. After traceFor, the edit is refused.
-	traceAgainWithin = 15 * time.Second
-	traceFor         = 15 * time.Minute
+	// maxValuesRetryPause is the longest pause after a failed ValuesSearch. After valuesTimeout, the edit is refused.
+	maxValuesRetryPause = 15 * time.Second
+	valuesTimeout       = 15 * time.Minute
 )
 
-// ValuesSearch asks for the values that give an edit.
+// ValuesSearch asks for the Helm values with which the chart renders an edit, such as replicaCount: 3 for a scale to 3.
 type ValuesSearch struct {
 	Intent        writeback.Intent
 	Release       v1alpha1.NamespacedReference // the HelmRelease or the Application
@@ -47,8 +47,9 @@ type ValuesSearch struct {
 	Unwritten []string
 }
 
-// traceable returns the edits that wait behind no failed edit of their release, or that have failed themselves.
-func (s *State) traceable() (edits []*ledger.Edit) {
+// searchableEdits returns the edits in FindingValues whose search may run. The edits of a release keep their order, so it leaves
+// out those behind an edit whose search has failed.
+func (s *State) searchableEdits() (edits []*ledger.Edit) {
 	failing := map[v1alpha1.NamespacedReference]bool{}
 	for _, r := range s.Ledger.In(v1alpha1.EditFindingValues) {
 		if !failing[r.MissingValues.Release] {
@@ -59,20 +60,20 @@ func (s *State) traceable() (edits []*ledger.Edit) {
 	return edits
 }
 
-// tracesInHand reports whether an apply must wait for a Trace. It does not wait for a HelmRelease whose chart cannot be read, because
-// only an upgrade undoes such an edit. Each sync of an Application would.
-func (s *State) tracesInHand() bool {
-	edits := s.traceable()
-	if s.tracing != nil {
-		edits = append(edits, s.tracing)
+// applyWaitsForValues reports whether an apply must wait for a ValuesSearch. After a failed search, it waits only for an
+// Application, because each sync would undo the edit. The edit of a HelmRelease stays until an upgrade.
+func (s *State) applyWaitsForValues() bool {
+	edits := s.searchableEdits()
+	if s.searchingValues != nil {
+		edits = append(edits, s.searchingValues)
 	}
 	return slices.ContainsFunc(edits, func(e *ledger.Edit) bool { return e.MissingValues.Failure == nil || e.MissingValues.OfApplication })
 }
 
-// reportTraces returns the users whose edits wait for their values, and why the oldest of those that have failed still waits.
-func (s *State) reportTraces() (users []string, failure string) {
-	if s.tracing != nil {
-		users = append(users, s.tracing.Author.User)
+// awaitingValues returns the users whose edits wait for their Helm values, and the message of the oldest failed search.
+func (s *State) awaitingValues() (users []string, failure string) {
+	if s.searchingValues != nil {
+		users = append(users, s.searchingValues.Author.User)
 	}
 	for _, r := range s.Ledger.In(v1alpha1.EditFindingValues) {
 		users = append(users, r.Author.User)
@@ -93,13 +94,13 @@ func (t Spec) MayBeOfChart(live *unstructured.Unstructured) bool {
 	return t.Charts && capture.TrackedBy(live, t.Applier.NamespacedReference)
 }
 
-// WritesValuesFor reports whether n gets the edit of a Trace too, and writes the values of its HelmRelease.
+// WritesValuesFor reports whether n also mirrors the edited object, and writes the values of its HelmRelease.
 func (n Neighbour) WritesValuesFor(q ValuesSearch) bool {
 	return n.Helm.WriteValues && n.Mirrors(q.Intent) && n.Has(HelmRelease(q.Release))
 }
 
-// untraced returns nil unless the edits of a live object need values. before may be nil.
-func (t Spec) untraced(before *unstructured.Unstructured) *ledger.MissingValues {
+// missingValues returns the input of the search for Helm values, or nil if the edits of an object need none. before may be nil.
+func (t Spec) missingValues(before *unstructured.Unstructured) *ledger.MissingValues {
 	switch {
 	case !t.WritesValuesOf(before):
 		return nil
@@ -109,7 +110,7 @@ func (t Spec) untraced(before *unstructured.Unstructured) *ledger.MissingValues 
 	return &ledger.MissingValues{Release: capture.ReleaseOf(before), Before: before}
 }
 
-// withValues returns an edit after its Trace. values may be nil.
+// withValues returns an edit with the result of its ValuesSearch. values may be nil.
 func withValues(e ledger.Edit, values *writeback.Values) ledger.Edit {
 	if values != nil {
 		e.Intent.Values = new(*values)
@@ -119,8 +120,8 @@ func withValues(e ledger.Edit, values *writeback.Values) ledger.Edit {
 	return e
 }
 
-// withoutValues returns an edit that the branch worker refuses.
-func withoutValues(e ledger.Edit, cause string) ledger.Edit {
+// withRefusedValues returns an edit whose values were not found, so that the branch worker refuses it with this cause.
+func withRefusedValues(e ledger.Edit, cause string) ledger.Edit {
 	document := HelmRelease(e.MissingValues.Release)
 	if e.MissingValues.OfApplication {
 		document = render.ValuesFile("")
@@ -133,20 +134,21 @@ func HelmRelease(name v1alpha1.NamespacedReference) object.Identity {
 	return object.Identity{Group: "helm.toolkit.fluxcd.io", Version: "v2", Kind: "HelmRelease", Namespace: name.Namespace, Name: name.Name}
 }
 
-// beginTrace asks for the Trace of the oldest new edit, or else of the oldest that is due again, unless one runs.
-func (s *State) beginTrace() {
-	ready := s.traceable()
+// beginValuesSearch asks for the next ValuesSearch, unless one runs. New edits come before retries, and older edits before newer
+// ones.
+func (s *State) beginValuesSearch() {
+	ready := s.searchableEdits()
 	i := slices.IndexFunc(ready, func(e *ledger.Edit) bool { return e.MissingValues.Failure == nil })
 	if i < 0 {
 		i = slices.IndexFunc(ready, func(e *ledger.Edit) bool { return !s.now.Before(e.MissingValues.AgainAt) })
 	}
-	if i < 0 || s.tracing != nil {
+	if i < 0 || s.searchingValues != nil {
 		return
 	}
 	e, u := *ready[i], ready[i].MissingValues
-	s.tracing = &e
+	s.searchingValues = &e
 	s.out.ValuesSearch = &ValuesSearch{Intent: e.Intent, Release: u.Release, OfApplication: u.OfApplication, Found: e.Found, Before: u.Before,
-		Author: u.Subject, Proposed: s.proposed.values()}
+		Author: u.Subject, Proposed: s.pullRequests.values()}
 	if !s.spec.Watches {
 		s.out.ValuesSearch.Earlier = s.unpushedValues(e.Intent.Object, u.Release)
 	}
@@ -158,8 +160,8 @@ func (s *State) beginTrace() {
 	}
 }
 
-// unpushedValues returns the changes of a release's values that are on their way to the branch, oldest first. The undo of an
-// edit of the object is one, from the moment at which the live object is restored.
+// unpushedValues returns the changes of a release's values that are on their way to the branch, oldest first. They include the
+// undo of an edit of this object, as soon as holdfast undo has restored the live object.
 func (s *State) unpushedValues(id object.Identity, release v1alpha1.NamespacedReference) (all []*writeback.Values) {
 	for _, r := range slices.Backward(s.Ledger.Of(id)) {
 		if r.Commit.Undoes != "" {
@@ -184,7 +186,7 @@ func (s *State) unpushedValues(id object.Identity, release v1alpha1.NamespacedRe
 	return all
 }
 
-// ValuesSearched answers a Trace. Its fields are all zero if the folder of no target has the HelmRelease, or if the object has a document.
+// ValuesSearched answers a ValuesSearch. It is zero if the object has its own document, or if no target has the HelmRelease.
 type ValuesSearched struct {
 	Values    *writeback.Values
 	Elsewhere bool  // the folder of another target has the HelmRelease
@@ -192,34 +194,34 @@ type ValuesSearched struct {
 }
 
 func (e ValuesSearched) fold(s *State) {
-	edit, u := s.tracing, *s.tracing.MissingValues
+	edit, u := s.searchingValues, *s.searchingValues.MissingValues
 	if e.Err != nil && u.Failure == nil {
 		u.FailedAt = s.now
 		s.tell(chartUnavailable(edit.Intent.Object, e.Err))
 	}
 	switch waited := s.now.Sub(u.FailedAt); {
-	case e.Err != nil && waited < traceFor:
-		u.Failure, u.AgainAt = e.Err, s.now.Add(min(max(waited/2, time.Second), traceAgainWithin))
+	case e.Err != nil && waited < valuesTimeout:
+		u.Failure, u.AgainAt = e.Err, s.now.Add(min(max(waited/2, time.Second), maxValuesRetryPause))
 		edit.MissingValues = &u
-		s.passOn(*edit)
+		s.enqueue(*edit)
 	case e.Err != nil:
-		s.passOn(withoutValues(*edit, fmt.Sprintf("its values could not be found for %.0f minutes: %v", traceFor.Minutes(), e.Err)))
+		s.enqueue(withRefusedValues(*edit, fmt.Sprintf("its values could not be found for %.0f minutes: %v", valuesTimeout.Minutes(), e.Err)))
 	case e.Elsewhere:
 		s.out.Skipped, s.out.Unpark = capture.AppliedElsewhere, edit.ID
 		s.Ledger.Forget(*edit, v1alpha1.EditFindingValues)
 	default:
-		s.passOn(withValues(*edit, e.Values))
+		s.enqueue(withValues(*edit, e.Values))
 	}
 }
 
-// ValuesSubmitted says that the branch worker has the edit of a Traced, or that there is none.
+// ValuesSubmitted says that the shell has performed the effects of ValuesSearched, so that the next search may begin.
 type ValuesSubmitted struct{}
 
 func (ValuesSubmitted) fold(s *State) {
-	s.tracing = nil
-	s.beginTrace()
-	_, failure := s.reportTraces()
-	s.out.News = !s.tracesInHand() || failure != ""
+	s.searchingValues = nil
+	s.beginValuesSearch()
+	_, failure := s.awaitingValues()
+	s.out.News = !s.applyWaitsForValues() || failure != ""
 }
 
 // HelmObjects returns the live objects of Helm releases that an editor may have written since the last apply, or before the hold.
@@ -238,19 +240,20 @@ func (q EditSearch) HelmObjects(editors capture.Editors) (objects []*unstructure
 	return objects
 }
 
-// EditsOfHelmObject is Edits for one of OfReleases. rendered is what the chart gives for it, and may be nil.
+// EditsOfHelmObject compares one of HelmObjects with its chart, and returns its edits, and Notices for those that Git does not
+// get. rendered is the object as the chart renders it, and may be nil.
 func (q EditSearch) EditsOfHelmObject(live *unstructured.Unstructured, rendered map[string]any, editors capture.Editors, began time.Time) ([]Found, []Notice) {
 	if rendered == nil {
 		return nil, nil
 	}
-	live = q.Spec.comparable(live, rendered)
+	live = q.Spec.withoutSkippedRestart(live, rendered)
 	id := capture.IdentityOf(live)
 	intent := writeback.Intent{Object: id, Resource: q.Live.Resources[id].Resource, Whole: object.Sanitize(live.Object)}
 	last := q.withWaiting(id, capture.Last{Own: rendered, Tip: rendered})
 	var notices []Notice
-	found := q.divide(Found{Object: live, Intent: intent, Written: capture.WrittenAt(live, began)}, func(since time.Time) []object.Change {
+	found := q.splitAtHold(Found{Object: live, Intent: intent, Written: capture.WrittenAt(live, began)}, func(since time.Time) []object.Change {
 		changes := editors.FoundInRelease(rendered, live, since, q.Spec.Ignored)
-		changes = slices.DeleteFunc(changes, func(c object.Change) bool { return q.explains(id, c) })
+		changes = slices.DeleteFunc(changes, func(c object.Change) bool { return q.isKnownHelmEdit(id, c) })
 		removed, told := q.removals(last, live, changes)
 		notices = told
 		return append(removed, changes...)
@@ -258,8 +261,8 @@ func (q EditSearch) EditsOfHelmObject(live *unstructured.Unstructured, rendered 
 	return found, notices
 }
 
-// ProposedValues is Trace.Proposed for the charts that a Search renders.
-func (q EditSearch) ProposedValues() []*writeback.Values { return q.proposed.values() }
+// ProposedValues returns the changes that are in review, so that the shell can render charts with them.
+func (q EditSearch) ProposedValues() []*writeback.Values { return q.pullRequests.values() }
 
 // Shared says that helm-controller shares fields of an object with an editor. That may end a refusal, and a hand-over will hide it.
 type Shared struct{ Live *unstructured.Unstructured }
@@ -272,8 +275,8 @@ func (e Shared) fold(s *State) {
 	}
 }
 
-// tellMissed names the undone edits for which the trigger gets no Event.
-func (s *State) tellMissed() {
+// tellEndedResets sends an Event for each reset field that needs no apply any more. The trigger reports only the others.
+func (s *State) tellEndedResets() {
 	for _, u := range s.Ledger.DrainEndedResets() {
 		if u.Again {
 			s.tell(notice(u.Object, v1alpha1.ReasonEditOvertaken,
@@ -291,10 +294,10 @@ func (s *State) tellMissed() {
 }
 
 func chartUnavailable(id object.Identity, err error) Notice {
-	return notice(id, v1alpha1.ReasonChartUnavailable, "an edit of %s waits for up to %.0f minutes, because its values cannot be found now: %v", id, traceFor.Minutes(), err)
+	return notice(id, v1alpha1.ReasonChartUnavailable, "an edit of %s waits for up to %.0f minutes, because its values cannot be found now: %v", id, valuesTimeout.Minutes(), err)
 }
 
-// ReleaseUnread returns the Notice for an object that a Search cannot compare with its chart.
+// ReleaseUnread returns the Notice for an object that an EditSearch cannot compare with its chart.
 func ReleaseUnread(id object.Identity, err error) Notice {
 	return notice(id, v1alpha1.ReasonChartUnavailable,
 		"%s may have been edited while gitmirror did not run, and cannot be compared with its chart: %v. Set such an edit in the values", id, err)

@@ -28,7 +28,7 @@ func asReleased(live *unstructured.Unstructured) {
 	}
 }
 
-// traced answers the running Trace.
+// traced answers the running ValuesSearch.
 func (p *player) traced(how string) ValuesSearched {
 	switch how {
 	case "failed":
@@ -38,7 +38,7 @@ func (p *player) traced(how string) ValuesSearched {
 	case "elsewhere":
 		return ValuesSearched{Elsewhere: true}
 	}
-	u := p.state.tracing
+	u := p.state.searchingValues
 	return ValuesSearched{Values: &writeback.Values{Release: u.MissingValues.Release, Document: HelmRelease(u.MissingValues.Release), Changes: u.Intent.Changes}}
 }
 
@@ -99,7 +99,7 @@ func TestALongUpgradeIsReadLessOften(t *testing.T) {
 	for _, row := range []struct {
 		after time.Duration
 		want  int
-	}{{0, 1}, {time.Second, 1}, {followClosely, 1}, {followClosely + time.Second, 0}, {followClosely + followEvery, 1}} {
+	}{{0, 1}, {time.Second, 1}, {readReleasesOftenFor, 1}, {readReleasesOftenFor + time.Second, 0}, {readReleasesOftenFor + readReleasesEvery, 1}} {
 		if got := len(s.Step(began.Add(row.after), Ticked{}).Upgrading); got != row.want {
 			t.Errorf("after %s: %d edits", row.after, got)
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// Neighbour is a target among those of its namespace and cluster.
+// Neighbour is one of the targets that share a namespace and a cluster, and so may mirror the same objects.
 type Neighbour struct {
 	Spec
 	// Has reports whether the newest commit has a document of an object in the folder.
@@ -17,8 +17,8 @@ type Neighbour struct {
 	OnlyCharts func() bool
 }
 
-// PlaceAmong returns an intent of n with what follows from the others. It names the folders of those that write another part of what
-// the same applier applies.
+// PlaceAmong adjusts an intent of n to the other targets that mirror its object. The intent creates no document if another target
+// gets it. Its Others are the folders of the targets that have n's applier.
 func (n Neighbour) PlaceAmong(neighbours iter.Seq[Neighbour], in writeback.Intent) writeback.Intent {
 	if n.Applier.Name == "" {
 		return in
@@ -29,7 +29,7 @@ func (n Neighbour) PlaceAmong(neighbours iter.Seq[Neighbour], in writeback.Inten
 			others = append(others, other)
 		}
 	}
-	if in.Create && n.yields(others, in.Object) {
+	if in.Create && n.leavesDocumentToOthers(others, in.Object) {
 		in.Create, in.Foreign = false, true
 	}
 	for _, other := range others {
@@ -40,9 +40,10 @@ func (n Neighbour) PlaceAmong(neighbours iter.Seq[Neighbour], in writeback.Inten
 	return in
 }
 
-// yields reports whether a new document of an object belongs to another target. Two appliers would apply two documents, and prune the
-// object when one of them is removed. One applier would fail. A target that has a document keeps it, and else the oldest one gets it.
-func (n Neighbour) yields(others []Neighbour, id object.Identity) bool {
+// leavesDocumentToOthers reports whether another target gets the new document of an object. A target that has a document keeps
+// it, and else the oldest target gets it. Two documents would make one applier fail; two appliers would prune the object when
+// either document is removed.
+func (n Neighbour) leavesDocumentToOthers(others []Neighbour, id object.Identity) bool {
 	others = slices.DeleteFunc(slices.Clone(others), Neighbour.takesNoDocument)
 	if len(others) == 0 || n.Has(id) { // its deletion may still be on the way
 		return false

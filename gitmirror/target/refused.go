@@ -10,9 +10,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// confirm submits the unconfirmed deletions again when a user has confirmed their number. It leaves out objects that exist again.
+// confirmDeletions submits the unconfirmed deletions again when a user has confirmed their number. It leaves out objects that exist again.
 // Only a change of the annotation confirms, so each value is used up at once.
-func (s *State) confirm(w World) {
+func (s *State) confirmDeletions(w World) {
 	value := s.spec.Confirmed
 	if value == s.confirmed {
 		return
@@ -29,7 +29,7 @@ func (s *State) confirm(w World) {
 	}
 	for _, r := range slices.Backward(held) {
 		r.Confirmed, r.At, r.Seen = true, s.now.UTC(), s.now
-		s.passOn(r.Edit)
+		s.enqueue(r.Edit)
 	}
 }
 

@@ -16,10 +16,10 @@ import (
 // A field that Git has and that no run has applied may never have been live: a push, an undo or a kustomization may have added it.
 // So its absence is a removal only if an edit has set it, and no run can have undone that edit.
 
-// Origins tells a Search what the commits of edits have changed. A status names only some of their fields.
+// Origins tells an EditSearch what the commits of edits have changed. A status names only some of their fields.
 type Origins interface {
 	Origin(commit string, id object.Identity) (Origin, error)
-	// OnlyEdits is that of Git.
+	// OnlyEdits reports whether the target's edits are all that has changed for its applier between two commits.
 	OnlyEdits(from, to string) bool
 }
 
@@ -39,8 +39,8 @@ type removalSearch struct {
 	origins map[string]Origin // by commit
 }
 
-// removals returns what users have removed of the fields that edits have set, unless found has it. If a run may have removed such a
-// field, it returns a Notice instead.
+// removals returns the fields that an edit has set and a user has since removed, except those in found. If a run may have removed
+// such a field, it returns a Notice instead.
 func (q EditSearch) removals(last capture.Last, live *unstructured.Unstructured, found []object.Change) (_ []object.Change, notices []Notice) {
 	s := removalSearch{EditSearch: q, last: last, live: live, id: capture.IdentityOf(live), origins: map[string]Origin{}}
 	if last.Tip == nil || !q.mayLackEdit(live) {
@@ -48,12 +48,12 @@ func (q EditSearch) removals(last capture.Last, live *unstructured.Unstructured,
 	}
 	ignored := append(capture.Drifting(q.Spec.Drift, live), q.Spec.Ignored...)
 	changes := capture.Removals(last.Tip, live, ignored, func(m capture.Missing) bool {
-		if s.isAmong(m, found) {
+		if s.isCoveredBy(m, found) {
 			return false
 		}
-		r, isSet := s.setter(m)
+		r, isSet := s.newestEditOf(m)
 		switch {
-		case !isSet, !stillCounts(r):
+		case !isSet, !shouldBeLive(r):
 		case m.Differs(last.Own, last.Tip) && m.Differs(s.origin(r).After, last.Tip): // Own lacks an edit whose merge has no trailer
 			notices = []Notice{foundOvertaken(s.id, m.Path)}
 		case s.mayBeUndone(r):
@@ -66,17 +66,19 @@ func (q EditSearch) removals(last capture.Last, live *unstructured.Unstructured,
 	return changes, notices
 }
 
-// mayLackEdit reports whether an object may have lost a field of an edit, so that no applied document shows it.
+// mayLackEdit reports whether an object has an edit whose fields no applied document shows. A comparison with the applied commit
+// would miss their removal.
 func (q EditSearch) mayLackEdit(live *unstructured.Unstructured) bool {
 	isMissing := func(field v1alpha1.UndoneField) bool { return !object.Has(live.Object, object.PathOf(field)) }
 	return slices.ContainsFunc(q.records[capture.IdentityOf(live).Reference()], func(r ledger.Record) bool {
 		mayLack := r.Commit.AppliedWith == "" || slices.ContainsFunc(fieldsOfValues(r), isMissing)
-		return mayLack && stillCounts(r)
+		return mayLack && shouldBeLive(r)
 	})
 }
 
-// stillCounts reports whether a record is of a live edit that nothing is known to have undone.
-func stillCounts(r ledger.Record) bool {
+// shouldBeLive reports whether an edit is on its way to an apply, or is an applied Helm edit, and nothing is known to have undone
+// it.
+func shouldBeLive(r ledger.Record) bool {
 	if r.Commit.Undoes != "" || r.Restored || r.WasOvertaken {
 		return false
 	}
@@ -90,22 +92,24 @@ func stillCounts(r ledger.Record) bool {
 	}
 }
 
-// isAmong reports whether one of the changes removes a part already. The removal of a map or a list leaves what was not applied.
-func (s removalSearch) isAmong(m capture.Missing, changes []object.Change) bool {
+// isCoveredBy reports whether one of the changes removes a missing field already. The removal of a map or a list covers only the
+// fields that were applied.
+func (s removalSearch) isCoveredBy(m capture.Missing, changes []object.Change) bool {
 	return slices.ContainsFunc(changes, func(c object.Change) bool {
 		covers := !c.Remove || object.Has(s.last.Applied, m.Path)
 		return covers && c.Path.Overlaps(m.Path)
 	})
 }
 
-// setter returns the newest edit of a part, and reports whether that has left it in the live object.
-func (s removalSearch) setter(m capture.Missing) (ledger.Record, bool) {
+// newestEditOf returns the newest edit of a missing field, and reports whether that edit has set the field rather than removed
+// it.
+func (s removalSearch) newestEditOf(m capture.Missing) (ledger.Record, bool) {
 	records := s.records[s.id.Reference()]
 	for _, r := range slices.Backward(records) {
 		switch {
 		case r.Unpushed():
 			before := object.Before(s.last.Tip, r.Intent.Changes)
-			if slices.ContainsFunc(r.Intent.Changes, func(c object.Change) bool { return sets(c, m, before) }) {
+			if slices.ContainsFunc(r.Intent.Changes, func(c object.Change) bool { return setsField(c, m, before) }) {
 				return r, true
 			}
 		case !r.Pushed(), !r.MayHaveChanged(m.Path):
@@ -127,8 +131,8 @@ func (s removalSearch) setter(m capture.Missing) (ledger.Record, bool) {
 	return ledger.Record{}, false
 }
 
-// sets reports whether a change has set a part, or something in it. before is the document without that change.
-func sets(c object.Change, m capture.Missing, before map[string]any) bool {
+// setsField reports whether a change has set a missing field, or a field below it. before is the document without that change.
+func setsField(c object.Change, m capture.Missing, before map[string]any) bool {
 	if c.Remove || !c.Path.Overlaps(m.Path) {
 		return false
 	}
@@ -137,8 +141,8 @@ func sets(c object.Change, m capture.Missing, before map[string]any) bool {
 	return err == nil && m.In(after)
 }
 
-// hasSetValue reports whether an edit that names a part of an object of Helm has set it. It may have removed it too. Then the chart
-// gives an empty value, or a push has brought the part back.
+// hasSetValue reports whether a Helm edit that names a missing field has set it. If the edit has removed the field instead, the
+// chart renders an empty value, unless a later push has brought the field back.
 func (s removalSearch) hasSetValue(r ledger.Record, m capture.Missing) bool {
 	switch {
 	case addedNames(fieldsOfValues(r)).Overlaps(m.Name):
@@ -160,7 +164,8 @@ func (s removalSearch) mayBeUndone(r ledger.Record) bool {
 	return hasRun || capture.DeployedAfter(s.live, made)
 }
 
-// origin returns the zero Origin if an edit has no commit that can be read, as after a force push.
+// origin returns what the commit of an edit has done to the object. It is zero if the commit cannot be read, as after a force
+// push.
 func (s removalSearch) origin(r ledger.Record) Origin {
 	origin, known := s.origins[r.Commit.Commit]
 	if known || !r.Pushed() {

@@ -83,7 +83,7 @@ func (a absence) search(t *testing.T, manager string) (map[string]any, []Notice)
 	}
 
 	applied, newest := Documents{id: before}, Documents{id: inGit}
-	found, notices := q.edits(versions{applied, applied, newest, newest}, capture.Editors{}, made)
+	found, notices := q.edits(comparedDocuments{applied, applied, newest, newest}, capture.Editors{}, made)
 	if manager == helm {
 		found, notices = q.EditsOfHelmObject(live, inGit, capture.Editors{}, made)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// WorldObserved says what the shell has seen after news of the target.
+// WorldObserved brings the state of the branch and of the watches. The shell sends it when the target has news.
 type WorldObserved struct{ World World }
 
 func (e WorldObserved) fold(s *State) {
@@ -20,7 +20,7 @@ func (e WorldObserved) fold(s *State) {
 	s.tellNews(w.Branch)
 	s.tellJournal(w.Branch)
 	s.beginComparison(w)
-	s.confirm(w)
+	s.confirmDeletions(w)
 	s.checkApply(w)
 }
 
@@ -48,18 +48,18 @@ func (s *State) tellNews(b Branch) {
 }
 
 const (
-	// followClosely is how long after an apply the releases are read at each tick. Later they are read every followEvery.
-	followClosely = time.Minute
-	followEvery   = 10 * time.Second
+	// readReleasesOftenFor is how long after an apply the HelmReleases are read at each tick.
+	readReleasesOftenFor = time.Minute
+	readReleasesEvery    = 10 * time.Second // after that time
 )
 
 // samples are taken at ticks, so that a stream of edits does not cause a status write for each of them.
 type samples struct {
-	waiting    []v1alpha1.WaitingEdit
-	count      int32
-	refused    bool      // the last Report had refused edits
-	appliedAt  time.Time // when Spec.Applied last changed
-	followedAt time.Time
+	waiting        []v1alpha1.WaitingEdit
+	count          int32
+	refused        bool      // the last Report had refused edits
+	appliedAt      time.Time // when Spec.Applied last changed
+	releasesReadAt time.Time
 }
 
 // Ticked says that a second has passed.
@@ -67,14 +67,14 @@ type Ticked struct{}
 
 func (Ticked) fold(s *State) {
 	if !s.stopping {
-		s.beginTrace()
+		s.beginValuesSearch()
 	}
 	waiting, count := s.Ledger.Waiting()
 	s.out.News = count != s.sampled.count || !slices.Equal(waiting, s.sampled.waiting)
 	s.sampled.waiting, s.sampled.count = waiting, count
-	if s.now.Sub(s.sampled.appliedAt) <= followClosely || s.now.Sub(s.sampled.followedAt) >= followEvery {
+	if s.now.Sub(s.sampled.appliedAt) <= readReleasesOftenFor || s.now.Sub(s.sampled.releasesReadAt) >= readReleasesEvery {
 		s.Ledger.Prune(s.now, s.spec.Applier.Name != "")
-		s.sampled.followedAt, s.out.Upgrading = s.now, s.Ledger.Upgrading()
+		s.sampled.releasesReadAt, s.out.Upgrading = s.now, s.Ledger.Upgrading()
 	}
 }
 
@@ -82,10 +82,10 @@ func (Ticked) fold(s *State) {
 type Report struct {
 	Branch // its Busy also counts the edits that wait for their authors
 
-	Watches  bool // as in Spec
+	Watches  bool // the GitTarget has the mode Watch
 	Streams  []Stream
 	Blind    bool   // gitmirror may miss edits at this moment
-	Unlisted bool   // no comparison has looked for the changes from before a hold without a run
+	Unlisted bool   // the hold began without a run, and no comparison has listed the changes from before it
 	Unserved bool   // the cluster does not serve a resource in its version
 	PushErr  string // why the repository does not accept the edits
 	FetchErr string // why the branch cannot be fetched, if no edit waits
@@ -94,10 +94,10 @@ type Report struct {
 
 	Trail          v1alpha1.EditTrail     // the shell adds changes, files and undeployed objects
 	Refused        []v1alpha1.RefusedEdit // refused edits that live objects still have, newest first
-	Unwanted       []ledger.Record        // these edits, and those that the branch has lost or reverted
+	Unwanted       []ledger.Record        // the records of Refused, and of the Dropped and Reverted edits
 	Undeployed     []ledger.Undeployed    // empty unless the trigger needs them
 	Stuck          []ledger.StuckObject   // all edited objects while StuckSince is set
-	Unpushed       []v1alpha1.WaitingEdit // as Trail.Waiting, but not a second behind
+	Unpushed       []v1alpha1.WaitingEdit // the edits that wait now; Trail.Waiting is up to a second behind
 	AwaitingValues []string               // the users whose edits wait for their Helm values
 	Overridden     []string               // objects and fields of edits that the applier overrides
 	Withheld       []string               // new objects that get no file, because they had a secret
@@ -112,7 +112,7 @@ type Report struct {
 // blind reports whether gitmirror may miss edits.
 func (s *State) blind(w World) bool {
 	comparing := s.spec.Compare && s.comparison.phase != compared
-	return !w.watching() || w.Unreachable || s.stopping || comparing || s.replays()
+	return !w.watching() || w.Unreachable || s.stopping || comparing || s.isReplaying()
 }
 
 // Report returns the Report. It forgets the refusals from before the start that have ended.
@@ -121,13 +121,13 @@ func (s *State) Report(now time.Time, w World) Report {
 		Branch: w.Branch, Streams: w.Streams, Unserved: w.Unserved, Blind: s.blind(w), LeftOut: s.editors.LeftOut,
 		Withheld: s.withheldObjects(w), Overridden: s.Ledger.Overridden(), Unwanted: s.LiveRefusals(w),
 	}
-	r.Resuming, r.Bookmarks = s.Resuming(), s.marks(now)
-	r.Unlisted = s.isUnlisted()
+	r.Resuming, r.Bookmarks = s.Resuming(), s.bookmarks(now)
+	r.Unlisted = s.existingIsUnlisted()
 	r.PushErr, r.FetchErr = w.Branch.errors(now)
 	if err := cmp.Or(w.Branch.FolderErr, s.folder.unfit, s.comparison.err); err != nil {
 		r.PathErr = err.Error()
 	}
-	r.AwaitingValues, r.ChartErr = s.reportTraces()
+	r.AwaitingValues, r.ChartErr = s.awaitingValues()
 	if s.Snapshot().InFlight {
 		r.Busy, r.StuckSince = true, time.Time{}
 	}
@@ -141,7 +141,7 @@ func (s *State) Report(now time.Time, w World) Report {
 	r.Trail = v1alpha1.EditTrail{Waiting: s.sampled.waiting, WaitingCount: s.sampled.count, Committed: s.Ledger.Listed()}
 	r.Watches, r.Trail.Watched = s.spec.Watches, s.Ledger.Watched()
 	for _, refused := range r.Unwanted {
-		r.Refused = append(r.Refused, worded(refused))
+		r.Refused = append(r.Refused, refusalForStatus(refused))
 	}
 	r.Undeployed = s.undeployed(w, r.Unwanted)
 	s.sampled.refused = len(r.Refused) > 0

@@ -21,12 +21,12 @@ import (
 const (
 	// restoredWithin is how long applies wait for the write. After that, a run takes the edit back.
 	restoredWithin = 10 * time.Second
-	// maxPast is how many states from before edits a target remembers.
-	maxPast = 128
+	// maxBeforeEdits is how many objects a target remembers as they were before an edit.
+	maxBeforeEdits = 128
 )
 
-// restoring is a write that holdfast undo is expected to make.
-type restoring struct {
+// expectedRestore is a write that holdfast undo is expected to make.
+type expectedRestore struct {
 	undo.Write
 	request string
 	edits   []ledger.Record // that the undo takes back
@@ -34,7 +34,7 @@ type restoring struct {
 	phase   restorePhase
 	result  UndoResult
 
-	// These are the write as an edit, once it has its author.
+	// These are set when the write has its author. If the undo fails, they are submitted as an edit.
 	edit    ledger.Edit
 	decided *capture.Edit
 }
@@ -47,7 +47,7 @@ const (
 	restoreOver                        // it has come, or another change has taken its place
 )
 
-// UndoResult says whether the branch has followed an undo.
+// UndoResult says whether the branch worker has committed an undo.
 type UndoResult int
 
 // Values of UndoResult.
@@ -58,28 +58,28 @@ const (
 )
 
 // ObjectsBeforeEdits returns live objects as they were before their newest edits, oldest first.
-func (s *State) ObjectsBeforeEdits() []*unstructured.Unstructured { return slices.Clone(s.past) }
+func (s *State) ObjectsBeforeEdits() []*unstructured.Unstructured { return slices.Clone(s.beforeEdits) }
 
-func (s *State) keepPast(old *unstructured.Unstructured) {
+func (s *State) rememberBeforeEdit(old *unstructured.Unstructured) {
 	if old != nil && s.spec.LetsUndoRestore() {
-		s.past = append(s.past, old)
-		s.past = slices.Delete(s.past, 0, max(0, len(s.past)-maxPast))
+		s.beforeEdits = append(s.beforeEdits, old)
+		s.beforeEdits = slices.Delete(s.beforeEdits, 0, max(0, len(s.beforeEdits)-maxBeforeEdits))
 	}
 }
 
 // AwaitsEdits reports whether an undo should wait, because the ledger is about to change.
 func (s *State) AwaitsEdits() bool {
 	isFirstTry := func(e *ledger.Edit) bool { return e != nil && e.MissingValues.Failure == nil }
-	return s.inHand > 0 || s.awaitsRestore() || isFirstTry(s.tracing) || slices.ContainsFunc(s.traceable(), isFirstTry)
+	return s.inFlight > 0 || s.awaitsRestore() || isFirstTry(s.searchingValues) || slices.ContainsFunc(s.searchableEdits(), isFirstTry)
 }
 
 func (s *State) awaitsRestore() bool {
-	return slices.ContainsFunc(s.restores, func(r *restoring) bool { return r.phase == restoreAwaited })
+	return slices.ContainsFunc(s.restores, func(r *expectedRestore) bool { return r.phase == restoreAwaited })
 }
 
 // awaitsUndo reports whether a change is the write of an undo that is not pushed. The next process would commit it as an edit.
 func (s *State) awaitsUndo(id ledger.ID) bool {
-	return slices.ContainsFunc(s.restores, func(r *restoring) bool { return r.edit.ID == id && r.decided != nil && r.result == undoUnderway })
+	return slices.ContainsFunc(s.restores, func(r *expectedRestore) bool { return r.edit.ID == id && r.decided != nil && r.result == undoUnderway })
 }
 
 // AheadOfGit returns the documents of the restored objects whose undo is not pushed. An apply would bring their edits back.
@@ -117,7 +117,7 @@ func (e RestoreAsked) fold(s *State) {
 		s.out.Unpark = edit.ID
 	}
 	for _, w := range e.Writes {
-		r := &restoring{Write: w, request: e.Request, edits: e.Edits, since: s.now}
+		r := &expectedRestore{Write: w, request: e.Request, edits: e.Edits, since: s.now}
 		if w.Needless() {
 			r.phase = restoreOver
 		}
@@ -160,8 +160,9 @@ func (s *State) endRefusals(edits []ledger.Record) {
 	}
 }
 
-// matchRestore returns the expected write that a change is, or nil.
-func (s *State) matchRestore(e Changed) *restoring {
+// matchRestore returns the expected write of holdfast undo that matches a change, or nil. If the change sets the fields to other
+// values, the wait for that write ends too.
+func (s *State) matchRestore(e Changed) *expectedRestore {
 	obj, in := cmp.Or(e.New, e.Old), e.Candidate.Intent()
 	for _, r := range s.restores {
 		switch {
@@ -180,7 +181,8 @@ func (s *State) matchRestore(e Changed) *restoring {
 	return nil
 }
 
-// supersedeRestores removes from the writes that may yet become edits what a later edit has changed.
+// supersedeRestores removes the fields of a later edit from the writes of holdfast undo. Such a write becomes an edit if its undo
+// fails, and must not overwrite the later edit then.
 func (s *State) supersedeRestores(later writeback.Intent) {
 	for _, r := range s.restores {
 		if r.decided == nil || r.Object != later.Object.Reference() {
@@ -194,14 +196,14 @@ func (s *State) supersedeRestores(later writeback.Intent) {
 	}
 }
 
-// expireRestores ends the waits for commands that have died.
+// expireRestores stops waiting for writes that have not come in time, as when holdfast undo was interrupted.
 func (s *State) expireRestores() {
-	s.restores = slices.DeleteFunc(s.restores, func(r *restoring) bool {
+	s.restores = slices.DeleteFunc(s.restores, func(r *expectedRestore) bool {
 		age := s.now.Sub(r.since)
 		if r.phase == restoreAwaited && age >= restoredWithin {
 			r.phase, s.out.News = restoreLate, true
 		}
 		mayBecomeEdit := r.decided != nil && r.result == undoUnderway
-		return age > tidiedWithin && !mayBecomeEdit
+		return age > undoCleanupWithin && !mayBecomeEdit
 	})
 }

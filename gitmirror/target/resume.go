@@ -16,27 +16,27 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
-// Each watch resumes at the mark of the last process. Its changes since then take the way of all others. If each watch can do
-// that, no comparison is needed.
+// Each watch resumes at the bookmark of the last process, and replays the changes since then. They are handled like new changes.
+// If all watches can resume, no comparison with Git is needed.
 
 const (
-	// refreshMarksEvery is how often marks are reported that have only passed changes which are no edits.
-	refreshMarksEvery = 30 * time.Second
+	// refreshBookmarksEvery is how often bookmarks are reported while the watches bring no edits.
+	refreshBookmarksEvery = 30 * time.Second
 	// resumeWithin is how long after the start saves and undos wait for the edits from before it.
 	resumeWithin = 45 * time.Second
 )
 
-// resumption is how far the watches of a target are.
+// resumption is the progress of all watches of a target.
 type resumption struct {
-	owner    ledger.ID    // as in mark.Set
+	owner    ledger.ID    // identifies the GitTarget, cluster, folder and journal for which the bookmarks are valid
 	before   bookmark.Set // of the last process, without the watches that have begun
 	watches  map[string]*position
-	inHand   int // number of resumed changes between their watch and the branch worker
-	steps    int // as in mark.Set
+	inFlight int // number of resumed changes between their watch and the branch worker
+	steps    int // counts the advances that should be stored at once
 	reported time.Time
 }
 
-// position is how far one watch is.
+// position is the progress of one watch.
 type position struct {
 	before   bookmark.Mark // zero if it has not resumed
 	caughtUp bool
@@ -45,18 +45,20 @@ type position struct {
 	written  time.Time // of the newest resumed change, as far as field managers prove it
 }
 
+// openChange is a change that neither Git nor the status has yet, so that a restart must replay it.
 type openChange struct {
 	bookmark.Change
-	object object.Identity
-	made   time.Time
-	likely bool // it may well be an edit
+	object     object.Identity
+	made       time.Time
+	likelyEdit bool // false for a writer that is probably no editor
 }
 
-func (res Resource) markName() string {
+func (res Resource) bookmarkName() string {
 	return path.Join(res.Group, res.Version, res.Resource, res.Namespace)
 }
 
-// LoadBookmarks takes the marks of the last process. Call it before the first step. journal names where waiting edits are stored.
+// LoadBookmarks takes the bookmarks of the last process. Call it before the first step. journal names where waiting edits are
+// stored.
 func (s *State) LoadBookmarks(marks bookmark.Set, journal string) {
 	s.resumption.owner = ledger.NewID(s.spec.Created.UTC().String(), s.spec.ClusterUID, s.spec.Folder, journal)
 	if marks.Owner == s.resumption.owner {
@@ -65,9 +67,9 @@ func (s *State) LoadBookmarks(marks bookmark.Set, journal string) {
 	}
 }
 
-// BeginWatch returns where a new watch resumes. The mark is zero if it begins with the present.
+// BeginWatch returns where a new watch resumes. The bookmark is zero if it begins with the present.
 func (s *State) BeginWatch(res Resource) bookmark.Mark {
-	r, name := &s.resumption, res.markName()
+	r, name := &s.resumption, res.bookmarkName()
 	before := r.before.Watches[name]
 	delete(r.before.Watches, name)
 	r.watches[name] = &position{before: before, version: before.From()}
@@ -94,7 +96,7 @@ func (e WatchProgressed) fold(s *State) {
 }
 
 func (s *State) positionOf(res Resource) *position {
-	if p := s.resumption.watches[res.markName()]; p != nil {
+	if p := s.resumption.watches[res.bookmarkName()]; p != nil {
 		return p
 	}
 	return &position{}
@@ -105,11 +107,11 @@ func (s *State) advance(p *position, version string) {
 		return
 	}
 	p.version = version
-	s.out.News = s.out.News || s.now.Sub(s.resumption.reported) >= refreshMarksEvery
+	s.out.News = s.out.News || s.now.Sub(s.resumption.reported) >= refreshBookmarksEvery
 }
 
-// pass moves a watch past a change, and reports whether an earlier process has dealt with that.
-func (s *State) pass(e Changed) (seenBefore bool) {
+// advancePast moves the position of a watch past a change, and reports whether an earlier process has dealt with that change.
+func (s *State) advancePast(e Changed) (seenBefore bool) {
 	c, p := e.Candidate, s.positionOf(e.Watch)
 	defer s.advance(p, e.Version)
 	if e.Resumed && e.Version != "" { // changes that are found in lists have no order
@@ -119,7 +121,7 @@ func (s *State) pass(e Changed) (seenBefore bool) {
 		return false
 	}
 	id, obj := s.spec.idOfChange(c), c.Intent().Object
-	p.open = append(p.open, openChange{Change: bookmark.Change{ID: id, After: p.version}, object: obj, made: s.madeAt(e), likely: !s.editors.Unlikely(c)})
+	p.open = append(p.open, openChange{Change: bookmark.Change{ID: id, After: p.version}, object: obj, made: s.madeAt(e), likelyEdit: !s.editors.Unlikely(c)})
 	if !e.Resumed {
 		return false
 	}
@@ -132,8 +134,8 @@ func (s *State) isUnpushed(obj object.Identity, id ledger.ID) bool {
 	return r != nil && r.Unpushed()
 }
 
-// madeAt returns about when a change was made. A resumed one without a time of its own, such as a removal, gets the earliest time
-// that is possible. So in doubt a push wins, and the edit is refused with an Event.
+// madeAt estimates when a change was made. A replayed removal has no time of its own, so it gets the earliest possible time. If a
+// push has changed that field too, the push then wins, and the edit is refused with an Event.
 func (s *State) madeAt(e Changed) time.Time {
 	if !e.Resumed {
 		return s.now
@@ -165,8 +167,8 @@ func (s *State) notBefore(e Changed) time.Time {
 	return newest
 }
 
-// replays reports whether a watch has yet to bring changes from before the start.
-func (s *State) replays() bool {
+// isReplaying reports whether a watch has yet to bring changes from before the start.
+func (s *State) isReplaying() bool {
 	return slices.ContainsFunc(s.spec.Resources, func(res Resource) bool {
 		p := s.positionOf(res)
 		return p.before.Version != "" && !p.caughtUp
@@ -175,7 +177,7 @@ func (s *State) replays() bool {
 
 // Resuming reports whether edits from before the start are about to reach the branch worker.
 func (s *State) Resuming() bool {
-	underway := s.replays() || s.resumption.inHand > 0
+	underway := s.isReplaying() || s.resumption.inFlight > 0
 	return underway && s.now.Sub(s.started) < resumeWithin
 }
 
@@ -185,12 +187,12 @@ func (s *State) hasNoGap() bool {
 	return s.resumption.before.Compared && !slices.ContainsFunc(s.spec.Resources, beginsAnew)
 }
 
-// marks returns how far the watches are settled, once a status has the ledger's records.
-func (s *State) marks(now time.Time) bookmark.Set {
+// bookmarks returns where the next process resumes each watch. They are valid only after the status has the ledger's records.
+func (s *State) bookmarks(now time.Time) bookmark.Set {
 	r := &s.resumption
 	r.reported = now
 	set := bookmark.Set{Owner: r.owner, At: now.UTC().Truncate(time.Second), Watches: map[string]bookmark.Mark{}}
-	if s.replays() {
+	if s.isReplaying() {
 		set.At = r.before.At
 	}
 	isCompared := s.comparison.phase == compared && !s.Ledger.HasUnpushedFoundEdits()
@@ -199,28 +201,28 @@ func (s *State) marks(now time.Time) bookmark.Set {
 		p := s.positionOf(res)
 		m := p.before
 		if p.caughtUp {
-			m = s.settle(p)
+			m = s.advanceBookmark(p)
 		}
 		if len(p.open) > 0 && p.open[0].made.Before(set.At) {
 			set.At = p.open[0].made.UTC()
 		}
 		if m.Version != "" {
-			set.Watches[res.markName()] = m
+			set.Watches[res.bookmarkName()] = m
 		}
 	}
 	set.Steps = r.steps
 	return set
 }
 
-// settle forgets the changes of a watch that are settled, and returns its mark.
-func (s *State) settle(p *position) bookmark.Mark {
+// advanceBookmark forgets the changes of a watch that need no replay any more, and returns its bookmark.
+func (s *State) advanceBookmark(p *position) bookmark.Mark {
 	m := bookmark.Mark{Version: p.version}
 	var open []openChange
 	for _, c := range p.open {
 		switch {
 		case s.isUnpushed(c.object, c.ID), s.awaitsUndo(c.ID):
 			open, m.Open = append(open, c), append(m.Open, c.Change)
-		case c.likely:
+		case c.likelyEdit:
 			s.resumption.steps++
 		}
 	}
@@ -228,8 +230,8 @@ func (s *State) settle(p *position) bookmark.Mark {
 	return m
 }
 
-// hasMark reports whether the last process has watched a resource in this version.
-func (s *State) hasMark(res Resource, version string) bool {
+// hasBookmark reports whether the last process has watched a resource in this version.
+func (s *State) hasBookmark(res Resource, version string) bool {
 	res.Version = version
-	return s.resumption.before.Watches[res.markName()].Version != "" || s.positionOf(res).before.Version != ""
+	return s.resumption.before.Watches[res.bookmarkName()].Version != "" || s.positionOf(res).before.Version != ""
 }

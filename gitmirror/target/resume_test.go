@@ -24,7 +24,7 @@ func TestAMarkPassesOnlyWhatIsSettled(t *testing.T) {
 		p.playUndo("git a1 web=1, live web=1 kustomize-controller, start applied=a1, edit web=2")
 		p.state.BeginWatch(Resource{}) // the player's changes name no watch
 		p.playUndo(row.commands)
-		if m := p.state.settle(p.state.positionOf(Resource{})); len(m.Open) != row.open {
+		if m := p.state.advanceBookmark(p.state.positionOf(Resource{})); len(m.Open) != row.open {
 			t.Errorf("%s: %+v", row.rule, m)
 		}
 	}
@@ -40,7 +40,7 @@ func (p *player) resumed(seen capture.Seen) Changed {
 	return Changed{Candidate: c, Skip: skip, Old: seen.Old, New: seen.New, Watch: configMaps, Version: "1", Resumed: true}
 }
 
-// Each write is "TIME NAME=VALUE [MANAGER]". Times count from the marks, and the replay is a minute after them.
+// Each write is "TIME NAME=VALUE [MANAGER]". Times count from the bookmarks, and the replay is a minute after them.
 func TestTheDateOfAResumedChange(t *testing.T) {
 	for _, row := range []struct {
 		rule, writes string

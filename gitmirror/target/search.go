@@ -24,15 +24,15 @@ type EditSearch struct {
 
 	Origins Origins // the shell sets it
 
-	proposed PullRequests
-	records  map[v1alpha1.ObjectReference][]ledger.Record
-	heldAt   time.Time               // zero unless the hold has begun without a run
-	isFirst  bool                    // of that hold
-	existing []v1alpha1.EditedObject // the changes from before that hold
+	pullRequests PullRequests
+	records      map[v1alpha1.ObjectReference][]ledger.Record
+	heldAt       time.Time               // zero unless the hold has begun without a run
+	isFirst      bool                    // no comparison has listed the changes from before that hold yet
+	existing     []v1alpha1.EditedObject // the changes from before that hold
 }
 
-// versions are the documents that a Search compares. capture.Last explains the fields.
-type versions struct{ Applied, Tried, Own, Tip Documents }
+// comparedDocuments are the documents at four commits: the applied one, that of a failed apply, gitmirror's newest, and the tip.
+type comparedDocuments struct{ Applied, Tried, Own, Tip Documents }
 
 // Found are the edits of one object that users made while gitmirror did not run.
 type Found struct {
@@ -44,14 +44,14 @@ type Found struct {
 	onlyPaths bool // their values are not known
 }
 
-// Findings are the result of a Search.
+// Findings are the result of an EditSearch.
 type Findings struct {
 	Found   []Found
 	Notices []Notice
 	Unread  error // why the applied commit was not read, so that the tip stood in for it; may be nil
 }
 
-// Run compares the live objects with the commits. began is when the Search began.
+// Run compares the live objects with the commits. began is when the EditSearch began.
 func (q EditSearch) Run(git Git, editors capture.Editors, began time.Time) (out Findings, err error) {
 	ids := slices.Collect(maps.Keys(q.Live.Objects))
 	documents := func(commit string) (Documents, error) {
@@ -81,30 +81,31 @@ func (q EditSearch) Run(git Git, editors capture.Editors, began time.Time) (out 
 	if err := errors.Join(errWalk, errOwn, errTip); err != nil {
 		return out, fmt.Errorf("look for edits from before the start, which each apply waits for: %w", err)
 	}
-	out.Found, out.Notices = q.edits(versions{Applied: applied, Tried: tried, Own: own, Tip: newest}, editors, began)
+	out.Found, out.Notices = q.edits(comparedDocuments{Applied: applied, Tried: tried, Own: own, Tip: newest}, editors, began)
 	out.Found = append(out.Found, q.deletionsSince(git, commit)...)
 	return out, nil
 }
 
-// deletionsSince reads the documents for deletions. commit is gitmirror's newest one.
+// deletionsSince reads the documents at gitmirror's newest commit and at the tip, and returns the deletions of their missing
+// objects.
 func (q EditSearch) deletionsSince(git Git, commit string) []Found {
 	ids, err := git.Objects(commit)
 	own, errOwn := git.Documents(commit, ids)
 	newest, errTip := git.Documents(q.Tip, ids)
 	if errors.Join(err, errOwn, errTip) != nil {
-		return nil // Run has read the same, so the folder cannot be edited
+		return nil // Run has just read these commits, so the folder cannot be edited
 	}
 	return q.deletions(own, newest)
 }
 
 // edits returns the edits of live objects that are newer than the last apply, and a Notice for those that Git does not get.
-// began is when the Search began.
-func (q EditSearch) edits(in versions, editors capture.Editors, began time.Time) (found []Found, notices []Notice) {
+// began is when the EditSearch began.
+func (q EditSearch) edits(in comparedDocuments, editors capture.Editors, began time.Time) (found []Found, notices []Notice) {
 	for id, live := range q.Live.Objects {
 		last := capture.Last{Applied: in.Applied[id], Tried: in.Tried[id], Own: in.Own[id], Tip: in.Tip[id], At: q.Spec.AppliedAt}
-		proposed, explained := q.proposed.expects(id, last.Tip, q.Spec.AppliedAt)
+		proposed, explained := q.pullRequests.withEditsInReview(id, last.Tip, q.Spec.AppliedAt)
 		if explained {
-			last.Own, _ = q.proposed.expects(id, last.Own, q.Spec.AppliedAt)
+			last.Own, _ = q.pullRequests.withEditsInReview(id, last.Own, q.Spec.AppliedAt)
 			last.Tip = proposed
 			if last.Own == nil { // the edits build on a push that is not applied
 				last.Own = proposed
@@ -115,9 +116,9 @@ func (q EditSearch) edits(in versions, editors capture.Editors, began time.Time)
 			continue
 		}
 		last = q.withWaiting(id, last)
-		live = q.Spec.comparable(live, last.Own)
+		live = q.Spec.withoutSkippedRestart(live, last.Own)
 		intent := writeback.Intent{Object: id, Resource: q.Live.Resources[id].Resource}
-		parts := q.divide(Found{Object: live, Intent: intent, Written: capture.WrittenAt(live, began)}, func(since time.Time) []object.Change {
+		parts := q.splitAtHold(Found{Object: live, Intent: intent, Written: capture.WrittenAt(live, began)}, func(since time.Time) []object.Change {
 			last.At = since
 			edits, told := q.editsOf(last, live, editors)
 			notices = append(notices, told...)
@@ -128,7 +129,7 @@ func (q EditSearch) edits(in versions, editors capture.Editors, began time.Time)
 	return found, slices.Compact(notices)
 }
 
-// editsOf is edits for one object.
+// editsOf compares one live object with its documents. It returns the edits, and Notices for those that Git does not get.
 func (q EditSearch) editsOf(last capture.Last, live *unstructured.Unstructured, editors capture.Editors) (_ []object.Change, notices []Notice) {
 	id := capture.IdentityOf(live)
 	edits, overtaken := capture.Found(last, live, append(capture.Drifting(q.Spec.Drift, live), q.Spec.Ignored...))
@@ -158,7 +159,8 @@ func (q EditSearch) editsOf(last capture.Last, live *unstructured.Unstructured, 
 // releaseValues is the path of the values of a HelmRelease.
 var releaseValues = object.Through("spec", "values")
 
-// lacksValues reports whether runs may have spared a HelmRelease. Then it lacks values of the applied commit that no user has removed.
+// lacksValues reports whether runs may have skipped a HelmRelease. If so, a value that it lacks was never applied, and is no
+// removal by a user.
 func (q EditSearch) lacksValues(id object.Identity) bool {
 	for _, records := range q.records {
 		for _, r := range records {
@@ -173,7 +175,8 @@ func (q EditSearch) lacksValues(id object.Identity) bool {
 	return false
 }
 
-// withWaiting adds to the documents of an object the edits that cannot be pushed yet. A user may have set those back.
+// withWaiting adds the unpushed edits of an object to its documents. Example: a scale from 1 to 2 waits in the journal, and bob
+// scales back while gitmirror is down. The object equals Git, but his edit must be found.
 func (q EditSearch) withWaiting(id object.Identity, last capture.Last) capture.Last {
 	for _, r := range q.records[id.Reference()] {
 		for _, c := range r.Intent.Changes {
@@ -193,12 +196,12 @@ func (q EditSearch) deletions(own, tip Documents) (found []Found) {
 		i := slices.IndexFunc(q.Spec.Resources, func(res Resource) bool {
 			return res.Group == id.Group && res.Kind == id.Kind && (res.Namespace == "" || res.Namespace == id.Namespace)
 		})
-		proposed, explained := q.proposed.expects(id, doc, q.Spec.AppliedAt)
+		proposed, explained := q.pullRequests.withEditsInReview(id, doc, q.Spec.AppliedAt)
 		if i < 0 || explained && proposed == nil || capture.LeftAlone(doc) || !object.Same(doc, tip[id], nil) {
 			continue
 		}
 		res := q.Spec.Resources[i]
-		id.Version = res.Version // as in Live
+		id.Version = res.Version // the keys of Live have the watched version
 		isKnown := func(r ledger.Record) bool { return r.Intent.Gone || q.Spec.awaitsTakeBack(r) }
 		if q.Live.Objects[id] == nil && !slices.ContainsFunc(q.records[id.Reference()], isKnown) {
 			intent := writeback.Intent{Object: id, Resource: res.Resource, Whole: doc, Gone: true}
@@ -215,9 +218,9 @@ func (q EditSearch) wasRefused(live *unstructured.Unstructured) bool {
 	})
 }
 
-// explains reports whether the ledger has a change that a Search finds in an object of Helm. It is in hand then, or it went to a pull
-// request and was never deployed.
-func (q EditSearch) explains(id object.Identity, c object.Change) bool {
+// isKnownHelmEdit reports whether the ledger already has a change that was found in an object of Helm. Such an edit waits for its
+// push, or it went to a pull request and was never deployed.
+func (q EditSearch) isKnownHelmEdit(id object.Identity, c object.Change) bool {
 	return slices.ContainsFunc(q.records[id.Reference()], func(r ledger.Record) bool {
 		switch edit := r.Commit; {
 		case r.Unpushed():
@@ -227,6 +230,6 @@ func (q EditSearch) explains(id object.Identity, c object.Change) bool {
 		case edit.Review == nil, edit.AppliedWith != "", !r.CommittedFields().Overlaps(c.Path.String()):
 			return false
 		}
-		return !r.Commit.InReview() || q.proposed.personal(r.Commit) // else a Trace finds out whether it is new
+		return !r.Commit.InReview() || q.pullRequests.changedByPerson(r.Commit) // else a ValuesSearch finds out whether it is new
 	})
 }

@@ -36,11 +36,12 @@ type Spec struct {
 	Triggered  bool          // a trigger, perhaps of another team, holds a Kustomization that applies the folder; or Watches is set
 	Watches    bool          // edits are planned and reported, and never committed
 
-	// Unheld reports whether a comparison must wait, because a trigger may come to hold an applier that has left edits alone.
+	// Unheld reports whether the applier is not held yet, but may soon be, with old edits still live. The comparison waits for that.
 	Unheld bool
-	// Compare reports whether a trigger has applied commits to what it still holds, so that edits from before the start can be found.
+	// Compare reports whether a trigger holds the applier and has an applied commit. Only then can a comparison find the edits from
+	// before the start.
 	Compare   bool
-	Applied   string    // the last of these commits, or empty during an operation
+	Applied   string    // the commit that was applied last; "" during an operation
 	Settled   string    // a newer commit that has needed no run, as when edits cancel out; else ""
 	Tried     string    // the commit of the last apply, if that failed; else ""
 	AppliedAt time.Time // when the last apply began
@@ -73,8 +74,8 @@ func (t Spec) idOf(key fact.Key) ledger.ID {
 	return ledger.NewID(t.ClusterUID, string(key.UID), key.ResourceVersion, t.Folder)
 }
 
-// idOfChange is idOf for the watch. An object that a watch begins with has the ID of its last edit, so that a creation that was taken
-// back stays so. Without an applier, Git takes nothing back, and each object gets its file.
+// idOfChange returns the ID of a change from the watch. An object in the first list of a watch gets the ID of its last edit, so
+// that a reverted creation is not committed again. Without a trigger it gets another ID, so that each object gets its file.
 func (t Spec) idOfChange(c capture.Candidate) ledger.ID {
 	if c.Initial && !t.Triggered {
 		c.Key.ResourceVersion += " listed"
@@ -106,7 +107,7 @@ func (t Spec) WatchesNamespace(name string) bool {
 	return slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Namespace == "" || res.Namespace == name })
 }
 
-// Consider is capture.Consider with the settings of the target.
+// Consider returns a watched change as a candidate for an edit, or the reason why the target skips it.
 func (t Spec) Consider(seen capture.Seen) (capture.Candidate, capture.Skip) {
 	seen.Ignored, seen.Home, seen.Applier = t.Ignored, t.Name.Namespace, t.Applier
 	seen.Helm, seen.Charts = t.Helm.WriteValues, t.Charts
@@ -118,7 +119,7 @@ func (t Spec) Admitted(c capture.Candidate, f *fact.Fact) *fact.Fact {
 	return t.Spoke.Doubt(c, capture.Admitted(c, f, t.ApplierAccount))
 }
 
-// Decide is capture.Decide with the settings of the target.
+// Decide returns the edit that a candidate is, given its author f, or the reason why it is none. f may be nil.
 func (t Spec) Decide(c capture.Candidate, f *fact.Fact) (capture.Edit, capture.Skip) {
 	return capture.Decide(c, t.Spoke.Mark(f, c.Gone()))
 }

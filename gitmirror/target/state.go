@@ -24,43 +24,43 @@ type State struct {
 	spec     Spec
 	stopping bool
 
-	inHand    int // number of changes between their watch and the branch worker
+	inFlight  int // number of changes between their watch and the branch worker
 	editors   capture.Editors
 	rewrites  capture.Rewrites
 	added     capture.Added
 	additions []addition
 	unproven  int // see maxUnproven
 
-	restores []*restoring
-	past     []*unstructured.Unstructured // see Past
+	restores    []*expectedRestore
+	beforeEdits []*unstructured.Unstructured // see ObjectsBeforeEdits
 
-	resumption resumption
-	comparison comparison
-	tracing    *ledger.Edit // until TraceEnded; may be nil
-	folder     folder
-	told       told
-	proposed   PullRequests
-	followed   *pullrequest.State // the newest that the ledger knows
-	checked    string             // the applied commit of the newest Check
-	confirmed  string             // the newest Spec.Confirmed that was used
-	started    time.Time          // in whole seconds, as the times of a status
-	sampled    samples
+	resumption      resumption
+	comparison      comparison
+	searchingValues *ledger.Edit // the edit of the running ValuesSearch, until ValuesSubmitted; may be nil
+	folder          folder
+	told            told
+	pullRequests    PullRequests
+	notedRequests   *pullrequest.State // the newest that the ledger has got
+	checked         string             // the applied commit of the newest Check
+	confirmed       string             // the newest Spec.Confirmed that was used
+	started         time.Time          // in whole seconds, as the times of a status
+	sampled         samples
 
-	now time.Time // of the step under way
-	out Effects   // the same
+	now time.Time // the time of the current step
+	out Effects   // the effects of the current step
 }
 
 // New returns the state of a target that starts. before is what the last process has reported.
 func New(spec Spec, before v1alpha1.GitTargetStatus, now time.Time) *State {
 	s := &State{spec: spec, editors: capture.Editors{LeftOut: before.LeftOut}, Ledger: ledger.Open(before)}
-	s.comparison.since, s.followed = now, &pullrequest.State{} // no snapshot has this one, so the first is followed
+	s.comparison.since, s.notedRequests = now, &pullrequest.State{} // no snapshot has this one, so the first is followed
 	s.confirmed, s.started = spec.Confirmed, now.Truncate(time.Second)
 	s.resumption.watches = map[string]*position{}
-	s.proposed.State = pullrequest.Stored(before)
+	s.pullRequests.State = pullrequest.Stored(before)
 	return s
 }
 
-// Event is what Step folds into a State.
+// Event is an input of Step. Its method fold applies it to the State. A Kubernetes Event is a Notice here.
 type Event interface{ fold(s *State) }
 
 // Effects are what the shell does after a step. The zero Effects ask for nothing.
@@ -70,17 +70,17 @@ type Effects struct {
 
 	Await     *Change       // goes on to wait for its author
 	Edits     []ledger.Edit // go to the branch worker
-	Park      []ledger.Edit // go to its journal at once, and wait there for their values
-	Unpark    ledger.ID     // leaves the journal without them
+	Park      []ledger.Edit // go to the worker's journal at once, and wait there for their Helm values
+	Unpark    ledger.ID     // a parked edit to remove from the journal
 	Outdated  bool          // answers RestoreAsked: the undo must be planned again
 	Credited  credit.Author // answers Attributed in the mode Watch; zero unless an editor is proven
 	Notices   []Notice
-	Resets    []ledger.ResetField      // answers Judged
+	Resets    []ledger.ResetField      // answers ResetsJudged
 	Upgrading []v1alpha1.CommittedEdit // answers Ticked: their releases are to be read now
 
 	EditSearch   *EditSearch       // to run in the background
-	ValuesSearch *ValuesSearch     // the same; Traced and TraceEnded follow
-	AskAgain     time.Time         // when to send the same Answered again; zero if it is settled
+	ValuesSearch *ValuesSearch     // to run in the background; ValuesSearched and ValuesSubmitted follow
+	AskAgain     time.Time         // when to send FoundAttributed again for this object; zero if that is not needed
 	Check        *Check            // to run in the background
 	Deleted      *writeback.Intent // a deletion to remember for the plans of the branch worker
 
@@ -91,7 +91,7 @@ type Effects struct {
 	Unreported uint64 // number of refused edits that get no Notice
 }
 
-// Notice is an Event for the user.
+// Notice is a Kubernetes Event for the user.
 type Notice struct {
 	Object  object.Identity
 	Reason  v1alpha1.Reason
@@ -119,7 +119,7 @@ type Snapshot struct {
 
 // Snapshot returns the Snapshot. Later steps do not change it.
 func (s *State) Snapshot() Snapshot {
-	return Snapshot{InFlight: s.inHand > 0 || s.tracesInHand() || s.awaitsRestore(), Editors: s.editors, Checked: s.checked}
+	return Snapshot{InFlight: s.inFlight > 0 || s.applyWaitsForValues() || s.awaitsRestore(), Editors: s.editors, Checked: s.checked}
 }
 
 // Set says that the target has these settings now.
@@ -164,7 +164,7 @@ type Stream struct {
 	Denied   bool   // gitmirror's account lacks the permission to list and watch it
 }
 
-// watching reports whether all changes arrive.
+// watching reports whether each watch is synced, so that all changes arrive.
 func (w World) watching() bool {
 	return !slices.ContainsFunc(w.Streams, func(stream Stream) bool { return !stream.Synced })
 }

@@ -130,7 +130,7 @@ func editOf(edit ledger.Edit) string {
 func (p *player) knowledge() string {
 	s := p.state
 	report := s.Report(p.now, p.world())
-	words := []string{map[phase]string{waiting: "waiting", searching: "searching", naming: "naming", compared: "compared"}[s.comparison.phase]}
+	words := []string{map[phase]string{waiting: "waiting", searching: "searching", attributing: "naming", compared: "compared"}[s.comparison.phase]}
 	add := func(when bool, format string, args ...any) {
 		if when {
 			words = append(words, fmt.Sprintf(format, args...))

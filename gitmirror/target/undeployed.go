@@ -42,7 +42,8 @@ func (s *State) objectOf(o v1alpha1.EditedObject, live ledger.Live) *unstructure
 	return obj
 }
 
-// undeployed returns Report.Undeployed. refused is the result of Standing.
+// undeployed returns the edits that the next run must know of, or nil if the trigger needs none. refused is the result of
+// LiveRefusals.
 func (s *State) undeployed(w World, refused []ledger.Record) []ledger.Undeployed {
 	if !s.spec.TracksEdits() {
 		return nil

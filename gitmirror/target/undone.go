@@ -9,8 +9,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 )
 
-// remember records a change before its author is known. An apply that undoes an edit is thus found at once.
-func (s *State) remember(e Changed) {
+// recordChange gives a change to the ledger before its author is known. So an apply that resets an edit is noticed at once.
+func (s *State) recordChange(e Changed) {
 	c := e.Candidate
 	if !c.Initial && !e.Resumed {
 		s.Ledger.EndOverrides(c.Intent())
@@ -18,7 +18,7 @@ func (s *State) remember(e Changed) {
 	if s.Ledger.NoteChange(s.spec.idOfChange(c), c, s.spec.Triggered && !s.spec.Watches) {
 		s.out.News = true
 	}
-	s.tellMissed()
+	s.tellEndedResets()
 	for _, r := range slices.Backward(s.Ledger.Of(c.Intent().Object)) {
 		if c.Deployed() && s.tellUndoneInReview(r, c.Intent().Changes) {
 			return
@@ -29,7 +29,8 @@ func (s *State) remember(e Changed) {
 // fetchedWithin is how long after its apply a commit may still be missing from the store.
 const fetchedWithin = 30 * time.Second
 
-// AppliedIfFetched returns the commit that was applied age ago, or "" if it is newer than the last fetch. Then the tip is out of date too.
+// AppliedIfFetched returns the applied commit, or "" while gitmirror may still fetch it. Until then the tip is out of date too,
+// so reset fields cannot be judged. age is the time since the apply.
 func AppliedIfFetched(git Git, applied, tip string, age time.Duration) string {
 	if applied != "" && applied != tip && age < fetchedWithin && !git.Has(applied) {
 		return ""
@@ -37,13 +38,13 @@ func AppliedIfFetched(git Git, applied, tip string, age time.Duration) string {
 	return applied
 }
 
-// ResetsJudged says which commits have the edits that ledger.Doubts has returned.
+// ResetsJudged brings the answer to a ledger.ResetQuery: which commits have the edits that an apply has reset.
 type ResetsJudged struct{ Query ledger.ResetQuery }
 
 func (e ResetsJudged) fold(s *State) {
 	overridden := s.Ledger.Overridden()
 	s.out.Resets = s.Ledger.JudgeResets(e.Query, s.now)
-	s.tellMissed()
+	s.tellEndedResets()
 	s.out.News = !slices.Equal(overridden, s.Ledger.Overridden()) || slices.ContainsFunc(s.out.Resets, func(u ledger.ResetField) bool { return u.New })
 }
 
@@ -66,7 +67,7 @@ func (s *State) checkApply(w World) {
 		if r.State != v1alpha1.EditNotMerged && r.Pushed() && applied == w.Branch.Tip { // the apply of a push may be quicker than its scan
 			since = r.Commit.At.Time
 		}
-		return !s.spec.AppliedAt.Before(since) && !s.proposed.Has(r.Intent.Object.Reference())
+		return !s.spec.AppliedAt.Before(since) && !s.pullRequests.Has(r.Intent.Object.Reference())
 	})
 	if before := cmp.Or(s.checked, applied); before != applied || len(takenBack) > 0 {
 		s.out.Check = &Check{Before: before, Applied: applied, Live: w.live(), TakenBack: takenBack}

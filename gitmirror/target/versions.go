@@ -14,14 +14,14 @@ import (
 
 // folder is what is known of the target's folder.
 type folder struct {
-	judged   string                          // newest commit at which edits could be written there
-	versions map[schema.GroupVersionKind]int // counts its documents at that commit; nil unless a resource has several versions
-	unfit    error                           // why no edit can be written there
+	editableAt string                          // newest commit at which edits could be written there
+	versions   map[schema.GroupVersionKind]int // counts its documents at that commit; nil unless a resource has several versions
+	unfit      error                           // why no edit can be written there
 }
 
 // FolderDue reports whether the folder must be read at a tip. So the Report says before the first edit whether edits can be written there.
 func (s *State) FolderDue(tip string) bool {
-	return tip != s.folder.judged || s.spec.Versioned() && s.folder.versions == nil
+	return tip != s.folder.editableAt || s.spec.Versioned() && s.folder.versions == nil
 }
 
 // FolderRead says what the folder has at a tip.
@@ -35,7 +35,7 @@ type FolderRead struct {
 func (e FolderRead) fold(s *State) {
 	s.folder.unfit = e.Unfit
 	if e.Unfit == nil {
-		s.folder.judged = e.Tip
+		s.folder.editableAt = e.Tip
 	}
 	switch {
 	case !e.Listed:
@@ -64,7 +64,7 @@ func (s *State) chooseVersions(before []Resource) {
 			if n := s.folder.versions[schema.GroupVersionKind{Group: res.Group, Version: version, Kind: res.Kind}]; n > most {
 				chosen[i].Version, most = version, n
 			}
-			if s.folder.versions == nil && s.hasMark(res, version) {
+			if s.folder.versions == nil && s.hasBookmark(res, version) {
 				chosen[i].Version = version
 			}
 		}
@@ -72,14 +72,14 @@ func (s *State) chooseVersions(before []Resource) {
 	s.spec.Resources, s.out.Watch = chosen, chosen
 	for _, old := range before {
 		goesOn := slices.ContainsFunc(chosen, func(res Resource) bool { return res.Watched() == old.Watched() })
-		if !goesOn && slices.ContainsFunc(chosen, old.replaces) && s.comparison.phase == compared {
+		if !goesOn && slices.ContainsFunc(chosen, old.isSameResource) && s.comparison.phase == compared {
 			s.comparison = comparison{since: s.now, existing: s.comparison.existing} // neither watch has the edits between the two
 		}
 	}
 }
 
-// replaces reports whether res is the same resource as old, perhaps in another version.
-func (res Resource) replaces(old Resource) bool {
+// isSameResource reports whether res is the same resource as old, perhaps in another version.
+func (res Resource) isSameResource(old Resource) bool {
 	return res.GroupResource() == old.GroupResource() && res.Namespace == old.Namespace
 }
 

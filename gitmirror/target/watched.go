@@ -35,11 +35,11 @@ func (s *State) rebaseWatched(edit ledger.Edit) (ledger.Edit, bool) {
 	if !s.spec.Watches {
 		return edit, true
 	}
-	beneath := s.Ledger.EarlierWatchedChanges(edit)
-	if len(beneath) == 0 {
+	earlier := s.Ledger.EarlierWatchedChanges(edit)
+	if len(earlier) == 0 {
 		return edit, true
 	}
-	joined := object.Join(beneath, edit.Intent.Changes)
+	joined := object.Join(earlier, edit.Intent.Changes)
 	for _, c := range edit.Intent.Changes {
 		if slices.ContainsFunc(joined, c.Touches) {
 			edit.Own = append(edit.Own, c)
@@ -48,7 +48,7 @@ func (s *State) rebaseWatched(edit ledger.Edit) (ledger.Edit, bool) {
 	edit.Intent.Changes = joined
 	if edit.MissingValues != nil {
 		edit.MissingValues = new(*edit.MissingValues)
-		edit.MissingValues.Before = &unstructured.Unstructured{Object: object.Before(edit.MissingValues.Before.Object, beneath)}
+		edit.MissingValues.Before = &unstructured.Unstructured{Object: object.Before(edit.MissingValues.Before.Object, earlier)}
 	}
 	return edit, len(edit.Own) > 0
 }

@@ -24,8 +24,8 @@ func notice(id object.Identity, reason v1alpha1.Reason, format string, args ...a
 const whyUnseen = "is in Git and was not there when gitmirror started, and gitmirror does not know whether a user has deleted it. " +
 	"The next apply creates it; to keep it away, delete its document"
 
-// worded returns a refused edit as the status shows it.
-func worded(r ledger.Record) v1alpha1.RefusedEdit {
+// refusalForStatus returns a refused edit as the status shows it.
+func refusalForStatus(r ledger.Record) v1alpha1.RefusedEdit {
 	f := r.Refusal
 	switch f.Kind {
 	case ledger.Unseen:

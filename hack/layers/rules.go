@@ -63,7 +63,7 @@ var Holdfast = Rules{
 		"cli/gitops/record.go",
 		"cli/gitops/self.go",
 		"cli/why",
-		"gitmirror/authors/admission/ledger.go",
+		"gitmirror/authors/admission/requestlog.go",
 		"gitmirror/warning",
 		"gitmirror/apply",
 		"gitmirror/audit/fact",

@@ -80,7 +80,7 @@ func TestAChangeHasAnAuthorIfOneUserAskedForIt(t *testing.T) {
 			now = now.Add(5 * time.Second)
 			r.record(call(text), now)
 		}
-		if got, _ := r.ledger.saw(object(t, c.old), object(t, c.next), now.Add(c.later)); got.user != c.want {
+		if got, _ := r.requests.saw(object(t, c.old), object(t, c.next), now.Add(c.later)); got.user != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got.user, c.want)
 		}
 	}
@@ -90,28 +90,28 @@ func TestADeletionThatWaitsForFinalizersIsByItsFirstUser(t *testing.T) {
 	r, now := NewReceiver(Bounds{}), time.Now()
 	leaving := object(t, web(2, 1, fmt.Sprintf(`,"deletionTimestamp":%q`, now.UTC().Format(time.RFC3339))))
 	r.record(call("alice delete"), now)
-	r.ledger.saw(object(t, web(1, 1, "")), leaving, now)
+	r.requests.saw(object(t, web(1, 1, "")), leaving, now)
 	now = now.Add(time.Hour)
 	r.record(call("bob delete"), now)
-	if got, _ := r.ledger.saw(leaving, nil, now); got.user != "alice" {
+	if got, _ := r.requests.saw(leaving, nil, now); got.user != "alice" {
 		t.Errorf("it is by %q", got.user)
 	}
 }
 
 // creation records that a user creates an object in a namespace, and reports whether all requests fit.
-func (l *ledger) creation(namespace, uid, user string, at time.Time) bool {
+func (l *requestLog) creation(namespace, uid, user string, at time.Time) bool {
 	return l.record(fact.CreationOf(types.UID(uid)), request{user: user, namespace: namespace, at: at})
 }
 
-// creator returns the user that the ledger names for the creation of an object, or "".
-func (l *ledger) creator(uid string, now time.Time) string {
+// creator returns the user that the log names for the creation of an object, or "".
+func (l *requestLog) creator(uid string, now time.Time) string {
 	found, _ := l.only(fact.CreationOf(types.UID(uid)), time.Time{}, now, anyRequest)
 	return found.user
 }
 
 func TestABurstOnOneObjectCostsOnlyThatObjectItsAuthor(t *testing.T) {
 	r, now := NewReceiver(Bounds{}), time.Now()
-	r.ledger.creation("", "other", "bob", now)
+	r.requests.creation("", "other", "bob", now)
 	r.record(call("bob set 3"), now)
 	for i := 1; i <= maxOfState; i++ {
 		if got := r.record(call(fmt.Sprint("alice set ", 10+i)), now); (got == full) != (i == maxOfState) {
@@ -121,19 +121,19 @@ func TestABurstOnOneObjectCostsOnlyThatObjectItsAuthor(t *testing.T) {
 	one, three := object(t, web(1, 1, "")), object(t, web(2, 3, ""))
 	now = now.Add(keep - time.Second)
 	r.record(call("alice set 3"), now)
-	if got, known := r.ledger.saw(one, three, now); known {
+	if got, known := r.requests.saw(one, three, now); known {
 		t.Errorf("it names %s, although bob's request for the same change is lost", got.user)
 	}
-	if got := r.ledger.creator("other", now); got != "bob" {
+	if got := r.requests.creator("other", now); got != "bob" {
 		t.Errorf("another object is by %q", got)
 	}
-	if got, _ := r.ledger.saw(one, three, now.Add(2*time.Second)); got.user != "alice" {
+	if got, _ := r.requests.saw(one, three, now.Add(2*time.Second)); got.user != "alice" {
 		t.Errorf("when the lost request would be forgotten, it names %q", got.user)
 	}
 }
 
 func TestABurstInOneNamespaceCostsOnlyThatNamespaceItsAuthors(t *testing.T) {
-	l, now := newLedger(), time.Now()
+	l, now := newRequestLog(), time.Now()
 	for i := range 200_000 {
 		if kept := l.creation("red", fmt.Sprint(i), "alice", now); kept != (i < 50_000) {
 			t.Fatalf("request %d is kept: %t", i, kept)
@@ -156,7 +156,7 @@ func TestABurstInOneNamespaceCostsOnlyThatNamespaceItsAuthors(t *testing.T) {
 }
 
 func TestManyDeletionsInOneNamespaceLeaveThoseOfAnother(t *testing.T) {
-	l := newLedger()
+	l := newRequestLog()
 	l.noteDeletion("other", request{namespace: "blue"})
 	for i := range maxDeleting {
 		l.noteDeletion(types.UID(fmt.Sprint(i)), request{namespace: "red"})
@@ -175,7 +175,7 @@ func TestASmallCallDoesNotWaitBehindLargeOnes(t *testing.T) {
 	defer cancel()
 	review := fmt.Sprintf(`{"request":{"uid":"r","operation":"CREATE","namespace":"blue","userInfo":{"username":"bob"},"object":%s}}`, web(1, 1, ""))
 	r.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, http.MethodPost, r.path, strings.NewReader(review)))
-	if got, _ := r.ledger.only(fact.CreationOf("u"), time.Time{}, time.Now(), anyRequest); got.user != "bob" || got.namespace != "blue" {
+	if got, _ := r.requests.only(fact.CreationOf("u"), time.Time{}, time.Now(), anyRequest); got.user != "bob" || got.namespace != "blue" {
 		t.Errorf("it has recorded %+v", got)
 	}
 }

@@ -79,12 +79,12 @@ func (r *Receiver) Learn(n Note) {
 	defer r.mu.Unlock()
 	switch n.Kind {
 	case requestNote:
-		r.ledger.record(state{UID: n.UID, ResourceVersion: n.Version}, made)
+		r.requests.record(state{UID: n.UID, ResourceVersion: n.Version}, made)
 	case deletingNote:
-		r.ledger.noteDeletion(n.UID, made)
+		r.requests.noteDeletion(n.UID, made)
 	case applierNote:
-		if known, _ := r.ledger.applying.Peek(n.User); n.At.After(known.At) {
-			r.ledger.applying.Add(n.User, n)
+		if known, _ := r.requests.applying.Peek(n.User); n.At.After(known.At) {
+			r.requests.applying.Add(n.User, n)
 		}
 	}
 }
@@ -96,11 +96,11 @@ func (r *Receiver) Memories() (deletions, appliers []Note) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, uid := range r.ledger.deleting.Keys() {
-		made, _ := r.ledger.deleting.Peek(uid)
+	for _, uid := range r.requests.deleting.Keys() {
+		made, _ := r.requests.deleting.Peek(uid)
 		deletions = append(deletions, made.note(deletingNote, fact.DeletionOf(uid)))
 	}
-	for _, n := range r.ledger.applying.Values() {
+	for _, n := range r.requests.applying.Values() {
 		if time.Since(n.At) < rememberApplier {
 			appliers = append(appliers, n)
 		}
@@ -110,11 +110,11 @@ func (r *Receiver) Memories() (deletions, appliers []Note) {
 
 // noteApplier keeps that a user has sent the field manager of an applier. The caller must hold the lock.
 func (r *Receiver) noteApplier(user, manager string, now time.Time) {
-	known, _ := r.ledger.applying.Get(user)
+	known, _ := r.requests.applying.Get(user)
 	if known.Manager == manager && now.Sub(known.At) < renewApplier {
 		return
 	}
 	n := Note{Kind: applierNote, At: now, User: user, Manager: manager}
-	r.ledger.applying.Add(user, n)
+	r.requests.applying.Add(user, n)
 	r.Witnesses.Tell(n)
 }

@@ -68,7 +68,7 @@ func TestAChangeThatIsSeenLateHasAnAuthorOnlyIfNoLaterCallWasMissed(t *testing.T
 		backwards := slices.Clone(book.notes)
 		slices.Reverse(backwards)
 		for _, notes := range [][]Note{book.notes, backwards, slices.Concat(book.notes, backwards)} {
-			l := taught(t, notes).ledger
+			l := taught(t, notes).requests
 			l.backlog = c.backlog
 			if got, _ := l.saw(object(t, c.old), object(t, c.next), at(240)); got.user != c.want {
 				t.Errorf("%s: %q, want %q", c.name, got.user, c.want)

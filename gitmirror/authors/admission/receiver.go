@@ -57,14 +57,14 @@ type Receiver struct {
 
 	problem atomic.Pointer[string] // why the API server cannot be told to call
 
-	mu     sync.Mutex
-	path   string // only the API server knows it
-	ledger *ledger
+	mu       sync.Mutex
+	path     string // only the API server knows it
+	requests *requestLog
 }
 
 // NewReceiver returns a Receiver with a new secret path.
 func NewReceiver(bounds Bounds) *Receiver {
-	return &Receiver{Bounds: bounds, path: "/authors/" + strings.ToLower(rand.Text()), called: make(chan struct{}), ledger: newLedger(),
+	return &Receiver{Bounds: bounds, path: "/authors/" + strings.ToLower(rand.Text()), called: make(chan struct{}), requests: newRequestLog(),
 		Witnesses: alone{}, small: make(chan struct{}, callsAtOnce), large: make(chan struct{}, callsAtOnce),
 		Calls: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "holdfast_gitmirror_admission_calls_total", Help: "Calls of the admission webhook, by outcome."}, []string{"outcome"})}
 }
@@ -154,7 +154,7 @@ func (r *Receiver) record(call *admissionv1.AdmissionRequest, now time.Time) out
 		return recorded
 	}
 	r.Witnesses.Tell(made.note(requestNote, from))
-	if !r.ledger.record(from, made) {
+	if !r.requests.record(from, made) {
 		return full
 	}
 	return recorded
@@ -208,10 +208,10 @@ func (r *Receiver) Saw(old, next *unstructured.Unstructured) *fact.Fact {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.ledger.backlog = r.Witnesses.Backlog()
-	made, known := r.ledger.saw(old, next, time.Now())
+	r.requests.backlog = r.Witnesses.Backlog()
+	made, known := r.requests.saw(old, next, time.Now())
 	if beginsDeletion(old, next) {
-		if by, ok := r.ledger.deleting.Peek(old.GetUID()); ok {
+		if by, ok := r.requests.deleting.Peek(old.GetUID()); ok {
 			r.Witnesses.Tell(by.note(deletingNote, fact.DeletionOf(old.GetUID())))
 		}
 	}
@@ -220,7 +220,7 @@ func (r *Receiver) Saw(old, next *unstructured.Unstructured) *fact.Fact {
 	}
 	f := factOf(made)
 	if next == nil {
-		f.UserAgent = r.ledger.managerOf(made.user)
+		f.UserAgent = r.requests.managerOf(made.user)
 	}
 	return f
 }
@@ -232,7 +232,7 @@ func (r *Receiver) Creator(uid types.UID) *fact.Fact {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if made, known := r.ledger.only(fact.CreationOf(uid), time.Time{}, time.Now(), anyRequest); known {
+	if made, known := r.requests.only(fact.CreationOf(uid), time.Time{}, time.Now(), anyRequest); known {
 		return factOf(made)
 	}
 	return nil

@@ -55,7 +55,7 @@ func (r *Receiver) warnings(call *admissionv1.AdmissionRequest) []string {
 	}
 	if w.New == nil { // as in Saw
 		r.mu.Lock()
-		w.By.UserAgent = r.ledger.managerOf(w.By.Username)
+		w.By.UserAgent = r.requests.managerOf(w.By.Username)
 		r.mu.Unlock()
 	}
 	text := r.adviser.Warning(r, w)

@@ -75,7 +75,7 @@ func searchOf(q EditSearch, document, live *unstructured.Unstructured) []Found {
 	id := capture.IdentityOf(live)
 	q.Live.Objects = map[object.Identity]*unstructured.Unstructured{id: live}
 	docs := Documents{id: document.Object}
-	found, _ := q.edits(versions{docs, docs, docs, docs}, capture.Editors{}, time.Now())
+	found, _ := q.edits(comparedDocuments{docs, docs, docs, docs}, capture.Editors{}, time.Now())
 	return found
 }
 

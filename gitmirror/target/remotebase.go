@@ -4,23 +4,12 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// EditedFields returns the names of the fields that the settled edits among records have changed.
-func EditedFields(records []ledger.Record) (names []string) {
-	for _, r := range records {
-		if !r.Unpushed() {
-			names = append(names, fieldsOf(r)...)
-		}
-	}
-	return names
-}
-
-// WithoutMovedBases returns the findings without the removals of fields that a remote base gives, if that can move. The base
-// may have gained them since the last apply. folder is the snapshot of the tip.
+// WithoutMovedBases returns the findings without removals in objects from a remote base that can move, such as a branch. The base
+// may have gained such a field since the last apply, so that it was never live. folder is the snapshot of the tip.
 func (f Findings) WithoutMovedBases(folder *render.Snapshot) Findings {
 	out := Findings{Notices: f.Notices, Unread: f.Unread}
 	for _, found := range f.Found {

@@ -267,7 +267,7 @@ func TestAnEditThatWasUndoneBeforeItsPushIsNamedAlsoIfAPushReplacesIt(t *testing
 			e.write("web", manager, map[string]any{"replicas": int64(i)}, int64(i+1))
 		}
 		edit := e.records[len(e.records)-1]
-		edit.PushedAt = edit.fields[0].undone.Add(pushedAfter)
+		edit.PushedAt = edit.tracked[0].resetAt.Add(pushedAfter)
 		judge(e, Moment{Applied: "later", Tip: "later"}, func(string, []writeback.Intent) []bool { return []bool{false} })
 		if missed := e.DrainEndedResets(); len(missed) != want {
 			t.Errorf("pushed %s after the apply: %v", pushedAfter, missed)

@@ -13,7 +13,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
-// WithEarlierEdits completes an event with what earlier edits mean for it. It calls records only for the few objects where that matters.
+// WithEarlierEdits sets the two fields of a watched change that depend on earlier edits: SkipRestart and TakenBack. It calls
+// records only for an object that was restarted, or that may get a new file.
 func (t Spec) WithEarlierEdits(seen capture.Seen, records func(object.Identity) []ledger.Record) capture.Seen {
 	id := capture.IdentityOf(cmp.Or(seen.New, seen.Old))
 	restarted := capture.HasRestart(seen.Old) || capture.HasRestart(seen.New)
@@ -33,7 +34,8 @@ func (t Spec) WithEarlierEdits(seen capture.Seen, records func(object.Identity) 
 	return seen
 }
 
-// setsRestart reports whether an edit that is not applied has set the annotation of a restart. So Git has that, although an editor owns it.
+// setsRestart reports whether an unapplied edit has set the annotation of kubectl rollout restart. Git then has the annotation,
+// although the applier does not own it yet.
 func setsRestart(r ledger.Record) bool {
 	return r.Commit.AppliedWith == "" && slices.Contains(fieldsOf(r), capture.RestartField.String())
 }
@@ -55,11 +57,30 @@ func fieldsOf(r ledger.Record) object.FieldNames {
 	return slices.Concat(r.CommittedFields(), r.Watched.Fields, paths.Names())
 }
 
+// EditedFields returns the fields of all edits of a live object that the ledger has.
+func (s *State) EditedFields(id object.Identity) (names []string) {
+	for _, r := range s.Ledger.Of(id) {
+		names = append(names, fieldsOf(*r)...)
+	}
+	return names
+}
+
+// EditedFields returns the names of the fields that these edits have changed. It leaves out edits that wait for their push.
+func EditedFields(records []ledger.Record) (names []string) {
+	for _, r := range records {
+		if !r.Unpushed() {
+			names = append(names, fieldsOf(r)...)
+		}
+	}
+	return names
+}
+
 // hasEdited reports whether an edit has changed a field, a part of it, or one around it.
 func hasEdited(r ledger.Record, field object.Path) bool { return fieldsOf(r).Overlaps(field.String()) }
 
-// comparable returns a live object without a restart that is no edit. document is what Git gives for it.
-func (t Spec) comparable(live *unstructured.Unstructured, document map[string]any) *unstructured.Unstructured {
+// withoutSkippedRestart returns a live object without the annotation of kubectl rollout restart, unless a restart counts as an
+// edit. document is the object as Git renders it.
+func (t Spec) withoutSkippedRestart(live *unstructured.Unstructured, document map[string]any) *unstructured.Unstructured {
 	if !t.RunsOnlyIfNeeded() || object.Has(document, capture.RestartField) {
 		return live
 	}

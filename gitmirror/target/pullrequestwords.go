@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// maxTakenBack is how many objects of an ended request get an Event of their own.
+// maxTakenBack is how many objects of an ended pull request get an Event of their own.
 const maxTakenBack = 20
 
 func inReview(r v1alpha1.PullRequest) Notice {
@@ -37,8 +37,8 @@ func unprovenBranch(branch string) Notice {
 		"the branch %s has the name of a review branch, but none of its commits is proven to be gitmirror's. It gets no pull request, and protects no edit; review it as a person's branch, or delete it", branch)
 }
 
-// editSuperseded returns the Event for one of the Superseded of a request. That names all authors of the document, and edits tell
-// which of them have set the fields.
+// editSuperseded returns the Event for fields that a push has taken out of a pull request. o has all authors of the document, so
+// the Event names the authors of the matching edits, if there are any.
 func editSuperseded(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alpha1.CommittedEdit) Notice {
 	live := o.Object
 	var authors []string
@@ -52,10 +52,10 @@ func editSuperseded(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v
 		o.Authors = slices.Compact(authors)
 	}
 	return notice(object.Referred(live), v1alpha1.ReasonEditSuperseded,
-		"a later push has replaced the edit of %s, so the edit has left %s and the push is applied. If you still need the edit, make it again", described(o), r)
+		"a later push has replaced the edit of %s, so the edit has left %s and the push is applied. If you still need the edit, make it again", describeReviewed(o), r)
 }
 
-// requestEnded returns the Events for the end of a request. edits are those of the ledger.
+// requestEnded returns the Events for the end of a pull request. edits are those of the ledger.
 func requestEnded(r v1alpha1.PullRequest, edits []v1alpha1.CommittedEdit, spec Spec) []Notice {
 	if ledger.WasSuperseded(r) {
 		return []Notice{notice(object.Identity{}, v1alpha1.ReasonPullRequestObsolete, "%s is over, because later pushes have replaced edits of it, and nothing else is left to merge", r)}
@@ -77,12 +77,12 @@ func requestEnded(r v1alpha1.PullRequest, edits []v1alpha1.CommittedEdit, spec S
 		if mayBeMerged && len(o.Authors) > 1 {
 			o.Authors = nil // the merge may have the edits of some
 		}
-		ofValues := editsInValues(r, o, edits)
+		ofValues := lostHelmEdits(r, o, edits)
 		for _, edit := range ofValues {
-			all = append(all, notice(object.Referred(edit.Object), reason, "%s: %s", cause, valuesTakenBack(o, edit, spec.Settings)))
+			all = append(all, notice(object.Referred(edit.Object), reason, "%s: %s", cause, describeHelmTakeBack(o, edit, spec.Settings)))
 		}
 		if len(ofValues) == 0 {
-			all = append(all, notice(object.Referred(o.Object), reason, "%s: %s", cause, takenBack(r, o, spec)))
+			all = append(all, notice(object.Referred(o.Object), reason, "%s: %s", cause, describeTakeBack(r, o, spec)))
 		}
 	}
 	if more := r.ObjectCount - maxTakenBack; more > 0 {
@@ -91,8 +91,8 @@ func requestEnded(r v1alpha1.PullRequest, edits []v1alpha1.CommittedEdit, spec S
 	return all
 }
 
-// described names an object of a request, with its fields and authors.
-func described(o v1alpha1.ReviewedObject) string {
+// describeReviewed names an object of a pull request, with its fields and authors.
+func describeReviewed(o v1alpha1.ReviewedObject) string {
 	what := object.Referred(o.Object).String()
 	if len(o.Fields) > 0 {
 		what += fmt.Sprintf(" (%.300s)", strings.Join(o.Fields, ", "))
@@ -103,9 +103,9 @@ func described(o v1alpha1.ReviewedObject) string {
 	return what
 }
 
-// takenBack says what becomes of a live object whose edits the branch does not get.
-func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, spec Spec) string {
-	id, what := object.Referred(o.Object), described(o)
+// describeTakeBack says what becomes of a live object whose edits the branch does not get.
+func describeTakeBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, spec Spec) string {
+	id, what := object.Referred(o.Object), describeReviewed(o)
 	switch {
 	case o.Action == v1alpha1.EditCreate && spec.RemovesOnTakeBack():
 		return "the next apply takes back the creation of " + what + ". If the object stays, an Event says why"
@@ -121,8 +121,9 @@ func takenBack(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, spec Spec) str
 	return "the next apply takes back the edit of " + what + ", unless the object has a new edit in review by then"
 }
 
-// editsInValues returns one edit of each object of Helm whose values a request has not brought to a document.
-func editsInValues(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alpha1.CommittedEdit) (lost []v1alpha1.CommittedEdit) {
+// lostHelmEdits returns the Helm edits whose values an ended pull request has not brought to the document o, one for each live
+// object.
+func lostHelmEdits(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1alpha1.CommittedEdit) (lost []v1alpha1.CommittedEdit) {
 	for _, e := range edits {
 		named := slices.ContainsFunc(lost, func(other v1alpha1.CommittedEdit) bool { return other.Object == e.Object })
 		if !named && e.Helm != nil && e.Review != nil && e.Review.Branch == r.Branch && ledger.MayOverlap(e, o.Object, o.ChangedFields) {
@@ -132,15 +133,16 @@ func editsInValues(r v1alpha1.PullRequest, o v1alpha1.ReviewedObject, edits []v1
 	return lost
 }
 
-// valuesTakenBack is takenBack for an object that Helm makes of the document o.
-func valuesTakenBack(o v1alpha1.ReviewedObject, edit v1alpha1.CommittedEdit, settings binding.Settings) string {
+// describeHelmTakeBack says what becomes of an object of Helm whose edited values the branch does not get. o is the document of
+// the values.
+func describeHelmTakeBack(o v1alpha1.ReviewedObject, edit v1alpha1.CommittedEdit, settings binding.Settings) string {
 	if settings.RemovesOnTakeBack() {
-		return fmt.Sprintf("the next apply takes back the edit of %s in %s", described(o), object.Referred(edit.Object))
+		return fmt.Sprintf("the next apply takes back the edit of %s in %s", describeReviewed(o), object.Referred(edit.Object))
 	}
 	if edit.Helm.OfHelmRelease() {
 		return fmt.Sprintf("the edit of %s stays live in %s until an upgrade. To cause one, run: flux reconcile helmrelease %s -n %s --force",
-			described(o), object.Referred(edit.Object), status.ShellWord(edit.Helm.Release.Name), status.ShellWord(edit.Helm.Release.Namespace))
+			describeReviewed(o), object.Referred(edit.Object), status.ShellWord(edit.Helm.Release.Name), status.ShellWord(edit.Helm.Release.Namespace))
 	}
 	return fmt.Sprintf("the next sync takes back the edit of %s in %s. It leaves a field that the edit has added; remove that with kubectl",
-		described(o), object.Referred(edit.Object))
+		describeReviewed(o), object.Referred(edit.Object))
 }

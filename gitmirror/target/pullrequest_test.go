@@ -19,7 +19,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// proposed returns the state of a request with one edit, NAME=VALUE. Without a value, it is a deletion.
+// proposed returns the state of a pull request with one edit, NAME=VALUE. Without a value, it is a deletion.
 func (p *player) proposed(state v1alpha1.ReviewState, assignment string) PullRequests {
 	name, value, _ := strings.Cut(assignment, "=")
 	edited := configMap(name, value)
@@ -124,9 +124,9 @@ func TestAStartComparesAnObjectInReviewWithItsPushes(t *testing.T) {
 	} {
 		live := &unstructured.Unstructured{Object: version("2", row.live)}
 		q := EditSearch{Live: Live{Objects: map[object.Identity]*unstructured.Unstructured{id: live}}}
-		q.proposed.Open = []pullrequest.Request{{Edited: []pullrequest.Object{o}}}
+		q.pullRequests.Open = []pullrequest.Request{{Edited: []pullrequest.Object{o}}}
 		applied := Documents{id: version("1", "b")}
-		found, notices := q.edits(versions{applied, applied, applied, Documents{id: version("1", row.tip)}}, capture.Editors{}, time.Now())
+		found, notices := q.edits(comparedDocuments{applied, applied, applied, Documents{id: version("1", row.tip)}}, capture.Editors{}, time.Now())
 		if len(found) != row.edits || len(notices) != row.notices {
 			t.Errorf("%s: found %v, told %v", row.rule, found, notices)
 		}

@@ -13,12 +13,13 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// PullRequests says how the pull request of the target stands. Package pullrequest decides that; this core tells the user.
+// PullRequests brings the state of the target's pull requests. Package pullrequest decides that state; this package tells the
+// user.
 type PullRequests struct{ pullrequest.State }
 
 func (e PullRequests) fold(s *State) {
-	was := s.proposed
-	s.proposed = e
+	was := s.pullRequests
+	s.pullRequests = e
 	for _, ended := range e.Ended {
 		if was.EndOf(ended.Branch) == nil {
 			s.tellSuperseded(ended.PullRequest, was.On(ended.Branch))
@@ -35,7 +36,7 @@ func (e PullRequests) fold(s *State) {
 	}
 	for _, open := range e.Open {
 		s.tellSuperseded(open.PullRequest, was.On(open.Branch))
-		if isNews(open, was.On(open.Branch)) {
+		if needsReviewEvent(open, was.On(open.Branch)) {
 			s.tell(inReview(open.PullRequest))
 		}
 	}
@@ -44,7 +45,7 @@ func (e PullRequests) fold(s *State) {
 	}
 }
 
-// tellSuperseded tells once of each field that a push has taken out of a request. was may be nil.
+// tellSuperseded tells once of each field that a push has taken out of a pull request. was may be nil.
 func (s *State) tellSuperseded(is v1alpha1.PullRequest, was *pullrequest.Request) {
 	for _, o := range is.Superseded {
 		told := false
@@ -60,8 +61,8 @@ func (s *State) tellSuperseded(is v1alpha1.PullRequest, was *pullrequest.Request
 	}
 }
 
-// isNews reports whether an open request has got its address, or needs a person. was may be nil.
-func isNews(is pullrequest.Request, was *pullrequest.Request) bool {
+// needsReviewEvent reports whether an open pull request has a new URL, or a new message for the user. was may be nil.
+func needsReviewEvent(is pullrequest.Request, was *pullrequest.Request) bool {
 	switch {
 	case is.ObjectCount == 0, is.URL == "" && is.Message == "":
 		return false
@@ -71,11 +72,10 @@ func isNews(is pullrequest.Request, was *pullrequest.Request) bool {
 	return is.Message != "" && is.Message != was.Message
 }
 
-// tellUndoneInReview tells if an applier or helm-controller has changed a field that is in review, and reports whether it has. No
-// apply may bring the edit back. applied are its newest changes. They count by their names, because a record from before the start
-// has no values.
+// tellUndoneInReview sends an Event if an applier or helm-controller has reset a field in review, and reports whether it did.
+// applied are the changes of that write. They are compared by name, because a record from before the start has no values.
 func (s *State) tellUndoneInReview(r *ledger.Record, applied []object.Change) bool {
-	request := s.proposed.With(r.Commit.Document())
+	request := s.pullRequests.With(r.Commit.Document())
 	if r.State != v1alpha1.EditInReview || request == nil {
 		return false
 	}
@@ -92,7 +92,7 @@ func (s *State) tellUndoneInReview(r *ledger.Record, applied []object.Change) bo
 	return len(fields) > 0
 }
 
-// values returns the changes in review as those of earlier Traces. helm-controller gets them only after the merge.
+// values returns the changes in review, for a ValuesSearch. helm-controller gets them only after the merge.
 func (e PullRequests) values() []*writeback.Values {
 	var all []*writeback.Values
 	for _, o := range e.Objects() {
@@ -101,9 +101,10 @@ func (e PullRequests) values() []*writeback.Values {
 	return all
 }
 
-// expects reports whether a pull request explains why a live object differs from the branch. It returns what the edits in
-// review make of a document, or nil if a Search cannot compare the object. appliedAt is when the last apply began.
-func (e PullRequests) expects(id object.Identity, document map[string]any, appliedAt time.Time) (edited map[string]any, explained bool) {
+// withEditsInReview returns a document with its edits in review, and reports whether a pull request explains why the live object
+// differs from the branch. edited is nil if the expected object is not known, as after a close that is not applied yet. appliedAt
+// is when the last apply began.
+func (e PullRequests) withEditsInReview(id object.Identity, document map[string]any, appliedAt time.Time) (edited map[string]any, explained bool) {
 	isIt := func(o v1alpha1.ReviewedObject) bool { return render.SameObject(o.Object, id.Reference()) }
 	for _, o := range e.Objects() {
 		switch {
@@ -120,8 +121,8 @@ func (e PullRequests) expects(id object.Identity, document map[string]any, appli
 	})
 }
 
-// personal reports whether a person has changed the request of an edit in review.
-func (e PullRequests) personal(edit v1alpha1.CommittedEdit) bool {
+// changedByPerson reports whether a person has changed the pull request of an edit in review.
+func (e PullRequests) changedByPerson(edit v1alpha1.CommittedEdit) bool {
 	request := e.On(edit.Review.Branch)
 	return request != nil && request.Personal
 }

@@ -21,7 +21,7 @@ const (
 	// lasts is how long a request is kept for a change that is reported late, if there is room.
 	lasts = 5 * time.Minute
 
-	// Bounds of a ledger, which then needs about 50 MB. One namespace gets half of maxRequests at most.
+	// Bounds of a requestLog, which then needs about 50 MB. One namespace gets half of maxRequests at most.
 	maxRequests = 100_000
 	maxOfState  = 100
 	maxDeleting = 10_000
@@ -67,22 +67,22 @@ type Span struct{ From, To time.Time }
 
 func (s Span) has(t time.Time) bool { return !t.Before(s.From) && !t.After(s.To) }
 
-// ledger has the requests of the last minutes. It reads no clock. If requests do not fit, only their own object or their own
+// requestLog has the requests of the last minutes. It reads no clock. If requests do not fit, only their own object or their own
 // namespace loses its authors.
-type ledger struct {
+type requestLog struct {
 	states   *simplelru.LRU[state, attempts]    // in the order of their newest request
 	room     *fact.Budget                       // for requests
 	deleting *simplelru.LRU[types.UID, request] // objects that wait for finalizers
 	applying *simplelru.LRU[string, Note]       // the applier's field manager that a user has sent
 
-	// doubtUntil is like that of attempts, for each namespace that has exceeded its share of room.
+	// doubtUntil says until when requests may be missing, for each namespace that has exceeded its share of room.
 	doubtUntil map[string]time.Time
 
 	backlog Span // see Witnesses.Backlog
 }
 
-func newLedger() *ledger {
-	l := &ledger{room: fact.NewBudget(maxRequests), doubtUntil: map[string]time.Time{}}
+func newRequestLog() *requestLog {
+	l := &requestLog{room: fact.NewBudget(maxRequests), doubtUntil: map[string]time.Time{}}
 	release := func(_ state, gone attempts) { l.room.Release(gone.newest().namespace, gone.weight()) }
 	l.states, _ = simplelru.NewLRU(maxRequests, release) // only a size below 1 fails
 	l.deleting, _ = simplelru.NewLRU[types.UID, request](maxDeleting, nil)
@@ -91,8 +91,9 @@ func newLedger() *ledger {
 }
 
 // record keeps a request. It returns false if this request or earlier ones are lost, because there is no room for all.
-// Requests may come twice and in any order. One from the same state shows that those from over keep before it have failed.
-func (l *ledger) record(from state, r request) bool {
+// Requests may come twice and in any order. Example: alice's deletion is denied, and bob deletes the object a minute
+// later. His request replaces hers, because hers starts from the same state and is older by more than keep.
+func (l *requestLog) record(from state, r request) bool {
 	l.expire(r.at)
 	known, _ := l.states.Peek(from)
 	next := attempts{doubtUntil: known.doubtUntil}
@@ -135,7 +136,7 @@ func (r request) repeats(earlier request) bool {
 }
 
 // expire forgets the states whose requests are all too old, and the doubts that are over.
-func (l *ledger) expire(now time.Time) {
+func (l *requestLog) expire(now time.Time) {
 	limit := now.Add(-lasts)
 	maps.DeleteFunc(l.doubtUntil, func(_ string, until time.Time) bool { return limit.After(until) })
 	for l.forgetOldest(limit) {
@@ -143,7 +144,7 @@ func (l *ledger) expire(now time.Time) {
 }
 
 // forgetOldest forgets the oldest state if all its requests are from before limit, and reports whether it did.
-func (l *ledger) forgetOldest(limit time.Time) bool {
+func (l *requestLog) forgetOldest(limit time.Time) bool {
 	_, oldest, ok := l.states.GetOldest()
 	if !ok || !oldest.newest().at.Before(limit) {
 		return false
@@ -154,7 +155,7 @@ func (l *ledger) forgetOldest(limit time.Time) bool {
 
 // explainsLate reports whether the last request from a state can count for a change that is reported over keep after it. That
 // needs a reason to believe that no later request was missed. made is the time of the change, or zero.
-func (l *ledger) explainsLate(from state, last request, made time.Time) bool {
+func (l *requestLog) explainsLate(from state, last request, made time.Time) bool {
 	switch {
 	case from == fact.CreationOf(from.UID): // each attempt gets a new uid
 		return true
@@ -198,13 +199,13 @@ func beginsDeletion(old, next *unstructured.Unstructured) bool {
 }
 
 // managerOf returns the applier's field manager that a user has sent, or "".
-func (l *ledger) managerOf(user string) string {
+func (l *requestLog) managerOf(user string) string {
 	known, _ := l.applying.Peek(user)
 	return known.Manager
 }
 
 // only returns a request from a state that fits, if all that fit are of one user. made is the time of the change, or zero.
-func (l *ledger) only(from state, made, now time.Time, fits func(request) bool) (found request, ok bool) {
+func (l *requestLog) only(from state, made, now time.Time, fits func(request) bool) (found request, ok bool) {
 	known, exists := l.states.Peek(from)
 	if !exists || now.Sub(known.newest().at) > lasts {
 		return request{}, false
@@ -234,7 +235,7 @@ func anyRequest(request) bool { return true }
 
 // saw returns the request that made the change from old to next. old is nil for a new object, and next for a deleted one.
 // It must see each change, because a deletion may belong to an earlier one, which set the deletionTimestamp.
-func (l *ledger) saw(old, next *unstructured.Unstructured, now time.Time) (request, bool) {
+func (l *requestLog) saw(old, next *unstructured.Unstructured, now time.Time) (request, bool) {
 	switch {
 	case old == nil:
 		return l.only(fact.CreationOf(next.GetUID()), time.Time{}, now, anyRequest)
@@ -265,7 +266,7 @@ func (l *ledger) saw(old, next *unstructured.Unstructured, now time.Time) (reque
 
 // noteDeletion keeps the request that has deleted an object which waits for finalizers. If there is no room, it forgets the oldest
 // deletion of the namespace that has the most.
-func (l *ledger) noteDeletion(uid types.UID, r request) {
+func (l *requestLog) noteDeletion(uid types.UID, r request) {
 	if l.deleting.Len() == maxDeleting && !l.deleting.Contains(uid) {
 		all := l.deleting.Values() // oldest first, as are the keys
 		crowded := busiestNamespace(all)

@@ -1,0 +1,135 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
+)
+
+// owedToRun is what a run of the applier has yet to do for an edit. Example: alice adds a label, and gitmirror commits it. Until
+// a run deals with the edit, only her field manager owns the label, so the apply of a revert would not remove it.
+type owedToRun struct {
+	first, last time.Time // when the edit first and last came to need a run; last is zero if it needs none
+	hadRun      bool      // a run has dealt with the edit at least once
+
+	fields  []v1alpha1.UndoneField     // Remove marks the additions
+	created bool                       // the edit has created its object
+	base    string                     // the tip when the edit could not be pushed, or went into review; a later push wins
+	stored  *v1alpha1.UndeployedObject // its entry in status.undeployed, if Open has loaded the record
+}
+
+func (d owedToRun) isOpen() bool { return !d.last.IsZero() }
+
+// stampOf returns a time as text that sorts by time. A hand-over carries the stamp of the newest edit that it covers.
+func stampOf(at time.Time) string { return at.UTC().Format("2006-01-02T15:04:05.000000000Z") }
+
+// markOwedToRun notes whether the next state of a record needs a run. An edit needs one when it reaches the branch, and when it
+// becomes Undone, Superseded or NotMerged. Reverted and Dropped add nothing, because the applier removes the fields that it owns.
+func (r *Record) markOwedToRun(next v1alpha1.EditState, now time.Time) {
+	onBranch := next == v1alpha1.EditCommitted || next == v1alpha1.EditNotDeployed
+	wasOffBranch := r.Unpushed() || r.State == v1alpha1.EditInReview || r.State == v1alpha1.EditUndone
+	switch {
+	case onBranch && wasOffBranch && r.hasOwnFields(), next == v1alpha1.EditUndone, next == v1alpha1.EditSuperseded,
+		next == v1alpha1.EditNotMerged && r.Commit.Undoes == "":
+		r.owed.first, r.owed.last = cmp.Or(r.owed.first, now), now
+	case next == v1alpha1.EditApplied, next == v1alpha1.EditUpgrading:
+		r.owed.hadRun = true
+	}
+}
+
+// hasOwnFields reports false for the commit of an undo, because the record of the undone edit has the fields. The exception is an
+// undo of Helm values in a pull request: drift correction could reset its fields between the merge and the upgrade.
+func (r *Record) hasOwnFields() bool {
+	isProposedRevert := r.Commit.Review != nil && r.Commit.Helm.OfHelmRelease() && len(r.owed.fields) > 0
+	return r.Commit.Undoes == "" || isProposedRevert
+}
+
+// Follow stores the settings of the trigger. A change of onEdit moves edits between Committed and NotDeployed.
+func (l *Ledger) Follow(settings binding.Settings, now time.Time) {
+	before := l.settings
+	l.settings = settings
+	if settings.RunsOnlyIfNeeded() != before.RunsOnlyIfNeeded() {
+		for _, r := range l.records {
+			l.updatePushedState(r, now)
+		}
+	}
+}
+
+// Run is an operation of the applier.
+type Run struct {
+	Began    time.Time // in whole seconds
+	Applied  bool      // it has ended, and has written the objects
+	Spared   []v1alpha1.ObjectReference
+	HandOver *v1alpha1.HandOver // may be nil
+}
+
+// NoteRun marks the edits that a run has dealt with, and reports whether a record has changed. If the run's hand-over names an
+// object, that hand-over must be done. For other objects, the run must have begun after the edit and must not have skipped the
+// object, and needsHandOver must return false.
+func (l *Ledger) NoteRun(run Run, needsHandOver func(Undeployed) bool, now time.Time) (changed bool) {
+	stamps := map[v1alpha1.ObjectReference]string{}
+	handOver := cmp.Or(run.HandOver, &v1alpha1.HandOver{})
+	for _, o := range handOver.Objects {
+		stamps[o.ObjectReference] = o.Edits
+	}
+	for _, r := range slices.Clone(l.records) {
+		if !r.owed.isOpen() {
+			continue
+		}
+		u := r.undeployed()
+		stamp, named := stamps[u.ObjectReference]
+		covers := func(at time.Time) bool {
+			if named {
+				return handOver.State == v1alpha1.HandOverDone && stampOf(at) <= stamp
+			}
+			return run.Applied && at.Unix() <= run.Began.Unix() && !u.IsIn(run.Spared) && !needsHandOver(u)
+		}
+		if !covers(r.owed.first) {
+			continue
+		}
+		changed = changed || !r.owed.hadRun
+		r.owed.hadRun = true
+		if covers(r.owed.last) {
+			r.owed.last, r.owed.created, changed = time.Time{}, false, true
+		}
+		if !r.Pushed() && editstate.For(r.State).Stage != editstate.TakenBack { // the status had no room for its commit
+			l.setState(r, v1alpha1.EditApplied, now)
+		}
+		l.updatePushedState(r, now)
+	}
+	return changed
+}
+
+// loadUndeployed attaches the entries of status.undeployed to their records. If status.committed had no room for the commit of an
+// entry, the entry gets a new record.
+func (l *Ledger) loadUndeployed(entries []v1alpha1.UndeployedObject) {
+	for _, e := range entries[:min(len(entries), MaxRecords)] {
+		at, _ := time.Parse(time.RFC3339Nano, e.Edit) // a refusal and a review have none
+		records := slices.DeleteFunc(slices.Clone(l.byObject[e.ObjectReference]), func(r *Record) bool {
+			if e.State == v1alpha1.EditNotDeployed {
+				return r.State != v1alpha1.EditCommitted || r.owed.hadRun
+			}
+			return r.State != e.State
+		})
+		stage := editstate.For(e.State).Stage
+		if len(records) == 0 && !at.IsZero() && stage != editstate.Unpushed && e.State != v1alpha1.EditRefused {
+			records = append(records, l.add(Edit{Intent: writeback.Intent{Object: object.Referred(e.ObjectReference)}}))
+			l.setState(records[0], e.State, at)
+		}
+		for _, r := range records {
+			r.UID, r.owed.first, r.owed.last, r.owed.fields, r.owed.stored = types.UID(e.UID), at, at, e.Fields, &e
+			r.owed.created, r.owed.hadRun = e.Created, e.State == v1alpha1.EditApplied
+			if r.State == v1alpha1.EditRefused {
+				r.refusedBefore = e.Fields
+			}
+		}
+	}
+}
