@@ -17,7 +17,7 @@ import (
 // owedToRun is what a run of the applier has yet to do for an edit. Example: alice adds a label, and gitmirror commits it. Until
 // a run deals with the edit, only her field manager owns the label, so the apply of a revert would not remove it.
 type owedToRun struct {
-	first, last time.Time // when the edit first and last came to need a run; last is zero if it needs none
+	first, last time.Time // when the edit first and last became owed to a run; last is zero if nothing is owed
 	hadRun      bool      // a run has dealt with the edit at least once
 
 	fields  []v1alpha1.UndoneField     // Remove marks the additions
@@ -26,13 +26,13 @@ type owedToRun struct {
 	stored  *v1alpha1.UndeployedObject // its entry in status.undeployed, if Open has loaded the record
 }
 
-func (d owedToRun) isOpen() bool { return !d.last.IsZero() }
+func (o owedToRun) isOpen() bool { return !o.last.IsZero() }
 
 // stampOf returns a time as text that sorts by time. A hand-over carries the stamp of the newest edit that it covers.
 func stampOf(at time.Time) string { return at.UTC().Format("2006-01-02T15:04:05.000000000Z") }
 
-// markOwedToRun notes whether the next state of a record needs a run. An edit needs one when it reaches the branch, and when it
-// becomes Undone, Superseded or NotMerged. Reverted and Dropped add nothing, because the applier removes the fields that it owns.
+// markOwedToRun notes that the next run must deal with an edit, if the edit reaches the branch, or becomes Undone, Superseded or
+// NotMerged. That alone starts no run. Reverted and Dropped add nothing, because the applier removes the fields that it owns.
 func (r *Record) markOwedToRun(next v1alpha1.EditState, now time.Time) {
 	onBranch := next == v1alpha1.EditCommitted || next == v1alpha1.EditNotDeployed
 	wasOffBranch := r.Unpushed() || r.State == v1alpha1.EditInReview || r.State == v1alpha1.EditUndone

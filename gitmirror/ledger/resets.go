@@ -58,7 +58,7 @@ type Moment struct {
 type trackedField struct {
 	change             object.Change      // zero for a deletion
 	resetAt            time.Time          // when an apply set another value; zero while the edited value is live
-	state, reported    v1alpha1.EditState // the result of StateAfterReset, and the last one that was rechanged as New
+	state, reported    v1alpha1.EditState // the result of StateAfterReset, and the last one that was returned as New
 	judged             Moment             // the Moment for which state was decided
 	pruned             bool               // its generated object was deleted, and the one with the next hash may lack the edit
 	resetBeforeUpgrade bool               // helm-controller has reset it before it had deployed the edit's values

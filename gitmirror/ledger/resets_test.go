@@ -16,7 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-func TestFateOfAnUndoneEdit(t *testing.T) {
+func TestTheStateOfAnEditAfterAReset(t *testing.T) {
 	const yes, no = true, false
 	for _, row := range []struct {
 		says                 string
@@ -188,7 +188,7 @@ func TestEditsOfTwoLinesOfATextAreBothRemembered(t *testing.T) {
 	}
 }
 
-// judge returns the undone edits, with the fate that says gives them.
+// judge returns the reset fields with their states. says answers which commits have an edit.
 func judge(w *watch, at Moment, says func(commit string, edits []writeback.Intent) []bool) []ResetField {
 	d := w.QueryResets(at)
 	if len(d.Edits) > 0 {

@@ -8,7 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
-// compare runs a Search, and waits for the authors of what it finds. If the mirror stops before, the next start finds the edits again.
+// compare runs an EditSearch, and waits for the authors of what it finds. If the mirror stops before, the next start finds the edits again.
 func (r *running) compare(t *setup, q target.EditSearch) {
 	began := time.Now()
 	commits := r.patientCommits(t)

@@ -47,7 +47,7 @@ func (r *running) application(t *setup, all helm.Releases) helm.Application {
 	}
 }
 
-// trace runs a Trace, and gives its edit to the branch worker.
+// trace runs a ValuesSearch, and gives its edit to the branch worker.
 func (r *running) trace(t *setup, q target.ValuesSearch) {
 	ctx, cancel := context.WithTimeout(r.ctx, helm.Within)
 	defer cancel()
@@ -78,7 +78,7 @@ func (r *running) tracedElsewhere(q target.ValuesSearch) bool {
 	})
 }
 
-// findInReleases returns the edits of the objects of Helm releases that a Search finds.
+// findInReleases returns the edits of the objects of Helm releases that an EditSearch finds.
 func (r *running) findInReleases(t *setup, q target.EditSearch, began time.Time) (found []target.Found) {
 	editors := r.snapshot.Load().Editors
 	for _, live := range q.HelmObjects(editors) {
@@ -108,7 +108,7 @@ func (r *running) rendered(t *setup, q target.EditSearch, live *unstructured.Uns
 	return all.Rendered(ctx, live, q.ProposedValues()...)
 }
 
-// tick starts the Traces that are due again, and reads the releases that have the values of edits.
+// tick starts the searches for values that are due again, and reads the releases that have the values of edits.
 func (r *running) tick(ctx context.Context) {
 	r.checkRefusals()
 	edits := r.send(target.Ticked{}).Upgrading

@@ -135,7 +135,7 @@ func (r *running) step(e target.Event) target.Effects {
 		r.inspection.changes.Add(1)
 	}
 	t := r.target.Load()
-	for _, edit := range out.Park { // before the Trace, which submits the same edit
+	for _, edit := range out.Park { // before the ValuesSearch, which submits the same edit
 		r.branch.worker.Park(edit)
 	}
 	if out.Unpark != "" {

@@ -120,9 +120,9 @@ func TestAnEditThatHelmUndoesIsNamedOnce(t *testing.T) {
 			p.play(strings.Fields(command))
 		}
 		for _, applied := range row.applied {
-			doubts := p.state.Ledger.QueryResets(ledger.Moment{Applied: applied, Tip: "new"})
-			doubts.InApplied, doubts.InTip = []bool{applied == "new"}, []bool{true}
-			missed += len(p.step(ResetsJudged{Query: doubts}).Notices)
+			query := p.state.Ledger.QueryResets(ledger.Moment{Applied: applied, Tip: "new"})
+			query.InApplied, query.InTip = []bool{applied == "new"}, []bool{true}
+			missed += len(p.step(ResetsJudged{Query: query}).Notices)
 		}
 		if missed != row.missed {
 			t.Errorf("%s: %d Events", row.rule, missed)

@@ -102,9 +102,9 @@ func (p *player) play(words []string) Effects {
 	case "compared":
 		return p.step(Compared{})
 	case "judge": // APPLIED [in-hand]
-		doubts := p.state.Ledger.QueryResets(ledger.Moment{Applied: first, Ended: p.now.Unix(), Tip: p.tip, InFlight: second != ""})
-		doubts.InApplied, doubts.InTip = p.says(first, doubts.Edits), p.says(p.tip, doubts.Edits)
-		return p.step(ResetsJudged{Query: doubts})
+		query := p.state.Ledger.QueryResets(ledger.Moment{Applied: first, Ended: p.now.Unix(), Tip: p.tip, InFlight: second != ""})
+		query.InApplied, query.InTip = p.says(first, query.Edits), p.says(p.tip, query.Edits)
+		return p.step(ResetsJudged{Query: query})
 	case "traced": // [failed | elsewhere]
 		return p.step(p.traced(first))
 	case "request": // STATE NAME=VALUE: a pull request with that edit

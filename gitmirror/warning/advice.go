@@ -51,29 +51,29 @@ type Outlook struct {
 	PushedAt     time.Time // of the target's newest edit that the forecast knows
 }
 
-// fate is what one target will do with a write. If several targets see a write, the greatest counts.
-type fate int
+// outcome is what one target will do with a write. If several targets see a write, the greatest counts.
+type outcome int
 
 const (
-	unconcerned fate = iota // the write is no edit, or not for this folder
-	unwatched               // the folder has the object, and the target does not mirror its kind
-	lost                    // the target leaves the edit out, or refuses it
-	delayed                 // the edit waits until a user removes an obstacle
-	proposed                // the edit goes to a pull request
-	maybeKept               // nothing is known against the edit
+	unconcerned outcome = iota // the write is no edit, or not for this folder
+	unwatched                  // the folder has the object, and the target does not mirror its kind
+	lost                       // the target leaves the edit out, or refuses it
+	delayed                    // the edit waits until a user removes an obstacle
+	proposed                   // the edit goes to a pull request
+	maybeKept                  // nothing is known against the edit
 )
 
-// advice is a fate with its warning.
+// advice is an outcome with its warning.
 type advice struct {
-	fate fate
-	text string
+	outcome outcome
+	text    string
 }
 
 // Warning returns what to tell the user of a write, or "" if one of the targets may commit it.
 func Warning(targets []Target, w Write, now time.Time) string {
 	var decisive advice
 	for _, t := range targets {
-		if own := t.advise(w, now); own.fate > decisive.fate {
+		if own := t.advise(w, now); own.outcome > decisive.outcome {
 			decisive = own
 		}
 	}
@@ -89,7 +89,7 @@ func (t Target) advise(w Write, now time.Time) advice {
 	if w.Scales {
 		w.Old, w.New = t.scaled(w)
 		if w.Old == nil {
-			return advice{fate: maybeKept}
+			return advice{outcome: maybeKept}
 		}
 	}
 	c, skip := t.Consider(t.WithEarlierEdits(w.seen(), t.Records))
@@ -137,10 +137,10 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 			applier = t.Applier.String()
 		}
 		return advice{lost, warnRefused(verdict, in, applier)}
-	case ofRelease.fate != unconcerned:
+	case ofRelease.outcome != unconcerned:
 		return ofRelease
 	case !known && in.Foreign:
-		return advice{fate: maybeKept}
+		return advice{outcome: maybeKept}
 	}
 	if text := warnDelayed(t.Suspended, b, w.By.Username, now); text != "" {
 		return advice{delayed, text}
@@ -148,7 +148,7 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 	if b.Proposal != nil {
 		return t.adviseProposed(*b.Proposal, in, w, now)
 	}
-	return advice{fate: maybeKept}
+	return advice{outcome: maybeKept}
 }
 
 // adviseUnmirrored returns the advice for a write of a resource that the target does not mirror.

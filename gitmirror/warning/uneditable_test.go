@@ -14,10 +14,10 @@ import (
 func TestAnObjectThatCannotBeEditedIsWarnedOfInFixedWords(t *testing.T) {
 	web := object.Identity{Kind: "Service", Name: "web"}
 	for _, row := range []struct {
-		cause v1alpha1.UneditableCause
-		name  string
-		fate  fate
-		want  string
+		cause   v1alpha1.UneditableCause
+		name    string
+		outcome outcome
+		want    string
 	}{
 		{v1alpha1.UneditableHostNotListed, "web", lost, "gitmirror may not pull the chart of this object; Git does not get your edit"},
 		{v1alpha1.UneditableNotRendered, "web", lost, "the chart of this object cannot be rendered"},
@@ -32,7 +32,7 @@ func TestAnObjectThatCannotBeEditedIsWarnedOfInFixedWords(t *testing.T) {
 		own := Target{Uneditable: book.List()}
 		own.Helm.WriteValues = true
 		got := own.adviseOfRelease(writeback.Intent{Object: object.Identity{Kind: web.Kind, Name: row.name}, Changes: make([]object.Change, 1)})
-		if got.fate != row.fate || !strings.Contains(got.text, row.want) || strings.Contains(got.text, found.Reason) {
+		if got.outcome != row.outcome || !strings.Contains(got.text, row.want) || strings.Contains(got.text, found.Reason) {
 			t.Errorf("%s of %s: %+v, want %q", row.cause, row.name, got, row.want)
 		}
 	}
