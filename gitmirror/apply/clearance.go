@@ -22,8 +22,8 @@ func Clear(s Seen, asked *v1alpha1.ClearanceRequest, before *v1alpha1.Clearance)
 	answer := &v1alpha1.Clearance{ID: asked.ID}
 	inReview := s.Branch.Review.Request != ""
 	if s.Held && s.keepsEdits() && (inReview || !s.NotSpared && !s.ManualNotSpared) {
-		answer.Spare, answer.Commit, s.Branch.Busy = s.Sparing.Objects, s.Branch.Tip, false
-		answer.Keep = s.kept()
+		answer.Spare, answer.Commit, s.Branch.Busy = s.Protection.Skip, s.Branch.Tip, false
+		answer.Keep = s.Protection.Keep
 	}
 	if s.Parent.Name != "" && !inReview { // the holder knows no commit of an Application that has only charts
 		answer.Commit = s.Branch.Tip

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -43,18 +44,12 @@ type Branch struct {
 	EditedAt     time.Time // when the newest edit of what the applier applies came or was pushed, UTC
 	MovedAt      time.Time // when the tip last moved, UTC
 	ForeignMoves int       // how many pushes of others were seen since the start
-	TakeBack     TakeBack  // the newest; zero if there is none
 
-	Review Review // of all targets
+	TakeBack run.TakeBack // the newest; zero if there is none
+	Review   Review       // of all targets
 
 	FetchErr string // why gitmirror cannot fetch; "" if it can
 	OfSource bool   // Tip is the commit of the applier's own source, which gitmirror has not fetched
-}
-
-// TakeBack says that a run must undo live edits, whether the tip is applied or not. gitmirror/undo plans it.
-type TakeBack struct {
-	Cause v1alpha1.EditState
-	At    time.Time
 }
 
 // Parent is the state of the Application that applies the manifest of a child, and so brings its inline values.
@@ -95,14 +90,14 @@ type Seen struct {
 	LiveSince string // the commit of the last run, if the cluster has the tip already
 	Owed      bool   // the newest request has left edits undeployed that need a run now
 
-	Sparing         *Sparing // nil unless edits are in hand or in review, and none of them can be pushed
-	NotSpared       bool     // the holder could not spare the objects of the newest answered request
-	ManualNotSpared bool     // the same for a user's request
+	Protection      *run.Protection // nil unless edits are in hand or in review, and none of them can be pushed
+	NotSpared       bool            // the holder could not spare the objects of the newest answered request
+	ManualNotSpared bool            // the same for a user's request
 }
 
 // Decision is what to do. The zero Decision waits for an event.
 type Decision struct {
-	Ask      *v1alpha1.ApplyRequest // write this request
+	Ask      *v1alpha1.ApplyRequest // write a request for this commit and reason; run.Plan.Orders adds its objects
 	TakeBack bool                   // remove the request that waits
 	Push     bool                   // push the edits in hand, then decide again
 	Wait     time.Duration          // decide again after this time; 0 means at the next event
@@ -175,7 +170,7 @@ func Decide(s Seen) Decision {
 		return Decision{Wait: -late}
 	case late < 0 && quiet > 0 && !s.Hurry:
 		return Decision{Wait: min(quiet, -late)}
-	case s.reason() == v1alpha1.ApplyDrift && (s.Branch.Busy || s.Branch.Stuck || s.Sparing != nil && s.Branch.Review.Request == ""): // the drift may be these edits
+	case s.reason() == v1alpha1.ApplyDrift && (s.Branch.Busy || s.Branch.Stuck || s.Protection != nil && s.Branch.Review.Request == ""): // the drift may be these edits
 		return Decision{}
 	}
 	return s.ask(s.reason())
@@ -194,6 +189,9 @@ func (s Seen) takeBack() (Decision, bool) {
 	}
 	return Decision{TakeBack: true}, true
 }
+
+// keepsEdits reports whether edits are in hand or in review, and a run of the tip would undo none of them.
+func (s Seen) keepsEdits() bool { return s.Protection != nil && s.Protection.Obstacle == "" }
 
 // owesTakeBack reports whether no request has followed the newest TakeBack.
 func (s Seen) owesTakeBack() bool { return s.Branch.TakeBack.At.After(s.Memory.takenBackAt) }
@@ -325,7 +323,7 @@ func (s Seen) ask(reason v1alpha1.ApplyReason) Decision {
 	if !noRun && hindered {
 		return Decision{}
 	}
-	spare, sameAs := s.spared(), s.SameAs
+	sameAs := s.SameAs
 	if reason == v1alpha1.ApplyForeignCommit && s.RunIfTouched && !s.skipsPush() {
 		sameAs = ""
 	}
@@ -335,13 +333,10 @@ func (s Seen) ask(reason v1alpha1.ApplyReason) Decision {
 		Commit:      s.Branch.Tip,
 		Revision:    s.Branch.Name + "@sha1:" + s.Branch.Tip,
 		SameAs:      sameAs,
-		OrNewer:     len(spare)+len(s.kept()) == 0,
-		Keep:        s.kept(),
-		Spare:       spare,
 		RequestedAt: metav1.NewTime(s.Now),
 	}
 	if noRun {
-		request.NoRun, request.EditedSince, request.Spare, request.Keep = true, s.LiveSince, nil, nil
+		request.NoRun, request.EditedSince = true, s.LiveSince
 	}
 	return Decision{Ask: request}
 }

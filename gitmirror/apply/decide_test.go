@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 )
 
 var (
@@ -38,7 +39,7 @@ func due(change ...func(*Seen)) Seen {
 // ask is the request the rows expect.
 func ask(reason v1alpha1.ApplyReason) Decision {
 	return Decision{Ask: &v1alpha1.ApplyRequest{
-		ID: "r2", Reason: reason, Commit: tip, Revision: "main@sha1:" + tip, OrNewer: true, RequestedAt: metav1.NewTime(noon),
+		ID: "r2", Reason: reason, Commit: tip, Revision: "main@sha1:" + tip, RequestedAt: metav1.NewTime(noon),
 	}}
 }
 
@@ -77,11 +78,11 @@ func running(origin v1alpha1.OperationOrigin) func(*Seen) {
 
 // refused has an edit that was refused a moment ago and is to be put back.
 func refused(s *Seen) {
-	s.Branch.TakeBack, s.Branch.EditedAt = TakeBack{v1alpha1.EditRefused, noon}, noon
+	s.Branch.TakeBack, s.Branch.EditedAt = run.TakeBack{Cause: v1alpha1.EditRefused, At: noon}, noon
 }
 
 // dropped has an edit that the branch has lost, and that is still live.
-func dropped(s *Seen) { s.Branch.TakeBack = TakeBack{v1alpha1.EditDropped, noon} }
+func dropped(s *Seen) { s.Branch.TakeBack = run.TakeBack{Cause: v1alpha1.EditDropped, At: noon} }
 
 func TestDecide(t *testing.T) {
 	for _, row := range []struct {

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
@@ -34,7 +35,7 @@ func TestFoldIsAsBusyAsTheBusiestTarget(t *testing.T) {
 			}
 		})
 	}
-	if got := Fold(nil, nil, noon); got != (Branch{}) {
+	if got := Fold(nil, nil, noon); !reflect.ValueOf(got).IsZero() {
 		t.Errorf("no target at all is %+v", got)
 	}
 }

@@ -64,10 +64,10 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 			return nil, left
 		}
 		return obstacle(v1alpha1.ReasonWaitingForParent, "commit %s waits until %s has synced the manifest of this Application; see the status of that parent and its trigger", b.Tip, s.Parent.Name), 0
-	case b.Busy && s.Sparing != nil && !s.keepsEdits() && (s.SameAs == "" || specChanged):
+	case b.Busy && s.Protection != nil && !s.keepsEdits() && (s.SameAs == "" || specChanged):
 		return obstacle(v1alpha1.ReasonWaitingForEdits,
 			"commit %s waits for edits that cannot be pushed: %s. The status of their GitTarget says why. After spec.maxWait (%s), it is applied and may undo them",
-			b.Tip, s.Sparing.Obstacle, s.MaxWait), 0
+			b.Tip, s.Protection.Obstacle, s.MaxWait), 0
 	}
 	return nil, 0
 }

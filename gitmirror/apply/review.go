@@ -2,6 +2,7 @@ package apply
 
 import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
@@ -32,20 +33,28 @@ func (b Branch) withReview(t, own target.Report) Branch {
 	return b
 }
 
+// WithReviewOf returns the branch with the pull request that is in the way of a run. The protection may be nil.
+func (b Branch) WithReviewOf(protection *run.Protection) Branch {
+	if protection != nil && protection.Review != nil {
+		b.Review.Request, b.Review.Branch = protection.Review.String(), protection.Review.Branch
+	}
+	return b
+}
+
 // undoesReview reports whether an apply for a reason could undo edits that are in review, or on their way there.
 func (s Seen) undoesReview(reason v1alpha1.ApplyReason) bool {
 	review := s.Branch.Review
 	switch {
 	case s.keepsEdits(), s.keepsReviews():
 		return false
-	case s.Sparing == nil:
+	case s.Protection == nil:
 		return review.Request != "" || review.Proposes && s.Branch.Busy
 	}
 	return review.Request != "" && !s.needsNoSync(reason)
 }
 
 // keepsReviews reports whether the injector keeps all edits in review, so that only other edits can be in the way of a run.
-func (s Seen) keepsReviews() bool { return s.Sparing != nil && s.Sparing.ReviewsKept }
+func (s Seen) keepsReviews() bool { return s.Protection != nil && s.Protection.ReviewsKept }
 
 // needsNoSync reports whether Argo CD's holder answers a request without a sync, because the commits do not touch the Application.
 // The request names an edited object all the same, so that the holder would refuse a sync.
@@ -57,14 +66,14 @@ func (s Seen) needsNoSync(reason v1alpha1.ApplyReason) bool {
 // inTheWay returns why no run can keep the edits in review, or "". It is "" too while edits are being pushed.
 func (s Seen) inTheWay() string {
 	switch {
-	case s.Branch.Review.Request == "", s.Sparing == nil && s.Branch.Busy:
+	case s.Branch.Review.Request == "", s.Protection == nil && s.Branch.Busy:
 		return ""
-	case s.Sparing == nil:
+	case s.Protection == nil:
 		return "gitmirror cannot tell what the apply would change"
-	case s.Sparing.Obstacle == "" && s.NotSpared && s.Handled != nil:
+	case s.Protection.Obstacle == "" && s.NotSpared && s.Handled != nil:
 		return s.Handled.Message
 	}
-	return s.Sparing.Obstacle
+	return s.Protection.Obstacle
 }
 
 // waitsForReview reports whether an apply that is due waits for a pull request. behind reports whether a commit or a spec waits.

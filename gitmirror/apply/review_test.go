@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
@@ -17,19 +18,19 @@ const request7 = "pull request https://git.example/pulls/7"
 // inReview has an edit of web in review, for longer than MaxWait. obstacle says why a run cannot spare it.
 func inReview(obstacle string) func(*Seen) {
 	return func(s *Seen) {
-		s.Branch.Review, s.Sparing = Review{Proposes: true, Request: request7}, &Sparing{Objects: onlyWeb, Obstacle: obstacle}
+		s.Branch.Review, s.Protection = Review{Proposes: true, Request: request7}, &run.Protection{Skip: onlyWeb, Obstacle: obstacle}
 		s.Memory.behindSince = noon.Add(-time.Hour)
 	}
 }
 
 func TestNoApplyUndoesAnEditInReview(t *testing.T) {
 	applied := askedFor(v1alpha1.OutcomeSucceeded, 0, noon)
-	argoCD := func(s *Seen) { s.ArgoCD, s.Sparing = true, Spare(Stuck{Edits: []StuckEdit{{Object: web}}}) }
+	argoCD := func(s *Seen) { s.ArgoCD, s.Protection = true, &run.Protection{Obstacle: "cannot skip"} }
 	untouched := func(s *Seen) { s.SameAs = old }
 	drift := func(s *Seen) { s.Due = v1alpha1.ApplyDrift }
-	undo := func(s *Seen) { s.Branch.TakeBack = TakeBack{v1alpha1.EditUndone, noon} }
+	undo := func(s *Seen) { s.Branch.TakeBack = run.TakeBack{Cause: v1alpha1.EditUndone, At: noon} }
 	pushing := func(s *Seen) {
-		s.Sparing, s.Branch.Busy, s.Branch.Review.Request, s.Memory.pushingSince = nil, true, "", noon.Add(-time.Hour)
+		s.Protection, s.Branch.Busy, s.Branch.Review.Request, s.Memory.pushingSince = nil, true, "", noon.Add(-time.Hour)
 	}
 	for _, row := range []struct {
 		rule        string
@@ -47,7 +48,7 @@ func TestNoApplyUndoesAnEditInReview(t *testing.T) {
 		{"an undo needs one", due(inReview(""), argoCD, applied, untouched, undo), false, true},
 	} {
 		d := Decide(row.seen)
-		if (d.Ask != nil) != row.asks || row.asks && (len(d.Ask.Spare) != 1 || d.Ask.OrNewer) {
+		if (d.Ask != nil) != row.asks {
 			t.Errorf("%s: asks for %+v", row.rule, d.Ask)
 		}
 		obstacle, _ := Explain(row.seen, d)
@@ -78,7 +79,7 @@ func TestAnApplyWaitsForAMergeThatOnlyAnotherTargetHasSeen(t *testing.T) {
 // keptInReview has an edit of web in review, whose fields the injector keeps.
 func keptInReview(s *Seen) {
 	inReview("")(s)
-	s.Sparing = &Sparing{Kept: onlyWeb, ReviewsKept: true}
+	s.Protection = &run.Protection{Keep: onlyWeb, ReviewsKept: true}
 }
 
 func TestAReviewWithKeptFieldsStopsNoRun(t *testing.T) {
@@ -89,11 +90,11 @@ func TestAReviewWithKeptFieldsStopsNoRun(t *testing.T) {
 		"a push for Argo CD":            due(keptInReview, argoCD),
 		"self-heal":                     due(keptInReview, argoCD, applied, func(s *Seen) { s.Due = v1alpha1.ApplyDrift }),
 		"a dependent":                   due(keptInReview, applied, func(s *Seen) { s.Due = v1alpha1.ApplyDependency }),
-		"the close of another request":  due(keptInReview, argoCD, applied, func(s *Seen) { s.Branch.TakeBack = TakeBack{v1alpha1.EditNotMerged, noon} }),
-		"a rejected edit after maxWait": due(keptInReview, argoCD, func(s *Seen) { s.Sparing.Obstacle, s.Branch.Stuck = "why", true }),
+		"the close of another request":  due(keptInReview, argoCD, applied, func(s *Seen) { s.Branch.TakeBack = run.TakeBack{Cause: v1alpha1.EditNotMerged, At: noon} }),
+		"a rejected edit after maxWait": due(keptInReview, argoCD, func(s *Seen) { s.Protection.Obstacle, s.Branch.Stuck = "why", true }),
 	} {
-		if ask := Decide(seen).Ask; ask == nil || len(ask.Keep) != 1 || len(ask.Spare) > 0 || ask.OrNewer {
-			t.Errorf("%s: asks for %+v", rule, ask)
+		if Decide(seen).Ask == nil {
+			t.Errorf("%s: asks for no run", rule)
 		}
 	}
 	if got, _ := Clear(due(keptInReview), &v1alpha1.ClearanceRequest{ID: "m"}, nil); got.Obstacle != "" || len(got.Keep) != 1 || got.Commit != tip {

@@ -1,9 +1,6 @@
 package apply
 
 import (
-	"errors"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -11,43 +8,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 var (
 	web     = object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
-	limits  = object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: "limits"}
 	onlyWeb = []v1alpha1.ObjectReference{web.Reference()}
 )
 
-func TestSpare(t *testing.T) {
-	one := []StuckEdit{{Object: web}}
-	for _, row := range []struct {
-		rule     string
-		stuck    Stuck
-		objects  []v1alpha1.ObjectReference
-		obstacle string
-	}{
-		{"spares an edited object", Stuck{Spares: true, Edits: one}, onlyWeb, ""},
-		{"not one that a push changes", Stuck{Spares: true, Edits: []StuckEdit{{Object: limits, Changed: true}, {Object: web}}}, onlyWeb, "changes or removes the edited ConfigMap shop/limits"},
-		{"not a deletion", Stuck{Spares: true, Edits: []StuckEdit{{Object: web}, {Object: limits, Deleted: true}}}, onlyWeb, "the deleted ConfigMap shop/limits"},
-		{"not one that would name a pruned object", Stuck{Spares: true, Edits: []StuckEdit{{Object: web, Dangling: true}}}, nil, "a generated ConfigMap"},
-		{"which is the cause under Argo CD too", Stuck{Edits: []StuckEdit{{Object: limits}, {Object: web, Dangling: true}}}, nil, "a generated ConfigMap"},
-		{"nothing under Argo CD or an older holder", Stuck{Edits: one}, nil, "cannot skip"},
-		{"nothing with a changed spec", Stuck{Spares: true, Edits: one, Due: v1alpha1.ApplySpecChanged}, nil, "the spec"},
-		{"nothing if the commit cannot be read", Stuck{Spares: true, Edits: one, Unjudged: errors.New("no build")}, nil, "no build"},
-		{"no more than a request can name", Stuck{Spares: true, Edits: slices.Repeat(one, 201)}, nil, "201 objects"},
-	} {
-		got := Spare(row.stuck)
-		if !slices.Equal(got.Objects, row.objects) || (got.Obstacle == "") != (row.obstacle == "") || !strings.Contains(got.Obstacle, row.obstacle) {
-			t.Errorf("%s: %+v", row.rule, got)
-		}
-	}
-}
-
 // stuck has an edit of web that cannot be pushed. obstacle says why an apply would undo another edit.
 func stuck(obstacle string) func(*Seen) {
-	return func(s *Seen) { s.Branch.Busy, s.Sparing = true, &Sparing{Objects: onlyWeb, Obstacle: obstacle} }
+	return func(s *Seen) { s.Branch.Busy, s.Protection = true, &run.Protection{Skip: onlyWeb, Obstacle: obstacle} }
 }
 
 // overdue makes the edits wait for longer than MaxWait.
@@ -63,7 +35,6 @@ func unfetched(applied bool) func(*Seen) {
 
 func TestTroubleWithGit(t *testing.T) {
 	sparing := ask(v1alpha1.ApplyPublish)
-	sparing.Ask.Spare, sparing.Ask.OrNewer = onlyWeb, false
 	refusedMark := func(s *Seen) { s.NotSpared = true }
 	blind := func(s *Seen) { s.Branch.Blind = true }
 	for _, row := range []struct {
@@ -72,13 +43,13 @@ func TestTroubleWithGit(t *testing.T) {
 		want   Decision
 		reason v1alpha1.Reason
 	}{
-		{"asks for exactly the tip, and spares the edit", due(stuck("")), sparing, ""},
+		{"asks at once if the run spares the edit", due(stuck("")), sparing, ""},
 		{"also after maxWait", due(stuck(""), overdue), sparing, ""},
 		{"waits if the apply would undo an edit", due(stuck("why")), Decision{Wait: 4 * time.Minute}, v1alpha1.ReasonWaitingForEdits},
 		{"stays Ready if the commit does not touch the applier", due(stuck("why"), func(s *Seen) { s.SameAs = old }), Decision{Wait: 4 * time.Minute}, ""},
-		{"spares the other edits when the wait ends", due(stuck("why"), overdue), sparing, ""},
+		{"asks when that wait ends", due(stuck("why"), overdue), sparing, ""},
 		{"tries again if a mark cannot be set", due(stuck(""), refusedMark), sparing, ""},
-		{"and does without after maxWait", due(stuck(""), refusedMark, overdue), ask(v1alpha1.ApplyPublish), ""},
+		{"and also after maxWait", due(stuck(""), refusedMark, overdue), ask(v1alpha1.ApplyPublish), ""},
 		{"corrects no drift", due(stuck(""), askedFor(v1alpha1.OutcomeSucceeded, 0, noon), func(s *Seen) { s.Due = v1alpha1.ApplyDrift }), Decision{}, ""},
 
 		{"asks for the commit of the source if it cannot fetch", due(unfetched(true)), ask(v1alpha1.ApplyForeignCommit), ""},

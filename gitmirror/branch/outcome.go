@@ -9,7 +9,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -133,7 +132,10 @@ func (s *State) TakeOutcomes() []ledger.Outcome {
 // objects returns the live objects that a write is about.
 func (w Write) objects() (objects []object.Identity) {
 	if w.Undo != nil {
-		return undo.OfUndo(w.Undo.UndoPlan, w.Made).Objects
+		for _, o := range w.Undo.Objects {
+			objects = append(objects, object.Referred(o.Object))
+		}
+		return objects
 	}
 	for _, in := range w.Intents {
 		objects = append(objects, in.Object)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch/history"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
@@ -87,7 +88,7 @@ func TestTheMergeOfALiveEditChangesNothingForTheNextEdit(t *testing.T) {
 		w := propose(t, twoFiles())
 		applied := w.server.Tip("main")
 		s := w.push(map[string]string{"apps/web.yaml": manifestOf("web", "2") + reviewers})
-		changed, err := readerOf(t, w.server, history.NewCache()).Changed(history.Comparison{
+		changed, err := readerOf(t, w.server, history.NewCache()).Changed(run.Comparison{
 			From: applied, To: s.Tip, Objects: []object.Identity{{Kind: "ConfigMap", Namespace: "team-a", Name: "web"}}, Arrivals: s.Proposal.Arrivals,
 		})
 		if len(changed) != want || err != nil {

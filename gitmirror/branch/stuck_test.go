@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch/history"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
@@ -37,7 +38,7 @@ func TestWhichPushesChangeAnEditedObject(t *testing.T) {
 				"apps/kustomization.yaml": kustomization, "apps/web.yaml": deployment, "apps/other.yaml": other, "apps/level": "info",
 			})
 			to := s.Push("main", "bob", "change", map[string]string{"apps/" + row.file: row.text})
-			got, err := readerOf(t, s, history.NewCache()).Changed(history.Comparison{From: from, To: to, Objects: web})
+			got, err := readerOf(t, s, history.NewCache()).Changed(run.Comparison{From: from, To: to, Objects: web})
 			if err != nil || slices.Equal(got, web) != row.changed {
 				t.Errorf("changed: %v, %v", got, err)
 			}
@@ -62,7 +63,7 @@ func TestAnOwnCommitDoesNotChangeTheObjectOfALaterStuckEdit(t *testing.T) {
 	}
 
 	for writer, want := range map[string]int{"apps": 0, "other": 1} {
-		got, err := readerOf(t, w.server, cache).Changed(history.Comparison{
+		got, err := readerOf(t, w.server, cache).Changed(run.Comparison{
 			From: applied, To: tip, Objects: []object.Identity{stuck[0].Object}, Writers: []types.NamespacedName{name(writer)},
 		})
 		if err != nil || len(got) != want {

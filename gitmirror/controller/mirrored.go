@@ -132,7 +132,7 @@ func lastApply(trigger v1alpha1.Trigger, t *mirror.Target) {
 	case op != nil && op.AppliedRevision != "" && held:
 		t.Compare, t.AppliedAt = true, op.RequestedAt.Time
 		t.Applied, _ = applied(op)
-		t.Spared = run.RunOf(&st).Spared
+		t.Spared = run.Last(&st).Spared
 		if st.Request != nil && !st.Request.NoRun && apply.Settled(st, st.Request.Commit) && st.Request.RequestedAt.After(t.AppliedAt) {
 			t.Settled = st.Request.Commit
 		}

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -24,8 +22,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
-	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // RequestReconciler writes a request on each trigger of one kind that has a commit to apply, and the condition
@@ -96,6 +92,7 @@ func requestedOf(t v1alpha1.Trigger) requested {
 
 // Reconcile asks for an apply if a commit is to be applied now, or returns when to check again.
 func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	// 1. Read the trigger, its GitTargets and their edits.
 	t := r.New()
 	err := r.Get(ctx, req.NamespacedName, t)
 	if apierrors.IsNotFound(err) {
@@ -105,138 +102,98 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	deleted := !t.GetDeletionTimestamp().IsZero()
-	if deleted && t.Reported().ClearanceRequest == nil {
+	st := t.Reported()
+	if !t.GetDeletionTimestamp().IsZero() && st.ClearanceRequest == nil {
 		return ctrl.Result{}, nil
 	}
-	// An edit that comes while the targets are read must count as newer than the request.
-	now, spec, st := r.Clock.Now().UTC(), t.Common(), t.Reported()
-	targets, err := r.targets(ctx, t)
+	seen, err := r.observe(ctx, t)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	branch := apply.Fold(targets.bound, targets.others, now.Add(-spec.MaxWait.Duration)).Follow(r.unfetched(t, targets))
-	lease := r.Lease(st.Holder)
-	mem := r.recall(t)
-	if len(targets.bound) > 0 {
-		mem.targets = targets.names
-	} else {
-		branch.Busy, branch.Blind = branch.Busy || slices.ContainsFunc(mem.targets, r.Mirror.HasEdits), targets.starting
-	}
-	same := targets.commits.Same
-	mem.Memory = mem.Moved(branch, same).Saw(*st, branch.Tip, lease, now)
-	if !branch.Blind && !branch.Busy && wasRun(st, branch.Tip) {
-		mem.repairOwed = false
-	}
-	parent := parentOf(t, targets, branch.Tip)
-	mem.repairOwed = mem.repairOwed || parent.Outrun
-	if mem.repairOwed {
-		targets.repairPending, targets.repairSince = true, cmp.Or(targets.repairSince, branch.MovedAt)
-	}
-	claim := mem.Holder(*st, lease, now)
-	next := requested{Request: st.Request, RepairPending: targets.repairPending, Conditions: conditions.Trigger(t, claim, now)}
-	plan := planEdits(t, &targets, branch.Tip, mem.proof)
-	kept := plan.Keeping(st.Request)
-	seen := apply.Seen{
-		Now:             now,
-		Branch:          branch,
-		Held:            apply.TakesCommits(*st) && !deleted,
-		Started:         apply.Started(t),
-		Due:             st.Due,
-		Missing:         status.HolderMissing(next.Conditions) != nil,
-		Operation:       st.Operation,
-		Recreated:       apply.Recreated(*st),
-		QuietPeriod:     spec.QuietPeriod.Duration,
-		PushDelay:       spec.PushDelay,
-		MaxWait:         spec.MaxWait.Duration,
-		Request:         st.Request,
-		HasPush:         st.Request != nil && targets.commits.HasPush(st.Request.Commit, branch.Tip),
-		Handled:         st.LastHandledRequest,
-		Memory:          mem.Memory,
-		RepairSince:     targets.repairSince,
-		Hurry:           targets.hurry || bringsValues(st, targets, branch.Tip),
-		Parent:          parent,
-		Saving:          targets.saving,
-		NewID:           r.NewID(),
-		NotSpared:       notSpared(st.LastHandledRequest) && !wasNotKept(st),
-		ManualNotSpared: notSpared(st.LastHandledManual),
-	}
-	seen.Sparing, seen.Branch.Review = r.sparing(st, targets, branch, kept, now)
-	if st.AtRest != nil && same(st.AtRest.Commit, branch.Tip) {
-		seen.SameAs = st.AtRest.Commit
-	}
-	if flux, ok := t.(*v1alpha1.FluxTrigger); ok {
-		seen.RunIfTouched = flux.Spec.OnPush == v1alpha1.OnPushRunIfTouched
-	}
-	_, seen.ArgoCD = t.(*v1alpha1.ArgoCDTrigger)
-	for _, merge := range targets.merges {
-		targets.takeBacks = append(targets.takeBacks, undo.OfMerge(merge, seen.SameAs, st.Operation, targets.commits.Includes)...)
-	}
-	seen.Branch.TakeBack = targets.takeBacks.Due(apply.Settled(*st, branch.Tip))
-	mem.proof, seen.Owed = plan.Proof, plan.Owed(!seen.Sparing.OnlyKeeps())
-	if plan.Live {
-		seen.LiveSince = plan.Proof.Ran
-	}
-	d := apply.Decide(seen)
-	var clearing apply.Decision
-	next.Clearance, clearing = apply.Clear(seen, st.ClearanceRequest, st.Clearance)
-	if st.ClearanceRequest != nil && next.Clearance != nil && next.Clearance.Obstacle == "" {
-		plan.Cleared = true
-		kept = plan.Keeping(st.Request)
-	}
-	var explainAfter time.Duration
-	next.Obstacle, explainAfter = apply.Explain(seen, d)
-	if st.Source != nil && st.Source.Prefetch {
-		next.Prefetch, next.NoticedAt = apply.Prefetch(seen, d), r.Notices.newest(t)
-	}
-	if st.Source != nil && st.Source.HandsOver && apply.WaitsBehindRun(seen, same) {
-		next.Prefetch = branch.Tip
-	}
-	if d.Push || clearing.Push || targets.repairPending && !targets.saving {
-		for _, name := range mem.targets {
+
+	// 2. Decide whether the edits need a run, and whether a run can protect those that the branch lacks.
+	plan := run.Decide(seen.edits())
+	seen.memory.proof = plan.Proof
+
+	// 3. Decide whether a run is due now, and whether holdfast apply or a hand-back may go on.
+	timing := seen.timing(plan, r.NewID())
+	decision := apply.Decide(timing)
+	clearance, clearing := apply.Clear(timing, st.ClearanceRequest, st.Clearance)
+	obstacle, explainAfter := apply.Explain(timing, decision)
+
+	// 4. Push the collected edits early if a run waits for them.
+	repairWaits := seen.targets.repairPending && !seen.targets.saving
+	if decision.Push || clearing.Push || repairWaits {
+		for _, name := range seen.memory.targets {
 			r.Mirror.Push(name)
 		}
 	}
-	if d.Ask != nil || d.TakeBack {
-		next.Request = d.Ask
+
+	// 5. Decide what that run does with each edit.
+	orders := plan.Orders(decision.Ask, clearance, liveObjects{ctx, r.Mirror, seen.targets.boundNames})
+
+	// 6. Write the status. This is the only write to the trigger.
+	next := requested{
+		Request: st.Request, Clearance: orders.Clearance, Keep: orders.Keep, Obstacle: obstacle,
+		RepairPending: seen.targets.repairPending, Conditions: conditions.Trigger(t, seen.holder, seen.now),
 	}
-	runs := d.Ask != nil && !d.Ask.NoRun && st.AtRest != nil
-	if runs {
-		r.complete(d.Ask, seen, st, targets, plan)
-		kept = plan.Keeping(d.Ask, r.releases(ctx, targets, plan.DeferredBy(d.Ask))...)
+	if orders.Request != nil || decision.TakeBack {
+		next.Request = orders.Request
 	}
-	if c := next.Clearance; c != nil && c != st.Clearance && c.Obstacle == "" {
-		c.HandOver = r.handOver(targets, plan.HandOver(c.Spare, false))
-	}
-	next.Keep = kept.Keep
-	if branch.Blind || branch.Tip == "" { // gitmirror may not know all edits yet
-		next.Keep = st.Keep
-	}
+	next.Prefetch, next.NoticedAt = r.prefetch(seen, timing, decision)
 	res, err := again(writeStatus(ctx, r.Client, v1alpha1.KindOf(t), t, requestedOf(t), next))
 	if err != nil || !res.IsZero() {
 		return res, err
 	}
-	mem.Memory = mem.Did(seen, d)
-	if beginsToWaitForReview(st.Obstacle, next.Obstacle) {
-		r.warn(ctx, v1alpha1.KindOf(t), t, next.Obstacle.Reason, next.Obstacle.Message)
-	}
-	if d.TakeBack {
+	seen.memory.Memory = seen.memory.Did(timing, decision)
+
+	// 7. Tell the users.
+	r.announceObstacle(ctx, t, obstacle)
+	if decision.TakeBack {
 		ctrl.LoggerFrom(ctx).Info("request taken back, because it could undo an edit", "request", st.Request.ID)
 	}
-	if runs && plan.Full {
+	if orders.Request != nil && !orders.Request.NoRun {
+		r.announceRun(ctx, t, plan, orders)
+	}
+	return ctrl.Result{RequeueAfter: apply.Sooner(apply.Sooner(decision.Wait, explainAfter), apply.Sooner(clearing.Wait, seen.holder.Wait))}, nil
+}
+
+// prefetch returns status.prefetch and status.noticedAt, which tell the holder of a push before its run is due.
+func (r *RequestReconciler) prefetch(seen observed, timing apply.Seen, decision apply.Decision) (commit string, noticedAt *metav1.Time) {
+	source := cmp.Or(seen.trigger.Reported().Source, &v1alpha1.TriggerSource{})
+	if source.Prefetch {
+		commit, noticedAt = apply.Prefetch(timing, decision), r.Notices.newest(seen.trigger)
+	}
+	if source.HandsOver && apply.WaitsBehindRun(timing, seen.targets.commits.Same) {
+		commit = seen.branch.Tip
+	}
+	return commit, noticedAt
+}
+
+// announceObstacle writes an Event if the trigger begins to wait for a pull request. The obstacle may be nil.
+func (r *RequestReconciler) announceObstacle(ctx context.Context, t v1alpha1.Trigger, obstacle *v1alpha1.Obstacle) {
+	if obstacle == nil || obstacle.Reason != v1alpha1.ReasonWaitingForReview {
+		return
+	}
+	if before := t.Reported().Obstacle; before == nil || before.Reason != obstacle.Reason || before.ReviewBranch != obstacle.ReviewBranch {
+		r.warn(ctx, v1alpha1.KindOf(t), t, obstacle.Reason, obstacle.Message)
+	}
+}
+
+// announceRun counts and logs a new request for a run, and warns of what its users would not expect.
+func (r *RequestReconciler) announceRun(ctx context.Context, t v1alpha1.Trigger, plan run.Plan, orders run.Orders) {
+	request := orders.Request
+	r.Requests.WithLabelValues(string(request.Reason)).Inc()
+	ctrl.LoggerFrom(ctx).Info("apply requested", "commit", request.Commit, "reason", request.Reason, "request", request.ID, "verdicts", plan.Explain(orders))
+	if plan.Full {
 		r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsDeployed, fmt.Sprintf(
-			"%s runs for commit %s, because more edits are not deployed than gitmirror can keep track of", t.Applier(), d.Ask.Commit))
+			"%s runs for commit %s, because more edits are not deployed than gitmirror can keep track of", t.Applier(), request.Commit))
 	}
-	if d.Ask != nil && !d.Ask.NoRun {
-		r.Requests.WithLabelValues(string(d.Ask.Reason)).Inc()
-		ctrl.LoggerFrom(ctx).Info("apply requested", "commit", d.Ask.Commit, "reason", d.Ask.Reason, "request", d.Ask.ID)
-		if names := endangered(targets.unpushed, d.Ask, kept.Safe); len(names) > 0 {
-			r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsNotPushed, fmt.Sprintf(
-				"an apply of commit %s is requested (%s), although edits of %s could not be pushed. The apply may undo them. The status of their GitTarget says why they are not in Git",
-				d.Ask.Commit, d.Ask.Reason.Explained(), strings.Join(names, ", ")))
-		}
+	if names := plan.Endangered(orders); len(names) > 0 {
+		r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsNotPushed, fmt.Sprintf(
+			"an apply of commit %s is requested (%s), although edits of %s could not be pushed. The apply may undo them. The status of their GitTarget says why they are not in Git",
+			request.Commit, request.Reason.Explained(), strings.Join(names, ", ")))
 	}
-	return ctrl.Result{RequeueAfter: apply.Sooner(apply.Sooner(d.Wait, explainAfter), apply.Sooner(clearing.Wait, claim.Wait))}, nil
 }
 
 // recall returns what is remembered of the trigger. If the name now belongs to another trigger, nothing is remembered.

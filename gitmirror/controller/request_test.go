@@ -54,7 +54,7 @@ type fakeMirror struct {
 	onlyEdits bool // no push came since the applied commit
 }
 
-func (m *fakeMirror) Changed(c history.Comparison) ([]object.Identity, error) {
+func (m *fakeMirror) Changed(c run.Comparison) ([]object.Identity, error) {
 	return m.changed[c.From], nil
 }
 
@@ -65,6 +65,8 @@ func (m *fakeMirror) Unfetched(types.NamespacedName) *apply.Unfetched { return m
 func (m *fakeMirror) Includes(string, string) bool { return !m.unapplied }
 
 func (m *fakeMirror) AreEdits(run.Range) bool { return m.onlyEdits }
+
+func (m *fakeMirror) Pushed(run.Range, object.Identity) ([]object.Change, error) { return nil, nil }
 
 func (m *fakeMirror) Set(t mirror.Target) error { m.set = append(m.set, t); return nil }
 

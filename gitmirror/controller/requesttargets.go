@@ -20,7 +20,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -28,28 +27,23 @@ import (
 
 // targets are the GitTargets whose edits an apply could undo, with the state of their branches.
 type targets struct {
-	bound     []core.Report // those that bind the trigger
-	others    []core.Report
-	names     []types.NamespacedName // of all these GitTargets
-	commits   history.Commits        // of one of the bound ones
-	takeBacks undo.Plans             // of the bound ones
-	unpushed  []v1alpha1.WaitingEdit // objects with edits that are not in Git yet
+	bound  []core.Report          // of the GitTargets that bind the trigger
+	others []core.Report          // of those that only write files which the applier reads
+	all    []core.Report          // of both, in the order of their names
+	names  []types.NamespacedName // of all that are mirrored
+	pushed []string               // the newest commit of each of these; "" if it has made none
 
+	// These are of the bound GitTargets.
 	boundNames []types.NamespacedName
-	stuck      []ledger.StuckObject // the edited objects of those that can push nothing
-	inReview   []ledger.StuckObject
-	requests   pullrequest.State     // has the open ones of all
-	blocked    *pullrequest.Request  // one that takes no edit while edits are stuck; may be nil
-	unmirrored []ledger.Undeployed   // the edits in review of the bound ones that do not run
-	merges     []pullrequest.Arrival // the newest of each that has pull requests
-	arrivals   []pullrequest.Arrival // all of them
-	pushed     []string              // the newest commit of each; "" if it has made none
-	unfetched  *apply.Unfetched      // nil if that one can fetch its branch
+	edits      []ledger.Undeployed
+	takeBacks  run.TakeBacks
+	commits    history.Commits
+	unfetched  *apply.Unfetched // nil if gitmirror can fetch the branch
+	starting   bool             // one of them is not mirrored yet
+	hurry      bool             // a CommitRequest waits for the apply of its commit
+	deploys    bool             // such a CommitRequest is a save, not an undo
+	saving     bool             // a CommitRequest is not finished
 
-	starting      bool      // a bound one is not mirrored yet
-	hurry         bool      // a CommitRequest waits for the apply of its commit
-	deploys       bool      // that is no undo
-	saving        bool      // a CommitRequest is not finished
 	repairPending bool      // an apply has undone an edit that is in Git, or will be soon
 	repairSince   time.Time // since when an edit is undone that the newest commit has; zero if there is none
 }
@@ -70,61 +64,97 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 		if err != nil {
 			return found, err
 		}
-		into := &found.others
-		if conditions.Binds(t, target, provider, clusters).Bound {
-			into = &found.bound
-		} else if !overlaps(ctx, r, t, target, provider) {
+		bound := conditions.Binds(t, target, provider, clusters).Bound
+		if !bound && !overlaps(ctx, r, t, target, provider) {
 			continue
 		}
 		name := client.ObjectKeyFromObject(target)
-		if into == &found.bound && last != nil && last.Phase.Final() {
-			r.Mirror.Ran(name, run.RunOf(t.Reported()))
+		if bound && last != nil && last.Phase.Final() {
+			r.Mirror.Ran(name, run.Last(t.Reported()))
 		}
 		state, ok := r.Mirror.State(name)
 		if !ok {
-			found.starting = found.starting || into == &found.bound
-			found.addUnmirrored(target, into == &found.bound)
+			found.addUnmirrored(target, bound)
 			continue
 		}
-		if into == &found.bound {
-			// The target may learn of the hold later than this pass. After long health checks, no quiet period covers that.
-			if state.Unlisted && beganWithoutRun(t) && status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld) {
-				state.Blind = true
-			}
-			found.commits, found.boundNames = r.Mirror.Commits(name), append(found.boundNames, name)
-			found.takeBacks = slices.Concat(found.takeBacks, undo.OfRecords(state.Unwanted, target.Spec.OnRefusal, last), undo.OfRequest(state.Proposal, last))
-		}
-		state.Name, state.Suspended = target.Spec.Branch, paused(target, state)
-		found.addProposal(state.Proposal, len(state.Stuck) > 0)
-		var saves v1alpha1.CommitRequestList
-		if err := r.List(ctx, &saves, client.MatchingFields{byTarget: name.String()}); err != nil {
-			return found, fmt.Errorf("list CommitRequests: %w", err)
-		}
-		requests := saves.Items
-		if clusters.Mirrored.Remote() {
-			requests = slices.DeleteFunc(r.Sources.Of(clusters.Mirrored.Name), func(c v1alpha1.CommitRequest) bool { return c.Spec.GitTargetRef.Namespace == "" })
-		}
-		for _, c := range requests {
-			if into == &found.bound && targetOf(&c) == name {
-				found.hurry = found.hurry || conditions.AwaitsApply(&c)
-				if c.Spec.Undo == nil && conditions.AwaitsApply(&c) {
-					found.deploys = true
-				}
-				found.saving = found.saving || !conditions.Finished(c.Status)
-				if c.Status.Undo != nil && conditions.AwaitsApply(&c) {
-					found.takeBacks = append(found.takeBacks, undo.OfUndo(*c.Status.Undo, conditions.EndedAt(c.Status)))
-				}
-			}
-		}
-		*into = append(*into, state)
+		state.Name = target.Spec.Branch
+		state.Suspended = state.Suspended && !conditions.WaitsForSignature(target) // that wait stops no apply
+		found.all = append(found.all, state)
 		found.names = append(found.names, name)
-		unseen := r.addTrouble(target, state, into == &found.bound, &found) // then a push would be taken for an undone edit
-		if !unseen && (into == &found.bound || target.Spec.ApplyTriggerRef == nil) {
+		found.pushed = append(found.pushed, cmp.Or(state.Pushed, target.Status.Commit))
+		unfetched := r.Mirror.Unfetched(name)
+		if bound {
+			found.commits, found.unfetched = r.Mirror.Commits(name), unfetched
+			found.addBound(t, target, state)
+			if err := r.addSaves(ctx, name, clusters, &found); err != nil {
+				return found, err
+			}
+		} else {
+			found.others = append(found.others, state)
+		}
+		hasUnseenPush := unfetched != nil && unfetched.Commit != "" // its changes would be taken for undone edits
+		hasOtherTrigger := !bound && target.Spec.ApplyTriggerRef != nil
+		if !hasUnseenPush && !hasOtherTrigger {
 			r.repair(ctx, t, target, state.Tip, &found)
 		}
-		found.unpushed = append(found.unpushed, state.Unpushed...)
 	}
 	return found, nil
+}
+
+// addBound adds a mirrored GitTarget that binds the trigger.
+func (of *targets) addBound(t v1alpha1.Trigger, target *v1alpha1.GitTarget, state core.Report) {
+	// The target may learn of the hold later than this pass. After long health checks, no quiet period covers that.
+	if state.Unlisted && beganWithoutRun(t) && status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld) {
+		state.Blind = true
+	}
+	last := t.Reported().Operation
+	of.bound = append(of.bound, state)
+	of.boundNames = append(of.boundNames, client.ObjectKeyFromObject(target))
+	of.edits = append(of.edits, state.Undeployed...)
+	of.takeBacks = append(of.takeBacks, run.TakeBacksOfRecords(state.Unwanted, target.Spec.OnRefusal, last)...)
+	of.takeBacks = append(of.takeBacks, run.TakeBackOfReviews(state.Proposal, last))
+}
+
+// addUnmirrored adds a GitTarget that is not mirrored, as just after gitmirror has started. Its status says which edits are in review.
+func (of *targets) addUnmirrored(target *v1alpha1.GitTarget, bound bool) {
+	of.starting = of.starting || bound
+	if target.Spec.PullRequest == nil || target.Status.PullRequest == nil {
+		return
+	}
+	for _, edit := range ledger.Open(target.Status).Undeployed(nil) {
+		if bound && edit.State == v1alpha1.EditInReview {
+			of.edits = append(of.edits, edit)
+		}
+	}
+	state := core.Report{Branch: core.Branch{Proposal: new(pullrequest.Stored(target.Status))}}
+	of.others = append(of.others, state)
+	of.all = append(of.all, state)
+}
+
+// addSaves adds to found what the CommitRequests of a bound GitTarget wait for.
+func (r *RequestReconciler) addSaves(ctx context.Context, target types.NamespacedName, clusters binding.Providers, found *targets) error {
+	var saves v1alpha1.CommitRequestList
+	if err := r.List(ctx, &saves, client.MatchingFields{byTarget: target.String()}); err != nil {
+		return fmt.Errorf("list CommitRequests: %w", err)
+	}
+	if clusters.Mirrored.Remote() {
+		saves.Items = slices.DeleteFunc(r.Sources.Of(clusters.Mirrored.Name), func(c v1alpha1.CommitRequest) bool { return c.Spec.GitTargetRef.Namespace == "" })
+	}
+	for _, save := range saves.Items {
+		if targetOf(&save) != target {
+			continue
+		}
+		found.saving = found.saving || !conditions.Finished(save.Status)
+		if !conditions.AwaitsApply(&save) {
+			continue
+		}
+		found.hurry = true
+		found.deploys = found.deploys || save.Spec.Undo == nil
+		if save.Status.Undo != nil {
+			found.takeBacks = append(found.takeBacks, run.TakeBackOfUndo(*save.Status.Undo, conditions.EndedAt(save.Status)))
+		}
+	}
+	return nil
 }
 
 // repair adds to found what must be done for the edits of a target that applies have undone. It writes an Event for

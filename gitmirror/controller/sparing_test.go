@@ -104,7 +104,7 @@ func TestWithoutAFetchAPushWaitsOnlyForAnEditThatNeedsARun(t *testing.T) {
 			pushed:    []string{"c1"},
 			unfetched: &apply.Unfetched{Err: "status 401", Commit: "c2"},
 		}
-		if waits := !new(RequestReconciler).unfetched(trigger, of).Applied; waits != row.waits {
+		if waits := !of.unfetchedFor(trigger).Applied; waits != row.waits {
 			t.Errorf("%s: waits is %t", row.rule, waits)
 		}
 	}
@@ -134,12 +134,17 @@ func TestAWaitNamesTheRequestThatIsInTheWay(t *testing.T) {
 		of := targets{commits: &fakeMirror{}, bound: []core.Report{{Branch: core.Branch{Tip: "c1", Proposal: &pullrequest.State{Open: row.open}}}}}
 		if row.stuck {
 			of.bound[0].Queue = core.Queue{Busy: true, StuckSince: noon.Add(-time.Hour)}
-			of.stuck = []ledger.StuckObject{{Object: object.Referred(db), Gone: true}}
+			of.bound[0].Stuck = []ledger.StuckObject{{Object: object.Referred(db), Gone: true}}
 		}
-		of.addProposal(of.bound[0].Proposal, row.stuck)
-		st := &v1alpha1.TriggerStatus{Source: &v1alpha1.TriggerSource{Spares: row.spares}, AtRest: &v1alpha1.Rest{Commit: "c0"}}
-		seen := apply.Seen{Now: noon, Held: true, Branch: apply.Fold(of.bound, nil, noon)}
-		seen.Sparing, seen.Branch.Review = new(RequestReconciler).sparing(st, of, seen.Branch, run.Keeping{SafeInReview: []v1alpha1.ObjectReference{web}}, noon)
+		of.all = of.bound
+		of.edits = []ledger.Undeployed{{Pending: ledger.Pending{Document: web, Action: v1alpha1.EditUpdate}}}
+		of.edits[0].State = v1alpha1.EditInReview
+		trigger := &v1alpha1.FluxTrigger{}
+		trigger.Spec.PendingEdits = v1alpha1.PendingEditsKeepFields
+		trigger.Status = v1alpha1.TriggerStatus{Source: &v1alpha1.TriggerSource{Spares: row.spares, HandsOver: true}, AtRest: &v1alpha1.Rest{Commit: "c0"}}
+		branch := apply.Fold(of.bound, nil, noon)
+		plan := run.Decide(observed{now: noon, trigger: trigger, targets: of, branch: branch, memory: &remembered{}}.edits())
+		seen := apply.Seen{Now: noon, Held: true, Branch: branch.WithReviewOf(plan.Protection), Protection: plan.Protection}
 		d := apply.Decide(seen)
 		obstacle, _ := apply.Explain(seen, d)
 		if (d.Ask == nil) != (row.waitsFor != "") || cmp.Or(obstacle, &v1alpha1.Obstacle{}).ReviewBranch != row.waitsFor {

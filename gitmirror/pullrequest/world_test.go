@@ -13,9 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/gitmirror/undo"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
@@ -209,7 +210,7 @@ func (w *world) close(branch string) {
 
 // apply runs the applier if that is due, or for drift, unless it cannot spare the edits.
 func (w *world) apply(drift bool) {
-	tip, takenBack := w.state.Tip, undo.OfRequest(&w.state, nil).Due(false).At
+	tip, takenBack := w.state.Tip, run.TakeBackOfReviews(&w.state, nil).At
 	if !drift && tip == w.applied && !takenBack.After(w.takenBack) {
 		return
 	}
@@ -218,26 +219,33 @@ func (w *world) apply(drift bool) {
 		w.applied, w.takenBack = tip, takenBack
 		return
 	}
-	stuck := apply.Stuck{Spares: true}
-	spare := func(id object.Identity) {
-		stuck.Edits = append(stuck.Edits, apply.StuckEdit{Object: id, Changed: w.changes(w.applied, tip, id)})
-	}
-	for _, o := range w.state.Objects() {
-		spare(object.Referred(o.Object))
-	}
+	report := target.Report{Branch: target.Branch{Proposal: &w.state}}
 	for _, e := range w.journal {
-		spare(idOf(e.field.object))
+		report.Stuck = append(report.Stuck, ledger.StuckObject{Object: idOf(e.field.object)})
 	}
-	sparing := apply.Spare(stuck)
+	status := &v1alpha1.TriggerStatus{Source: &v1alpha1.TriggerSource{Spares: true}, AtRest: &v1alpha1.Rest{Commit: w.applied}}
+	sparing := run.Decide(run.Seen{Status: status, Git: runGit{world: w}, Commits: run.Range{To: tip}, Targets: []target.Report{report}}).Protection
 	if sparing != nil && sparing.Obstacle != "" {
 		return
 	}
 	for f, value := range w.at(tip).tree {
-		if sparing == nil || !slices.Contains(sparing.Objects, idOf(f.object).Reference()) {
+		if sparing == nil || !slices.Contains(sparing.Skip, idOf(f.object).Reference()) {
 			w.live[f] = value
 		}
 	}
 	w.applied, w.takenBack = tip, takenBack
+}
+
+// runGit tells package run which objects the commits of a world change.
+type runGit struct {
+	run.Git
+	world *world
+}
+
+func (runGit) Same(_, _ string) bool { return false }
+
+func (p runGit) Changed(c run.Comparison) ([]object.Identity, error) {
+	return slices.DeleteFunc(c.Objects, func(id object.Identity) bool { return !p.world.changes(c.From, c.To, id) }), nil
 }
 
 func (w *world) pendingFields() (pending []field) {

@@ -2,19 +2,21 @@ package run
 
 import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// dangling returns the documents whose edits in review name a generated object that the next run replaces or removes.
-func (p Plan) dangling() (documents []v1alpha1.ObjectReference) {
-	for _, o := range p.seen.InReview {
-		if p.replacesAny(generatedIn(o.Sum)) {
-			documents = append(documents, o.Object)
+// losingGenerated returns the objects whose edits in review name a generated object that the next run prunes. Example: alice has
+// mounted the ConfigMap settings-7f9b2c in a Deployment, and a push gives that ConfigMap a new hash.
+func (p Plan) losingGenerated(inReview []pullrequest.Object) (objects []v1alpha1.ObjectReference) {
+	for _, o := range inReview {
+		if p.seen.KeepsFields() && p.replacesAny(generatedIn(o.Sum)) {
+			objects = append(objects, o.Object)
 		}
 	}
-	return documents
+	return objects
 }
 
 // generatedIn returns the generated objects that the new values of edits may name.
@@ -43,8 +45,8 @@ func (p Plan) replacesAny(ids []object.Identity) bool {
 	if len(ids) == 0 || commits.From == commits.To {
 		return false
 	}
-	before, errBefore := p.seen.Git.Documents(commits.From, ids)
-	after, errAfter := p.seen.Git.Documents(commits.To, ids)
+	before, errBefore := p.seen.Git.Manifests(commits.From, ids)
+	after, errAfter := p.seen.Git.Manifests(commits.To, ids)
 	for id, document := range before {
 		if object.IdentityOf(document).Name != object.IdentityOf(after[id]).Name {
 			return true

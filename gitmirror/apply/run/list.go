@@ -12,30 +12,30 @@ import (
 // maxFields bounds the fields of all objects of one list, to keep a status small.
 const maxFields = 1000
 
-// budget counts what a list of objects has.
+// budget counts the objects and fields of one list in a status.
 type budget struct{ objects, fields int }
 
-// take reports whether the list has room for one more object.
+// take counts an object, and reports whether the list has room for it.
 func (b *budget) take(o v1alpha1.EditedObject) bool {
 	b.objects++
 	b.fields += len(o.Fields)
 	return b.objects <= v1alpha1.MaxObjects && b.fields <= maxFields
 }
 
-func uidOf(u ledger.Undeployed) string {
-	return cmp.Or(u.UID, object.Referred(u.ObjectReference).String())
+func uidOf(edit ledger.Undeployed) string {
+	return cmp.Or(edit.UID, object.Referred(edit.ObjectReference).String())
 }
 
-// grouped returns the edits by a key. The groups that matter most for a run come first.
+// grouped returns the edits by a key. If a list has no room for all, the groups that need a run must be in it, so they come first.
 func grouped(edits []ledger.Undeployed, key func(ledger.Undeployed) string) (groups [][]ledger.Undeployed) {
 	places := map[string]int{}
-	for _, u := range edits {
-		i, known := places[key(u)]
+	for _, edit := range edits {
+		i, known := places[key(edit)]
 		if !known {
 			i, groups = len(groups), append(groups, nil)
-			places[key(u)] = i
+			places[key(edit)] = i
 		}
-		groups[i] = append(groups[i], u)
+		groups[i] = append(groups[i], edit)
 	}
 	rank := func(group []ledger.Undeployed) int {
 		switch {
@@ -51,10 +51,10 @@ func grouped(edits []ledger.Undeployed, key func(ledger.Undeployed) string) (gro
 }
 
 // joined returns the edits of one object as one. A field is to be removed if an edit has added it, and the branch lacks all its edits.
-// Too many fields are replaced by those above them.
+// If the fields are too many, the fields above them take their place, such as data for 51 keys of a ConfigMap.
 func joined(edits []ledger.Undeployed, branchLacks func(ledger.Undeployed) bool) v1alpha1.EditedObject {
 	o := edits[len(edits)-1].EditedObject
-	o.Fields = distinct(edits, branchLacks)
+	o.Fields = allFields(edits, branchLacks)
 	for len(o.Fields) > v1alpha1.MaxEditedFields {
 		depth := len(slices.MaxFunc(o.Fields, func(a, b v1alpha1.UndoneField) int { return len(a.Path) - len(b.Path) }).Path)
 		if depth <= 1 {
@@ -70,11 +70,11 @@ func joined(edits []ledger.Undeployed, branchLacks func(ledger.Undeployed) bool)
 	return o
 }
 
-// distinct is the Fields of joined, without a bound.
-func distinct(edits []ledger.Undeployed, branchLacks func(ledger.Undeployed) bool) (fields []v1alpha1.UndoneField) {
-	for _, u := range edits {
-		lacking := branchLacks(u)
-		for _, field := range u.Fields {
+// allFields returns each field that the edits have changed, once.
+func allFields(edits []ledger.Undeployed, branchLacks func(ledger.Undeployed) bool) (fields []v1alpha1.UndoneField) {
+	for _, edit := range edits {
+		lacking := branchLacks(edit)
+		for _, field := range edit.Fields {
 			fields = withField(fields, field, lacking)
 		}
 	}
@@ -83,30 +83,42 @@ func distinct(edits []ledger.Undeployed, branchLacks func(ledger.Undeployed) boo
 
 // withField adds the field of a later edit, unless fields has it or one above it.
 func withField(fields []v1alpha1.UndoneField, later v1alpha1.UndoneField, lacking bool) []v1alpha1.UndoneField {
+	path := object.PathOf(later)
 	for i, field := range fields {
-		if isWithin(later, field) {
+		if object.PathOf(field).Contains(path) {
 			fields[i].Remove = field.Remove && lacking
 			return fields
 		}
 	}
 	later.Remove = later.Remove && lacking
-	return append(slices.DeleteFunc(fields, func(field v1alpha1.UndoneField) bool { return isWithin(field, later) }), later)
+	return append(slices.DeleteFunc(fields, func(field v1alpha1.UndoneField) bool { return path.Contains(object.PathOf(field)) }), later)
 }
 
-// isWithin reports whether a field is outer, or below it.
-func isWithin(field, outer v1alpha1.UndoneField) bool {
-	return len(field.Path) >= len(outer.Path) && slices.Equal(field.Path[:len(outer.Path)], outer.Path)
+// shareField reports whether a field of one list is in the other, or is above or below a field of the other.
+func shareField(a, b []v1alpha1.UndoneField) bool {
+	return slices.ContainsFunc(object.PathsOf(a), object.PathsOf(b).Overlaps)
 }
 
-// Listed returns the edits for the status of their GitTarget, from where the next gitmirror takes them. The journal has those in hand.
+// union returns a new list with the objects, and with those of more that it lacks.
+func union(objects []v1alpha1.ObjectReference, more ...v1alpha1.ObjectReference) []v1alpha1.ObjectReference {
+	all := slices.Clone(objects)
+	for _, o := range more {
+		if !slices.Contains(all, o) {
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+// Listed returns status.undeployed of a GitTarget, which gitmirror reads after a restart. The journal has the edits that are not pushed.
 func Listed(edits []ledger.Undeployed) (listed []v1alpha1.UndeployedObject) {
-	edits = slices.DeleteFunc(slices.Clone(edits), func(u ledger.Undeployed) bool { return u.State == v1alpha1.EditWaiting })
+	edits = slices.DeleteFunc(slices.Clone(edits), func(edit ledger.Undeployed) bool { return edit.State == v1alpha1.EditWaiting })
 	var room budget
-	for _, group := range grouped(edits, func(u ledger.Undeployed) string { return uidOf(u) + string(u.State) + u.InGit().Kind }) {
+	for _, group := range grouped(edits, func(edit ledger.Undeployed) string { return uidOf(edit) + string(edit.State) + edit.InGit().Kind }) {
 		entry := group[0].UndeployedObject
 		entry.EditedObject = joined(group, isOffBranch)
-		for _, u := range group {
-			entry.Created, entry.Edit = entry.Created || u.Created, max(entry.Edit, u.Edit)
+		for _, edit := range group {
+			entry.Created, entry.Edit = entry.Created || edit.Created, max(entry.Edit, edit.Edit)
 		}
 		if !room.take(entry.EditedObject) {
 			break
@@ -118,7 +130,7 @@ func Listed(edits []ledger.Undeployed) (listed []v1alpha1.UndeployedObject) {
 
 // isFull reports whether the edits that are not deployed have reached a bound of the ledger or of a status.
 func isFull(edits []ledger.Undeployed) bool {
-	edits = slices.DeleteFunc(slices.Clone(edits), func(u ledger.Undeployed) bool { return u.State != v1alpha1.EditNotDeployed })
+	edits = slices.DeleteFunc(slices.Clone(edits), func(edit ledger.Undeployed) bool { return edit.State != v1alpha1.EditNotDeployed })
 	var room budget
 	return len(edits) >= ledger.MaxRecords || slices.ContainsFunc(grouped(edits, uidOf), func(group []ledger.Undeployed) bool {
 		return !room.take(joined(group, isOffBranch))

@@ -14,95 +14,86 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// release is what the next run does to a HelmRelease whose objects have edits. A later value wins over an earlier one.
-type release int
+// releaseState says what the next run does to a HelmRelease whose objects have edits. If several states apply, the later one wins.
+type releaseState int
 
 const (
-	unchanged release = iota // its edits are refused, deployed or not pushed
-	deferred                 // only edits have changed its values, so the run skips their documents
-	deployed                 // it gets the values of its edits
-	takenBack                // it needs an upgrade, even if its values stay the same
-	pushed                   // a push has changed it, and may have set or reverted the edited fields
+	releaseUnchanged releaseState = iota // its edits are refused, deployed or not pushed
+	releaseDeferred                      // only edits have changed its values, so the run skips the objects with those values
+	releaseDeployed                      // the run gives it the values of its edits
+	releaseTakenBack                     // an edit was taken back, so it needs an upgrade even if its values stay the same
+	releasePushed                        // a push has changed it, and may have set or reverted the edited fields
 )
 
-func (p Plan) judgeReleases() map[v1alpha1.NamespacedReference]release {
-	all := map[v1alpha1.NamespacedReference]release{}
-	for _, u := range p.seen.Edits {
-		if u.HelmRelease != nil {
-			all[*u.HelmRelease] = max(all[*u.HelmRelease], p.askedBy(u))
+// judgeReleases returns the state of each HelmRelease whose objects have edits.
+func (p Plan) judgeReleases() map[v1alpha1.NamespacedReference]releaseState {
+	all := map[v1alpha1.NamespacedReference]releaseState{}
+	for _, edit := range p.seen.Edits {
+		if edit.HelmRelease != nil {
+			all[*edit.HelmRelease] = max(all[*edit.HelmRelease], p.stateFor(edit))
 		}
 	}
 	for name := range all {
 		id := target.HelmRelease(name)
 		documents := append(p.documentsOf(name), id.Reference())
-		itselfTakenBack := slices.ContainsFunc(p.seen.Edits, func(u ledger.Undeployed) bool {
-			return slices.Contains(documents, u.ObjectReference) && needsRun(u)
+		itselfTakenBack := slices.ContainsFunc(p.seen.Edits, func(edit ledger.Undeployed) bool {
+			return slices.Contains(documents, edit.ObjectReference) && needsRun(edit)
 		})
 		switch {
 		case p.isPushed(id):
-			all[name] = pushed
+			all[name] = releasePushed
 		case itselfTakenBack:
-			all[name] = max(all[name], deployed)
+			all[name] = max(all[name], releaseDeployed)
 		}
 	}
 	return all
 }
 
-// askedBy returns what one edit asks of its release.
-func (p Plan) askedBy(u ledger.Undeployed) release {
-	canWait := u.InGit().Kind == "HelmRelease" || keepsName(u)
+// stateFor returns the state that a HelmRelease would have if this were its only edit.
+func (p Plan) stateFor(edit ledger.Undeployed) releaseState {
+	canWait := edit.InGit().Kind == "HelmRelease" || isInUnhashedConfigMap(edit)
 	switch {
-	case u.TakenBack(), p.ends(u):
-		return takenBack
-	case !isOnBranch(u):
-		return unchanged
-	case u.State == v1alpha1.EditNotDeployed && p.defers() && canWait:
-		return deferred
+	case edit.TakenBack(), p.endsRefusal(edit):
+		return releaseTakenBack
+	case !isOnBranch(edit):
+		return releaseUnchanged
+	case edit.State == v1alpha1.EditNotDeployed && p.editsMayWait() && canWait:
+		return releaseDeferred
 	}
-	return deployed
+	return releaseDeployed
 }
 
-// keepsName reports whether the values of an edit are in a ConfigMap without a hash. Its HelmRelease then stays the same, so
+// isInUnhashedConfigMap reports whether the values of an edit are in a ConfigMap without a hash. Its HelmRelease then stays the same, so
 // helm-controller may notice the values only at its interval.
-func keepsName(u ledger.Undeployed) bool {
-	if u.Document == nil || u.Document.Kind != "ConfigMap" {
+func isInUnhashedConfigMap(edit ledger.Undeployed) bool {
+	if edit.Document == nil || edit.Document.Kind != "ConfigMap" {
 		return false
 	}
-	_, hashed := render.Stem(u.Document.Name)
+	_, hashed := render.Stem(edit.Document.Name)
 	return !hashed
 }
 
-// needsUpgrade reports whether the holder must start the upgrade for an edit that a run gets, unless the run has done so.
-func (p Plan) needsUpgrade(u ledger.Undeployed) bool {
-	return p.releaseOf(u) >= takenBack || keepsName(u)
+// needsUpgrade reports whether an edit that is handed over needs an upgrade. The holder starts one if the run has not.
+func (p Plan) needsUpgrade(edit ledger.Undeployed) bool {
+	return p.releaseOf(edit) >= releaseTakenBack || isInUnhashedConfigMap(edit)
 }
 
-// documentsOf returns the objects whose documents have values of edits for a release, on the branch.
+// documentsOf returns the objects in Git that have committed values of edits for a release: the HelmRelease, or ConfigMaps.
 func (p Plan) documentsOf(name v1alpha1.NamespacedReference) (documents []v1alpha1.ObjectReference) {
-	for _, u := range p.seen.Edits {
-		if u.HelmRelease != nil && *u.HelmRelease == name && isOnBranch(u) {
-			documents = union(documents, []v1alpha1.ObjectReference{u.InGit()})
+	for _, edit := range p.seen.Edits {
+		if edit.HelmRelease != nil && *edit.HelmRelease == name && isOnBranch(edit) {
+			documents = union(documents, edit.InGit())
 		}
 	}
 	return documents
 }
 
-// isOnBranch reports whether the branch has an edit that is not applied.
-func isOnBranch(u ledger.Undeployed) bool {
-	return u.State == v1alpha1.EditNotDeployed || u.State == v1alpha1.EditCommitted || u.State == v1alpha1.EditOvertaken
-}
-
-// ends reports whether an edit is refused, and a run is due for that.
-func (p Plan) ends(u ledger.Undeployed) bool {
-	return u.State == v1alpha1.EditRefused && slices.Contains(p.seen.Meant, u.ObjectReference)
-}
-
-// releaseOf returns unchanged for an object that helm-controller does not write.
-func (p Plan) releaseOf(u ledger.Undeployed) release {
-	if u.HelmRelease == nil {
-		return unchanged
+// releaseOf returns the state of an edit's HelmRelease, or releaseUnchanged if helm-controller does not write its object.
+func (p Plan) releaseOf(edit ledger.Undeployed) releaseState {
+	if edit.HelmRelease == nil {
+		return releaseUnchanged
 	}
-	return p.releases[*u.HelmRelease]
+	return p.releases[*edit.HelmRelease]
 }
 
 // releaseSpec is the part of a HelmRelease that says what else causes its upgrades.
@@ -118,17 +109,11 @@ type releaseSpec struct {
 
 // specOf returns the spec of a HelmRelease at the tip.
 func (p Plan) specOf(id object.Identity) (spec releaseSpec, err error) {
-	document, err := p.atTip(id)
+	document, err := p.seen.atTip(id.Reference())
 	if err != nil {
 		return spec, err
 	}
 	return spec, runtime.DefaultUnstructuredConverter.FromUnstructured(object.MapOf(document["spec"]), &spec)
-}
-
-// atTip returns the document of an object, or nil if the tip has none.
-func (p Plan) atTip(id object.Identity) (map[string]any, error) {
-	documents, err := p.seen.Git.Documents(p.seen.Commits.To, []object.Identity{id})
-	return documents[id], err
 }
 
 // isPushed reports whether a push may have changed a HelmRelease, its valuesFrom or its chartRef.
@@ -157,39 +142,51 @@ func (p Plan) isPushed(id object.Identity) bool {
 // commit is upgraded anyway.
 func (p Plan) deferredReleases() (objects []v1alpha1.ObjectReference) {
 	for name, state := range p.releases {
-		if state != deferred {
+		if state != releaseDeferred {
 			continue
 		}
 		if spec, err := p.specOf(target.HelmRelease(name)); err == nil && spec.Chart.Spec.ReconcileStrategy != "Revision" {
-			objects = union(objects, p.documentsOf(name))
+			objects = union(objects, p.documentsOf(name)...)
 		}
 	}
 	slices.SortFunc(objects, byName)
 	return objects
 }
 
+// withDeferredReleases adds deferredReleases to the objects that a run skips, if the holder can skip them all. A Repair skips no
+// release, because the ledger may not know yet which release has lost an edit.
+func (p Plan) withDeferredReleases(skipped []v1alpha1.ObjectReference, reason v1alpha1.ApplyReason) []v1alpha1.ObjectReference {
+	st := p.seen.Status
+	canSkip := st.Source != nil && st.Source.Spares && !p.SkipFailed()
+	all := union(skipped, p.deferredReleases()...)
+	if !canSkip || st.Due == v1alpha1.ApplySpecChanged || reason == v1alpha1.ApplyRepair || len(all) > v1alpha1.MaxObjects {
+		return skipped
+	}
+	return all
+}
+
 func byName(a, b v1alpha1.ObjectReference) int {
 	return cmp.Compare(object.Referred(a).String(), object.Referred(b).String())
 }
 
-// DeferredBy returns the HelmReleases that an open request spares only for their spec.values. The injector keeps that field, because
-// Flux would not check the health of a release that it skips.
-func (p Plan) DeferredBy(request *v1alpha1.ApplyRequest) []v1alpha1.ObjectReference {
+// releasesWithKeptValues returns the HelmReleases that an open request skips only for their spec.values. If the injector keeps
+// that field, the holder lets the run write the rest, because Flux would not check the health of a release that it skips.
+func (p Plan) releasesWithKeptValues(request *v1alpha1.ApplyRequest) []v1alpha1.ObjectReference {
 	st := p.seen.Status
-	if !p.seen.KeepsFields() || !p.isOpen(request) || st.ClearanceRequest != nil {
+	if !p.seen.KeepsFields() || !p.seen.isOpen(request) || st.ClearanceRequest != nil {
 		return nil
 	}
 	return slices.DeleteFunc(p.deferredReleases(), func(o v1alpha1.ObjectReference) bool {
-		return o.Kind != "HelmRelease" || !slices.Contains(request.Spare, o) || slices.ContainsFunc(p.seen.Edits, func(u ledger.Undeployed) bool {
-			return u.ObjectReference == o && u.State != v1alpha1.EditNotDeployed && u.State != v1alpha1.EditApplied
+		return o.Kind != "HelmRelease" || !slices.Contains(request.Spare, o) || slices.ContainsFunc(p.seen.Edits, func(edit ledger.Undeployed) bool {
+			return edit.ObjectReference == o && edit.State != v1alpha1.EditNotDeployed && edit.State != v1alpha1.EditApplied
 		})
 	})
 }
 
-// keptValues returns the entries of status.keep for DeferredBy. Their uids come from live, or else from the last list.
+// keptValues returns the entries of status.keep for releasesWithKeptValues. Their uids come from live, or else from the last list.
 func (p Plan) keptValues(request *v1alpha1.ApplyRequest, live []v1alpha1.EditedObject) (objects []v1alpha1.EditedObject) {
 	known := slices.Concat(live, cmp.Or(p.seen.Status.Keep, &v1alpha1.Keep{}).Objects)
-	for _, name := range p.DeferredBy(request) {
+	for _, name := range p.releasesWithKeptValues(request) {
 		if i := slices.IndexFunc(known, func(o v1alpha1.EditedObject) bool { return o.ObjectReference == name }); i >= 0 {
 			objects = append(objects, keep.ValuesOf(known[i]))
 		}

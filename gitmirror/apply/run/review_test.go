@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -189,11 +189,11 @@ func TestASupersededEditStaysSoAfterTheMergeOfItsRequest(t *testing.T) {
 
 func TestARequestFromBeforeAMergeKeepsItsFields(t *testing.T) {
 	w := played(t, "propose web b c; push db")
-	before := w.plan().Keeping(nil)
+	before := w.withoutRequest()
 	w.status.Keep = before.Keep
-	request := &v1alpha1.ApplyRequest{ID: "open", Commit: w.tip, Keep: before.Needed}
+	w.status.Request = &v1alpha1.ApplyRequest{ID: "open", Commit: w.tip, Keep: before.ReliedOn()}
 	w.play("push web b: b")
-	if got := w.plan().Keeping(request).Keep.Objects[0].Fields; len(got) != 2 {
+	if got := w.withoutRequest().Keep.Objects[0].Fields; len(got) != 2 {
 		t.Errorf("keeps %v", got)
 	}
 }
@@ -201,15 +201,16 @@ func TestARequestFromBeforeAMergeKeepsItsFields(t *testing.T) {
 func TestAnEditOnItsWayToARequestIsKept(t *testing.T) {
 	w := played(t, "propose chart b; start")
 	w.edit("web", "b")
-	seen := run.Seen{Settings: binding.Settings{PendingEdits: v1alpha1.PendingEditsKeepFields}, Status: &w.status, Edits: w.ledger.UnpushedAtRisk("")}
-	if run.Decide(seen).Keeping(nil).Keep == nil {
+	seen := w.seen()
+	seen.Edits = w.ledger.UnpushedAtRisk("")
+	if run.Decide(seen).Orders(nil, nil, allLive{}).Keep == nil {
 		t.Error("the run in flight can undo it")
 	}
 }
 
 func TestTheHolderRemovesNoClosedAdditionThatIsInReviewAgain(t *testing.T) {
 	w := played(t, "propose chart b c; end Closed; propose chart b")
-	if got := w.plan().HandOver(nil, true)[0].Fields; got[0].Remove || !got[1].Remove {
+	if got := w.request(w.plan(), v1alpha1.ApplyRefusal).HandOver[0].Fields; got[0].Remove || !got[1].Remove {
 		t.Errorf("hands over %v", got)
 	}
 }
@@ -233,25 +234,24 @@ func TestKeptFieldsHideNoPush(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		u := ledger.Undeployed{Base: w.tip}
+		var u ledger.Undeployed
 		u.ObjectReference = ids[slices.IndexFunc(ids, func(id object.Identity) bool { return id.Kind == "ConfigMap" })].Reference()
-		u.UID, u.State = "web", v1alpha1.EditInReview
 		u.Pending = ledger.Pending{Document: u.ObjectReference, Action: v1alpha1.EditUpdate, Fields: []v1alpha1.UndoneField{{Path: object.Through("data", "b").Steps()}}}
 		w.commit(map[string]string{"apps/" + row.file: row.after})
-		seen := run.Seen{Status: &w.status, Git: w.git, Commits: run.Range{To: w.tip}, Edits: []ledger.Undeployed{u}}
-		seen.PendingEdits = v1alpha1.PendingEditsKeepFields
-		if got := run.Decide(seen).Keeping(nil).SafeInReview; (len(got) > 0) != row.safe {
-			t.Errorf("%s: safe are %v", row.says, got)
+		if got := w.protection(u, writeback.Transition{}); got.ReviewsKept != row.safe {
+			t.Errorf("%s: got %+v", row.says, got)
 		}
 	}
 }
 
-// keeping returns what a run of the tip does for one edit in review.
-func (w *world) keeping(u ledger.Undeployed, inReview ...pullrequest.Object) run.Keeping {
+// protection returns what a run of the tip does for one edit in review. sum is what its pull request changes.
+func (w *world) protection(u ledger.Undeployed, sum writeback.Transition) *run.Protection {
 	u.UID, u.State, u.Base = "web", v1alpha1.EditInReview, w.status.AtRest.Commit
-	seen := run.Seen{Status: &w.status, Git: w.git, Commits: run.Range{To: w.tip}, Edits: []ledger.Undeployed{u}, InReview: inReview}
+	sum.Object = object.Referred(u.InGit())
+	seen := run.Seen{Status: &w.status, Git: w.git, Commits: run.Range{To: w.tip}, Edits: []ledger.Undeployed{u}}
 	seen.PendingEdits = v1alpha1.PendingEditsKeepFields
-	return run.Decide(seen).Keeping(nil)
+	seen.Targets = []target.Report{{Branch: target.Branch{Proposal: inOneRequest(reviewed(sum))}}}
+	return run.Decide(seen).Protection
 }
 
 func TestNoRunPrunesWhatAnEditInReviewNames(t *testing.T) {
@@ -279,8 +279,12 @@ func TestNoRunPrunesWhatAnEditInReviewNames(t *testing.T) {
 		u := ledger.Undeployed{Pending: ledger.Pending{Document: o.Object, Action: o.Action}}
 		u.ObjectReference = o.Object
 		w.commit(row.push)
-		if k := w.keeping(u, o); slices.Contains(k.Dangling, o.Object) != row.dangles || slices.Contains(k.SafeInReview, o.Object) == row.dangles {
-			t.Errorf("%s: %+v", row.says, k)
+		for _, canSkip := range []bool{true, false} {
+			w.status.Source.Spares = canSkip
+			got := w.protection(u, o.Sum)
+			if strings.Contains(got.Obstacle, "a generated ConfigMap") != row.dangles || got.ReviewsKept == row.dangles || len(got.Skip) > 0 {
+				t.Errorf("%s: %+v", row.says, got)
+			}
 		}
 	}
 }
@@ -320,8 +324,8 @@ func TestAKeptImageHidesNoPushToItsRepository(t *testing.T) {
 				w.play(step)
 				u := w.ledger.Undeployed(nil)[0]
 				u.Pending.Live = live
-				if got := w.keeping(u).SafeInReview; slices.Contains(got, u.InGit()) != row.safe {
-					t.Errorf("after %s: safe are %v", step, got)
+				if got := w.protection(u, writeback.Transition{}); got.ReviewsKept != row.safe {
+					t.Errorf("after %s: got %+v", step, got)
 				}
 			}
 		})

@@ -75,20 +75,20 @@ func TestEditsDoNotExpireAndRunAtTheirBound(t *testing.T) {
 		if i == v1alpha1.MaxObjects {
 			w.play("restart")
 			w.ledger.Prune(w.now.AddDate(1, 0, 0), true)
-			if p := w.plan(); !p.Live || len(p.HandOver(nil, false)) != i {
-				t.Errorf("at the bound: live %t, %d objects", p.Live, len(p.HandOver(nil, false)))
+			if p := w.plan(); p.LiveSince == "" || len(handedByHand(p)) != i {
+				t.Errorf("at the bound: live %t, %d objects", p.LiveSince != "", len(handedByHand(p)))
 			}
 		}
 		o := w.edit(fmt.Sprint("o", i), "b")
 		o.Commit.Commit = w.tip
 		w.ledger.NoteOutcome(o)
 	}
-	if p := w.plan(); p.Live || !p.Full {
-		t.Errorf("above the bound: live %t, full %t", p.Live, p.Full)
+	if p := w.plan(); p.LiveSince != "" || !p.Full {
+		t.Errorf("above the bound: live %t, full %t", p.LiveSince != "", p.Full)
 	}
 	w.play("run")
-	if p := w.plan(); !p.Live || len(p.HandOver(nil, false)) != 1 {
-		t.Errorf("after the run: live %t, left %v", p.Live, p.HandOver(nil, false))
+	if p := w.plan(); p.LiveSince == "" || len(handedByHand(p)) != 1 {
+		t.Errorf("after the run: live %t, left %v", p.LiveSince != "", handedByHand(p))
 	}
 }
 
@@ -108,8 +108,8 @@ func TestManyFieldsAndSecretKeysAreNamedByTheFieldAbove(t *testing.T) {
 func TestARepairSkipsNoRelease(t *testing.T) {
 	w := newWorld(t)
 	w.play("edit chart")
-	ask := w.request(w.plan(), v1alpha1.ApplyRepair)
-	if kept := w.plan().Keeping(ask).Keep; len(ask.Spare) > 0 || len(ask.HandOver) != 1 || kept != nil {
+	orders := w.orders(w.plan(), v1alpha1.ApplyRepair)
+	if ask, kept := orders.Request, orders.Keep; len(ask.Spare) > 0 || len(ask.HandOver) != 1 || kept != nil {
 		t.Errorf("spares %v, hands over %v, keeps %v", ask.Spare, ask.HandOver, kept)
 	}
 }
@@ -118,7 +118,7 @@ func TestARunThatSkipsNothingStartsTheUpgradeForAConfigMap(t *testing.T) {
 	w := newWorld(t)
 	w.play("edit common")
 	w.play("apply")
-	if handed := w.plan().HandOver(nil, false); len(handed) != 1 || !handed[0].Upgrade {
+	if handed := handedByHand(w.plan()); len(handed) != 1 || !handed[0].Upgrade {
 		t.Errorf("hands over %+v", handed)
 	}
 }
@@ -138,7 +138,7 @@ func TestAHelmEditIsKeptUntilARunHasIt(t *testing.T) {
 		for step := range strings.SplitSeq(steps, "; ") {
 			w.play(step)
 		}
-		if kept := w.plan().Keeping(nil).Keep; (kept != nil) != want {
+		if kept := w.withoutRequest().Keep; (kept != nil) != want {
 			t.Errorf("%s: keeps %v", steps, kept)
 		}
 	}
@@ -150,7 +150,7 @@ func TestASelfHealThatFoundNothingKeepsTheProofThroughARestart(t *testing.T) {
 	w.status.Request = w.request(w.plan(), v1alpha1.ApplyDrift)
 	w.status.LastHandledRequest = &v1alpha1.HandledRequest{ID: w.status.Request.ID, Outcome: v1alpha1.OutcomeCurrent}
 	w.open(v1alpha1.EditTrail{})
-	if !w.plan().Live {
+	if w.plan().LiveSince == "" {
 		t.Error("the commit of the edit counts as a push")
 	}
 }
@@ -161,7 +161,7 @@ func TestArgoCDIsToldOfARevertedAdditionBeforeTheLedgerKnows(t *testing.T) {
 		w.argoCD = true
 		w.play("edit web")
 		w.play(push)
-		if got := w.plan().HandOver(nil, false)[0].Fields[0].Remove; got != want {
+		if got := handedByHand(w.plan())[0].Fields[0].Remove; got != want {
 			t.Errorf("%s: remove is %t", push, got)
 		}
 	}

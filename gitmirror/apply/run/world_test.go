@@ -61,6 +61,7 @@ func newWorld(t *testing.T) *world {
 	w.git = history.Reader{Repository: repo, Renderer: render.New(100, kustomize.Build), Cache: history.NewCache(), Folder: "apps"}.OfFolder()
 	w.commit(map[string]string{"apps/web.yaml": fmt.Sprintf(settingsFile, "web", "a: x"), "apps/chart.yaml": fmt.Sprintf(releaseFile, "a: x")})
 	w.status.AtRest = &v1alpha1.Rest{Commit: w.tip}
+	w.status.Source = &v1alpha1.TriggerSource{Spares: true}
 	w.open(v1alpha1.EditTrail{})
 	return w
 }
@@ -145,7 +146,7 @@ func (w *world) play(step string) {
 		w.server.Git("update-ref", "refs/heads/main", "main~")
 		w.fetch()
 	case "unkept":
-		w.status.Kept = &v1alpha1.Kept{Failed: w.plan().Keeping(nil).Needed}
+		w.status.Kept = &v1alpha1.Kept{Failed: w.withoutRequest().ReliedOn()}
 	case "restart":
 		w.open(v1alpha1.EditTrail{Committed: w.ledger.Listed(), Undeployed: run.Listed(w.ledger.Undeployed(nil))})
 	case "ask":
@@ -186,7 +187,7 @@ func (w *world) run(failure string) {
 	if failure == "BuildFailed" || failure == "ReconciliationFailed" {
 		op.HandOver.State = v1alpha1.HandOverGiven
 	}
-	w.ledger.NoteRun(run.RunOf(&w.status), func(ledger.Undeployed) bool { return true }, w.now)
+	w.ledger.NoteRun(run.Last(&w.status), func(ledger.Undeployed) bool { return true }, w.now)
 	if failure != "" {
 		op.Phase, op.Result, op.Retry = v1alpha1.OperationFailed, v1alpha1.ReasonNotReady, &v1alpha1.Retry{}
 		return
@@ -196,34 +197,75 @@ func (w *world) run(failure string) {
 	w.ledger.NoteApply(w.tip, sought, sought, w.now, ask.Spare...)
 }
 
-func (w *world) plan() run.Plan {
-	p := run.Decide(run.Seen{
+func (w *world) seen() run.Seen {
+	return run.Seen{
 		Settings: binding.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
 		ArgoCD:   w.argoCD, Asked: w.asked,
 		Status: &w.status, Git: w.git, Proven: w.proof, Commits: run.Range{To: w.tip, Listed: w.ledger.Listed()},
 		Edits: append(w.ledger.Undeployed(ledger.Copies(w.ledger.In(v1alpha1.EditRefused))), w.ledger.UnpushedAtRisk(w.tip)...),
-	})
+	}
+}
+
+func (w *world) plan() run.Plan {
+	p := run.Decide(w.seen())
 	w.proof = p.Proof
-	p.Cleared = w.status.ClearanceRequest != nil
 	return p
 }
 
-func (w *world) request(p run.Plan, reason v1alpha1.ApplyReason) *v1alpha1.ApplyRequest {
-	ask := &v1alpha1.ApplyRequest{ID: "next", Commit: w.tip, Reason: reason, OrNewer: true}
-	p.Complete(ask, true)
-	return ask
+// allLive is a cluster that has each object.
+type allLive struct{}
+
+func (allLive) HandOver(objects []v1alpha1.HandedObject) []v1alpha1.HandedObject { return objects }
+
+func (allLive) Releases(names []v1alpha1.ObjectReference) (releases []v1alpha1.EditedObject) {
+	for _, o := range names {
+		releases = append(releases, v1alpha1.EditedObject{InventoryObject: v1alpha1.InventoryObject{ObjectReference: o}, UID: "release"})
+	}
+	return releases
 }
 
-// answers words the plan for the tip.
+// clearance lets holdfast apply go on. It returns nil before the step "apply".
+func (w *world) clearance() *v1alpha1.Clearance {
+	if w.status.ClearanceRequest == nil {
+		return nil
+	}
+	return &v1alpha1.Clearance{}
+}
+
+// orders returns the orders for a new run of the tip.
+func (w *world) orders(p run.Plan, reason v1alpha1.ApplyReason) run.Orders {
+	return p.Orders(&v1alpha1.ApplyRequest{ID: "next", Commit: w.tip, Reason: reason}, w.clearance(), allLive{})
+}
+
+func (w *world) request(p run.Plan, reason v1alpha1.ApplyReason) *v1alpha1.ApplyRequest {
+	return w.orders(p, reason).Request
+}
+
+// withoutRequest returns the orders while gitmirror asks for no new run.
+func (w *world) withoutRequest() run.Orders { return w.plan().Orders(nil, w.clearance(), allLive{}) }
+
+// handedByHand returns the hand-over for holdfast apply.
+func handedByHand(p run.Plan) []v1alpha1.HandedObject {
+	return p.Orders(nil, &v1alpha1.Clearance{}, allLive{}).Clearance.HandOver
+}
+
+func named(verb string, objects ...v1alpha1.ObjectReference) (words []string) {
+	for _, o := range objects {
+		words = append(words, verb+" "+o.Name)
+	}
+	return words
+}
+
+// answers words the plan for the tip. It takes the kept fields from the reconcile that follows the request.
 func (w *world) answers() string {
 	p, ask, words := w.plan(), &v1alpha1.ApplyRequest{}, []string{"live"}
-	if !p.Live {
-		ask, words = w.request(p, v1alpha1.ApplyPublish), []string{"run"}
+	if p.LiveSince == "" {
+		orders := w.orders(p, v1alpha1.ApplyPublish)
+		ask, words = orders.Request, []string{"run"}
+		w.status.Request, w.status.Keep = ask, orders.Keep
 	}
 	name := func(verb string, objects ...v1alpha1.ObjectReference) {
-		for _, o := range objects {
-			words = append(words, verb+" "+o.Name)
-		}
+		words = append(words, named(verb, objects...)...)
 	}
 	nameFields := func(verb string, o v1alpha1.EditedObject) {
 		for _, field := range o.Fields {
@@ -241,16 +283,10 @@ func (w *world) answers() string {
 			name("upgrade", o.ObjectReference)
 		}
 	}
-	var releases []v1alpha1.EditedObject
-	for _, o := range p.DeferredBy(ask) {
-		releases = append(releases, v1alpha1.EditedObject{InventoryObject: v1alpha1.InventoryObject{ObjectReference: o}, UID: "release"})
-	}
-	w.status.Keep = p.Keeping(ask, releases...).Keep
-	keeping := p.Keeping(ask)
+	keeping := w.withoutRequest()
 	for _, o := range cmp.Or(keeping.Keep, &v1alpha1.Keep{}).Objects {
 		nameFields("keep", o)
 	}
-	name("safe", keeping.Safe...)
-	name("safe", keeping.SafeInReview...)
+	name("safe", p.Safe(keeping)...)
 	return strings.Join(words, "; ")
 }

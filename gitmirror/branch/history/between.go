@@ -6,10 +6,8 @@ import (
 	"reflect"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
@@ -128,18 +126,10 @@ func suspects(before, after version, selects Selector) (objects []*render.Object
 	return objects
 }
 
-// Comparison asks what the commits after From, up to To, do to some objects of an applier.
-type Comparison struct {
-	From, To string
-	Objects  []object.Identity
-	Writers  []types.NamespacedName // the commits of these targets change nothing, because their edits are live
-	Arrivals []pullrequest.Arrival  // of the writers; their merges change nothing either
-}
-
 var errNotApplied = errors.New("the applied commit is not known")
 
 // Changed returns the objects that the commits add, change or remove for the applier.
-func (r Reader) Changed(c Comparison) ([]object.Identity, error) {
+func (r Reader) Changed(c run.Comparison) ([]object.Identity, error) {
 	if r.root() == "" || c.From == "" {
 		return nil, errNotApplied
 	}
@@ -175,7 +165,7 @@ func differing(objects []object.Identity, all []difference) []object.Identity {
 }
 
 // onlyMerged reports whether merges of live edits are all that has changed an object. If in doubt, it reports false.
-func (r Reader) onlyMerged(c Comparison, d difference) bool {
+func (r Reader) onlyMerged(c run.Comparison, d difference) bool {
 	content := d.Before
 	for _, a := range c.Arrivals {
 		if names(d.Object, a.Sum.Object) && !r.Includes(c.From, a.Tip) {

@@ -41,14 +41,9 @@ type Reader struct {
 
 // Commits is what a request for an apply needs of a Reader.
 type Commits interface {
-	Same(a, b string) bool
 	HasPush(from, to string) bool
-	Includes(applied, pushed string) bool
-	HasOpenRange(commit string) bool
 	SameManifest(a, b string) bool
 	ChildrenIn(commit string) []object.Identity
-	Edited(writers []types.NamespacedName, from, to string) (objects []object.Identity, only bool)
-	Changed(Comparison) ([]object.Identity, error)
 	run.Git
 }
 

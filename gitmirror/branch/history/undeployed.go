@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -78,4 +79,9 @@ func (r Reader) Differing(from, to string) (objects []object.Identity, err error
 		}
 	}
 	return objects, err
+}
+
+// Manifests implements run.Git.
+func (r Reader) Manifests(commit string, ids []object.Identity) (target.Documents, error) {
+	return r.Documents(commit, ids)
 }

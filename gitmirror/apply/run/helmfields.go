@@ -1,0 +1,117 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+// needsKeepingAgainstHelm reports whether the injector must keep all fields of an edit against helm-controller, which Holdfast
+// does not hold. Example: alice has scaled a Deployment of a chart, and her value is in Git but not deployed. The drift
+// correction of helm-controller would scale it back. The first case that matches wins.
+func (p Plan) needsKeepingAgainstHelm(edit ledger.Undeployed, next nextRun) bool {
+	release := p.releaseOf(edit)
+	isLive := edit.State == v1alpha1.EditWaiting || edit.State == v1alpha1.EditNotDeployed || edit.State == v1alpha1.EditCommitted
+	switch {
+	case edit.HelmRelease == nil:
+		return false
+	case cannotBePushed(edit), isBeingProposed(edit), isRefused(edit): // their verdicts name the fields to keep
+		return false
+	case isLive && p.isNewerThanRunInFlight(edit): // the upgrade of that run may still be waiting for a hook
+		return true
+	case p.awaitsRepair(edit, next):
+		return false
+	case p.mergeBringsSameFields(edit):
+		return true
+	case isInReview(edit), edit.State == v1alpha1.EditSuperseded: // until a push has run, drift correction would bring an older value back
+		return release == releasePushed && !p.mayUpgrade(next.request)
+	case isLive && !p.mayUpgrade(next.request): // drift correction goes on while a push waits for its run
+		return !p.pushHasReplacedValue(edit)
+	case release == releasePushed: // the upgrade must be able to set what the push says
+		return false
+	case edit.TakenBack(): // holdfast undo has restored the object, and the release still has the values of the edit
+		return edit.Restored
+	}
+	return isLive && release != releaseTakenBack // the upgrade for a take-back may have to change the same field
+}
+
+// isNewerThanRunInFlight reports whether a run is in flight, and its commit lacks the edit.
+func (p Plan) isNewerThanRunInFlight(edit ledger.Undeployed) bool {
+	op := p.seen.Status.Operation
+	if !op.InFlight() || op.Commit == "" {
+		return false
+	}
+	if edit.Commit == "" {
+		return edit.State == v1alpha1.EditWaiting
+	}
+	return !p.seen.Git.Includes(op.Commit, edit.Commit)
+}
+
+// awaitsRepair reports whether a field of an edit may have a wrong live value, which the next upgrade must be able to change.
+func (p Plan) awaitsRepair(edit ledger.Undeployed, next nextRun) bool {
+	repairs := p.seen.isOpen(next.request) && next.request.Reason == v1alpha1.ApplyRepair
+	if repairs || p.servesManualApply(next) {
+		return true
+	}
+	return slices.ContainsFunc(p.seen.Edits, func(other ledger.Undeployed) bool {
+		return other.UID == edit.UID && other.State == v1alpha1.EditOvertaken && shareField(other.Fields, edit.Fields)
+	})
+}
+
+// servesManualApply reports whether the run for holdfast apply is in flight, or may begin.
+func (p Plan) servesManualApply(next nextRun) bool {
+	if op := p.seen.Status.Operation; op.InFlight() {
+		return op.Reason == v1alpha1.ApplyManual
+	}
+	return next.cleared
+}
+
+// mayUpgrade reports whether a run is about to give new values to helm-controller, or may have done so before it failed.
+func (p Plan) mayUpgrade(request *v1alpha1.ApplyRequest) bool {
+	asked := p.seen.isOpen(request) && !request.NoRun
+	mayHaveWritten := p.Proof.failedEarly && p.seen.Status.AtRest.ReadyReason != buildFailed
+	return asked || p.seen.Status.Operation.InFlight() || mayHaveWritten
+}
+
+// pushHasReplacedValue reports whether a push is known to have changed a value of a committed edit. If a user resumes the
+// Kustomization, that run must be able to deploy the push.
+func (p Plan) pushHasReplacedValue(edit ledger.Undeployed) bool {
+	if p.releaseOf(edit) != releasePushed || !isOnBranch(edit) {
+		return false
+	}
+	manifest, _ := p.seen.atTip(edit.InGit())
+	return manifest != nil && !hasAll(manifest, edit.Values)
+}
+
+// mergeBringsSameFields reports whether the pull request of a Helm edit is merged, and the upgrade will give the edited fields their
+// live values. That is in doubt after a push to the chart or to a neighbouring value, such as the repository of an edited tag.
+func (p Plan) mergeBringsSameFields(edit ledger.Undeployed) bool {
+	if !edit.Proposed || edit.TakenBack() || len(edit.Values) == 0 || p.releaseOf(edit) != releasePushed {
+		return false
+	}
+	if manifest, _ := p.seen.atTip(edit.InGit()); manifest == nil || !hasAll(manifest, edit.Values) {
+		return false
+	}
+	ofValues, errValues := p.seen.Git.Pushed(p.seen.after(edit.Base), object.Referred(edit.InGit()))
+	ofRelease, errRelease := p.seen.Git.Pushed(p.seen.after(edit.Base), target.HelmRelease(*edit.HelmRelease))
+	own := ledger.ValueChanges(edit.Values...)
+	for _, pushed := range ledger.ValueChanges(slices.Concat(ofValues, ofRelease)...) {
+		if replacesObject(pushed) || pushed.Path[0].Key != render.ValuesKey {
+			return false
+		}
+		mayShareField := hasNeighbour(own, pushed) || slices.ContainsFunc(edit.Changes, object.Change.HasParts)
+		if mayShareField && !slices.ContainsFunc(own, pushed.Touches) {
+			return false
+		}
+	}
+	return errValues == nil && errRelease == nil
+}
+
+// hasAll reports whether a manifest has the new value of each change.
+func hasAll(manifest map[string]any, changes []object.Change) bool {
+	return !slices.ContainsFunc(changes, func(c object.Change) bool { return !c.In(manifest) })
+}

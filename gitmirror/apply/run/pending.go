@@ -1,0 +1,175 @@
+package run
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// These verdicts are for edits that cannot be pushed, and for edits in review.
+var (
+	skipWithoutSetting = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
+	skipUnknownFields  = SkipObject.because("gitmirror does not know all edited fields of the live object")
+	skipUnknownPushes  = SkipObject.because("gitmirror cannot tell what the pushes change")
+	skipDeletion       = SkipObject.because("a deletion has no fields to keep")
+	skipReplaced       = SkipObject.because("a push adds, removes or renames the object")
+	skipHiddenPush     = SkipObject.because("a kept field would hide a push to a part of it")
+)
+
+// judgeUnpushed decides whether a run can keep the fields of an edit that cannot be pushed. If a later push has set one of the
+// fields, the push wins, and that field is not kept.
+func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
+	switch {
+	case !p.seen.KeepsFields():
+		return skipWithoutSetting
+	case edit.Gone:
+		return skipDeletion
+	case edit.UID == "":
+		return skipUnknownFields
+	}
+	id := object.Referred(edit.InGit())
+	unwritten, errUnwritten := p.seen.Git.Pushed(p.unwritten(), id)
+	later, errLater := p.seen.Git.Pushed(p.seen.after(edit.Base), id)
+	setLater := object.ChangedPaths(later)
+	keep := KeepFields.because("the edit cannot be pushed")
+	switch {
+	case errUnwritten != nil, errLater != nil:
+		return skipUnknownPushes
+	case slices.ContainsFunc(unwritten, replacesObject), edit.Created && !p.seen.tipLacks(edit.InGit()):
+		return skipReplaced
+	case edit.Created:
+		return Nothing.because("the applier does not know the new object")
+	case edit.Document == nil:
+		isSetLater := func(field v1alpha1.UndoneField) bool { return setLater.Overlaps(object.PathOf(field)) }
+		return keep.keeping(slices.DeleteFunc(slices.Clone(edit.Fields), isSetLater))
+	case !slices.ContainsFunc(object.ChangedPaths(edit.Values), setLater.Overlaps):
+		return keep.keeping(edit.Fields)
+	case edit.Document.Kind == "ConfigMap":
+		return SkipObject.because("a later push has changed the text that has all Helm values")
+	}
+	return Nothing.because("a later push has set a Helm value of the edit, and wins")
+}
+
+// judgeInReview decides whether a run that keeps the fields of an edit in review leaves the edit live, and applies all pushes.
+func (p Plan) judgeInReview(edit ledger.Undeployed) Verdict {
+	pending := edit.Pending
+	keep := KeepFields.because("the edit is in review")
+	switch {
+	case !p.seen.KeepsFields():
+		return skipWithoutSetting
+	case pending.Action == v1alpha1.EditDelete:
+		return skipDeletion
+	case pending.Action == "", edit.UID == "" && len(pending.Fields) > 0:
+		return skipUnknownFields
+	case edit.Document != nil && len(pending.Fields) > 0 && p.hidesPushedValue(edit):
+		return skipHiddenPush
+	case edit.Document != nil:
+		return keep
+	}
+	id := object.Referred(edit.ObjectReference)
+	fields := object.PathsOf(pending.Fields)
+	unwritten, err := p.seen.Git.Pushed(p.unwritten(), id)
+	replaced := slices.ContainsFunc(unwritten, replacesObject)
+	switch {
+	case err != nil:
+		return skipUnknownPushes
+	case pending.Action == v1alpha1.EditCreate:
+		if replaced || !p.seen.tipLacks(edit.ObjectReference) {
+			return skipReplaced
+		}
+	case replaced: // the merge of its creation leaves the object in place, and a generator's new hash does not
+		if manifest, _ := p.seen.atTip(edit.ObjectReference); object.IdentityOf(manifest).Name != id.Name {
+			return skipReplaced
+		}
+	case hidesPush(fields, unwritten): // only a push that is later than the edit counts
+		if later, err := p.seen.Git.Pushed(p.seen.after(edit.Base), id); err != nil || hidesPush(fields, later) {
+			return skipHiddenPush
+		}
+	}
+	return keep
+}
+
+// replacesObject reports whether a pushed change adds, removes or renames the whole object.
+func replacesObject(pushed object.Change) bool { return len(pushed.Path) == 0 }
+
+// hidesPush reports whether a push changes a part of a kept field. Example: alice has edited line 1 of a text in a ConfigMap, and
+// a push changes line 9. The injector can only keep the whole text, so the push would not take effect.
+func hidesPush(kept object.Paths, pushed []object.Change) bool {
+	for _, change := range pushed {
+		hasParts := change.HasParts() || len(object.MapOf(change.Value)) > 0
+		for _, field := range kept {
+			inPart := hasParts || len(change.Path) > len(field)
+			if inPart && field.Contains(change.Path) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hidesPushedValue reports whether the kept fields of a Helm edit would hide a value that a later push has changed.
+func (p Plan) hidesPushedValue(edit ledger.Undeployed) bool {
+	values := object.ChangedPaths(edit.Pending.Values)
+	isHidden := func(pushed object.Change) bool { return keepsOldValue(edit.Pending, pushed) }
+	hidesIn := func(commits Range) bool {
+		pushed, err := p.seen.Git.Pushed(commits, object.Referred(edit.InGit()))
+		pushed = ledger.ValueChanges(pushed...)
+		return err != nil || hidesPush(values, pushed) || slices.ContainsFunc(pushed, isHidden)
+	}
+	return len(values) > 0 && hidesIn(p.unwritten()) && hidesIn(p.seen.after(edit.Base))
+}
+
+// keepsOldValue reports whether a kept field of a Helm edit has a neighbouring value that a push changes. An image with an edited tag
+// has the old repository, for example. Without the live object, each neighbour counts.
+func keepsOldValue(edit ledger.Pending, pushed object.Change) bool {
+	if slices.ContainsFunc(edit.Values, pushed.Touches) || !hasNeighbour(edit.Values, pushed) {
+		return false
+	}
+	if edit.Live == nil {
+		return true
+	}
+	old, _ := pushed.Old.(string)
+	return slices.ContainsFunc(edit.Fields, func(field v1alpha1.UndoneField) bool {
+		live, _ := object.Lookup(edit.Live.Object, object.PathOf(field))
+		text, _ := live.(string)
+		rest := withoutValues(text, edit.Values)
+		if old != "" && strings.Contains(rest, old) {
+			return true
+		}
+		return rest != "" && field.Path[len(field.Path)-1].Key == "image" && changesImage(text, pushed)
+	})
+}
+
+// withoutValues returns the part of a text that the edited values do not give. It searches from the end, where an image has its tag.
+func withoutValues(text string, values []object.Change) string {
+	for _, c := range values {
+		value := fmt.Sprint(c.Value)
+		if i := strings.LastIndex(text, value); i >= 0 {
+			text = text[:i] + text[i+len(value):]
+		}
+	}
+	return text
+}
+
+// imageParts are the usual keys of the values from which a chart builds an image.
+var imageParts = []string{"registry", "repository", "repo", "image", "name", "tag", "digest", "sha"}
+
+// changesImage reports whether a push sets a part of an image to a new text. It goes by the key, because Git does not have the old
+// text of a chart's default.
+func changesImage(image string, pushed object.Change) bool {
+	if pushed.Value == nil || pushed.Value == "" || !slices.Contains(imageParts, pushed.Path[len(pushed.Path)-1].Key) {
+		return false
+	}
+	return !strings.Contains(":"+image+":", fmt.Sprintf(":%v:", pushed.Value))
+}
+
+// hasNeighbour reports whether one of the values is in the same map as that of a change, below the top level.
+func hasNeighbour(values []object.Change, c object.Change) bool {
+	return len(c.Path) > 2 && slices.ContainsFunc(values, func(value object.Change) bool {
+		return slices.Equal(c.Path[:len(c.Path)-1], value.Path[:len(value.Path)-1])
+	})
+}

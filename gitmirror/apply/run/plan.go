@@ -1,0 +1,97 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+)
+
+// Plan is what gitmirror/apply must know of the edits to decide when a run is due. Its method Orders then makes the request.
+type Plan struct {
+	Proof Proof
+	// SameAs is the applied commit if the applier reads the same files at the tip, and else "".
+	SameAs string
+	// LiveSince is the commit of the last run if the tip needs no run, because only live edits have followed. Else it is "".
+	LiveSince string
+	// Full is true if the edits need a run, because a status cannot list more of them.
+	Full bool
+	// TakeBacks are the undos, reverts and closed pull requests that no run has dealt with.
+	TakeBacks TakeBacks
+	// Protection is nil unless the branch lacks edits that are in review or cannot be pushed.
+	Protection *Protection
+
+	seen     Seen
+	releases map[v1alpha1.NamespacedReference]releaseState
+	meant    []v1alpha1.ObjectReference // the objects whose refused edits a run is meant to end
+	standing Orders                     // these hold unless gitmirror asks for a new run
+}
+
+// Decide returns the Plan for the tip of the branch.
+func Decide(s Seen) Plan {
+	p := Plan{seen: s}
+	_, p.meant = s.TakeBacks.objects()
+	if s.Status.AtRest != nil && s.Git.Same(s.Status.AtRest.Commit, s.Commits.To) {
+		p.SameAs = s.Status.AtRest.Commit
+	}
+	p.TakeBacks = slices.Concat(s.TakeBacks, takeBacksOfEdits(s.Edits), p.revertedMerges())
+	if s.TracksEdits() && s.Status.AtRest != nil && s.Commits.To != "" {
+		if op := s.Status.Operation; op != nil && op.Origin == v1alpha1.OriginExternal { // such a run may have undone edits
+			p.seen.Commits.NotBefore = op.RequestedAt.Time
+		}
+		p.Proof = p.seen.proof()
+		p.Full = isFull(s.Edits)
+		p.releases = p.judgeReleases()
+		if p.isTipLive() {
+			p.LiveSince = p.Proof.ran
+		}
+	}
+	p.standing = p.ordersWithoutNewRequest(false)
+	p.Protection = p.protect(p.standing)
+	return p
+}
+
+// isTipLive reports whether the cluster has the tip without a run. Example: alice has scaled a Deployment, and her commit is the
+// only one since the last run.
+func (p Plan) isTipLive() bool {
+	op := p.seen.Status.Operation
+	if op != nil && op.Phase != v1alpha1.OperationSucceeded && op.Retry == nil { // without Holdfast, the applier would try again
+		return false
+	}
+	return p.editsMayWait() && p.Proof.liveUpTo == p.seen.Commits.To && !slices.ContainsFunc(p.seen.Edits, needsRun)
+}
+
+// editsMayWait reports whether committed edits may stay NotDeployed until something else causes a run.
+func (p Plan) editsMayWait() bool {
+	return p.seen.RunsOnlyIfNeeded() && !p.Full && !p.seen.Asked
+}
+
+// Owed reports whether the newest request has left edits undeployed that need a run now. Example: a run has skipped an edited
+// HelmRelease, and then a user takes that edit back.
+func (p Plan) Owed() bool {
+	if p.seen.lastRequestNeededNoRun() {
+		return p.LiveSince == ""
+	}
+	request := p.seen.Status.Request
+	if request == nil || !p.Protection.onlyKeepsFields() { // another run would skip the objects again
+		return false
+	}
+	for _, edit := range p.seen.Edits {
+		wasSkipped := edit.IsIn(request.Spare) && edit.Edit != "" && edit.State != v1alpha1.EditApplied
+		mayWait := p.editsMayWait() && !needsRun(edit)
+		if wasSkipped && !mayWait {
+			return true
+		}
+	}
+	return false
+}
+
+// PushedEditsAreLive reports whether the cluster has all edits that gitmirror has pushed, so that they need no run of their own.
+// pushed has the newest commit of each GitTarget, and sinceApply goes from the applied commit to the tip.
+func PushedEditsAreLive(settings binding.Settings, git Git, sinceApply Range, pushed []string) bool {
+	if settings.RunsOnlyIfNeeded() && git.AreEdits(sinceApply) {
+		return true
+	}
+	isUnapplied := func(commit string) bool { return !git.Includes(sinceApply.From, commit) }
+	return git.Same(sinceApply.From, sinceApply.To) || !slices.ContainsFunc(pushed, isUnapplied)
+}

@@ -1,0 +1,114 @@
+package run
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+)
+
+// scope says which objects a run writes. Its first four fields become the fields of an ApplyRequest that have their names.
+type scope struct {
+	sameAs         string
+	editedSince    string
+	objects        []v1alpha1.ObjectReference
+	allIfOutOfSync bool
+
+	// onlyEdits is true if only edits or their take-back cause the run. Such a run must not end other hot-fixes, such as a
+	// patched Secret. Argo CD syncs only objects. Flux skips each other object that a person has changed (request.spareChanged).
+	onlyEdits bool
+}
+
+// scopeOf returns the scope of a new run that skips some objects.
+func (p Plan) scopeOf(ask *v1alpha1.ApplyRequest, skipped []v1alpha1.ObjectReference) scope {
+	s := scope{sameAs: ask.SameAs}
+	correctsDrift := p.LiveSince != "" && ask.Reason == v1alpha1.ApplyDrift
+	if p.seen.ArgoCD && !correctsDrift {
+		s = p.selectiveSync(ask)
+	}
+	if slices.ContainsFunc(p.seen.Edits, isUnapplied) { // equal files prove nothing, because a push may have reverted an edit
+		s.sameAs = ""
+	}
+	if s.onlyEdits {
+		return s
+	}
+	if s.sameAs == "" {
+		s.editedSince = p.LiveSince
+	}
+	objects := p.objectsIfOnlyEdits(ask.Reason, skipped)
+	s.onlyEdits = len(objects) > 0
+	switch {
+	case !p.seen.ArgoCD:
+		s.objects = objects
+	case s.onlyEdits && p.Proof.liveUpTo == ask.Commit: // else an edit has an effect that needs a whole sync
+		s.objects = objects
+		s.editedSince = p.Proof.ran
+	}
+	return s
+}
+
+// selectiveSync returns a scope with only the edited objects, if this process has made all commits that concern an Application
+// since its last sync. That needs no setting of the trigger.
+func (p Plan) selectiveSync(ask *v1alpha1.ApplyRequest) (s scope) {
+	applied := p.seen.Status.AtRest.Commit
+	edited, onlyEdits := p.seen.Git.Edited(p.seen.Commits.Writers, applied, ask.Commit)
+	isUntouched := onlyEdits && len(edited) == 0
+	if isUntouched || ask.Reason == v1alpha1.ApplyDrift { // else equal files mean that a push has reverted an edit that is still live
+		s.sameAs = ask.SameAs
+	}
+	var objects []v1alpha1.ObjectReference
+	for _, id := range edited {
+		objects = union(objects, id.Reference())
+	}
+	dropped, undone := p.TakeBacks.objects()
+	if ask.Reason == v1alpha1.ApplyRefusal {
+		objects = union(objects, undone...)
+	}
+	if len(objects) > 0 { // a sync of only these objects would leave the edits live that a force push has dropped
+		objects = union(objects, dropped...)
+	}
+	if !onlyEdits || !fitsRequest(objects) {
+		return s
+	}
+	return scope{sameAs: s.sameAs, editedSince: applied, objects: objects, allIfOutOfSync: p.seen.Git.HasOpenRange(ask.Commit), onlyEdits: true}
+}
+
+// objectsIfOnlyEdits returns the objects that a run must write, if only edits or their take-back cause it. It returns nil if the
+// applier would run without Holdfast too, or if the trigger lacks onEdit: RunIfNeeded.
+func (p Plan) objectsIfOnlyEdits(reason v1alpha1.ApplyReason, skipped []v1alpha1.ObjectReference) []v1alpha1.ObjectReference {
+	commits := p.unwritten()
+	commits.WithEffects = true
+	reasonsOfEdits := []v1alpha1.ApplyReason{v1alpha1.ApplyPublish, v1alpha1.ApplyRefusal, v1alpha1.ApplyDependency}
+	hasOtherCause := !slices.Contains(reasonsOfEdits, reason) || p.seen.Status.Due == v1alpha1.ApplySpecChanged || p.seen.Asked
+	if !p.seen.RunsOnlyIfNeeded() || hasOtherCause || !p.seen.Git.AreEdits(commits) {
+		return nil
+	}
+	differing, err := p.seen.Git.Differing(commits.From, commits.To)
+	objects := union(nil, p.meant...)
+	for _, id := range differing {
+		if strings.Contains(id.Namespace+id.Name, "${") { // only Flux knows the name of the live object
+			return nil
+		}
+		objects = union(objects, id.Reference())
+	}
+	for _, edit := range p.seen.Edits {
+		switch {
+		case !isUnapplied(edit), edit.IsIn(skipped):
+		case edit.HelmRelease != nil:
+			objects = union(objects, edit.InGit(), target.HelmRelease(*edit.HelmRelease).Reference())
+		default:
+			objects = union(objects, edit.ObjectReference)
+		}
+	}
+	if err != nil || !fitsRequest(objects) {
+		return nil
+	}
+	return objects
+}
+
+// fitsRequest reports whether request.objects can have this list. A closed pull request may name a values file, which is no object.
+func fitsRequest(objects []v1alpha1.ObjectReference) bool {
+	isFile := func(o v1alpha1.ObjectReference) bool { return o.Kind == v1alpha1.ValuesFileKind }
+	return len(objects) > 0 && len(objects) <= v1alpha1.MaxObjects && !slices.ContainsFunc(objects, isFile)
+}

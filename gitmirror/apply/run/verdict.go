@@ -1,0 +1,181 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+)
+
+// Action is what a run does with an edit.
+type Action string
+
+const (
+	// Nothing means that the run needs no instruction for the edit.
+	Nothing Action = "Nothing"
+	// KeepFields means that the run writes the object, and the injector keeps the edited fields. status.keep names them.
+	KeepFields Action = "KeepFields"
+	// SkipObject means that the run does not write the object. request.spare names it. Only Flux can do that.
+	SkipObject Action = "SkipObject"
+	// BlockRun means that the run would undo the edit, and so must wait. status.obstacle has the cause.
+	BlockRun Action = "BlockRun"
+	// HandOver means that the applier becomes the field manager of the edited fields before the run. The run then sets them
+	// to what Git says, and removes those that Git lacks. request.handOver names them.
+	HandOver Action = "HandOver"
+	// DeleteObject means that the holder deletes the object that the edit has created, if the applier prunes.
+	DeleteObject Action = "DeleteObject"
+	// OrphanObject means that the object that the edit has created stays in the cluster, although Git lacks it.
+	OrphanObject Action = "OrphanObject"
+)
+
+// Verdict says what a run does with one edit, and why.
+type Verdict struct {
+	Action Action
+	Cause  string // for people, in gitmirror's log line "apply requested"; no program reads it
+
+	edit ledger.Undeployed
+	// kept are the fields for status.keep. Other actions than KeepFields can have some, because helm-controller writes objects
+	// between the runs too.
+	kept []v1alpha1.UndoneField
+}
+
+// because returns a verdict with this action.
+func (a Action) because(cause string) Verdict { return Verdict{Action: a, Cause: cause} }
+
+// keeping returns the verdict with fields for status.keep.
+func (v Verdict) keeping(fields []v1alpha1.UndoneField) Verdict {
+	v.kept = fields
+	return v
+}
+
+// nextRun is the run for which the edits are judged.
+type nextRun struct {
+	request   *v1alpha1.ApplyRequest     // the newest request; may be nil
+	skipped   []v1alpha1.ObjectReference // the objects that protection.go and release.go leave out
+	onlyEdits bool                       // only edits or their take-back cause the run, so it leaves other hot-fixes alone
+	handsOver bool                       // the run is new, and the trigger has onTakeBack: Remove
+	cleared   bool                       // gitmirror lets holdfast apply or a hand-back go on
+}
+
+// judge returns what a run does with an edit. The first case that matches wins.
+//
+// The first two cases are for pending edits: they are live, and the branch lacks them. Such an edit gets the mildest action
+// that protects it: KeepFields, then SkipObject, then BlockRun. The last step concerns all edits of an object together, so
+// skipOrBlock in protection.go takes it.
+func (p Plan) judge(edit ledger.Undeployed, next nextRun) Verdict {
+	switch {
+	case cannotBePushed(edit):
+		return p.judgeUnpushed(edit)
+	case isInReview(edit):
+		return p.judgeInReview(edit).keeping(edit.Pending.Fields)
+	case isBeingProposed(edit) && !edit.Created && !edit.Gone:
+		return KeepFields.because("the edit is on its way to a pull request").keeping(edit.Fields)
+	case edit.State == v1alpha1.EditWaiting:
+		return Nothing.because("the run waits for the push of the edit")
+
+	case isRefused(edit) && !p.endsRefusal(edit) && p.runForOthersWrites(edit, next.request):
+		return KeepFields.because("a run for other edits must not end this refused edit").keeping(edit.Fields)
+	case edit.IsIn(next.skipped) && p.releaseOf(edit) == releaseDeferred:
+		return SkipObject.because("only edits have changed the values of the HelmRelease, and an edit starts no upgrade")
+	case edit.IsIn(next.skipped):
+		return SkipObject.because("the run skips the object for another edit")
+
+	case !next.handsOver:
+		return Nothing.because("the run takes no fields over")
+	case edit.UID == "":
+		return Nothing.because("gitmirror does not see the object")
+	case isOnBranch(edit):
+		return p.handOverOrDelete(edit, "the run deploys the commit of the edit")
+	case edit.TakenBack(), p.endsRefusal(edit):
+		return p.handOverOrDelete(edit, "the edit was taken back")
+	case next.onlyEdits:
+		return Nothing.because("only other edits cause the run")
+	case edit.State == v1alpha1.EditApplied:
+		return p.handOverOrDelete(edit, "the object agrees with Git, but the editor still manages the fields")
+	case edit.HelmRelease != nil && p.releaseOf(edit) == releaseUnchanged:
+		return Nothing.because("only an upgrade of the HelmRelease ends this refused edit")
+	}
+	return p.handOverOrDelete(edit, "a run for all objects ends a refused edit")
+}
+
+// judgeAll returns the verdict of each edit, oldest first.
+func (p Plan) judgeAll(next nextRun) (verdicts []Verdict) {
+	for _, edit := range p.seen.Edits {
+		verdict := p.judge(edit, next)
+		verdict.edit = edit
+		switch {
+		case !p.seen.KeepsFields(), edit.UID == "":
+			verdict.kept = nil
+		case p.needsKeepingAgainstHelm(edit, next):
+			verdict.kept = edit.Fields
+		}
+		verdicts = append(verdicts, verdict)
+	}
+	return verdicts
+}
+
+// handOverOrDelete returns the verdict for an edit whose object must agree with the tip after the run. The applier does not
+// prune an object that it has never applied, so the holder must delete one that an edit has created.
+func (p Plan) handOverOrDelete(edit ledger.Undeployed, cause string) Verdict {
+	switch {
+	case !edit.Created, !p.seen.tipLacks(edit.ObjectReference):
+		return HandOver.because(cause)
+	case edit.State == v1alpha1.EditDropped, edit.Commit != "" && !p.seen.Git.Includes(p.seen.Commits.To, edit.Commit):
+		return OrphanObject.because("a force push has dropped the creation of the object, perhaps by accident")
+	}
+	return DeleteObject.because("the creation of the object was taken back")
+}
+
+// endsRefusal reports whether an edit is refused, and a run is due to end it, as after holdfast undo or with onRefusal: Reapply.
+func (p Plan) endsRefusal(edit ledger.Undeployed) bool {
+	return isRefused(edit) && slices.Contains(p.meant, edit.ObjectReference)
+}
+
+// runForOthersWrites reports whether a run that only other edits have caused writes the object of this edit. Example: alice's edit
+// was refused, and bob's undo in the same object starts a run. Her field must then be kept.
+func (p Plan) runForOthersWrites(edit ledger.Undeployed, request *v1alpha1.ApplyRequest) bool {
+	st := p.seen.Status
+	if request == nil || st.ClearanceRequest != nil || !p.seen.RunsOnlyIfNeeded() {
+		return false
+	}
+	if edit.HelmRelease == nil {
+		return p.seen.isOpen(request) && slices.Contains(request.Objects, edit.ObjectReference)
+	}
+	wasLastRun := st.Operation != nil && st.Operation.RequestID == request.ID // the upgrade comes after the run
+	isCurrent := p.seen.isOpen(request) || wasLastRun
+	return isCurrent && slices.Contains(request.Objects, target.HelmRelease(*edit.HelmRelease).Reference())
+}
+
+// isPending reports whether an edit is live, and will not reach the branch soon.
+func isPending(edit ledger.Undeployed) bool { return cannotBePushed(edit) || isInReview(edit) }
+
+// cannotBePushed reports whether an edit waits for a push that fails, for example because the Git host rejects its author.
+func cannotBePushed(edit ledger.Undeployed) bool {
+	return edit.State == v1alpha1.EditWaiting && edit.Base != ""
+}
+
+// isBeingProposed reports whether an edit waits for its push to a review branch.
+func isBeingProposed(edit ledger.Undeployed) bool {
+	return edit.State == v1alpha1.EditWaiting && edit.Proposed
+}
+
+func isInReview(edit ledger.Undeployed) bool { return edit.State == v1alpha1.EditInReview }
+
+func isRefused(edit ledger.Undeployed) bool { return edit.State == v1alpha1.EditRefused }
+
+// isOnBranch reports whether the branch has an edit that is not applied.
+func isOnBranch(edit ledger.Undeployed) bool {
+	return edit.State == v1alpha1.EditNotDeployed || edit.State == v1alpha1.EditCommitted || edit.State == v1alpha1.EditOvertaken
+}
+
+// isOffBranch reports whether the branch is meant to lack an edit.
+func isOffBranch(edit ledger.Undeployed) bool { return edit.TakenBack() || isRefused(edit) }
+
+// isUnapplied reports whether a run has yet to apply the commit of an edit, or its take-back.
+func isUnapplied(edit ledger.Undeployed) bool { return isOnBranch(edit) || edit.TakenBack() }
+
+// needsRun reports whether the cluster differs from the branch: the edit was taken back, or an apply has undone it.
+func needsRun(edit ledger.Undeployed) bool {
+	return edit.TakenBack() || edit.State == v1alpha1.EditOvertaken
+}
