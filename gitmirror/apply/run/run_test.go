@@ -177,3 +177,16 @@ func TestARunTakesNoNewerCommitThatCouldRevertACreationOrValues(t *testing.T) {
 		}
 	}
 }
+
+func TestACreationInTheFolderOfAnotherGitTargetIsNotDeleted(t *testing.T) {
+	w := newWorld(t)
+	w.git.Reading.From, w.git.Folder = "apps", "apps/b"
+	created := w.edit("new", "b")
+	w.commit(map[string]string{"apps/a/new.yaml": fmt.Sprintf(settingsFile, "new", "b: x")})
+	created.Commit.Commit = w.tip
+	w.ledger.NoteOutcome(created)
+	w.play("push db")
+	if handed := w.request(w.plan(), v1alpha1.ApplyForeignCommit).HandOver; len(handed) != 1 || handed[0].Delete {
+		t.Errorf("hands over %+v", handed)
+	}
+}

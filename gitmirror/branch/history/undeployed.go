@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
@@ -83,5 +84,6 @@ func (r Reader) Differing(from, to string) (objects []object.Identity, err error
 
 // Manifests implements run.Git.
 func (r Reader) Manifests(commit string, ids []object.Identity) (target.Documents, error) {
+	r.Folder = cmp.Or(r.root(), r.Folder)
 	return r.Documents(commit, ids)
 }
