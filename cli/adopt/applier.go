@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
@@ -114,7 +115,7 @@ func OfKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sou
 		a.Obstacle = otherCluster()
 	case refusal != nil:
 		a.Obstacle = remedy.Problemf("%s", refusal.Message)
-	case manager == "kustomize-controller" && a.Parent.Name != "":
+	case manager == writers.KustomizeController && a.Parent.Name != "":
 		a.ParentDecides = true
 	case manager != "":
 		a.HoldObstacle = remedy.Problemf("field manager %s applies its spec.suspend", manager).Mend("remove the field from what that manager applies")

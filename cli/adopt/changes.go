@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 )
@@ -150,11 +151,11 @@ func (a Applier) managerOf(live *unstructured.Unstructured) string {
 	switch {
 	case capture.LeftAlone(live.Object):
 	case a.Kind == Application && capture.TrackedBy(live, a.NamespacedReference):
-		return capture.ArgoCDManager
+		return writers.ArgoCD
 	case a.Kind == Kustomization && capture.NamesApplier(live, a.ApplierReference):
-		return fluxManager
+		return writers.KustomizeController
 	case slices.Contains(a.releases, capture.ReleaseOf(live)):
-		return capture.HelmManager
+		return writers.HelmController
 	}
 	return ""
 }

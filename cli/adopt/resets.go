@@ -19,12 +19,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 )
-
-// fluxManager is the field manager of a Kustomization's runs.
-const fluxManager = "kustomize-controller"
 
 // fluxCommand is the field manager of flux suspend. A run leaves its fields, and removes those of kubectl.
 const fluxCommand = "flux"
@@ -117,7 +115,7 @@ func (f resetFinder) changeOf(ctx context.Context, ref v1alpha1.ObjectReference,
 		return "", nil
 	case i < 0:
 		return "deleted", nil
-	case !transfer.ChangedByPerson(writtenSince(all[i].ManagedFields, since), fluxManager):
+	case !transfer.ChangedByPerson(writtenSince(all[i].ManagedFields, since), writers.KustomizeController):
 		return "", nil
 	case kind == schema.GroupKind{Kind: "Secret"}:
 		return "changed", nil
@@ -154,7 +152,7 @@ func (f resetFinder) list(ctx context.Context, k AppliedKind) ([]metav1.PartialO
 // writtenSince returns the entries of Flux's runs, and those of people that may be newer than a time. The entry of a scale has no time.
 func writtenSince(entries []metav1.ManagedFieldsEntry, since time.Time) []metav1.ManagedFieldsEntry {
 	return slices.DeleteFunc(slices.Clone(entries), func(e metav1.ManagedFieldsEntry) bool {
-		isOld := e.Manager != fluxManager && e.Time != nil && e.Time.Time.Before(since)
+		isOld := e.Manager != writers.KustomizeController && e.Time != nil && e.Time.Time.Before(since)
 		return isOld || e.Manager == fluxCommand
 	})
 }

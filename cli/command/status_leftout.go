@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // gitmirror does not watch a kind that no WatchRule names, so no status has its edits. The command finds them by the field managers
@@ -217,7 +218,7 @@ func listMetadata(ctx context.Context, c client.Client, kind servedKind, namespa
 func editedSince(o metav1.Object, since time.Time) bool {
 	isEdit := func(write metav1.ManagedFieldsEntry) bool {
 		isOld := write.Time != nil && write.Time.Time.Before(since)
-		return strings.HasPrefix(write.Manager, "kubectl") && write.Subresource != "status" && !isOld
+		return writers.IsKubectl(write.Manager) && write.Subresource != "status" && !isOld
 	}
 	return len(o.GetOwnerReferences()) == 0 && slices.ContainsFunc(o.GetManagedFields(), isEdit)
 }

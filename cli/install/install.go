@@ -12,7 +12,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // attempt carries out a plan. It records each change before it makes it, because a write can succeed and still return an error.
@@ -63,8 +63,8 @@ func cause(ctx context.Context, err error) error {
 func (a *attempt) run(ctx context.Context) error {
 	a.progress("applying the Helm release")
 	if a.plan.createsHome {
-		home := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: a.name.Namespace, Labels: map[string]string{managedByLabel: remedy.Manager}}}
-		if err := client.IgnoreAlreadyExists(a.client.Create(ctx, home, client.FieldOwner(remedy.Manager))); err != nil {
+		home := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: a.name.Namespace, Labels: map[string]string{managedByLabel: writers.Install}}}
+		if err := client.IgnoreAlreadyExists(a.client.Create(ctx, home, client.FieldOwner(writers.Install))); err != nil {
 			return access.Advise("create", "namespace "+home.Name, "", err)
 		}
 	}

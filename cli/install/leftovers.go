@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
@@ -91,7 +92,7 @@ func (c *Cluster) isOfChart(o client.Object) bool {
 
 // ownsHome reports whether holdfast install has created the release's namespace, and it has no other workload, Secret, volume or GitOpsSource.
 func (c *Cluster) ownsHome(ctx context.Context, home *corev1.Namespace) (bool, error) {
-	if home == nil || home.Labels[managedByLabel] != remedy.Manager {
+	if home == nil || home.Labels[managedByLabel] != writers.Install {
 		return false, nil
 	}
 	for _, kind := range []schema.GroupVersionKind{

@@ -15,7 +15,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // setLabel sets the label for injection. An empty value removes it.
@@ -43,7 +43,7 @@ func (c *Cluster) patchKey(ctx context.Context, o client.Object, patch, key, val
 		entry[key] = &value
 	}
 	text, _ := json.Marshal(entry) // it has only strings
-	return c.client.Patch(ctx, o, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, patch, text)), client.FieldOwner(remedy.Manager))
+	return c.client.Patch(ctx, o, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, patch, text)), client.FieldOwner(writers.Install))
 }
 
 func now() string { return time.Now().UTC().Format(time.RFC3339Nano) }

@@ -7,13 +7,11 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
-// Manager is the field manager of the label and of the restart.
-const Manager = "holdfast-install"
-
 // LastingManager is the flag of kubectl for a change of an object that Flux applies. Flux removes the fields of kubectl's own managers.
-const LastingManager = "--field-manager=" + Manager
+const LastingManager = "--field-manager=" + writers.Install
 
 // InjectLabel is the label of a namespace whose controllers get a holder, as kubectl takes it.
 const InjectLabel = v1alpha1.InjectLabel + "=" + v1alpha1.InjectEnabled
@@ -27,12 +25,12 @@ func Label(namespace string) string {
 func LabelRemover(namespace metav1.Object) string {
 	owners := managed.Owners(namespace, "metadata", "labels", v1alpha1.InjectLabel)
 	for _, owner := range owners {
-		if !strings.HasPrefix(owner.Manager, "kubectl") && owner.Manager != "before-first-apply" {
+		if !writers.IsKubectl(owner.Manager) && owner.Manager != "before-first-apply" {
 			return ""
 		}
 	}
 	for _, entry := range namespace.GetManagedFields() {
-		cleansUp := entry.Manager == "flux-operator" || entry.Manager == "kustomize-controller" && !isExemptFromCleanup(namespace)
+		cleansUp := entry.Manager == "flux-operator" || entry.Manager == writers.KustomizeController && !isExemptFromCleanup(namespace)
 		if len(owners) > 0 && cleansUp && entry.Operation == metav1.ManagedFieldsOperationApply {
 			return entry.Manager
 		}

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // dump is a live object of a kind that no list knows. "" is none.
@@ -36,7 +37,7 @@ func TestAProgramFinishesWhatAnEditHasAdded(t *testing.T) {
 	)
 	operator := fact.Fact{Username: "system:serviceaccount:db:operator"}
 	admitted := fact.Fact{Username: operator.Username, Admitted: true}
-	collector := fact.Fact{Username: "system:serviceaccount:kube-system:generic-garbage-collector", UserAgent: controllerManager + "/"}
+	collector := fact.Fact{Username: "system:serviceaccount:kube-system:generic-garbage-collector", UserAgent: writers.Kubernetes + "/"}
 	for _, row := range []struct {
 		name   string
 		states []string // a user makes each step but the last

@@ -5,13 +5,11 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // collectors are the controllers of Kubernetes that delete users' objects.
 var collectors = []string{"kube-system/generic-garbage-collector", "kube-system/namespace-controller", "kube-system/ttl-after-finished-controller"}
-
-// IsApplier reports whether a field manager is an applier's.
-func IsApplier(manager string) bool { return appliers[manager] }
 
 // Admitted completes a fact from admission, which has no user agent. f may be nil. applierAccount is the account that the
 // target's applier impersonates, or "".
@@ -27,7 +25,7 @@ func Admitted(c Candidate, f *fact.Fact, applierAccount string) *fact.Fact {
 		done.UserAgent = c.writers[0] + "/"
 	case account == "":
 	case slices.Contains(collectors, account):
-		done.UserAgent = controllerManager + "/"
+		done.UserAgent = writers.Kubernetes + "/"
 	case account == applierAccount && c.intent.Gone,
 		runsApplier(account):
 		done.UserAgent = "kustomize-controller/"

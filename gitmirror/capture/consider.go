@@ -72,7 +72,7 @@ type Candidate struct {
 	intent   writeback.Intent
 	replayed bool
 	helm     bool // the object belongs to a HelmRelease, and the GitTarget writes values
-	writers  writers
+	writers  writerList
 
 	// live is the newest state of the object. old is the one before a change, and nil if the object is new or deleted.
 	live, old *unstructured.Unstructured

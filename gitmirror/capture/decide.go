@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -83,7 +84,7 @@ func (c Candidate) byApplier(f *fact.Fact) bool {
 
 // byHolder reports whether a request comes from an applier's pod, also as the account of a tenant.
 func byHolder(f *fact.Fact) bool {
-	return runsApplier(AccountOf(cmp.Or(f.Impersonator, f.Username))) && !isKubectl(f.UserAgent)
+	return runsApplier(AccountOf(cmp.Or(f.Impersonator, f.Username))) && !writers.IsKubectl(f.UserAgent)
 }
 
 // mayApply reports whether an applier can have the user of a request.
@@ -100,5 +101,5 @@ func (c Candidate) mixed(f *fact.Fact) bool {
 // fromApplier reports whether the user agent of the request is an applier.
 func fromApplier(f *fact.Fact) bool {
 	program, _, _ := strings.Cut(f.UserAgent, "/")
-	return appliers[program]
+	return writers.IsApplier(program)
 }

@@ -7,29 +7,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
-
-// operator is a well-known program that writes into users' objects. docs/reference/attribution.md lists them.
-type operator struct {
-	account string // a pattern, as in GitTarget.spec.editors
-	manager string
-}
-
-var operators = []operator{
-	{"*/argo-rollouts", "rollouts-controller"},
-	{"*/cert-manager-cainjector", "cert-manager-cainjector"},
-	{"*/flagger", "flagger"},
-	{"*/helm-controller", "helm-controller"},
-	{"*/istiod", "pilot-discovery"},
-	{"*/keda-operator", "keda"},
-	{"*/reloader", "Reloader"},
-	{"*/reloader-reloader", "Reloader"},
-	{"*/trust-manager", "trust-manager"},
-	{"openshift-service-ca/service-ca", "service-ca-operator"},
-}
-
-// controllerManager is the field manager and the user agent of Kubernetes' own controllers.
-const controllerManager = "kube-controller-manager"
 
 // Editors says whose writes are edits. The zero Editors leaves out only Kubernetes itself and well-known operators.
 type Editors struct {
@@ -92,7 +71,7 @@ func (e Editors) ExcludesAccount(account string) Skip {
 	}
 	switch {
 	case account == "":
-	case slices.ContainsFunc(operators, func(o operator) bool { return matches(o.account) }):
+	case writers.IsOperatorAccount(account):
 		return WrittenByOperator
 	case e.Listed != nil && !slices.ContainsFunc(e.Listed.ServiceAccounts, matches):
 		return NotAnEditor
@@ -102,8 +81,7 @@ func (e Editors) ExcludesAccount(account string) Skip {
 
 // excludesManager reports whether a field manager is known to write for an account that is no editor.
 func (e Editors) excludesManager(manager string) bool {
-	return manager == controllerManager || manager == installManager ||
-		slices.ContainsFunc(operators, func(o operator) bool { return o.manager == manager }) ||
+	return manager == writers.Kubernetes || manager == writers.Install || writers.IsOperator(manager) ||
 		slices.ContainsFunc(e.LeftOut, func(a v1alpha1.LeftOutAccount) bool { return slices.Contains(a.FieldManagers, manager) })
 }
 
@@ -112,22 +90,19 @@ func (e Editors) excludesManager(manager string) bool {
 func byKubernetes(f *fact.Fact) bool {
 	if account := AccountOf(f.Username); strings.HasPrefix(account, "kube-system/") {
 		return account == "kube-system/horizontal-pod-autoscaler" ||
-			strings.HasPrefix(f.UserAgent, controllerManager+"/") || strings.Contains(f.UserAgent, "/system:serviceaccount:kube-system:")
+			strings.HasPrefix(f.UserAgent, writers.Kubernetes+"/") || strings.Contains(f.UserAgent, "/system:serviceaccount:kube-system:")
 	}
 	return ofControlPlane(f.Username)
 }
 
-// isKubectl reports whether a field manager or a user agent is kubectl's, which people and scripts share.
-func isKubectl(name string) bool { return strings.HasPrefix(name, "kubectl") }
-
 // hasOwnManager reports whether the user of f is known to write with another field manager than kubectl's.
 func (e Editors) hasOwnManager(f *fact.Fact) bool {
 	i := e.indexOf(f.Username)
-	if i < 0 || isKubectl(f.UserAgent) {
+	if i < 0 || writers.IsKubectl(f.UserAgent) {
 		return false
 	}
 	managers := e.LeftOut[i].FieldManagers
-	return len(managers) > 0 && !slices.ContainsFunc(managers, isKubectl)
+	return len(managers) > 0 && !slices.ContainsFunc(managers, writers.IsKubectl)
 }
 
 // WithList returns e with another spec.editors. It forgets the accounts that are editors now.

@@ -1,22 +1,19 @@
 package capture
 
 import (
-	"regexp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
-
-// programNames matches the field managers of most controllers. Before a hold, gitmirror has not seen which accounts use them.
-var programNames = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(manager|helm|k3s)$`)
 
 // SetByPerson reports whether the tool of a person owns a field of a live object, or one below it.
 func SetByPerson(live *unstructured.Unstructured, field object.Path) bool {
 	return slices.ContainsFunc(managed.Of(live.Object), func(entry managed.Entry) bool {
-		return Editors{}.mayEdit(entry) && !programNames.MatchString(entry.Manager) && has(live, entry, field)
+		return entry.Subresource != "status" && writers.IsPerson(entry.Manager) && has(live, entry, field)
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 )
@@ -103,7 +104,7 @@ func LostVariable(last Last, live *unstructured.Unstructured, edits []object.Cha
 // appliedEmpty reports whether an applier owns a field that live lacks. The API server drops most empty values.
 func appliedEmpty(live *unstructured.Unstructured, p object.Path) bool {
 	for _, entry := range managed.Of(live.Object) {
-		if field, _ := fieldsAt(entry.Set, live.Object, p); field != nil && appliers[entry.Manager] {
+		if field, _ := fieldsAt(entry.Set, live.Object, p); field != nil && writers.IsApplier(entry.Manager) {
 			return true
 		}
 	}
@@ -178,7 +179,7 @@ func authorOf(c object.Change, patches []fact.Reading, bodies []any) *fact.Fact 
 func WrittenAt(live *unstructured.Unstructured, now time.Time) time.Time {
 	var last time.Time
 	for _, entry := range managed.Of(live.Object) {
-		if entry.Subresource == "status" || appliers[entry.Manager] || bookkeeping[entry.Manager] {
+		if entry.Subresource == "status" || writers.IsApplier(entry.Manager) || writers.IsBookkeeping(entry.Manager) {
 			continue
 		}
 		at, err := time.Parse(time.RFC3339, entry.Time)
@@ -196,7 +197,7 @@ func WrittenAt(live *unstructured.Unstructured, now time.Time) time.Time {
 // there what they applied.
 func lastSynced(live *unstructured.Unstructured) map[string]any {
 	for _, entry := range managed.Of(live.Object) {
-		if entry.Manager != ArgoCDManager || entry.Set.At("metadata", "annotations", lastApplied) == nil {
+		if entry.Manager != writers.ArgoCD || entry.Set.At("metadata", "annotations", lastApplied) == nil {
 			continue
 		}
 		var obj map[string]any
@@ -242,10 +243,10 @@ func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 		if entry.Subresource == "status" || !has(live, entry, c.Path) {
 			continue
 		}
-		if !appliers[entry.Manager] && isList {
+		if !writers.IsApplier(entry.Manager) && isList {
 			return false
 		}
-		owned = owned || appliers[entry.Manager]
+		owned = owned || writers.IsApplier(entry.Manager)
 	}
 	return owned
 }
@@ -254,7 +255,7 @@ func ownedByApplier(live *unstructured.Unstructured, c object.Change) bool {
 // default.
 func addedSince(live *unstructured.Unstructured, c object.Change, then time.Time) bool {
 	for _, entry := range managed.Of(live.Object) {
-		if entry.Subresource == "status" || entry.Manager == "kube-controller-manager" || bookkeeping[entry.Manager] {
+		if entry.Subresource == "status" || entry.Manager == writers.Kubernetes || writers.IsBookkeeping(entry.Manager) {
 			continue
 		}
 		if mayHaveWrittenSince(entry, then) && has(live, entry, c.Path) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // IsRestart reports whether a field is the annotation of kubectl rollout restart.
@@ -17,7 +18,7 @@ func IsRestart(field v1alpha1.UndoneField) bool {
 // LosesRestart reports whether a run of the applier would remove that annotation. Flux removes the fields of kubectl's managers.
 func LosesRestart(live *unstructured.Unstructured, applier v1alpha1.ApplierReference) bool {
 	return object.Has(live.Object, RestartField) && PlacedByFlux(live) && NamesApplier(live, applier) &&
-		slices.ContainsFunc(ownersOf(object.Change{Path: RestartField}, live), isKubectl)
+		slices.ContainsFunc(ownersOf(object.Change{Path: RestartField}, live), writers.IsKubectl)
 }
 
 // BelongsElsewhere reports whether a HelmRelease or another applier writes an object.
@@ -30,7 +31,7 @@ func BelongsElsewhere(live *unstructured.Unstructured, applier v1alpha1.ApplierR
 func (e Editors) ManagersOf(live *unstructured.Unstructured, edited []v1alpha1.UndoneField) (managers []string) {
 	for _, field := range edited {
 		for _, manager := range ownersOf(object.Change{Path: object.PathIn(live.Object, field)}, live) {
-			ofProgram := e.excludesManager(manager) && !isKubectl(manager)
+			ofProgram := e.excludesManager(manager) && !writers.IsKubectl(manager)
 			if !ofProgram && manager != v1alpha1.RestartFieldManager {
 				managers = append(managers, manager)
 			}

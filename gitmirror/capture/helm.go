@@ -16,23 +16,18 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // These rules are for a GitTarget that writes values. There, helm-controller is to the objects of a release what an applier is to others.
-
-// HelmManager is the field manager and the user agent of Flux's helm-controller.
-const HelmManager = "helm-controller"
-
-// ArgoCDManager is the field manager of Argo CD's syncs.
-const ArgoCDManager = "argocd-controller"
 
 // Before returns the live object before the change. It is nil for a new object and for a deleted one.
 func (c Candidate) Before() *unstructured.Unstructured { return c.old }
 
 // ReleaseOf returns the HelmRelease that has installed an object. Its name is empty for another object, and for the copy of one.
 func ReleaseOf(live *unstructured.Unstructured) v1alpha1.NamespacedReference {
-	if release := tracking.Of(live).HelmRelease; release.Name != "" && !PlacedByFlux(live) && ownedBy(HelmManager, live) != nil {
+	if release := tracking.Of(live).HelmRelease; release.Name != "" && !PlacedByFlux(live) && ownedBy(writers.HelmController, live) != nil {
 		return release
 	}
 	return v1alpha1.NamespacedReference{}
@@ -40,7 +35,7 @@ func ReleaseOf(live *unstructured.Unstructured) v1alpha1.NamespacedReference {
 
 // OwnedByChart reports whether the program that deploys the chart of live owns a field, or one below it.
 func OwnedByChart(live *unstructured.Unstructured, field object.Path) bool {
-	return slices.ContainsFunc([]string{HelmManager, ArgoCDManager}, func(manager string) bool {
+	return slices.ContainsFunc([]string{writers.HelmController, writers.ArgoCD}, func(manager string) bool {
 		owned := ownedBy(manager, live)
 		return owned != nil && owned(field)
 	})
@@ -53,7 +48,7 @@ func TrackedBy(live *unstructured.Unstructured, application v1alpha1.NamespacedR
 	switch {
 	case instance != "" && !m.Tracks(IdentityOf(live).Reference()):
 		return false
-	case instance == "" && ownedBy(ArgoCDManager, live) != nil:
+	case instance == "" && ownedBy(writers.ArgoCD, live) != nil:
 		instance = tracking.Instance(cmp.Or(live.GetLabels()[tracking.ArgoCDInstanceLabel], live.GetLabels()[tracking.InstanceLabel]))
 	}
 	return instance.Reference(application.Namespace) == application
@@ -73,7 +68,7 @@ func ownedBy(manager string, live *unstructured.Unstructured) func(object.Path) 
 
 // upgraded reports whether the field managers show only helm-controller as the writer of a change.
 func (c Candidate) upgraded() bool {
-	return c.helm && slices.Equal(c.writers, writers{HelmManager})
+	return c.helm && slices.Equal(c.writers, writerList{writers.HelmController})
 }
 
 // byHelm reports whether helm-controller made a change, also as the account that a HelmRelease names. f may be nil.
@@ -81,7 +76,7 @@ func (c Candidate) byHelm(f *fact.Fact) bool {
 	if f == nil || !mayApply(f) {
 		return f == nil && c.upgraded()
 	}
-	return c.upgraded() || c.helm && len(c.writers) == 0 && strings.HasPrefix(f.UserAgent, HelmManager+"/")
+	return c.upgraded() || c.helm && len(c.writers) == 0 && strings.HasPrefix(f.UserAgent, writers.HelmController+"/")
 }
 
 // DeployedSince reports whether helm-controller or Argo CD has set all that a refused edit had set. Then the values have it by now.
@@ -94,7 +89,7 @@ func DeployedSince(refused writeback.Intent, live *unstructured.Unstructured) bo
 	synced := lastSynced(live) // a client-side apply takes over no field that has its value already
 	return !slices.ContainsFunc(refused.Changes, func(c object.Change) bool {
 		upgraded := SetByHelm(live, c.Path) && len(ownersOf(c, live)) > 1
-		deployed := upgraded || setBy(ArgoCDManager, live, c.Path) || c.In(synced)
+		deployed := upgraded || setBy(writers.ArgoCD, live, c.Path) || c.In(synced)
 		return c.Remove || !deployed
 	})
 }
@@ -112,7 +107,7 @@ func MayEndUnseen(refused writeback.Intent, live *unstructured.Unstructured) boo
 // It then takes over no field that has its value already.
 func PatchedByHelm(live *unstructured.Unstructured) bool {
 	for _, entry := range managed.Of(live.Object) {
-		if entry.Manager == HelmManager && entry.Operation == "Update" {
+		if entry.Manager == writers.HelmController && entry.Operation == "Update" {
 			return true
 		}
 	}
@@ -121,13 +116,13 @@ func PatchedByHelm(live *unstructured.Unstructured) bool {
 
 // SetByHelm reports whether the field managers show that a field has the value that helm-controller has applied last.
 func SetByHelm(live *unstructured.Unstructured, field object.Path) bool {
-	return setBy(HelmManager, live, field)
+	return setBy(writers.HelmController, live, field)
 }
 
 // OutlastsSync reports whether Argo CD has applied an object, and would leave the element of a list that has this key. Only a
 // client-side apply removes an element that an editor owns, and only if it has applied that element before.
 func OutlastsSync(live *unstructured.Unstructured, key object.Path) bool {
-	return ownedBy(ArgoCDManager, live) != nil && !object.Same(lastSynced(live), live.Object, key)
+	return ownedBy(writers.ArgoCD, live) != nil && !object.Same(lastSynced(live), live.Object, key)
 }
 
 func setBy(manager string, live *unstructured.Unstructured, field object.Path) bool {
@@ -156,7 +151,7 @@ func (e Editors) editorsSince(live *unstructured.Unstructured, then time.Time) (
 
 // mayEdit reports whether an entry of managedFields may be that of an editor.
 func (e Editors) mayEdit(entry managed.Entry) bool {
-	return entry.Subresource != "status" && !appliers[entry.Manager] && !bookkeeping[entry.Manager] && !e.excludesManager(entry.Manager)
+	return entry.Subresource != "status" && !writers.IsApplier(entry.Manager) && !writers.IsBookkeeping(entry.Manager) && !e.excludesManager(entry.Manager)
 }
 
 // FoundInRelease returns what editors have set in an object since then, and what the chart does not give. A removal leaves no trace
@@ -191,7 +186,7 @@ func (e Editors) FoundInRelease(rendered map[string]any, live *unstructured.Unst
 func (e Editors) HandedToHelm(live *unstructured.Unstructured) (entries []any, shared bool) {
 	var applied managed.Set
 	for _, entry := range managed.Of(live.Object) {
-		if entry.EntryKey == (managed.EntryKey{Manager: HelmManager, Operation: "Apply", APIVersion: live.GetAPIVersion()}) {
+		if entry.EntryKey == (managed.EntryKey{Manager: writers.HelmController, Operation: "Apply", APIVersion: live.GetAPIVersion()}) {
 			applied = entry.Set
 		}
 	}

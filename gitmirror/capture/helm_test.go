@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -56,7 +57,7 @@ func TestWhichObjectBelongsToAnApplication(t *testing.T) {
 		{"its tracking id", id("shop:/ConfigMap:shop/web"), true},
 		{"not that of another Application", id("team_shop:/ConfigMap:shop/web"), false},
 		{"not that of the original", id("shop:/ConfigMap:shop/original"), false},
-		{"its label, if Argo CD has written it", pairs(label, []string{HelmManager, ArgoCDManager}), true},
+		{"its label, if Argo CD has written it", pairs(label, []string{writers.HelmController, writers.ArgoCD}), true},
 		{"not the label alone", label, false},
 	} {
 		if TrackedBy(parsed(t, released, row.pairs...), v1alpha1.NamespacedReference{Namespace: "argocd", Name: "shop"}) != row.want {
@@ -97,7 +98,7 @@ func TestARefusalEndsWhenTheValuesGiveTheEdit(t *testing.T) {
 		t.Error("it has ended although helm-controller has only got the field from the editor")
 	}
 	synced := []string{
-		HelmManager, ArgoCDManager, `"f:a":{}}`, `"f:a":{}},"f:metadata":{"f:annotations":{"f:` + lastApplied + `":{}}}`,
+		writers.HelmController, writers.ArgoCD, `"f:a":{}}`, `"f:a":{}},"f:metadata":{"f:annotations":{"f:` + lastApplied + `":{}}}`,
 		`"labels":`, `"annotations":{"` + lastApplied + `":"{\"data\":{\"b\":\"2\"}}"},"labels":`,
 	}
 	if Stands(refused, parsed(t, released, pairs(withB, aliceOwnsB, synced)...)) {

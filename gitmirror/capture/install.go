@@ -6,10 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
-
-// installManager is the field manager of holdfast install, which runs under the name of its user.
-const installManager = "holdfast-install"
 
 // byInstall reports whether c is only a restart by holdfast install. For a removal, obj is the state before it. The command's
 // label needs no rule, because a sanitized object lacks it.
@@ -20,5 +18,5 @@ func byInstall(c object.Change, obj *unstructured.Unstructured) bool {
 	}
 	isOnlyKey := slices.Equal(c.Path, podAnnotations) && len(object.MapOf(value)) == 1
 	isRestart := isOnlyKey || slices.Equal(c.Path, RestartField)
-	return isRestart && setBy(installManager, obj, RestartField)
+	return isRestart && setBy(writers.Install, obj, RestartField)
 }

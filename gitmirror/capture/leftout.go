@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // Admit returns the part of an edit that an editor has made, or the reason why there is none. Decide has made the edit of
@@ -17,7 +18,7 @@ func (e Editors) Admit(edit Edit, c Candidate, f *fact.Fact) (Edit, Skip) {
 	if edit.Username != "" && e.Excludes(f) != "" {
 		switch {
 		case c.intent.Gone && byKubernetes(f): // a refusal says that the document stays
-		case c.old != nil && isKubectl(c.Manager()) && e.hasOwnManager(f):
+		case c.old != nil && writers.IsKubectl(c.Manager()) && e.hasOwnManager(f):
 			edit = Edit{Intent: edit.Intent} // an operator's request that changed nothing was answered with this version
 		default:
 			return edit, e.Excludes(f)
@@ -70,17 +71,17 @@ func (e Editors) foreign(live *unstructured.Unstructured, doubt bool) Skip {
 	var ofContent, ofRest Skip
 	editor := false
 	for _, entry := range managed.Of(live.Object) {
-		if entry.Subresource != "" || appliers[entry.Manager] || bookkeeping[entry.Manager] {
+		if entry.Subresource != "" || writers.IsApplier(entry.Manager) || writers.IsBookkeeping(entry.Manager) {
 			continue
 		}
 		skip := e.skipOf(entry.Manager)
-		if skip == "" && doubt && e.Listed != nil && !isKubectl(entry.Manager) {
+		if skip == "" && doubt && e.Listed != nil && !writers.IsKubectl(entry.Manager) {
 			skip = EditorUnproven
 		}
 		switch {
 		case skip == "":
 			editor = true
-		case entry.Manager == controllerManager, entry.Set.At("metadata") != nil && len(entry.Set) == 1:
+		case entry.Manager == writers.Kubernetes, entry.Set.At("metadata") != nil && len(entry.Set) == 1:
 			ofRest = surer(ofRest, skip)
 		default:
 			ofContent = surer(ofContent, skip)
@@ -105,7 +106,7 @@ func (e Editors) skipOf(manager string) Skip {
 	switch {
 	case !e.excludesManager(manager):
 		return ""
-	case isKubectl(manager):
+	case writers.IsKubectl(manager):
 		return EditorUnproven
 	}
 	return WrittenByOperator
@@ -134,7 +135,7 @@ func (e Editors) ByManagers(changes []object.Change, live *unstructured.Unstruct
 			skip = cmp.Or(skip, WrittenByOperator)
 		case len(owners) == 0, slices.ContainsFunc(owners, func(manager string) bool { return !e.excludesManager(manager) }):
 			kept = append(kept, c)
-		case slices.ContainsFunc(owners, isKubectl):
+		case slices.ContainsFunc(owners, writers.IsKubectl):
 			skip = EditorUnproven
 		default:
 			skip = cmp.Or(skip, WrittenByOperator)
@@ -167,7 +168,7 @@ func ManagerOf(c object.Change, live *unstructured.Unstructured) string {
 // ownersOf returns the field managers, other than appliers, that own what c has set in live. A removal has none.
 func ownersOf(c object.Change, live *unstructured.Unstructured) (managers []string) {
 	for _, entry := range managed.Of(live.Object) {
-		if !c.Remove && entry.Subresource != "status" && !appliers[entry.Manager] && has(live, entry, c.Path) {
+		if !c.Remove && entry.Subresource != "status" && !writers.IsApplier(entry.Manager) && has(live, entry, c.Path) {
 			managers = append(managers, entry.Manager)
 		}
 	}

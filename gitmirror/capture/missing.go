@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // Missing is a value or a list element that a document has, and that its live object lacks.
@@ -108,7 +109,6 @@ func removedElements(c object.Change, wasRemoved func(Missing) bool) (removed []
 // DeployedAfter reports whether an applier or helm-controller has changed an object in a later second than then.
 func DeployedAfter(live *unstructured.Unstructured, then time.Time) bool {
 	return slices.ContainsFunc(managed.Of(live.Object), func(entry managed.Entry) bool {
-		deploys := appliers[entry.Manager] || entry.Manager == HelmManager
-		return deploys && entry.Subresource != "status" && entry.Time > then.UTC().Format(time.RFC3339)
+		return writers.Deploys(entry.Manager) && entry.Subresource != "status" && entry.Time > then.UTC().Format(time.RFC3339)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // placed reports whether obj has the marks of an object that an applier placed. A user's copy can have them too, except for the
@@ -66,7 +67,7 @@ func NamesApplier(obj *unstructured.Unstructured, applier v1alpha1.ApplierRefere
 // users and Helm set it too.
 func labelled(obj *unstructured.Unstructured) bool {
 	for _, entry := range managed.Of(obj.Object) {
-		if appliers[entry.Manager] && entry.Set.At("metadata", "labels", tracking.InstanceLabel) != nil {
+		if writers.IsApplier(entry.Manager) && entry.Set.At("metadata", "labels", tracking.InstanceLabel) != nil {
 			return true
 		}
 	}

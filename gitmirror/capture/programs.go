@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // ofControlPlane reports whether a username is that of a part of Kubernetes or of its host, and no service account.
@@ -41,7 +42,7 @@ func matchesUser(pattern, username string) bool {
 // reportsStatus reports whether the entry is that of a program which writes through /status. For built-in kinds, such a
 // write can set labels and annotations too.
 func reportsStatus(entry managed.Entry) bool {
-	return entry.Subresource == "status" && !isKubectl(entry.Manager)
+	return entry.Subresource == "status" && !writers.IsKubectl(entry.Manager)
 }
 
 // writtenWithStatus reports whether a program has set what c has set in live, through /status.

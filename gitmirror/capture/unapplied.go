@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // An apply does not always make the live object agree with Git. What it leaves is no edit.
@@ -66,7 +67,7 @@ func HasEditor(live *unstructured.Unstructured) bool { return editorOf(live, nil
 // editorOf returns such a manager of the field, or "".
 func editorOf(live *unstructured.Unstructured, field object.Path) (manager string) {
 	for _, entry := range managed.Of(live.Object) {
-		if entry.Subresource != "status" && !appliers[entry.Manager] && !bookkeeping[entry.Manager] && has(live, entry, field) {
+		if entry.Subresource != "status" && !writers.IsApplier(entry.Manager) && !writers.IsBookkeeping(entry.Manager) && has(live, entry, field) {
 			manager = max(manager, entry.Manager)
 		}
 	}

@@ -6,34 +6,24 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
-
-// appliers are the field managers and user agents of kustomize-controller and of Argo CD's application-controller. Argo CD writes as
-// argocd-controller, except with its sync option Replace=true. holdfast gitops is an applier too.
-var appliers = map[string]bool{"kustomize-controller": true, "argocd-controller": true, "argocd-application-controller": true, v1alpha1.GitOpsFieldManager: true}
 
 // lastApplied is the annotation in which a client-side apply keeps the object that it applied.
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
-// bookkeeping are the entries that the API server adds by itself when a client writes, and those in which the holder keeps its marks.
-var bookkeeping = map[string]bool{
-	"before-first-apply": true, "ancient-changes": true,
-	v1alpha1.RestartFieldManager: true, v1alpha1.KeepingFieldManager: true, v1alpha1.SparingFieldManager: true,
-}
-
-// writers are the sorted field managers that wrote an object between two states.
-type writers []string
+// writerList has the sorted field managers that wrote an object between two states.
+type writerList []string
 
 // onlyAppliers reports whether every writer is an applier. It returns false without a writer.
-func (w writers) onlyAppliers() bool {
-	return len(w) > 0 && !slices.ContainsFunc(w, func(manager string) bool { return !appliers[manager] })
+func (w writerList) onlyAppliers() bool {
+	return len(w) > 0 && !slices.ContainsFunc(w, func(manager string) bool { return !writers.IsApplier(manager) })
 }
 
 // ofAutoscaler reports whether the entry is the HorizontalPodAutoscaler's, which scales from within kube-controller-manager.
 func ofAutoscaler(entry managed.Entry) bool {
-	return entry.Manager == "kube-controller-manager" && entry.Subresource == "scale"
+	return entry.Manager == writers.Kubernetes && entry.Subresource == "scale"
 }
 
 // writersBetween returns the field managers that wrote new since old. old is nil for a new object.
@@ -43,7 +33,7 @@ func ofAutoscaler(entry managed.Entry) bool {
 //
 // The result can be empty, because some writes leave no trace. One is an update that only removes fields, as an undo does.
 // Another is a second update by one manager in the same second, because times are whole seconds.
-func writersBetween(old, new *unstructured.Unstructured) writers {
+func writersBetween(old, new *unstructured.Unstructured) writerList {
 	before, applied := map[managed.EntryKey]managed.Entry{}, false
 	if old != nil {
 		for _, entry := range managed.Of(old.Object) {
@@ -54,7 +44,7 @@ func writersBetween(old, new *unstructured.Unstructured) writers {
 	found := map[string]bool{}
 	for _, entry := range managed.Of(new.Object) {
 		was, known := before[entry.EntryKey]
-		if entry.Subresource == "status" || ofAutoscaler(entry) || bookkeeping[entry.Manager] {
+		if entry.Subresource == "status" || ofAutoscaler(entry) || writers.IsBookkeeping(entry.Manager) {
 			continue
 		}
 		appliedClientSide := applied && entry.Set.At("metadata", "annotations", lastApplied) != nil

@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/helm/values"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -212,7 +213,7 @@ func (s *synced) trace(ctx context.Context, q target.ValuesSearch, rules values.
 			return nil, err
 		}
 		defer r.Close()
-		edit, misfit := editOf(cmp.Or(before, &unstructured.Unstructured{Object: rendered}), q, capture.ArgoCDManager)
+		edit, misfit := editOf(cmp.Or(before, &unstructured.Unstructured{Object: rendered}), q, writers.ArgoCD)
 		found, err := r.Trace(edit, rules)
 		return found, cmp.Or(err, misfit)
 	}

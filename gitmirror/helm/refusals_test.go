@@ -11,13 +11,14 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 func TestARefusalEndsWhenAClientSideUpgradeHasTheEdit(t *testing.T) {
 	live := &unstructured.Unstructured{Object: decoded(t, thing("port: 81"))}
 	live.SetLabels(map[string]string{"helm.toolkit.fluxcd.io/name": web.Name, "helm.toolkit.fluxcd.io/namespace": web.Namespace})
-	live.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: capture.HelmManager, Operation: metav1.ManagedFieldsOperationUpdate}})
+	live.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: writers.HelmController, Operation: metav1.ManagedFieldsOperationUpdate}})
 	edit := ledger.Record{Since: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 	edit.Intent = writeback.Intent{
 		Object:  capture.IdentityOf(live),

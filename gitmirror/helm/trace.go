@@ -20,6 +20,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/helm/values"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -159,7 +160,7 @@ func (r Releases) trace(ctx context.Context, q target.ValuesSearch, from basis) 
 	}
 	defer o.close()
 	o.chart.IsExclusive = func(configMap string) (bool, error) { return isExclusive(ctx, r.Cluster, o.helmRelease, configMap) }
-	edit, _ := editOf(q.Before, q, capture.HelmManager) // the changes came from this object
+	edit, _ := editOf(q.Before, q, writers.HelmController) // the changes came from this object
 	found, err := o.chart.Trace(edit)
 	if differs(err) {
 		found, err = o.chart.Trace(o.chart.Upgraded(edit))
@@ -168,7 +169,7 @@ func (r Releases) trace(ctx context.Context, q target.ValuesSearch, from basis) 
 		var before *unstructured.Unstructured
 		before, err = beforeNow(ctx, r.Cluster, q)
 		if err == nil {
-			now, misfit := editOf(before, q, capture.HelmManager)
+			now, misfit := editOf(before, q, writers.HelmController)
 			found, err = o.chart.Trace(now)
 			err = cmp.Or(err, misfit)
 		}

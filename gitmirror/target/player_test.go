@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -260,7 +261,7 @@ func (p *player) write(assignment, manager string) capture.Seen {
 	if manager == helm || seen.Old != nil && capture.ReleaseOf(seen.Old).Name != "" {
 		asReleased(seen.New)
 	}
-	if manager == capture.ArgoCDManager || seen.Old != nil && capture.TrackedBy(seen.Old, chartedApplication.NamespacedReference) {
+	if manager == writers.ArgoCD || seen.Old != nil && capture.TrackedBy(seen.Old, chartedApplication.NamespacedReference) {
 		seen.New.SetAnnotations(map[string]string{"argocd.argoproj.io/tracking-id": "shop:/ConfigMap:shop/" + name})
 	}
 	p.live[name] = seen.New

@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // oneOrigin is the commit of an edit, after which others have pushed.
@@ -121,7 +122,7 @@ func TestAStartFindsTheRemovalOfWhatAnEditHasSet(t *testing.T) {
 		{rule: "not what a run has undone", state: v1alpha1.EditOvertaken, edited: "a: b", want: "a: b"},
 		{rule: "an Event, if a run may have undone it", writtenAgain: true, edited: "a: b", want: "a: b"},
 	} {
-		for _, manager := range []string{flux, capture.ArgoCDManager, helm} {
+		for _, manager := range []string{flux, writers.ArgoCD, helm} {
 			got, notices := row.search(t, manager)
 			if !object.SameValue(got, webWith(t, row.want).Object) || (len(notices) > 0) != row.writtenAgain {
 				t.Errorf("%s, under %s: Git has %v, want %q; %v", row.rule, manager, got["spec"], row.want, notices)

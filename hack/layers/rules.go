@@ -115,6 +115,7 @@ var Holdfast = Rules{
 		"internal/helm/search",
 		"internal/keep",
 		"internal/object/tracking",
+		"internal/object/writers",
 		"internal/object",
 		"internal/render/postbuild",
 		"internal/status/presence",

@@ -6,15 +6,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
-
-// appliers are the field managers that write what a commit says.
-var appliers = []string{"kustomize-controller", "helm-controller", "argocd-controller", v1alpha1.GitOpsFieldManager}
 
 // PolicyOf returns what a trigger records of its source.
 func PolicyOf(source *v1alpha1.GitOpsSource) *v1alpha1.GatePolicy {
 	policy := &v1alpha1.GatePolicy{Safety: *source.Spec.Safety.DeepCopy()}
-	policy.InGit = slices.ContainsFunc(source.ManagedFields, func(m metav1.ManagedFieldsEntry) bool { return slices.Contains(appliers, m.Manager) })
+	policy.InGit = slices.ContainsFunc(source.ManagedFields, func(m metav1.ManagedFieldsEntry) bool { return writers.Deploys(m.Manager) })
 	if git := source.Spec.Source; git.SignedCommitsRequired && git.TrustedKeysRef != nil {
 		policy.SignedBy = git.TrustedKeysRef.Name
 	}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
@@ -142,6 +144,16 @@ func TestAChangeNeedsAnApprovalIfThePolicyBeforeItRequiredASignature(t *testing.
 		plan := Judge(v1alpha1.Safety{}, Own{Unverified: true}.Guard("c1", []Observed{row.object}))
 		if strings.Contains(plan.Message, "required a signature") != row.blocked {
 			t.Errorf("%s: %+v", row.name, plan)
+		}
+	}
+}
+
+func TestASourceIsInGitIfAnApplierHasWrittenIt(t *testing.T) {
+	for manager, want := range map[string]bool{"helm-controller": true, "argocd-application-controller": true, "kubectl": false} {
+		source := &v1alpha1.GitOpsSource{}
+		source.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: manager}}
+		if got := PolicyOf(source).InGit; got != want {
+			t.Errorf("%s: %t", manager, got)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // Webhook is the name of the injector's webhook that keeps fields.
@@ -106,11 +107,10 @@ func (w Writer) Probes() bool {
 // Applies reports whether the writer is an applier or helm-controller. Their field managers survive impersonation. With
 // Replace=true, Argo CD is known only by its account, which the holder shares.
 func (w Writer) Applies() bool {
-	if !w.isAccount() || strings.HasPrefix(w.FieldManager, "holdfast") {
+	if !w.isAccount() || writers.IsHoldfast(w.FieldManager) {
 		return false
 	}
-	managers := []string{"kustomize-controller", "helm-controller", "argocd-controller"}
-	return slices.Contains(managers, w.FieldManager) || w.isArgoCD()
+	return writers.IsDeployController(w.FieldManager) || w.isArgoCD()
 }
 
 func (w Writer) isArgoCD() bool {

@@ -8,10 +8,8 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
-
-// deployers are the field managers that write what Git says.
-var deployers = []string{"kustomize-controller", "argocd-controller", "helm-controller"}
 
 // Returned gives the fields that the command has written to their earlier owners. A server-side apply removes no field that has a
 // second owner, so a later push could not remove them otherwise. It returns nil if the managed fields stay as they are.
@@ -25,7 +23,7 @@ func (w Write) Returned(managed []metav1.ManagedFieldsEntry) []metav1.ManagedFie
 	if len(owners) == 0 {
 		// The API server lists the entries of server-side applies first.
 		j := slices.IndexFunc(rest, func(e metav1.ManagedFieldsEntry) bool {
-			return slices.Contains(deployers, e.Manager) && e.Subresource == ""
+			return writers.IsDeployController(e.Manager) && e.Subresource == ""
 		})
 		if j < 0 {
 			return nil

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -91,8 +91,6 @@ func rendersAlike(a *argocd.Application) bool {
 	return !slices.Contains(types, "Helm") && !slices.Contains(types, "Plugin")
 }
 
-const controllerManager = "argocd-controller"
-
 // noDrift are the members of a field set that say nothing about drift.
 var noDrift = []string{
 	managed.Self, "f:status", "f:finalizers", "f:ownerReferences",
@@ -129,11 +127,11 @@ func mayBeDrift(e metav1.ManagedFieldsEntry, all []metav1.ManagedFieldsEntry) bo
 	switch {
 	case e.FieldsV1 == nil, e.Subresource == "status":
 		return false
-	case e.Manager == controllerManager, e.Manager == "kube-controller-manager", strings.HasPrefix(e.Manager, v1alpha1.HolderFieldManager):
+	case e.Manager == writers.ArgoCD, e.Manager == writers.Kubernetes, writers.IsHoldfast(e.Manager):
 		return false
 	}
 	return !slices.ContainsFunc(all, func(sync metav1.ManagedFieldsEntry) bool {
-		return sync.Manager == controllerManager && e.Time.Before(sync.Time)
+		return sync.Manager == writers.ArgoCD && e.Time.Before(sync.Time)
 	})
 }
 

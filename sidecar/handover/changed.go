@@ -16,9 +16,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
-	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
 
 // listFrom is the number of objects from which one list costs less than reading each.
@@ -47,7 +47,7 @@ func Changed(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization)
 		mu.Lock()
 		defer mu.Unlock()
 		for _, o := range collections[in] {
-			changed[o] = transfer.ChangedByPerson(entries[o.Name], reach.FluxManager)
+			changed[o] = transfer.ChangedByPerson(entries[o.Name], writers.KustomizeController)
 		}
 		return "", err
 	})

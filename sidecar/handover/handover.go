@@ -24,6 +24,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
@@ -111,7 +112,7 @@ func Planned(objects []v1alpha1.HandedObject) (planned []observe.Handed) {
 			continue
 		}
 		planned = append(planned, observe.Handed{UID: o.UID, Give: func(live map[string]any) map[string]any {
-			return transfer.Edited{HandedObject: o, Live: live, Applier: reach.FluxManager}.ForServerSide()
+			return transfer.Edited{HandedObject: o, Live: live, Applier: writers.KustomizeController}.ForServerSide()
 		}})
 	}
 	return planned

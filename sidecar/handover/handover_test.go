@@ -17,6 +17,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
@@ -255,6 +256,7 @@ func TestChangedNamesWhatPeopleHaveWritten(t *testing.T) {
 		{"Mozilla", data},
 		{"kube-controller-manager", data + ", subresource: scale"},
 		{"postgres-operator", data},
+		{"helm", data},
 		{v1alpha1.RestartFieldManager, data},
 		{"reporter", data + ", subresource: status"},
 		{"sharer", `{"f:data": {".": {}, "f:old": {}}}`},
@@ -263,7 +265,7 @@ func TestChangedNamesWhatPeopleHaveWritten(t *testing.T) {
 	var c lister
 	k := &kustomizev1.Kustomization{Status: kustomizev1.KustomizationStatus{Inventory: &kustomizev1.ResourceInventory{}}}
 	for _, row := range rows {
-		live := parse(t, strings.NewReplacer("console", row.manager, data, row.fields, "applier", reach.FluxManager).Replace(secret))
+		live := parse(t, strings.NewReplacer("console", row.manager, data, row.fields, "applier", writers.KustomizeController).Replace(secret))
 		c.items = append(c.items, metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: row.manager, ManagedFields: live.GetManagedFields()}})
 		k.Status.Inventory.Entries = append(k.Status.Inventory.Entries, kustomizev1.ResourceRef{ID: "a_" + row.manager + "__Secret", Version: "v1"})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // ArgoCD reaches the objects of Applications. The zero value reaches none.
@@ -97,7 +98,7 @@ func (a *application) Get(ctx context.Context, o v1alpha1.EditedObject) (*Object
 	if err != nil {
 		return nil, err
 	}
-	found := &Object{Live: live, Client: a.client, Manager: ArgoCDManager, Method: a.method(live)}
+	found := &Object{Live: live, Client: a.client, Manager: writers.ArgoCD, Method: a.method(live)}
 	self := v1alpha1.NamespacedReference{Namespace: a.app.Namespace, Name: a.app.Name}
 	tracker := a.project.trackerOf(live, o.ObjectReference)
 	switch {
@@ -113,7 +114,7 @@ func (a *application) Get(ctx context.Context, o v1alpha1.EditedObject) (*Object
 	listed := slices.ContainsFunc(a.app.Status.Resources, func(r argocd.ResourceStatus) bool {
 		return v1alpha1.ObjectReference(r.Resource) == o.ObjectReference
 	})
-	written := slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager == ArgoCDManager })
+	written := slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager == writers.ArgoCD })
 	found.Unclaimed = !listed || !written
 	return found, nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 )
 
@@ -90,7 +91,7 @@ func (a *kustomization) Get(ctx context.Context, o v1alpha1.EditedObject) (*Obje
 	if err != nil {
 		return nil, err
 	}
-	found := &Object{Live: live, Client: c, Manager: FluxManager, Method: ServerSide}
+	found := &Object{Live: live, Client: c, Manager: writers.KustomizeController, Method: ServerSide}
 	m := tracking.Of(live)
 	listed := slices.Contains(ownership.Applied(a.k), o.ObjectReference)
 	if m.Kustomization == a.name() {
@@ -109,7 +110,7 @@ func (a *kustomization) Get(ctx context.Context, o v1alpha1.EditedObject) (*Obje
 
 func fluxOwnsLabel(live *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool {
-		return e.Manager == FluxManager && e.Set.At("metadata", "labels", tracking.KustomizationName) != nil
+		return e.Manager == writers.KustomizeController && e.Set.At("metadata", "labels", tracking.KustomizationName) != nil
 	})
 }
 
@@ -127,7 +128,7 @@ func (a *kustomization) Release(ctx context.Context, name v1alpha1.NamespacedRef
 	if tracking.Of(live).Kustomization != a.name() {
 		return nil, refused("the Kustomization does not apply HelmRelease %s/%s", name.Namespace, name.Name)
 	}
-	return &Object{Live: live, Client: c, Manager: FluxManager, Method: ServerSide}, nil
+	return &Object{Live: live, Client: c, Manager: writers.KustomizeController, Method: ServerSide}, nil
 }
 
 // getReleased uses the account that the HelmRelease names. The holder does not know helm-controller's default account, nor
@@ -161,7 +162,7 @@ func (a *kustomization) getReleased(ctx context.Context, o v1alpha1.EditedObject
 	if !deploys(&release, live) {
 		return nil, refused("HelmRelease %s/%s does not deploy it", release.Namespace, release.Name)
 	}
-	return &Object{Live: live, Client: c, Manager: HelmManager, Method: helmMethod(&release, live)}, nil
+	return &Object{Live: live, Client: c, Manager: writers.HelmController, Method: helmMethod(&release, live)}, nil
 }
 
 // deploys reports whether a live object is of a release. kubectl apply and replace can drop the labels, and also Helm's annotations.
@@ -173,7 +174,7 @@ func deploys(release *helmv2.HelmRelease, live *unstructured.Unstructured) bool 
 	case m.Release.Name != "":
 		return m.Release == v1alpha1.NamespacedReference{Namespace: release.GetReleaseNamespace(), Name: release.GetReleaseName()}
 	}
-	written := slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager == HelmManager })
+	written := slices.ContainsFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager == writers.HelmController })
 	return written && live.GetNamespace() == release.GetReleaseNamespace() && checkUnclaimed(m, observe.Reference(live)) == nil
 }
 
@@ -188,7 +189,7 @@ func helmMethod(release *helmv2.HelmRelease, live *unstructured.Unstructured) Me
 	method := HelmClientSide
 	for _, e := range managed.Of(live.Object) {
 		switch {
-		case e.Manager != HelmManager:
+		case e.Manager != writers.HelmController:
 		case e.Operation == string(metav1.ManagedFieldsOperationApply):
 			method = ServerSide
 		case e.Set.At("metadata", "annotations", "meta.helm.sh/release-name") != nil:

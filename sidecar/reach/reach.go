@@ -23,13 +23,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 )
 
-// The field managers of the controllers that apply.
-const (
-	FluxManager   = "kustomize-controller"
-	HelmManager   = "helm-controller"
-	ArgoCDManager = "argocd-controller"
-)
-
 var (
 	// ErrGone means that no object has that name and uid.
 	ErrGone = errors.New("the object does not exist")

@@ -20,7 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
-	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 const (
@@ -140,7 +140,7 @@ func (r *Receiver) record(call *admissionv1.AdmissionRequest, now time.Time) out
 	_ = json.Unmarshal(call.Options.Raw, &options)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if ok && capture.IsApplier(options.FieldManager) { // also by a dry run, which Flux sends before it deletes
+	if ok && writers.IsApplier(options.FieldManager) { // also by a dry run, which Flux sends before it deletes
 		r.noteApplier(made.user, options.FieldManager, now)
 	}
 	switch {

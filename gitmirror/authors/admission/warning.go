@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // Write is a request of a person that the API server is about to store. It may be a dry run.
@@ -43,7 +44,7 @@ func (r *Receiver) warnings(call *admissionv1.AdmissionRequest) []string {
 	}
 	var options metav1.PatchOptions // those of a creation and an update have the same field
 	_ = json.Unmarshal(call.Options.Raw, &options)
-	if capture.IsApplier(options.FieldManager) || options.FieldManager == "helm" { // a person runs flux diff or helm upgrade
+	if writers.IsApplier(options.FieldManager) || options.FieldManager == "helm" { // a person runs flux diff or helm upgrade
 		return nil
 	}
 	w := Write{

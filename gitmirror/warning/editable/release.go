@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 const applicationKind = "Application"
@@ -40,9 +41,9 @@ func (r Release) Key() v1alpha1.NamespacedReference {
 
 func (r Release) manager() string {
 	if r.OfApplication() {
-		return capture.ArgoCDManager
+		return writers.ArgoCD
 	}
-	return capture.HelmManager
+	return writers.HelmController
 }
 
 // Releases returns the releases of a folder that have mirrored objects. inGit returns a text that changes with the files of a

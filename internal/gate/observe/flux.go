@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -55,7 +56,7 @@ func (f *Flux) Observe(ctx context.Context, k *kustomizev1.Kustomization, artifa
 		if err != nil {
 			return nil, err
 		}
-		run := dryRun{cluster: c, applier: nameOf(k), manager: "kustomize-controller", force: k.Spec.Force, labels: ownerLabels(k), mirrored: mirrored, ignored: ignored, handed: handed}
+		run := dryRun{cluster: c, applier: nameOf(k), manager: writers.KustomizeController, force: k.Spec.Force, labels: ownerLabels(k), mirrored: mirrored, ignored: ignored, handed: handed}
 		changes, err := run.observe(ctx, documents)
 		if err != nil {
 			return nil, err

@@ -2,11 +2,11 @@ package transfer
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 var restartedAt = []string{"spec", "template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"}
@@ -31,7 +31,7 @@ func (e Edited) begin() *draft {
 	d := &draft{Edited: e, result: object.MapOf(object.Copy(e.Live)), owners: managed.Of(e.Live)}
 	if e.Restarted {
 		restarts := func(entry managed.Entry) bool {
-			ofPerson := strings.HasPrefix(entry.Manager, "kubectl") || e.isEditor(entry)
+			ofPerson := writers.IsKubectl(entry.Manager) || e.isEditor(entry)
 			return ofPerson && entry.Set.At(restartedAt...) != nil
 		}
 		taken := d.owners.take(restarts, place{value: e.Live}, object.Through(restartedAt...))

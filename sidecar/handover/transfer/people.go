@@ -8,12 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
-
-// programs matches the field managers of controllers. Any other counts as a person's tool, because consoles and scripts have
-// all kinds of names, and sparing an object for one run does no harm.
-var programs = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(holdfast|kube-|cert-manager|vpa-)|` +
-	`^(manager|k3s|kubelet|keda|flagger|reloader|pilot-discovery|trust-manager|before-first-apply)$`)
 
 // ChangedByPerson reports whether a person's tool owns a field that the applier does not share. A removal leaves no such trace.
 func ChangedByPerson(entries []metav1.ManagedFieldsEntry, applier string) bool {
@@ -27,7 +23,7 @@ func ChangedByPerson(entries []metav1.ManagedFieldsEntry, applier string) bool {
 		switch {
 		case e.Manager == applier:
 			applied = applied.Union(set)
-		case !programs.MatchString(e.Manager):
+		case writers.IsPerson(e.Manager):
 			delete(set, "f:status")
 			written = append(written, set)
 		}

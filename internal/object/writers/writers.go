@@ -1,0 +1,68 @@
+// Package writers says what the name of a field manager stands for: an applier, Holdfast, another program, or a person's tool.
+// A client chooses that name itself, so the name proves no identity.
+//
+// Three questions about appliers differ on purpose:
+//
+//	                                 IsApplier  Deploys  IsDeployController
+//	kustomize-controller, Argo CD    yes        yes      yes
+//	helm-controller                  no         yes      yes
+//	Argo CD with Replace=true        yes        yes      no
+//	holdfast gitops                  yes        yes      no
+package writers
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// Well-known field managers.
+const (
+	KustomizeController = "kustomize-controller"
+	HelmController      = "helm-controller"
+	ArgoCD              = "argocd-controller"
+	Kubernetes          = "kube-controller-manager"
+	Install             = "holdfast-install" // of holdfast install, which runs under the name of its user
+
+	argoCDReplace = "argocd-application-controller" // Argo CD's user agent, and its field manager with Replace=true
+)
+
+// IsApplier reports whether a field manager or a user agent applies the documents of a commit.
+func IsApplier(manager string) bool {
+	return manager == KustomizeController || manager == ArgoCD || manager == argoCDReplace || manager == v1alpha1.GitOpsFieldManager
+}
+
+// Deploys reports whether a field manager writes what Git says, directly or through a HelmRelease.
+func Deploys(manager string) bool { return IsApplier(manager) || manager == HelmController }
+
+// IsDeployController reports whether Flux or Argo CD names this field manager in its applies. The chart's webhook for kept
+// fields has the same three names.
+func IsDeployController(manager string) bool {
+	return manager == KustomizeController || manager == HelmController || manager == ArgoCD
+}
+
+// IsHoldfast reports whether a field manager belongs to a program or a command of Holdfast.
+func IsHoldfast(manager string) bool { return strings.HasPrefix(manager, v1alpha1.HolderFieldManager) }
+
+// IsBookkeeping reports whether the API server adds the entry of a field manager by itself, or the holder keeps its marks in it.
+func IsBookkeeping(manager string) bool {
+	switch manager {
+	case "before-first-apply", "ancient-changes", v1alpha1.RestartFieldManager, v1alpha1.KeepingFieldManager, v1alpha1.SparingFieldManager:
+		return true
+	}
+	return false
+}
+
+// IsKubectl reports whether a field manager or a user agent is kubectl's, which people and scripts share.
+func IsKubectl(manager string) bool { return strings.HasPrefix(manager, "kubectl") }
+
+// programNames matches the field managers of most controllers. It also matches the command helm: if an applier has taken a
+// release over, the fields that helm still owns come from a chart.
+var programNames = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(kube-|cert-manager|vpa-)|^(manager|helm|k3s|kubelet|reloader)$`)
+
+// IsPerson guesses whether a field manager is a person's tool, for a write whose account is not known. An unknown name counts
+// as a person's, because consoles and scripts have all kinds of names.
+func IsPerson(manager string) bool {
+	return !IsHoldfast(manager) && !IsBookkeeping(manager) && !IsOperator(manager) && !programNames.MatchString(manager)
+}
