@@ -142,7 +142,8 @@ func (p *planner) chooseParent(a *Adoption) {
 	}
 	parent := applier.Parent
 	applier.Obstacle = remedy.Problemf("its values are in its own manifest, and no held parent applies that").
-		Mend("adopt "+parent.String()+" too", "holdfast adopt -n "+parent.Namespace+" application/"+parent.Name+" application/"+applier.Name)
+		Mend("adopt "+parent.String()+" too",
+			"holdfast adopt -n "+status.ShellWord(parent.Namespace)+" application/"+status.ShellWord(parent.Name)+" application/"+applier.Name)
 }
 
 // holds reports whether an applier is held, or will be after this run.

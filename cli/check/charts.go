@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/helm/pull"
 	"github.com/holdfast-gitops/holdfast/internal/helm/values"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // charts runs the charts of Applications.
@@ -35,7 +36,16 @@ func (c Checkout) WithCharts(program string, hosts gitstore.Hosts) Checkout {
 type unlistedError []string
 
 func (hosts unlistedError) Error() string {
-	return "it needs a chart that is not in Git; add --pull=" + strings.Join(hosts, ",")
+	return "it needs a chart that is not in Git; add " + PullFlag(hosts)
+}
+
+// PullFlag returns the flag that lets holdfast check reach the hosts, quoted for a shell.
+func PullFlag(hosts []string) string {
+	var words []string
+	for _, host := range hosts {
+		words = append(words, status.ShellWord(host))
+	}
+	return "--pull=" + strings.Join(words, ",")
 }
 
 // open starts a chart. Without a cluster, it sees Helm's default version of Kubernetes, and no CRD.

@@ -82,7 +82,7 @@ func printMissingHosts(out io.Writer, report check.Report) {
 	}
 	slices.Sort(hosts)
 	if len(hosts) > 0 {
-		printLine(out, "to check "+missing+", add --pull="+strings.Join(slices.Compact(hosts), ","))
+		printLine(out, "to check "+missing+", add "+check.PullFlag(slices.Compact(hosts)))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 func planCommand(c *cluster) *cobra.Command {
@@ -140,7 +141,7 @@ func printApproval(out io.Writer, p planned) {
 	case digest == p.plan.Digest:
 		printLine(out, user+" has approved it; that counts from the next plan, if the policy for approvals is installed")
 	default:
-		fmt.Fprintf(out, "To apply it all the same: holdfast approve %s --digest %s\n", client.ObjectKeyFromObject(p), p.plan.Digest)
+		fmt.Fprintf(out, "To apply it all the same: holdfast approve %s --digest %s\n", client.ObjectKeyFromObject(p), status.ShellWord(p.plan.Digest))
 	}
 }
 

@@ -126,3 +126,12 @@ func TestOnlyTheActingHolderOfATriggerWithAListWorks(t *testing.T) {
 		t.Errorf("%d reads, %d writes, timers %v and %v", s.reads, s.writes, idle, waiting)
 	}
 }
+
+func TestTheCommandThatRemovesALabelQuotesTheName(t *testing.T) {
+	var role v1alpha1.EditedObject
+	role.ObjectReference = v1alpha1.ObjectReference{Group: "rbac.authorization.k8s.io", Kind: "Role", Namespace: "shop", Name: "on call"}
+	const want = "kubectl label role.rbac.authorization.k8s.io 'on call' holdfast.dev/kept- -n shop"
+	if got := adviseOn([]v1alpha1.EditedObject{role}); !strings.HasSuffix(got, want) {
+		t.Error(got)
+	}
+}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
 
@@ -180,9 +181,9 @@ func adviseOn(left []v1alpha1.EditedObject) string {
 	var commands []string
 	for _, o := range left {
 		kind := strings.ToLower(schema.GroupKind{Group: o.Group, Kind: o.Kind}.String())
-		command := fmt.Sprintf("kubectl label %s %s %s-", kind, o.Name, v1alpha1.KeptLabel)
+		command := fmt.Sprintf("kubectl label %s %s %s-", status.ShellWord(kind), status.ShellWord(o.Name), v1alpha1.KeptLabel)
 		if o.Namespace != "" {
-			command += " -n " + o.Namespace
+			command += " -n " + status.ShellWord(o.Namespace)
 		}
 		commands = append(commands, command)
 	}
