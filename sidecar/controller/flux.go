@@ -127,7 +127,7 @@ func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.Namespa
 		err = f.join(ctx, r, trigger, &s)
 	}
 	if err == nil && live {
-		s.Changed = f.changed(ctx, s)
+		f.readChanged(ctx, r, &s)
 	}
 	return fluxSeen{s, f, r.Client}, err
 }
@@ -143,6 +143,7 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 	trigger, err := get(ctx, read, key, &v1alpha1.FluxTrigger{})
 	if err != nil || trigger == nil {
 		r.memory.waiting.elapsed(key, "", s.Now)
+		r.memory.unread.elapsed(key, "", s.Now)
 		return s, err
 	}
 	s.Trigger, s.Followed, s.Controller = trigger, r.memory.follows(trigger), f.controller(r, nil)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -58,11 +59,11 @@ func (r *Reconciler) perform(ctx context.Context, s seen, a hold.Action) error {
 	return err
 }
 
-// changed returns the objects that the next run spares because users have changed them. If they cannot be read, the run spares none.
-func (f *Flux) changed(ctx context.Context, s flux.Seen) []v1alpha1.ObjectReference {
-	candidates := flux.SpareCandidates(s)
+// readChanged adds to s the objects that the next run spares because users have changed them, and any failure to read them.
+func (f *Flux) readChanged(ctx context.Context, r *Reconciler, s *flux.Seen) {
+	candidates := flux.SpareCandidates(*s)
 	if len(candidates) == 0 {
-		return nil
+		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, marksWithin)
 	defer cancel()
@@ -71,14 +72,13 @@ func (f *Flux) changed(ctx context.Context, s flux.Seen) []v1alpha1.ObjectRefere
 	if err == nil {
 		all, err = handover.Changed(ctx, c, s.Kustomization)
 	}
-	if err != nil {
-		log.FromContext(ctx).Error(err, "cannot spare the objects that users have changed")
-	}
-	var spared []v1alpha1.ObjectReference
 	for _, o := range all {
 		if slices.Contains(candidates, o) {
-			spared = append(spared, o.ObjectReference)
+			s.Changed = append(s.Changed, o.ObjectReference)
 		}
 	}
-	return spared
+	if err != nil {
+		s.ChangedErr = err
+		s.ChangedErrFor = r.memory.unread.elapsed(client.ObjectKeyFromObject(s.Trigger), s.Trigger.Status.Request.ID, s.Now)
+	}
 }

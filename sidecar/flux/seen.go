@@ -56,6 +56,10 @@ type Seen struct {
 	// Changed are the SpareCandidates that users have changed.
 	Changed []v1alpha1.ObjectReference
 
+	// ChangedErr is why Changed may lack objects, or nil. ChangedErrFor is how long the reads for this request have failed.
+	ChangedErr    error
+	ChangedErrFor time.Duration
+
 	// Frozen is the GitRepository that the operation in flight must freeze, or has frozen. Nil: there is none.
 	Frozen *sourcev1.GitRepository
 

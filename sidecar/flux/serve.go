@@ -61,6 +61,9 @@ func (s State) serve() hold.Action {
 	if spare := slices.Concat(ask.Spare, s.Seen.Changed); len(spare) > 0 {
 		op.Sparing = s.sparing(spare[:min(len(spare), v1alpha1.MaxObjects)])
 	}
+	if s.Seen.ChangedErr != nil {
+		return s.retryChangedOrRecord(ask, op)
+	}
 	return s.record(ask, op)
 }
 

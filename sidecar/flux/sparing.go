@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
@@ -73,6 +74,31 @@ func SpareCandidates(seen Seen) []v1alpha1.InventoryObject {
 	return slices.DeleteFunc(ownership.Inventory(seen.Kustomization), func(o v1alpha1.InventoryObject) bool {
 		return slices.Contains(except, o.ObjectReference)
 	})
+}
+
+// If the holder cannot read which objects users have changed, it retries at this interval and for this long.
+const (
+	retryChangedEvery = time.Second
+	retryChangedFor   = 10 * time.Second
+)
+
+// retryChangedOrRecord waits for another read of the objects that users have changed. The wait delays the other Kustomizations
+// of the source. So after retryChangedFor it records op, which spares only the objects that were read, and warns.
+func (s State) retryChangedOrRecord(ask *hold.Ask, op v1alpha1.Operation) hold.Action {
+	if s.Seen.ChangedErrFor < retryChangedFor {
+		report := s.Report()
+		report.Progress = "the holder cannot read which objects users have changed, and tries again"
+		return hold.Action{Reason: v1alpha1.ReasonProgressing, Report: report, Recheck: retryChangedEvery}
+	}
+	act := s.record(ask, op)
+	warning := hold.Warn(v1alpha1.ReasonNotSpared, "%s: the holder cannot read all objects, so the apply of commit %s may reset live changes that Git lacks: %v",
+		s.Applier.Name, op.Commit, s.Seen.ChangedErr)
+	if act.Event == nil {
+		act.Event = warning
+	} else { // the gate warns too, and an action has only one Event
+		act.Event.Message = warning.Message + ". " + act.Event.Message
+	}
+	return act
 }
 
 // MayLackMark reports whether the operation in flight goes on if the mark of an object is refused.

@@ -2,7 +2,6 @@ package handover
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -32,7 +31,7 @@ type collection struct {
 
 // Changed returns the objects in the inventory of k that people have written, in the inventory's order. c has the rights of k.
 // It reads only metadata, with about one request for each kind and namespace. It leaves out what c may not read, because Flux
-// cannot apply that either.
+// cannot apply that either. If a read fails, it returns the error beside the objects of the other kinds and namespaces.
 func Changed(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization) ([]v1alpha1.InventoryObject, error) {
 	inventory := ownership.Inventory(k)
 	collections := map[collection][]v1alpha1.InventoryObject{}
@@ -51,10 +50,7 @@ func Changed(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization)
 		}
 		return "", err
 	})
-	if err != nil {
-		return nil, fmt.Errorf("find the objects that people have changed: %w", err)
-	}
-	return slices.DeleteFunc(inventory, func(o v1alpha1.InventoryObject) bool { return !changed[o] }), nil
+	return slices.DeleteFunc(inventory, func(o v1alpha1.InventoryObject) bool { return !changed[o] }), err
 }
 
 // managedFields returns the entries of objects, by name. It reads those singly that the list lacks, because kubectl replace drops
