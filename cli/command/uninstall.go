@@ -21,7 +21,7 @@ func uninstallCommand(c *cluster) *cobra.Command {
 		Short: "Hand everything back, and remove Holdfast from the cluster",
 		Long: `Prints a plan, and asks. It then hands all appliers back, uninstalls the Helm release, and restarts the controllers without their holders.
 It deletes Holdfast's kinds with all their objects, the credentials and roles of holdfast adopt, and gitmirror's volumes.
-It deletes the namespace if holdfast install has created it, and it has no other workload, Secret, volume or GitOpsSource. You can run it again at any time.
+It deletes the namespace if holdfast install has created it, and it has only Holdfast's objects. You can run it again at any time.
 
 It changes nothing while an edit is not in Git, the restart may reset a live change, a gate blocks a commit,
 or Git has objects of Holdfast's kinds.
@@ -57,7 +57,7 @@ func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *install.Clu
 	for _, step := range removal.Steps {
 		printLine(out, "  "+step)
 	}
-	for _, line := range removal.Doubts {
+	for _, line := range removal.Notes {
 		printLine(out, line)
 	}
 	reach, err := c.client()

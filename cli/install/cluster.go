@@ -52,6 +52,8 @@ type Cluster struct {
 	appliedBy  string               // the object that installs Holdfast from Git; "": none
 	timeout    time.Duration        // of each step
 	progress   func(line string)
+
+	namespacedKinds func() ([]*metav1.APIResourceList, error) // asks the API server
 }
 
 // Open connects to a cluster, and finds the release. namespace is optional. progress gets a line for each step.
@@ -64,7 +66,7 @@ func Open(ctx context.Context, config *rest.Config, namespace string, timeout ti
 	if err != nil {
 		return nil, fmt.Errorf("reach the cluster: %w", err)
 	}
-	c := &Cluster{kubernetes: version.GitVersion, timeout: timeout, progress: progress}
+	c := &Cluster{kubernetes: version.GitVersion, timeout: timeout, progress: progress, namespacedKinds: server.ServerPreferredNamespacedResources}
 	if c.client, err = access.ClientFor(config); err != nil {
 		return nil, err
 	}

@@ -2,23 +2,23 @@ package install
 
 import (
 	"context"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
-	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
 
@@ -90,32 +90,46 @@ func (c *Cluster) isOfChart(o client.Object) bool {
 	return o.GetNamespace() == c.name.Namespace && o.GetLabels()[nameLabel] == "holdfast"
 }
 
-// ownsHome reports whether holdfast install has created the release's namespace, and it has no other workload, Secret, volume or GitOpsSource.
-func (c *Cluster) ownsHome(ctx context.Context, home *corev1.Namespace) (bool, error) {
-	if home == nil || home.Labels[managedByLabel] != writers.Install {
-		return false, nil
+// checkHomeUnused returns an error if the release's namespace has a user's object of any kind, or if that is not known.
+func (c *Cluster) checkHomeUnused(ctx context.Context) error {
+	served, err := c.namespacedKinds()
+	if err != nil {
+		return fmt.Errorf("find the kinds of the cluster: %w", err)
 	}
-	for _, kind := range []schema.GroupVersionKind{
-		corev1.SchemeGroupVersion.WithKind("Pod"),
-		corev1.SchemeGroupVersion.WithKind("Secret"),
-		corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"),
-		appsv1.SchemeGroupVersion.WithKind("Deployment"),
-		appsv1.SchemeGroupVersion.WithKind("StatefulSet"),
-		batchv1.SchemeGroupVersion.WithKind("CronJob"),
-		v1alpha1.GroupVersion.WithKind("GitOpsSource"),
-	} {
-		objects, err := c.list(ctx, kind, client.InNamespace(home.Name))
-		if err != nil || slices.ContainsFunc(objects, c.isForeign) {
-			return false, err
+	for _, group := range discovery.FilteredBy(discovery.SupportsAllVerbs{Verbs: []string{"list", "delete"}}, served) {
+		for _, resource := range group.APIResources {
+			objects, err := c.list(ctx, schema.FromAPIVersionAndKind(group.GroupVersion, resource.Kind), client.InNamespace(c.name.Namespace))
+			if err != nil {
+				return err
+			}
+			if i := slices.IndexFunc(objects, c.isForeign); i >= 0 {
+				return fmt.Errorf("it has %s", describe(objects[i]))
+			}
 		}
 	}
-	return true, nil
+	return nil
 }
 
-// isForeign reports whether an object in the release's namespace was made by neither Holdfast nor Helm.
+// isForeign reports whether an object in the release's namespace must outlast Holdfast. The objects that Kubernetes makes for
+// those of the chart, such as ReplicaSets and EndpointSlices, inherit the chart's labels.
 func (c *Cluster) isForeign(o client.Object) bool {
+	kind := o.GetObjectKind().GroupVersionKind()
+	goesWithItsKind := kind.Group == v1alpha1.GroupVersion.Group && kind.Kind != "GitOpsSource"
 	isRevision := o.GetLabels()["owner"] == "helm" && o.GetLabels()["name"] == c.name.Name
-	return !isRevision && !c.isOfChart(o) && !isAdopted(o)
+	return !goesWithItsKind && !isRevision && !c.isOfChart(o) && !isGrant(o) && !isDisposable(o)
+}
+
+// isDisposable reports whether an object is only a trace of running programs, or Kubernetes puts it into each namespace.
+func isDisposable(o client.Object) bool {
+	switch o.GetObjectKind().GroupVersionKind().GroupKind().String() {
+	case "Event", "Event.events.k8s.io", "Lease.coordination.k8s.io":
+		return true
+	case "ServiceAccount":
+		return o.GetName() == "default"
+	case "ConfigMap":
+		return o.GetName() == "kube-root-ca.crt"
+	}
+	return false
 }
 
 func describe(o client.Object) string {

@@ -19,6 +19,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/release"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // Removal is an uninstall that has not begun.
@@ -27,8 +28,8 @@ type Removal struct {
 	Steps []string
 	// Held is what will be handed back.
 	Held []release.Held
-	// Doubts name the scales that the restart resets unless Git has them. They do not stop a removal.
-	Doubts []string
+	// Notes name the scales that the restart resets unless Git has them, and say why the namespace stays. They do not stop a removal.
+	Notes []string
 
 	needed   rights
 	labelled []string
@@ -68,7 +69,7 @@ func (c *Cluster) PlanRemoval(ctx context.Context) (*Removal, error) {
 		return nil, err
 	}
 	scales, _ := c.resetsOf(ctx, r.restarts, true).split(targets)
-	r.Doubts = scales.lines()
+	r.Notes = scales.lines()
 	if err := c.planLeftovers(ctx, r, s.namespaces[s.home]); err != nil {
 		return nil, err
 	}
@@ -115,15 +116,24 @@ func (c *Cluster) planLeftovers(ctx context.Context, r *Removal, home *corev1.Na
 	if err != nil {
 		return err
 	}
-	owned, err := c.ownsHome(ctx, home)
-	if owned {
-		r.home = []client.Object{&metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}, ObjectMeta: home.ObjectMeta}}
-	}
+	c.planHome(ctx, r, home)
 	for _, o := range slices.Concat(leftovers, r.home) {
 		r.Steps = append(r.Steps, "delete "+describe(o))
 		r.needed.add(scopeOf(o), "delete", "get")
 	}
-	return err
+	return nil
+}
+
+// planHome plans to delete the release's namespace, if holdfast install has created it and only Holdfast uses it.
+func (c *Cluster) planHome(ctx context.Context, r *Removal, home *corev1.Namespace) {
+	if home == nil || home.Labels[managedByLabel] != writers.Install {
+		return
+	}
+	if err := c.checkHomeUnused(ctx); err != nil {
+		r.Notes = append(r.Notes, fmt.Sprintf("namespace %s stays: %v", home.Name, err))
+		return
+	}
+	r.home = []client.Object{&metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}, ObjectMeta: home.ObjectMeta}}
 }
 
 // Uninstall carries out a removal, and writes the results of the hand-back to out. Unless force is set, gitmirror first pushes its last edits.

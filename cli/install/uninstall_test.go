@@ -1,6 +1,7 @@
 package install
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -8,8 +9,10 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -62,6 +65,7 @@ func TestAnUninstallKeepsANamespaceThatOthersUse(t *testing.T) {
 	own := &corev1.Namespace{ObjectMeta: named("", "holdfast-system", "app.kubernetes.io/managed-by=holdfast-install")}
 	for rule, objects := range map[string][]client.Object{
 		"it has a user's Secret":  {own.DeepCopy(), &corev1.Secret{ObjectMeta: named("holdfast-system", "pull")}},
+		"it has a user's Ingress": {own.DeepCopy(), &networkingv1.Ingress{ObjectMeta: named("holdfast-system", "webhook")}},
 		"the user has created it": {&corev1.Namespace{ObjectMeta: named("", "holdfast-system")}},
 		"it has another workload": {own, deployment("holdfast-system", "proxy")},
 	} {
@@ -69,6 +73,30 @@ func TestAnUninstallKeepsANamespaceThatOthersUse(t *testing.T) {
 			t.Errorf("%s: %q", rule, steps)
 		}
 	}
+}
+
+func TestAnUninstallSaysWhyTheNamespaceStays(t *testing.T) {
+	const home = "holdfast-system"
+	w := newWorld(t,
+		&corev1.Namespace{ObjectMeta: named("", home, "app.kubernetes.io/managed-by=holdfast-install")},
+		&corev1.ServiceAccount{ObjectMeta: named(home, "default")},
+		&corev1.ConfigMap{ObjectMeta: named(home, "kube-root-ca.crt")},
+		&corev1.ConfigMap{ObjectMeta: named(home, "policy", "app.kubernetes.io/name=holdfast")},
+		&corev1.Event{ObjectMeta: named(home, "started")},
+		&coordinationv1.Lease{ObjectMeta: named(home, "election")},
+		&v1alpha1.WatchRule{ObjectMeta: named(home, "web")},
+	)
+	plan := func() string {
+		r := w.removal()
+		return fmt.Sprint(r.Steps, r.Notes)
+	}
+	expect(t, plan(), "delete Namespace holdfast-system", "!stays")
+
+	w.add(&corev1.ConfigMap{ObjectMeta: named(home, "runbook")})
+	expect(t, plan(), "!delete Namespace", "namespace holdfast-system stays: it has ConfigMap holdfast-system/runbook")
+
+	w.namespacedKinds = func() ([]*metav1.APIResourceList, error) { return nil, errors.New("an API is down") }
+	expect(t, plan(), "!delete Namespace", "stays: find the kinds of the cluster: an API is down")
 }
 
 func TestAnUninstallChecksItsRightsFirst(t *testing.T) {

@@ -47,6 +47,7 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 	mapper := testrestmapper.TestOnlyStaticRESTMapper(clientgoscheme.Scheme)
 	w := &world{t: t, unpullable: "none"}
 	w.Cluster = &Cluster{helm: worldHelm{w}, kubernetes: "v1.31.2-eks-7f9249a", timeout: time.Minute, progress: func(string) {}}
+	w.namespacedKinds = namespacedKinds
 	w.client = fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithReturnManagedFields().WithInterceptorFuncs(interceptor.Funcs{
 		Create: w.create,
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
@@ -61,6 +62,23 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 	w.add(objects...)
 	must(t, w.locate(t.Context(), ""))
 	return w
+}
+
+func namespacedKinds() (served []*metav1.APIResourceList, _ error) {
+	for version, kinds := range map[string]string{
+		"v1":                     "Pod Secret ConfigMap ServiceAccount Event",
+		"apps/v1":                "Deployment",
+		"coordination.k8s.io/v1": "Lease",
+		"networking.k8s.io/v1":   "Ingress",
+		"holdfast.dev/v1alpha1":  "WatchRule GitOpsSource",
+	} {
+		group := &metav1.APIResourceList{GroupVersion: version}
+		for kind := range strings.FieldsSeq(kinds) {
+			group.APIResources = append(group.APIResources, metav1.APIResource{Kind: kind, Verbs: []string{"list", "delete"}})
+		}
+		served = append(served, group)
+	}
+	return served, nil
 }
 
 func (w *world) add(objects ...client.Object) {
