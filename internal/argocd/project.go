@@ -12,13 +12,36 @@ type AppProject struct {
 	Spec ProjectSpec `json:"spec"`
 }
 
-// ProjectSpec says where and when the Applications of a project may be synced.
+// ProjectSpec says what the Applications of a project may sync, where and when.
 type ProjectSpec struct {
 	Destinations []Destination `json:"destinations,omitempty"` // each field is a pattern
 	SyncWindows  []SyncWindow  `json:"syncWindows,omitempty"`
 
+	SourceNamespaces   []string             `json:"sourceNamespaces,omitempty"`
+	OnlyScopedClusters bool                 `json:"permitOnlyProjectScopedClusters,omitempty"`
+	Accounts           []DestinationAccount `json:"destinationServiceAccounts,omitempty"`
+
+	ClusterAllowed    []ResourcePattern `json:"clusterResourceWhitelist,omitempty"`
+	ClusterDenied     []ResourcePattern `json:"clusterResourceBlacklist,omitempty"`
+	NamespacedAllowed []ResourcePattern `json:"namespaceResourceWhitelist,omitzero"` // nil: all; empty: none
+	NamespacedDenied  []ResourcePattern `json:"namespaceResourceBlacklist,omitempty"`
+
 	SignatureKeys   []SignatureKey   `json:"signatureKeys,omitempty"`
 	SourceIntegrity *SourceIntegrity `json:"sourceIntegrity,omitempty"`
+}
+
+// DestinationAccount is the service account that Argo CD impersonates for the destinations that match two globs.
+type DestinationAccount struct {
+	Server    string `json:"server"`
+	Namespace string `json:"namespace"`
+	Account   string `json:"defaultServiceAccount"` // NAME or NAMESPACE:NAME
+}
+
+// ResourcePattern selects objects by globs.
+type ResourcePattern struct {
+	Group string `json:"group"`
+	Kind  string `json:"kind"`
+	Name  string `json:"name,omitempty"`
 }
 
 // SyncWindow is a recurring time in which syncs are allowed or denied.

@@ -1,10 +1,6 @@
 package argocd
 
-import (
-	"strings"
-
-	"github.com/gobwas/glob"
-)
+import "strings"
 
 // SignatureKey is an OpenPGP key that may sign the commits of a project.
 type SignatureKey struct {
@@ -56,8 +52,7 @@ func (p GitPolicy) selects(url string) bool {
 	selected := false
 	for _, repo := range p.Repos {
 		pattern, excludes := strings.CutPrefix(repo.URL, "!")
-		g, err := glob.Compile(pattern)
-		if err != nil || !g.Match(url) {
+		if !Matches(pattern, url) {
 			continue
 		}
 		if excludes {

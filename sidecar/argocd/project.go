@@ -3,11 +3,8 @@ package argocd
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gobwas/glob"
 
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -44,11 +41,8 @@ type Namespaces struct {
 // A regular expression that Go cannot read, such as one with a lookahead, contains all namespaces.
 func (n Namespaces) Contains(namespace string) bool {
 	return namespace == n.Home || slices.ContainsFunc(n.Others, func(pattern string) bool {
-		if len(pattern) < 2 || !strings.HasPrefix(pattern, "/") || !strings.HasSuffix(pattern, "/") {
-			return matches(pattern, namespace)
-		}
-		expression, err := regexp.Compile(pattern[1 : len(pattern)-1])
-		return err != nil || expression.MatchString(namespace)
+		matches, err := argocd.MatchesNamespace(pattern, namespace)
+		return err != nil || matches
 	})
 }
 
@@ -62,41 +56,10 @@ func forbiddenObject(project *argocd.AppProject, a *argocd.Application) string {
 		if r.Status == "" || r.Namespace == "" || r.Namespace == a.Spec.Destination.Namespace {
 			continue
 		}
-		if project == nil || !permits(project, cmp.Or(a.Spec.Destination.Name, "in-cluster"), r.Namespace) {
+		if project == nil || !project.PermitsDestination(r.Namespace) {
 			return fmt.Sprintf("it has %s %s/%s, and spec.destinations of project %s does not permit that namespace",
 				r.Kind, r.Namespace, r.Name, cmp.Or(a.Spec.Project, "default"))
 		}
 	}
 	return ""
-}
-
-// permits reports whether project permits a namespace of Argo CD's own cluster, which has that name. One destination must
-// match, and none may exclude the namespace.
-func permits(project *argocd.AppProject, cluster, namespace string) bool {
-	permitted := false
-	for _, d := range project.Spec.Destinations {
-		if !admits(d.Server, argocd.ThisCluster) && !admits(d.Name, cluster) {
-			continue
-		}
-		switch {
-		case admits(d.Namespace, namespace):
-			permitted = true
-		case strings.HasPrefix(d.Namespace, "!"):
-			return false
-		}
-	}
-	return permitted
-}
-
-// admits is matches for a pattern of a destination, which a leading ! negates.
-func admits(pattern, name string) bool {
-	if excluded, ok := strings.CutPrefix(pattern, "!"); ok {
-		return !matches(excluded, name)
-	}
-	return matches(pattern, name)
-}
-
-func matches(pattern, name string) bool {
-	g, err := glob.Compile(pattern)
-	return err == nil && g.Match(name)
 }

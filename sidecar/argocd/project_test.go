@@ -89,6 +89,7 @@ func TestAPlanReadsNoNamespaceThatTheProjectDoesNotPermit(t *testing.T) {
 		{"one of another cluster does not count", "bank", []to{{Server: "https://prod.example", Namespace: "*"}}, false},
 		{"an exclusion wins", "bank", []to{{Server: "*", Namespace: "*"}, {Server: "*", Namespace: "!bank"}}, false},
 		{"and permits all else", "bank", []to{{Server: "*", Namespace: "!kube-system"}}, true},
+		{"an exclusion of the cluster wins", "bank", []to{{Server: "*", Namespace: "*"}, {Name: "!in-cluster", Namespace: "bank"}}, false},
 	} {
 		t.Run(row.rule, func(t *testing.T) {
 			object := argocd.ResourceStatus{Resource: argocd.Resource{Kind: "Secret", Namespace: row.namespace, Name: "key"}, Status: argocd.OutOfSync}

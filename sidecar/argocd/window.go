@@ -78,7 +78,7 @@ func selects(w argocd.SyncWindow, a *argocd.Application) bool {
 	check := func(patterns []string, names ...string) {
 		if len(patterns) > 0 {
 			results = append(results, slices.ContainsFunc(patterns, func(pattern string) bool {
-				return slices.ContainsFunc(names, func(name string) bool { return matches(pattern, name) })
+				return slices.ContainsFunc(names, func(name string) bool { return argocd.Matches(pattern, name) })
 			}))
 		}
 	}

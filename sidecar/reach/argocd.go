@@ -91,7 +91,7 @@ func (a *application) Get(ctx context.Context, o v1alpha1.EditedObject) (*Object
 		return nil, errNoReleases
 	case excludes(a.project.Settings, o.ObjectReference):
 		return nil, refused("the settings of Argo CD exclude its kind")
-	case !a.project.permits(o.ObjectReference):
+	case !a.project.PermitsObject(o.ObjectReference):
 		return nil, refused("project %s does not permit its kind or namespace", a.project.Name)
 	}
 	live, err := readEdited(ctx, a.client, o)

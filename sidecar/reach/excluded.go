@@ -39,5 +39,5 @@ func excludes(settings map[string]string, o v1alpha1.ObjectReference) bool {
 }
 
 func matchesOne(patterns []string, name string) bool {
-	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return matches(pattern, name) })
+	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return argocd.Matches(pattern, name) })
 }

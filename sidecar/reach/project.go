@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
-	"github.com/gobwas/glob"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -23,34 +21,8 @@ import (
 
 // project has what limits the syncs of an Application. Argo CD enforces that itself, so the API server would not stop the holder.
 type project struct {
-	metav1.ObjectMeta `json:"metadata"`
-	Spec              projectSpec `json:"spec"`
-
-	Settings map[string]string `json:"-"` // the data of argocd-cm
-}
-
-type projectSpec struct {
-	SourceNamespaces   []string             `json:"sourceNamespaces"`
-	Destinations       []argocd.Destination `json:"destinations"`
-	OnlyScopedClusters bool                 `json:"permitOnlyProjectScopedClusters"`
-	Accounts           []destinationAccount `json:"destinationServiceAccounts"`
-
-	ClusterAllowed    []resourcePattern `json:"clusterResourceWhitelist"`
-	ClusterDenied     []resourcePattern `json:"clusterResourceBlacklist"`
-	NamespacedAllowed []resourcePattern `json:"namespaceResourceWhitelist"` // nil: all
-	NamespacedDenied  []resourcePattern `json:"namespaceResourceBlacklist"`
-}
-
-type destinationAccount struct {
-	Server    string `json:"server"`
-	Namespace string `json:"namespace"`
-	Account   string `json:"defaultServiceAccount"` // NAME or NAMESPACE:NAME
-}
-
-type resourcePattern struct {
-	Group string `json:"group"`
-	Kind  string `json:"kind"`
-	Name  string `json:"name"`
+	argocd.AppProject
+	Settings map[string]string // the data of argocd-cm
 }
 
 // readProject returns the project of a, with the rules of the global projects that select it.
@@ -80,7 +52,7 @@ func readProject(ctx context.Context, c client.Client, home string, a *argocd.Ap
 		if err != nil {
 			return nil, err
 		}
-		p.Spec.inherit(global.Spec)
+		p.Spec.Inherit(global.Spec)
 	}
 	return p, nil
 }
@@ -95,16 +67,7 @@ func readOneProject(ctx context.Context, c client.Client, home, name string) (*p
 		return nil, fmt.Errorf("read project %s: %w", name, err)
 	}
 	p := &project{}
-	return p, runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, p)
-}
-
-func (s *projectSpec) inherit(global projectSpec) {
-	s.Destinations = append(s.Destinations, global.Destinations...)
-	s.Accounts = append(s.Accounts, global.Accounts...)
-	s.ClusterAllowed = append(s.ClusterAllowed, global.ClusterAllowed...)
-	s.ClusterDenied = append(s.ClusterDenied, global.ClusterDenied...)
-	s.NamespacedAllowed = append(s.NamespacedAllowed, global.NamespacedAllowed...)
-	s.NamespacedDenied = append(s.NamespacedDenied, global.NamespacedDenied...)
+	return p, runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &p.AppProject)
 }
 
 // admits reports whether Argo CD would sync a at all. Only a Secret says which clusters are scoped to a project.
@@ -112,40 +75,7 @@ func (p *project) admits(a *argocd.Application) bool {
 	if p.Spec.OnlyScopedClusters || p.Settings["cluster.inClusterEnabled"] == "false" {
 		return false
 	}
-	mayUse := a.Namespace == p.Namespace ||
-		slices.ContainsFunc(p.Spec.SourceNamespaces, func(pattern string) bool { return matches(pattern, a.Namespace) })
-	return mayUse && p.permitsNamespace(a.Spec.Destination.Namespace)
-}
-
-// permits reports whether a sync may write o.
-func (p *project) permits(o v1alpha1.ObjectReference) bool {
-	in := func(patterns []resourcePattern) bool {
-		return slices.ContainsFunc(patterns, func(r resourcePattern) bool {
-			return matches(r.Group, o.Group) && matches(r.Kind, o.Kind) && matches(cmp.Or(r.Name, "*"), o.Name)
-		})
-	}
-	if o.Namespace == "" {
-		return in(p.Spec.ClusterAllowed) && !in(p.Spec.ClusterDenied)
-	}
-	allowed := p.Spec.NamespacedAllowed == nil || in(p.Spec.NamespacedAllowed)
-	return allowed && !in(p.Spec.NamespacedDenied) && p.permitsNamespace(o.Namespace)
-}
-
-// permitsNamespace reports whether a destination has the namespace of this cluster, and none excludes either of them.
-func (p *project) permitsNamespace(namespace string) bool {
-	permitted := false
-	for _, d := range p.Spec.Destinations {
-		hasCluster := selects(d.Server, argocd.ThisCluster) || selects(d.Name, "in-cluster")
-		hasNamespace := selects(d.Namespace, namespace)
-		excludesClusters := strings.HasPrefix(d.Server, "!") || strings.HasPrefix(d.Name, "!")
-		switch {
-		case hasCluster && hasNamespace:
-			permitted = true
-		case hasCluster && strings.HasPrefix(d.Namespace, "!"), hasNamespace && excludesClusters:
-			return false
-		}
-	}
-	return permitted
+	return p.PermitsApplicationsIn(a.Namespace) && p.PermitsDestination(a.Spec.Destination.Namespace)
 }
 
 // userFor returns the user that Argo CD impersonates for a, or "" if it syncs as itself.
@@ -156,7 +86,7 @@ func (p *project) userFor(a *argocd.Application) (string, error) {
 	namespace := a.Spec.Destination.Namespace
 	for _, d := range p.Spec.Accounts {
 		switch {
-		case !matches(d.Server, argocd.ThisCluster) || !matches(d.Namespace, namespace):
+		case !argocd.Matches(d.Server, argocd.ThisCluster) || !argocd.Matches(d.Namespace, namespace):
 		case strings.Contains(d.Account, ":"):
 			return "system:serviceaccount:" + d.Account, nil
 		default:
@@ -179,15 +109,4 @@ func (p *project) trackerOf(live metav1.Object, o v1alpha1.ObjectReference) trac
 		return ""
 	}
 	return m.Application
-}
-
-// selects is matches for a pattern that a leading ! negates.
-func selects(pattern, name string) bool {
-	pattern, negated := strings.CutPrefix(pattern, "!")
-	return matches(pattern, name) != negated
-}
-
-func matches(pattern, name string) bool {
-	g, err := glob.Compile(pattern)
-	return err == nil && g.Match(name)
 }

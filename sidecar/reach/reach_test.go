@@ -179,3 +179,20 @@ live:
 		{"a cluster-scoped kind", "namespace: b, ", "", "refused"},
 	})
 }
+
+func TestObjectsOfAnApplicationInATeamsNamespace(t *testing.T) {
+	check(t, `
+application: {metadata: {name: apps, namespace: team-a}, spec: {destination: {name: in-cluster, namespace: b}}}
+request: {kind: Service, version: v1, namespace: b, name: web, uid: u}
+live:
+- {apiVersion: v1, kind: ConfigMap, metadata: {name: argocd-cm}}
+- {apiVersion: argoproj.io/v1alpha1, kind: AppProject, metadata: {name: default, namespace: argocd},
+   spec: {sourceNamespaces: ["PATTERN"], destinations: [{server: "*", namespace: "*"}]}}
+- {apiVersion: v1, kind: Service, metadata: {name: web, uid: u, annotations: {argocd.argoproj.io/tracking-id: "team-a_apps:/Service:b/web"}}}
+`, []row{
+		{"a glob permits the namespace", "PATTERN", "team-*", "ClientSide"},
+		{"a regular expression permits the namespace", "PATTERN", "/^team-.*$/", "ClientSide"},
+		{"a regular expression for other namespaces", "PATTERN", "/^team-[0-9]$/", "refused"},
+		{"a regular expression that Go cannot read permits nothing", "PATTERN", "/^(?!team-a)/", "refused"},
+	})
+}

@@ -1,0 +1,83 @@
+package argocd
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gobwas/glob"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// Inherit adds the rules of a global project that limit what a sync may write.
+func (s *ProjectSpec) Inherit(global ProjectSpec) {
+	s.Destinations = append(s.Destinations, global.Destinations...)
+	s.Accounts = append(s.Accounts, global.Accounts...)
+	s.ClusterAllowed = append(s.ClusterAllowed, global.ClusterAllowed...)
+	s.ClusterDenied = append(s.ClusterDenied, global.ClusterDenied...)
+	s.NamespacedAllowed = append(s.NamespacedAllowed, global.NamespacedAllowed...)
+	s.NamespacedDenied = append(s.NamespacedDenied, global.NamespacedDenied...)
+}
+
+// PermitsApplicationsIn reports whether the Applications of a namespace may use the project. A regular expression that Go
+// cannot read permits none, because the answer lets the holder write with Argo CD's rights.
+func (p *AppProject) PermitsApplicationsIn(namespace string) bool {
+	return namespace == p.Namespace || slices.ContainsFunc(p.Spec.SourceNamespaces, func(pattern string) bool {
+		matches, err := MatchesNamespace(pattern, namespace)
+		return err == nil && matches
+	})
+}
+
+// PermitsObject reports whether a sync may write o.
+func (p *AppProject) PermitsObject(o v1alpha1.ObjectReference) bool {
+	in := func(patterns []ResourcePattern) bool {
+		return slices.ContainsFunc(patterns, func(r ResourcePattern) bool {
+			return Matches(r.Group, o.Group) && Matches(r.Kind, o.Kind) && Matches(cmp.Or(r.Name, "*"), o.Name)
+		})
+	}
+	if o.Namespace == "" {
+		return in(p.Spec.ClusterAllowed) && !in(p.Spec.ClusterDenied)
+	}
+	allowed := p.Spec.NamespacedAllowed == nil || in(p.Spec.NamespacedAllowed)
+	return allowed && !in(p.Spec.NamespacedDenied) && p.PermitsDestination(o.Namespace)
+}
+
+// PermitsDestination reports whether a destination has the namespace of Argo CD's own cluster, and none excludes either of them.
+func (p *AppProject) PermitsDestination(namespace string) bool {
+	permitted := false
+	for _, d := range p.Spec.Destinations {
+		hasCluster := matchesDestination(d.Server, ThisCluster) || matchesDestination(d.Name, "in-cluster")
+		hasNamespace := matchesDestination(d.Namespace, namespace)
+		excludesClusters := strings.HasPrefix(d.Server, "!") || strings.HasPrefix(d.Name, "!")
+		switch {
+		case hasCluster && hasNamespace:
+			permitted = true
+		case hasCluster && strings.HasPrefix(d.Namespace, "!"), hasNamespace && excludesClusters:
+			return false
+		}
+	}
+	return permitted
+}
+
+// matchesDestination reports whether a name fits a glob that a leading ! negates.
+func matchesDestination(pattern, name string) bool {
+	pattern, negated := strings.CutPrefix(pattern, "!")
+	return Matches(pattern, name) != negated
+}
+
+// MatchesNamespace reports whether a namespace fits a glob, or a regular expression between slashes. It returns an error if Go
+// cannot read the expression. Argo CD can read more, such as a lookahead.
+func MatchesNamespace(pattern, namespace string) (bool, error) {
+	if len(pattern) < 2 || !strings.HasPrefix(pattern, "/") || !strings.HasSuffix(pattern, "/") {
+		return Matches(pattern, namespace), nil
+	}
+	return regexp.MatchString(pattern[1:len(pattern)-1], namespace)
+}
+
+// Matches reports whether a name fits a glob of Argo CD. An invalid glob matches nothing.
+func Matches(pattern, name string) bool {
+	g, err := glob.Compile(pattern)
+	return err == nil && g.Match(name)
+}
