@@ -23,20 +23,17 @@ import (
 const handOverAgainAfter = 10 * time.Minute
 
 // Fields changes who owns the fields of the objects of releases, for one GitTarget. It is safe for concurrent use.
+// It is needed only if the trigger lacks onTakeBack: Remove, or if its holder cannot write the objects, as in another cluster.
 type Fields struct {
 	forbidden sync.Map // of a namespace to the time.Time when the API server has last forbidden that
 }
 
-// HandOver leaves to helm-controller the fields of a live object that it shares with editors. The first time that
-// gitmirror lacks the right in a namespace, it returns a Notice.
+// HandOver leaves to helm-controller the fields of a live object that it shares with editors. managed are the new
+// managedFields, from capture.Editors.HandedToHelm. The first time that gitmirror lacks the right in a namespace, it returns a Notice.
 func (f *Fields) HandOver(ctx context.Context, in *cluster.Cluster, resource schema.GroupVersionResource, live *unstructured.Unstructured,
-	editors capture.Editors,
+	managed []any,
 ) ([]target.Notice, error) {
 	if f.waits(live) {
-		return nil, nil
-	}
-	managed, shared := editors.HandedToHelm(live)
-	if !shared {
 		return nil, nil
 	}
 	err := setManagedFields(ctx, in, resource, live, managed)
