@@ -1,7 +1,6 @@
 package mirror
 
 import (
-	"context"
 	"reflect"
 	"slices"
 	"time"
@@ -23,24 +22,6 @@ type listing struct {
 	commit    string
 	settings  render.Settings
 	resources []target.Resource
-}
-
-// sample calls f for each target, one at a time, again and again until ctx is done.
-func (m *Mirror) sample(ctx context.Context, f func(*running)) {
-	tick := time.NewTicker(sampleEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		for _, r := range m.all() {
-			if ctx.Err() == nil {
-				f(r)
-			}
-		}
-	}
 }
 
 // listFiles lists the files of a target again if they may have changed.

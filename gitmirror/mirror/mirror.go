@@ -60,7 +60,7 @@ type Options struct {
 	ProofKey func(context.Context) (branch.ProofKey, error)
 	// Backup may be nil. Then no watch resumes.
 	Backup Backup
-	// Changed is called for each target whose State may have changed. It may block.
+	// Changed is called for each target whose State may have changed. It may block. Calls for different targets may overlap.
 	Changed func(ctx context.Context, target types.NamespacedName)
 	// Refused is called once for each edit that cannot be written to Git. It may block.
 	Refused func(ctx context.Context, name types.NamespacedName, n target.Notice)
@@ -89,6 +89,7 @@ type Mirror struct {
 	workers sync.WaitGroup // of the branches, and of the inspections
 
 	inspecting *semaphore.Weighted // the targets that inspect releases
+	reading    *semaphore.Weighted // the targets whose folders readFolder renders
 
 	mu       sync.RWMutex // of the lists of parts; the state of a part is its own
 	stopping bool
@@ -115,6 +116,7 @@ func New(o Options) *Mirror {
 
 		workersIn:  map[string]int{},
 		inspecting: semaphore.NewWeighted(inspectAtOnce),
+		reading:    semaphore.NewWeighted(rendersAtOnce),
 	}
 }
 
@@ -128,11 +130,11 @@ func (m *Mirror) planner(target types.NamespacedName) writeback.Planner {
 // authors, pushes them, and returns when all parts have ended.
 func (m *Mirror) Start(ctx context.Context) error {
 	var teller sync.WaitGroup
-	teller.Go(func() { m.tell(ctx) })
-	teller.Go(func() { m.sample(ctx, (*running).listFiles) })
-	teller.Go(func() { m.sample(ctx, func(r *running) { r.scan(ctx) }) }) // a scan may take many builds, so nothing waits for it
-	teller.Go(func() { m.sample(ctx, func(r *running) { r.tick(ctx) }) })
-	teller.Go(func() { m.sample(ctx, (*running).reportPins) })
+	teller.Go(func() { serve(m.news, noLimit, func(n news) { m.tell(ctx, n) }) })
+	teller.Go(func() { repeat(ctx, sampleEvery, m.all, (*running).listFiles) })
+	teller.Go(func() { repeat(ctx, sampleEvery, m.all, func(r *running) { r.scan(ctx) }) }) // a scan may take many builds, so nothing waits for it
+	teller.Go(func() { repeat(ctx, sampleEvery, m.all, func(r *running) { r.tick(ctx) }) })
+	teller.Go(func() { repeat(ctx, sampleEvery, m.all, (*running).reportPins) })
 	teller.Go(func() {
 		_ = wait.PollUntilContextCancel(ctx, sweepEvery, false, func(ctx context.Context) (bool, error) { // only ctx ends it
 			if err := m.sweep(ctx); err != nil {

@@ -25,25 +25,23 @@ func (m *Mirror) Recheck() { m.news.Add(news{all: true}) }
 // WatchTurned says that the status of a watch has changed. It does not block.
 func (m *Mirror) WatchTurned(scope watch.Scope) { m.news.Add(news{watch: scope}) }
 
-// tell works through the news until their queue is shut down. It does not call Changed after ctx is done.
-func (m *Mirror) tell(ctx context.Context) {
-	for n, closed := m.news.Get(); !closed; n, closed = m.news.Get() {
-		switch {
-		case n == news{}:
-			m.reap(time.Now())
-		case n.target.Name == "":
-			for _, name := range m.concerned(n) {
-				m.news.Add(news{target: name})
-			}
-		default:
-			if r := m.running(n.target); r != nil {
-				r.look(context.WithoutCancel(ctx))
-			}
-			if ctx.Err() == nil {
-				m.opts.Changed(ctx, n.target)
-			}
+// tell handles one item of the news. It may wait for the Events and builds of a target, so the news of other targets need other
+// goroutines. It does not call Changed after ctx is done.
+func (m *Mirror) tell(ctx context.Context, n news) {
+	switch {
+	case n == news{}:
+		m.reap(time.Now())
+	case n.target.Name == "":
+		for _, name := range m.concerned(n) {
+			m.news.Add(news{target: name})
 		}
-		m.news.Done(n)
+	default:
+		if r := m.running(n.target); r != nil {
+			r.look(context.WithoutCancel(ctx))
+		}
+		if ctx.Err() == nil {
+			m.opts.Changed(ctx, n.target)
+		}
 	}
 }
 
@@ -90,7 +88,9 @@ func (r *running) readFolder() {
 	read := target.FolderRead{Tip: snap.Tip, Listed: t.Versioned()}
 	_, read.Unfit = r.commits(t).Hashes(snap.Tip)
 	if read.Unfit == nil && read.Listed {
+		_ = r.mirror.reading.Acquire(context.Background(), 1) // only the end of a context fails it
 		read.Objects, read.Unfit = r.commits(t).Objects(snap.Tip)
+		r.mirror.reading.Release(1)
 	}
 	if errors.Is(read.Unfit, render.ErrFetching) {
 		time.AfterFunc(fetchPoll, func() { r.mirror.news.Add(news{target: r.name}) })

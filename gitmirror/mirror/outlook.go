@@ -32,7 +32,7 @@ type Adviser struct {
 type lookout struct {
 	*running
 	outlook atomic.Pointer[outlook] // nil until the first is ready
-	rests   time.Time               // until when no new one is made; only Start uses it
+	rests   time.Time               // until when no new one is made; only refresh uses it
 }
 
 // outlook is what is prepared for the warnings of a target. It is never changed.
@@ -52,20 +52,12 @@ func (m *Mirror) Adviser(changed func()) *Adviser {
 
 // Start keeps the outlooks up to date until ctx ends.
 func (a *Adviser) Start(ctx context.Context) error {
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
+	repeat(ctx, lookEvery, a.listTargets, func(l *lookout) {
+		if l.refresh() {
+			a.changed()
 		}
-		for _, l := range a.listTargets() {
-			if ctx.Err() == nil && l.refresh() {
-				a.changed()
-			}
-		}
-	}
+	})
+	return nil
 }
 
 // listTargets gives each present target a lookout, and returns them all.
