@@ -96,7 +96,7 @@ type undoing struct {
 	client    client.Client
 	namespace string
 	gitTarget client.ObjectKey // without a name until it is found
-	prepares  bool             // an apply restores the objects, and the holder does not hand their fields over
+	handOver  undo.HandOver    // zero if the holder hands the fields over, or if the command writes the old values
 }
 
 // run takes back an edit of an object, or the commit of the flags if kind is empty.
@@ -133,8 +133,7 @@ func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err e
 	case u.holderTakesBack(ctx, target):
 		live.LeaveToHolder()
 	case asked.PublicKey == "":
-		u.prepares = true
-		if err := live.Check(target.Status, plan.Commit); err != nil {
+		if u.handOver, err = live.PlanHandOver(target.Status, plan.Commit); err != nil {
 			return err
 		}
 	}
@@ -232,10 +231,8 @@ func (u *undoing) plan(ctx context.Context, asked v1alpha1.UndoRequest) (_ *v1al
 func (u *undoing) takeBack(ctx context.Context, asked v1alpha1.UndoRequest, live undo.Objects) error {
 	ctx, cancel := u.bounded(ctx)
 	defer cancel()
-	if u.prepares {
-		if err := live.Prepare(ctx, u.client); err != nil {
-			printLine(u.errs, "Warning: "+err.Error())
-		}
+	if err := u.handOver.Perform(ctx, u.client); err != nil {
+		printLine(u.errs, "Warning: "+err.Error())
 	}
 	r, err := u.request(ctx, asked)
 	if err != nil {

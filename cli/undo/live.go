@@ -6,7 +6,6 @@ package undo
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -100,16 +99,11 @@ func beginning(value any) string {
 	return text
 }
 
-// LeaveToHolder says that the holder does what Check and Prepare are for, and forces upgrades.
+// LeaveToHolder notes that the holder hands the fields over and forces upgrades, because the trigger has onTakeBack: Remove.
 func (all Objects) LeaveToHolder() {
 	for i := range all {
 		all[i].byHolder = true
 	}
-}
-
-// Prepare changes the owners of fields before the undo is asked for. After an error, its apply may fail.
-func (all Objects) Prepare(ctx context.Context, c client.Client) error {
-	return errors.Join(all.handToFlux(ctx, c), all.handToHelm(ctx, c))
 }
 
 // Finish has the objects restored, and waits for that. applied is false if no trigger applies the undo, so that its time is not known.
@@ -202,6 +196,7 @@ func (o editedObject) unrestored(live *unstructured.Unstructured) string {
 }
 
 // removeAdded removes the object or the fields that the edit has added, unless they have changed since the user saw them.
+// Without onTakeBack: Remove, an apply leaves them. With that setting it still leaves some, such as a created object that forbids pruning.
 func (o editedObject) removeAdded(ctx context.Context, c client.Client, say func(string)) error {
 	live, err := access.Live(ctx, c, o.Object)
 	if err != nil || live == nil || o.before == nil || live.GetUID() != o.before.GetUID() || live.GetDeletionTimestamp() != nil {
@@ -219,7 +214,7 @@ func (o editedObject) removeAdded(ctx context.Context, c client.Client, say func
 	if len(removed) == 0 {
 		return nil
 	}
-	err = c.Patch(ctx, tidied, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1alpha1.UndoFieldManager))
+	err = patchIfUnchanged(ctx, c, live, tidied)
 	if err == nil && tidied.GetResourceVersion() != live.GetResourceVersion() {
 		say(fmt.Sprintf("Removed %s of %s, which the apply had left.", strings.Join(removed, ", "), name))
 	}

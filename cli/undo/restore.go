@@ -22,6 +22,11 @@ import (
 
 const asUndo = client.FieldOwner(v1alpha1.UndoFieldManager)
 
+// patchIfUnchanged writes the difference between live and want. It returns a conflict if the object has changed since live was read.
+func patchIfUnchanged(ctx context.Context, c client.Client, live, want *unstructured.Unstructured) error {
+	return c.Patch(ctx, want, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), asUndo)
+}
+
 // Accept takes the old values of a dry run, and reports whether the command may write them. They must be about the planned objects.
 // Each of those must be the named object, or share its Helm values. If named is nil, each must be in the user's namespace.
 func (all Objects) Accept(writes []undo.Write, namespace string, named *v1alpha1.ObjectReference) bool {
@@ -111,7 +116,7 @@ func (o editedObject) restore(ctx context.Context, c client.Client, say func(str
 		unchanged := client.Preconditions{UID: new(live.GetUID()), ResourceVersion: new(live.GetResourceVersion())}
 		err = c.Delete(ctx, live, unchanged, client.PropagationPolicy("Background"))
 	default:
-		err = c.Patch(ctx, want, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), asUndo)
+		err = patchIfUnchanged(ctx, c, live, want)
 	}
 	if err == nil {
 		say(fmt.Sprintf("%sd %s.", o.Action, object.Referred(o.Object)))
@@ -165,5 +170,5 @@ func (o editedObject) returnFields(ctx context.Context, c client.Client) error {
 	}
 	returned := live.DeepCopy()
 	returned.SetManagedFields(managed)
-	return c.Patch(ctx, returned, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), asUndo)
+	return patchIfUnchanged(ctx, c, live, returned)
 }
