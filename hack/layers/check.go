@@ -55,6 +55,7 @@ func Check(root string, rules Rules) ([]string, error) {
 		}
 	}
 	breaches = append(breaches, rules.linked(imported)...)
+	breaches = append(breaches, rules.ordered(imported)...)
 	slices.Sort(breaches)
 	return breaches, nil
 }

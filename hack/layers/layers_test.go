@@ -74,6 +74,12 @@ func TestARuleBites(t *testing.T) {
 			`package hold; import _ "github.com/fluxcd/pkg/apis/meta"`, "knows neither Flux nor Argo CD"},
 		{"the package of an applier may", "sidecar/flux/a.go",
 			`package flux; import _ "github.com/fluxcd/pkg/apis/meta"`, ""},
+		{"a folder may import an earlier one", "gitmirror/apply/run/a.go",
+			`package run; import _ "example.test/tree/gitmirror/ledger/trailer"`, ""},
+		{"a folder may not import a later one", "gitmirror/ledger/trailer/a.go",
+			`package trailer; import _ "example.test/tree/gitmirror/apply/run"`, "ledger comes before apply"},
+		{"a new folder needs a place in the order", "internal/fresh/a.go",
+			`package fresh; import _ "fmt"`, "put a new package below"},
 		{"a test may import anything", "sidecar/hold/a_test.go",
 			`package hold; import _ "net/http"`, ""},
 		{"a folder is named for what is inside", "internal/util/a.go",
@@ -105,12 +111,12 @@ func TestARuleBites(t *testing.T) {
 
 func TestTheHolderMayNotLinkHelmThroughOtherPackages(t *testing.T) {
 	root := t.TempDir()
-	write(t, root, "sidecar/main.go", `package main; import _ "`+Holdfast.Module+`/internal/gate/observe"`)
-	write(t, root, "gitmirror/main.go", `package main; import _ "`+Holdfast.Module+`/internal/gate/observe"`)
-	write(t, root, "internal/gate/observe/a.go", `package observe; import _ "`+Holdfast.Module+`/internal/helm/chart"`)
+	write(t, root, "sidecar/main.go", `package main; import _ "`+Holdfast.Module+`/internal/helm/values"`)
+	write(t, root, "gitmirror/main.go", `package main; import _ "`+Holdfast.Module+`/internal/helm/values"`)
+	write(t, root, "internal/helm/values/a.go", `package values; import _ "`+Holdfast.Module+`/internal/helm/chart"`)
 	write(t, root, "internal/helm/chart/a.go", `package chart; import _ "helm.sh/helm/v4/pkg/engine"`)
 	breaches, err := Check(root, Holdfast.withoutCores())
-	want := "sidecar may not link helm.sh: sidecar imports internal/gate/observe imports internal/helm/chart imports helm.sh/helm/v4/pkg/engine"
+	want := "sidecar may not link helm.sh: sidecar imports internal/helm/values imports internal/helm/chart imports helm.sh/helm/v4/pkg/engine"
 	if err != nil || strings.Join(breaches, "\n") != want {
 		t.Errorf("got %q, %v, want %q", breaches, err, want)
 	}

@@ -28,6 +28,9 @@ type Rules struct {
 	// named may import any. The longest name that fits counts.
 	Parts map[string][]string
 
+	// Order maps a part to all its folders. The packages in and below a folder may not import a later folder.
+	Order map[string][]string
+
 	// MayNotLink map a program's folder to an import path that it may not reach, not even through other packages of this module.
 	MayNotLink map[string]string
 
@@ -188,6 +191,16 @@ var Holdfast = Rules{
 		"hack":      {},
 
 		"hack/reference": {"internal/status/editstate"},
+	},
+	Order: map[string][]string{
+		"gitmirror": {
+			"watch", "audit", "capture", "authors", "cluster", "pullrequest", "ledger", "target",
+			"warning", "helm", "apply", "undo", "branch", "conditions", "mirror", "controller",
+		},
+		"internal": {
+			"program", "object", "status", "report", "repourl", "remote", "ownership", "argocd", "applier", "binding",
+			"keep", "undo", "yamledit", "kustomize", "render", "writeback", "gitstore", "forge", "helm", "gate",
+		},
 	},
 	MayNotLink: map[string]string{"gitmirror": "helm.sh/helm/v4/pkg/action", "injector": "helm.sh", "sidecar": "helm.sh"},
 	BadNames:   []string{"common", "helpers", "misc", "shared", "util", "utils"},
