@@ -19,13 +19,11 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
-const (
-	fluxFieldManager = "kustomize-controller"
-	fluxApplyPolicy  = "kustomize.toolkit.fluxcd.io/ssa" // with Merge, Flux leaves the fields of kubectl alone
-)
+const fluxApplyPolicy = "kustomize.toolkit.fluxcd.io/ssa" // with Merge, Flux leaves the fields of kubectl alone
 
 // HandOver gives edited fields to the applier, so that the apply of an undo can replace them. The zero HandOver does nothing.
 type HandOver struct {
@@ -71,7 +69,7 @@ func fluxTakesOver(live *unstructured.Unstructured) bool {
 		return false
 	}
 	return slices.ContainsFunc(live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
-		return e.Manager == fluxFieldManager && e.Operation == metav1.ManagedFieldsOperationApply
+		return e.Manager == writers.KustomizeController && e.Operation == metav1.ManagedFieldsOperationApply
 	})
 }
 
@@ -84,7 +82,7 @@ func replaceKubectl(ctx context.Context, c client.Client, ref v1alpha1.ObjectRef
 		{Name: "kubectl", OperationType: metav1.ManagedFieldsOperationApply},
 		{Name: "kubectl", OperationType: metav1.ManagedFieldsOperationUpdate},
 	}
-	operations, err := ssa.PatchReplaceFieldsManagers(live, kubectl, fluxFieldManager)
+	operations, err := ssa.PatchReplaceFieldsManagers(live, kubectl, writers.KustomizeController)
 	if len(operations) == 0 {
 		return err
 	}
