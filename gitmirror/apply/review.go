@@ -7,6 +7,7 @@ import (
 )
 
 // An apply never brings back an edit that is in review, so no apply may undo one. MaxWait does not end that wait.
+// run/protection.go decides whether an apply would undo such an edit. This file only holds the request back, and words the wait.
 
 // Review is the state of one GitTarget's pull requests.
 type Review struct {
@@ -76,8 +77,8 @@ func (s Seen) inTheWay() string {
 	return s.Protection.Obstacle
 }
 
-// waitsForReview reports whether an apply that is due waits for a pull request. behind reports whether a commit or a spec waits.
-func (s Seen) waitsForReview(behind bool) bool {
+// reportsReviewWait reports whether status.obstacle must name a pull request. behind reports whether a commit or a spec waits.
+func (s Seen) reportsReviewWait(behind bool) bool {
 	if s.inTheWay() == "" || s.Branch.Tip == "" || s.Branch.Blind || s.Branch.Suspended {
 		return false
 	}

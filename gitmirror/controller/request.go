@@ -137,7 +137,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		Request: st.Request, Clearance: orders.Clearance, Keep: orders.Keep, Obstacle: obstacle,
 		RepairPending: seen.targets.repairPending, Conditions: conditions.Trigger(t, seen.holder, seen.now),
 	}
-	if orders.Request != nil || decision.TakeBack {
+	if orders.Request != nil || decision.TakeBack { // a request that is taken back leaves the field empty
 		next.Request = orders.Request
 	}
 	next.Prefetch, next.NoticedAt = r.prefetch(seen, timing, decision)
@@ -164,7 +164,7 @@ func (r *RequestReconciler) prefetch(seen observed, timing apply.Seen, decision 
 	if source.Prefetch {
 		commit, noticedAt = apply.Prefetch(timing, decision), r.Notices.newest(seen.trigger)
 	}
-	if source.HandsOver && apply.WaitsBehindRun(timing, seen.targets.commits.Same) {
+	if source.HandsOver && apply.WaitsBehindRun(timing, seen.targets.commits.Same) { // the holder may end a health check for it
 		commit = seen.branch.Tip
 	}
 	return commit, noticedAt

@@ -48,7 +48,8 @@
 //  3. Enter it. For an edit without a commit, call setState. For a pushed edit, updatePushedState would overwrite that, so set
 //     Record.fixedState or add a case to updatePushedState.
 //  4. If it must outlive a restart, list it in views.go and load it in Open. If the next run must deal with it, add it to
-//     markOwedToRun. If it needs an Event, queue that in setState, and word it in tellNews of gitmirror/target.
+//     markOwedToRun, to Record.undeployed, and to judge in gitmirror/apply/run. If it needs an Event, queue that in setState,
+//     and word it in tellNews of gitmirror/target.
 //  5. Search for the constant of the most similar state, because the compiler finds no missing case. Most checks for single states
 //     are here, in gitmirror/target, gitmirror/apply/run, gitmirror/undo and cli/why. Others are elsewhere in gitmirror and cli,
 //     in sidecar/argocd and in sidecar/statuspage.

@@ -32,7 +32,8 @@ func (o owedToRun) isOpen() bool { return !o.last.IsZero() }
 func stampOf(at time.Time) string { return at.UTC().Format("2006-01-02T15:04:05.000000000Z") }
 
 // markOwedToRun notes that the next run must deal with an edit, if the edit reaches the branch, or becomes Undone, Superseded or
-// NotMerged. That alone starts no run. Reverted and Dropped add nothing, because the applier removes the fields that it owns.
+// NotMerged. That alone starts no run. Reverted and Dropped change nothing here: an edit that no run has had is still owed, and
+// after a run the applier owns the fields, and removes them by itself.
 func (r *Record) markOwedToRun(next v1alpha1.EditState, now time.Time) {
 	onBranch := next == v1alpha1.EditCommitted || next == v1alpha1.EditNotDeployed
 	wasOffBranch := r.Unpushed() || r.State == v1alpha1.EditInReview || r.State == v1alpha1.EditUndone

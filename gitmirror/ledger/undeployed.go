@@ -97,7 +97,7 @@ func (l *Ledger) Undeployed(refused []Record) (all []Undeployed) {
 // UnpushedAtRisk returns the Waiting edits that a write could reset before their push. stuckAt is the tip if pushes fail; then
 // all are at risk. If stuckAt is "", applies wait for the push, and only two kinds are at risk. helm-controller is not held, so
 // it may reset an edit of a HelmRelease. And if a running apply resets an edit that goes to a pull request, no later apply
-// repairs that.
+// repairs that. Each record remembers the first stuckAt that it gets, as its Base.
 func (l *Ledger) UnpushedAtRisk(stuckAt string) (all []Undeployed) {
 	for _, r := range l.In(v1alpha1.EditWaiting) {
 		r.owed.base = cmp.Or(r.owed.base, stuckAt)

@@ -115,7 +115,7 @@ func (e Attributed) fold(s *State) {
 	s.endWatched(c, byApplier)
 }
 
-// Submitted says that the shell has given the edit of a change to the branch worker, or that the change was no edit.
+// Submitted says that gitmirror/mirror has given the edit of a change to the branch worker, or that the change was no edit.
 type Submitted struct{ Change Change }
 
 func (e Submitted) fold(s *State) {

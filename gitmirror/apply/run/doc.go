@@ -1,16 +1,18 @@
 // Package run decides what a run does with each edit. A run is one apply of a Kustomization, or one sync of an Application.
 // gitmirror/apply decides when to ask for a run, and the holder performs it.
 //
-// Begin with verdict.go, where each edit gets an Action and a cause. The other files each answer one question:
+// Begin with verdict.go, where each edit gets an Action and a cause: why a run keeps, skips or deletes an object.
+// These files have the details:
 //
 //	plan.go, proof.go   Must the applier run at all?
 //	takeback.go         Does an undo, a revert or a closed pull request need a run of its own?
 //	pending.go          Can the run keep the fields of an edit that the branch lacks?
-//	protection.go       If it cannot, does it skip the object, or must it wait?
+//	protection.go       If it cannot, does it skip the object, or does a push wait, as for a pull request?
 //	release.go          Does it upgrade an edited HelmRelease, or skip it?
 //	helmfields.go       Must edited fields be kept against helm-controller?
 //	scope.go            Does it write all objects, or leave other hot-fixes alone?
 //	orders.go           How do the verdicts become status.request and status.keep of the trigger?
 //
+// seen.go has the input. handover.go, keep.go and list.go build the lists for orders.go, and generated.go serves protection.go.
 // The package writes nothing, and its answers name objects and paths, never values. If Git cannot tell, a commit counts as a push.
 package run

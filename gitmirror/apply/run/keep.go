@@ -42,9 +42,9 @@ func (p Plan) ordersToKeep(verdicts []Verdict, next nextRun, releases []v1alpha1
 		for _, verdict := range pending[o.UID] {
 			switch {
 			case !fits:
-				verdict.Action, verdict.Cause = SkipObject, "status.keep has no room for the edited fields"
+				verdict.Action, verdict.Cause = SkipObject, cannotKeepSoMany.Cause
 			case p.seen.keepFailed(o.ObjectReference):
-				verdict.Action, verdict.Cause = SkipObject, "the injector does not keep the edited fields; see status.kept"
+				verdict.Action, verdict.Cause = SkipObject, cannotKeepWithoutInjector.Cause
 			default:
 				orders.reliedOn = union(orders.reliedOn, o.ObjectReference)
 			}

@@ -112,13 +112,20 @@ func (p Plan) Endangered(orders Orders) (names []string) {
 // maxExplained is how many verdicts one line of the log has.
 const maxExplained = 20
 
-// Explain returns the verdicts for the log, such as "ConfigMap shop/web: HandOver, because the edit was taken back".
+// Explain returns the verdicts of a new request for the log, such as
+// "ConfigMap shop/web: HandOver, because the edit was taken back".
 func (p Plan) Explain(orders Orders) (lines []string) {
 	isInProtection := func(v Verdict) bool { return isPending(v.edit) && v.Action == SkipObject }
 	others := slices.DeleteFunc(slices.Clone(orders.verdicts), isInProtection)
 	verdicts := slices.Concat(cmp.Or(p.Protection, &Protection{}).verdicts, others)
 	for _, v := range verdicts[:min(len(verdicts), maxExplained)] {
 		lines = append(lines, fmt.Sprintf("%s: %s, because %s", object.Referred(v.edit.ObjectReference), v.Action, v.Cause))
+	}
+	if more := len(verdicts) - len(lines); more > 0 {
+		lines = append(lines, fmt.Sprintf("%d more edits", more))
+	}
+	if orders.Request.SpareChanged {
+		lines = append(lines, "each other object that a person has changed: SkipObject, because only edits cause the run")
 	}
 	return lines
 }

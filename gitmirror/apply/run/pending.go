@@ -10,26 +10,30 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// These verdicts are for edits that cannot be pushed, and for edits in review.
+// These are all reasons why a run cannot keep the fields of an edit that is in review or cannot be pushed. The run must then skip
+// the object. If that is impossible too, as for a deletion or after a push to the object, skipOrBlock makes it wait.
 var (
-	skipWithoutSetting = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
-	skipUnknownFields  = SkipObject.because("gitmirror does not know all edited fields of the live object")
-	skipUnknownPushes  = SkipObject.because("gitmirror cannot tell what the pushes change")
-	skipDeletion       = SkipObject.because("a deletion has no fields to keep")
-	skipReplaced       = SkipObject.because("a push adds, removes or renames the object")
-	skipHiddenPush     = SkipObject.because("a kept field would hide a push to a part of it")
+	cannotKeepWithoutSetting  = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
+	cannotKeepUnknownFields   = SkipObject.because("gitmirror does not know all edited fields of the live object")
+	cannotKeepUnknownPushes   = SkipObject.because("gitmirror cannot tell what the pushes change")
+	cannotKeepDeletion        = SkipObject.because("a deletion has no fields to keep")
+	cannotKeepReplaced        = SkipObject.because("a push adds, removes or renames the object")
+	cannotKeepHiddenPush      = SkipObject.because("a kept field would hide a push to a part of it")
+	cannotKeepValuesText      = SkipObject.because("a later push has changed the text that has all Helm values")
+	cannotKeepSoMany          = SkipObject.because("status.keep has no room for the edited fields")
+	cannotKeepWithoutInjector = SkipObject.because("the injector does not keep the edited fields; see status.kept")
 )
 
-// judgeUnpushed decides whether a run can keep the fields of an edit that cannot be pushed. If a later push has set one of the
-// fields, the push wins, and that field is not kept.
+// judgeUnpushed decides whether a run can keep the fields of an edit that gitmirror cannot push. If another Git user has set one
+// of the fields since, that commit wins, and the field is not kept.
 func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 	switch {
 	case !p.seen.KeepsFields():
-		return skipWithoutSetting
+		return cannotKeepWithoutSetting
 	case edit.Gone:
-		return skipDeletion
+		return cannotKeepDeletion
 	case edit.UID == "":
-		return skipUnknownFields
+		return cannotKeepUnknownFields
 	}
 	id := object.Referred(edit.InGit())
 	unwritten, errUnwritten := p.seen.Git.Pushed(p.unwritten(), id)
@@ -38,9 +42,9 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 	keep := KeepFields.because("the edit cannot be pushed")
 	switch {
 	case errUnwritten != nil, errLater != nil:
-		return skipUnknownPushes
+		return cannotKeepUnknownPushes
 	case slices.ContainsFunc(unwritten, replacesObject), edit.Created && !p.seen.tipLacks(edit.InGit()):
-		return skipReplaced
+		return cannotKeepReplaced
 	case edit.Created:
 		return Nothing.because("the applier does not know the new object")
 	case edit.Document == nil:
@@ -49,7 +53,7 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 	case !slices.ContainsFunc(object.ChangedPaths(edit.Values), setLater.Overlaps):
 		return keep.keeping(edit.Fields)
 	case edit.Document.Kind == "ConfigMap":
-		return SkipObject.because("a later push has changed the text that has all Helm values")
+		return cannotKeepValuesText
 	}
 	return Nothing.because("a later push has set a Helm value of the edit, and wins")
 }
@@ -60,13 +64,13 @@ func (p Plan) judgeInReview(edit ledger.Undeployed) Verdict {
 	keep := KeepFields.because("the edit is in review")
 	switch {
 	case !p.seen.KeepsFields():
-		return skipWithoutSetting
+		return cannotKeepWithoutSetting
 	case pending.Action == v1alpha1.EditDelete:
-		return skipDeletion
+		return cannotKeepDeletion
 	case pending.Action == "", edit.UID == "" && len(pending.Fields) > 0:
-		return skipUnknownFields
+		return cannotKeepUnknownFields
 	case edit.Document != nil && len(pending.Fields) > 0 && p.hidesPushedValue(edit):
-		return skipHiddenPush
+		return cannotKeepHiddenPush
 	case edit.Document != nil:
 		return keep
 	}
@@ -76,18 +80,18 @@ func (p Plan) judgeInReview(edit ledger.Undeployed) Verdict {
 	replaced := slices.ContainsFunc(unwritten, replacesObject)
 	switch {
 	case err != nil:
-		return skipUnknownPushes
+		return cannotKeepUnknownPushes
 	case pending.Action == v1alpha1.EditCreate:
 		if replaced || !p.seen.tipLacks(edit.ObjectReference) {
-			return skipReplaced
+			return cannotKeepReplaced
 		}
 	case replaced: // the merge of its creation leaves the object in place, and a generator's new hash does not
 		if manifest, _ := p.seen.atTip(edit.ObjectReference); object.IdentityOf(manifest).Name != id.Name {
-			return skipReplaced
+			return cannotKeepReplaced
 		}
 	case hidesPush(fields, unwritten): // only a push that is later than the edit counts
 		if later, err := p.seen.Git.Pushed(p.seen.after(edit.Base), id); err != nil || hidesPush(fields, later) {
-			return skipHiddenPush
+			return cannotKeepHiddenPush
 		}
 	}
 	return keep

@@ -21,16 +21,16 @@ type Plan struct {
 	// Protection is nil unless the branch lacks edits that are in review or cannot be pushed.
 	Protection *Protection
 
-	seen     Seen
-	releases map[v1alpha1.NamespacedReference]releaseState
-	meant    []v1alpha1.ObjectReference // the objects whose refused edits a run is meant to end
-	standing Orders                     // these hold unless gitmirror asks for a new run
+	seen          Seen
+	releases      map[v1alpha1.NamespacedReference]releaseState
+	refusalsToEnd []v1alpha1.ObjectReference // the objects whose refused edits a run is meant to end
+	standing      Orders                     // these hold unless gitmirror asks for a new run
 }
 
 // Decide returns the Plan for the tip of the branch.
 func Decide(s Seen) Plan {
 	p := Plan{seen: s}
-	_, p.meant = s.TakeBacks.objects()
+	_, p.refusalsToEnd = s.TakeBacks.objects()
 	if s.Status.AtRest != nil && s.Git.Same(s.Status.AtRest.Commit, s.Commits.To) {
 		p.SameAs = s.Status.AtRest.Commit
 	}

@@ -42,8 +42,11 @@ type unkeptObject struct {
 	pushed         bool    // a push since the applied commit adds, changes or removes the object
 }
 
-// protect returns the Protection, or nil if no edit is pending. It begins with the objects that the GitTargets report, because
-// the edits of other teams and of triggers without settings are not in Seen.Edits.
+// protect returns the Protection, or nil if no edit is pending. It also returns nil with Seen.MustWait, or if the applier is not
+// held yet. gitmirror/apply then asks for no run that could undo an edit in review.
+//
+// It begins with the objects that the GitTargets report, because Seen.Edits lacks the edits of other teams, and those of
+// triggers without settings.
 func (p Plan) protect(orders Orders) *Protection {
 	st := p.seen.Status
 	pending := pendingOf(p.seen.Targets)
@@ -87,7 +90,7 @@ func (p Plan) protect(orders Orders) *Protection {
 		}
 	}
 
-	blamed := mostInTheWay(unkept)
+	blamed := objectToName(unkept)
 	protection.blamed = blamed.id.Reference()
 	protection.Review = cmp.Or(pending.reviews.With(protection.blamed), pending.lockedReview)
 	if blamed.verdict.Action == BlockRun {
@@ -101,6 +104,9 @@ func (p Plan) protect(orders Orders) *Protection {
 
 // skipOrBlock decides whether a run can skip an object whose fields it cannot keep. count is the number of such objects, and
 // gitErr says why it is not known which of them the pushes change.
+//
+// A push waits for a pull request if judgeInReview in pending.go cannot keep an edit, and a case here blocks. It also waits while
+// the holder fails to label a skipped object.
 func (p Plan) skipOrBlock(o unkeptObject, count int, gitErr error) Verdict {
 	block := func(format string, args ...any) Verdict { return BlockRun.because(fmt.Sprintf(format, args...)) }
 	canSkip := p.seen.Status.Source.Spares
@@ -126,9 +132,9 @@ func (p Plan) skipOrBlock(o unkeptObject, count int, gitErr error) Verdict {
 // verdictOfObject returns one verdict for the chosen edits of an object in Git. It is SkipObject unless all of them are protected.
 func (p Plan) verdictOfObject(o v1alpha1.ObjectReference, verdicts []Verdict, chosen func(ledger.Undeployed) bool) Verdict {
 	if !p.seen.KeepsFields() {
-		return skipWithoutSetting
+		return cannotKeepWithoutSetting
 	}
-	result := skipUnknownFields
+	result := cannotKeepUnknownFields
 	for _, verdict := range verdicts {
 		inGit := verdict.edit.InGit()
 		if isInReview(verdict.edit) {
@@ -145,14 +151,19 @@ func (p Plan) verdictOfObject(o v1alpha1.ObjectReference, verdicts []Verdict, ch
 	return result
 }
 
-// mostInTheWay returns the first object that no applier could skip, or else the first of all.
-func mostInTheWay(objects []unkeptObject) unkeptObject {
-	for _, o := range objects {
-		if o.deleted || o.losesGenerated || o.pushed {
-			return o
+// objectToName returns the object that a message about the wait names. A blocked object comes before a skipped one, and among those
+// an object that no applier could skip comes first.
+func objectToName(objects []unkeptObject) unkeptObject {
+	rank := func(o unkeptObject) int {
+		switch {
+		case o.verdict.Action != BlockRun:
+			return 2
+		case o.deleted, o.losesGenerated, o.pushed:
+			return 0
 		}
+		return 1
 	}
-	return objects[0]
+	return slices.MinFunc(objects, func(a, b unkeptObject) int { return rank(a) - rank(b) })
 }
 
 // pushedAmong returns those of the objects that a run of the tip must change. A run that has failed may have changed them too,

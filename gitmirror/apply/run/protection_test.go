@@ -94,3 +94,11 @@ func TestEachVerdictNamesItsObjectAndItsCause(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLogSaysThatARunForEditsSkipsOtherHotFixes(t *testing.T) {
+	w := played(t, "effect web")
+	plan := w.plan()
+	if got := plan.Explain(w.orders(plan, v1alpha1.ApplyPublish)); len(got) != 2 || !strings.Contains(got[1], "a person has changed: SkipObject") {
+		t.Errorf("got %q", got)
+	}
+}

@@ -16,7 +16,8 @@ type scope struct {
 	allIfOutOfSync bool
 
 	// onlyEdits is true if only edits or their take-back cause the run. Such a run must not end other hot-fixes, such as a
-	// patched Secret. Argo CD syncs only objects. Flux skips each other object that a person has changed (request.spareChanged).
+	// patched Secret. So Argo CD syncs only what request.objects names. Flux writes those objects too, and skips each other
+	// object that a person has changed (request.spareChanged).
 	onlyEdits bool
 }
 
@@ -85,7 +86,7 @@ func (p Plan) objectsIfOnlyEdits(reason v1alpha1.ApplyReason, skipped []v1alpha1
 		return nil
 	}
 	differing, err := p.seen.Git.Differing(commits.From, commits.To)
-	objects := union(nil, p.meant...)
+	objects := union(nil, p.refusalsToEnd...)
 	for _, id := range differing {
 		if strings.Contains(id.Namespace+id.Name, "${") { // only Flux knows the name of the live object
 			return nil

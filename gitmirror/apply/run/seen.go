@@ -26,7 +26,7 @@ type Seen struct {
 	Proven  Proof // from the last Plan; zero after gitmirror has started
 
 	// These are of the GitTargets that bind the trigger.
-	Edits     []ledger.Undeployed // the edits that no run has dealt with, oldest first
+	Edits     []ledger.Undeployed // the edits that no run has dealt with
 	TakeBacks TakeBacks           // Decide adds those that follow from Edits and from merges
 	Asked     bool                // a user waits for a run, as after holdfast save --apply
 

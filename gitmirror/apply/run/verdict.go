@@ -16,14 +16,21 @@ const (
 	Nothing Action = "Nothing"
 	// KeepFields means that the run writes the object, and the injector keeps the edited fields. status.keep names them.
 	KeepFields Action = "KeepFields"
-	// SkipObject means that the run does not write the object. request.spare names it. Only Flux can do that.
+	// SkipObject means that the run does not write the object. Only Flux can do that, and the API calls it to spare.
+	// status.operation.sparing names the objects, and gitmirror's log line "apply requested" has the causes. There are three:
+	//   - An edit is in review or cannot be pushed, and its fields cannot be kept. The top of pending.go lists why not.
+	//   - Only edits have changed the values of a HelmRelease, and an edit starts no upgrade.
+	//   - Only edits cause the run, so it leaves each other object alone that a person has changed, such as a patched Secret.
+	//     These objects get no verdict. The request says spareChanged, and the holder finds them by their field managers.
 	SkipObject Action = "SkipObject"
-	// BlockRun means that the run would undo the edit, and so must wait. status.obstacle has the cause.
+	// BlockRun means that the run would undo the edit, and so must wait. status.obstacle has the cause, and
+	// skipOrBlock in protection.go has all cases.
 	BlockRun Action = "BlockRun"
 	// HandOver means that the applier becomes the field manager of the edited fields before the run. The run then sets them
 	// to what Git says, and removes those that Git lacks. request.handOver names them.
 	HandOver Action = "HandOver"
-	// DeleteObject means that the holder deletes the object that the edit has created, if the applier prunes.
+	// DeleteObject means that the holder deletes the object that the edit has created, after the run.
+	// Limits.WhyStays in sidecar/handover/transfer/deletion.go lists when it refuses, for example if the applier does not prune.
 	DeleteObject Action = "DeleteObject"
 	// OrphanObject means that the object that the edit has created stays in the cluster, although Git lacks it.
 	OrphanObject Action = "OrphanObject"
@@ -32,7 +39,7 @@ const (
 // Verdict says what a run does with one edit, and why.
 type Verdict struct {
 	Action Action
-	Cause  string // for people, in gitmirror's log line "apply requested"; no program reads it
+	Cause  string // words for the log and for status.obstacle; never empty
 
 	edit ledger.Undeployed
 	// kept are the fields for status.keep. Other actions than KeepFields can have some, because helm-controller writes objects
@@ -82,7 +89,7 @@ func (p Plan) judge(edit ledger.Undeployed, next nextRun) Verdict {
 		return SkipObject.because("the run skips the object for another edit")
 
 	case !next.handsOver:
-		return Nothing.because("the run takes no fields over")
+		return Nothing.because("a hand-over or a deletion needs onTakeBack: Remove")
 	case edit.UID == "":
 		return Nothing.because("gitmirror does not see the object")
 	case isOnBranch(edit):
@@ -99,7 +106,7 @@ func (p Plan) judge(edit ledger.Undeployed, next nextRun) Verdict {
 	return p.handOverOrDelete(edit, "a run for all objects ends a refused edit")
 }
 
-// judgeAll returns the verdict of each edit, oldest first.
+// judgeAll returns the verdict of each edit.
 func (p Plan) judgeAll(next nextRun) (verdicts []Verdict) {
 	for _, edit := range p.seen.Edits {
 		verdict := p.judge(edit, next)
@@ -129,7 +136,7 @@ func (p Plan) handOverOrDelete(edit ledger.Undeployed, cause string) Verdict {
 
 // endsRefusal reports whether an edit is refused, and a run is due to end it, as after holdfast undo or with onRefusal: Reapply.
 func (p Plan) endsRefusal(edit ledger.Undeployed) bool {
-	return isRefused(edit) && slices.Contains(p.meant, edit.ObjectReference)
+	return isRefused(edit) && slices.Contains(p.refusalsToEnd, edit.ObjectReference)
 }
 
 // runForOthersWrites reports whether a run that only other edits have caused writes the object of this edit. Example: alice's edit
@@ -151,6 +158,7 @@ func (p Plan) runForOthersWrites(edit ledger.Undeployed, request *v1alpha1.Apply
 func isPending(edit ledger.Undeployed) bool { return cannotBePushed(edit) || isInReview(edit) }
 
 // cannotBePushed reports whether an edit waits for a push that fails, for example because the Git host rejects its author.
+// The ledger sets the Base of a Waiting edit at the first failure.
 func cannotBePushed(edit ledger.Undeployed) bool {
 	return edit.State == v1alpha1.EditWaiting && edit.Base != ""
 }

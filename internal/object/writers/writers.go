@@ -61,8 +61,12 @@ func IsKubectl(manager string) bool { return strings.HasPrefix(manager, "kubectl
 // release over, the fields that helm still owns come from a chart.
 var programNames = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(kube-|cert-manager|vpa-)|^(manager|helm|k3s|kubelet|reloader)$`)
 
-// IsPerson guesses whether a field manager is a person's tool, for a write whose account is not known. An unknown name counts
-// as a person's, because consoles and scripts have all kinds of names.
+// IsPerson guesses whether a field manager is a person's tool. vpa-updater is none, for example. An unknown name counts as a
+// person's, because consoles and scripts have all kinds of names.
+//
+// The guess is for fields that are found on an object later: changes from before a hold, and hot-fixes that a run leaves alone.
+// A write that gitmirror watches is judged by its account instead, and is an edit unless it comes from Kubernetes, an applier,
+// a program in operators.go, or an account that the GitTarget's spec.editors leaves out. A row in operators.go serves both cases.
 func IsPerson(manager string) bool {
 	return !IsHoldfast(manager) && !IsBookkeeping(manager) && !IsOperator(manager) && !programNames.MatchString(manager)
 }
