@@ -6,7 +6,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
-// An apply never brings back an edit that is in review, so no apply may undo one. MaxWait does not end that wait.
+// No apply may undo an edit in review, because the branch lacks it and no later apply could restore it.
+// MaxWait does not end that wait.
 // run/protection.go decides whether an apply would undo such an edit. This file only holds the request back, and words the wait.
 
 // Review is the state of one GitTarget's pull requests.

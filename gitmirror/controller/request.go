@@ -185,7 +185,7 @@ func (r *RequestReconciler) announceRun(ctx context.Context, t v1alpha1.Trigger,
 	request := orders.Request
 	r.Requests.WithLabelValues(string(request.Reason)).Inc()
 	ctrl.LoggerFrom(ctx).Info("apply requested", "commit", request.Commit, "reason", request.Reason, "request", request.ID, "verdicts", plan.Explain(orders))
-	if plan.Full {
+	if plan.TooManyUndeployed {
 		r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsDeployed, fmt.Sprintf(
 			"%s runs for commit %s, because more edits are not deployed than gitmirror can keep track of", t.Applier(), request.Commit))
 	}

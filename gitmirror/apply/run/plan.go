@@ -14,8 +14,8 @@ type Plan struct {
 	SameAs string
 	// LiveSince is the commit of the last run if the tip needs no run, because only live edits have followed. Else it is "".
 	LiveSince string
-	// Full is true if the edits need a run, because a status cannot list more of them.
-	Full bool
+	// TooManyUndeployed is true if the edits need a run, because a status cannot list more of them.
+	TooManyUndeployed bool
 	// TakeBacks are the undos, reverts and closed pull requests that no run has dealt with.
 	TakeBacks TakeBacks
 	// Protection is nil unless the branch lacks edits that are in review or cannot be pushed.
@@ -40,7 +40,7 @@ func Decide(s Seen) Plan {
 			p.seen.Commits.NotBefore = op.RequestedAt.Time
 		}
 		p.Proof = p.seen.proof()
-		p.Full = isFull(s.Edits)
+		p.TooManyUndeployed = isFull(s.Edits)
 		p.releases = p.judgeReleases()
 		if p.isTipLive() {
 			p.LiveSince = p.Proof.ran
@@ -63,7 +63,7 @@ func (p Plan) isTipLive() bool {
 
 // editsMayWait reports whether committed edits may stay NotDeployed until something else causes a run.
 func (p Plan) editsMayWait() bool {
-	return p.seen.RunsOnlyIfNeeded() && !p.Full && !p.seen.Asked
+	return p.seen.RunsOnlyIfNeeded() && !p.TooManyUndeployed && !p.seen.Asked
 }
 
 // Owed reports whether the newest request has left edits undeployed that need a run now. Example: a run has skipped an edited

@@ -105,8 +105,9 @@ func (p Plan) protect(orders Orders) *Protection {
 // skipOrBlock decides whether a run can skip an object whose fields it cannot keep. count is the number of such objects, and
 // gitErr says why it is not known which of them the pushes change.
 //
-// A push waits for a pull request if judgeInReview in pending.go cannot keep an edit, and a case here blocks. It also waits while
-// the holder fails to label a skipped object.
+// An object arrives here if pending.go says that its fields cannot be kept, or if it loses a generated object. So a new reason to
+// wait for an edit that is kept today needs a case in both files. A push also waits if protect returns nil during a review, or while
+// the holder cannot label a skipped object or suspend the source.
 func (p Plan) skipOrBlock(o unkeptObject, count int, gitErr error) Verdict {
 	block := func(format string, args ...any) Verdict { return BlockRun.because(fmt.Sprintf(format, args...)) }
 	canSkip := p.seen.Status.Source.Spares

@@ -83,8 +83,8 @@ func TestEditsDoNotExpireAndRunAtTheirBound(t *testing.T) {
 		o.Commit.Commit = w.tip
 		w.ledger.NoteOutcome(o)
 	}
-	if p := w.plan(); p.LiveSince != "" || !p.Full {
-		t.Errorf("above the bound: live %t, full %t", p.LiveSince != "", p.Full)
+	if p := w.plan(); p.LiveSince != "" || !p.TooManyUndeployed {
+		t.Errorf("above the bound: live %t, full %t", p.LiveSince != "", p.TooManyUndeployed)
 	}
 	w.play("run")
 	if p := w.plan(); p.LiveSince == "" || len(handedByHand(p)) != 1 {

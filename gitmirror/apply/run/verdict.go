@@ -16,21 +16,23 @@ const (
 	Nothing Action = "Nothing"
 	// KeepFields means that the run writes the object, and the injector keeps the edited fields. status.keep names them.
 	KeepFields Action = "KeepFields"
-	// SkipObject means that the run does not write the object. Only Flux can do that, and the API calls it to spare.
+	// SkipObject means that the run does not write the object. Only Flux can do that, and the API calls it sparing.
 	// status.operation.sparing names the objects, and gitmirror's log line "apply requested" has the causes. There are three:
 	//   - An edit is in review or cannot be pushed, and its fields cannot be kept. The top of pending.go lists why not.
-	//   - Only edits have changed the values of a HelmRelease, and an edit starts no upgrade.
+	//   - Only edits have changed the values of a HelmRelease, and an edit starts no upgrade. The run skips the ConfigMap with
+	//     these values, or the HelmRelease itself unless the injector keeps its spec.values.
 	//   - Only edits cause the run, so it leaves each other object alone that a person has changed, such as a patched Secret.
 	//     These objects get no verdict. The request says spareChanged, and the holder finds them by their field managers.
 	SkipObject Action = "SkipObject"
 	// BlockRun means that the run would undo the edit, and so must wait. status.obstacle has the cause, and
-	// skipOrBlock in protection.go has all cases.
+	// skipOrBlock in protection.go has the cases.
 	BlockRun Action = "BlockRun"
 	// HandOver means that the applier becomes the field manager of the edited fields before the run. The run then sets them
 	// to what Git says, and removes those that Git lacks. request.handOver names them.
 	HandOver Action = "HandOver"
-	// DeleteObject means that the holder deletes the object that the edit has created, after the run.
-	// Limits.WhyStays in sidecar/handover/transfer/deletion.go lists when it refuses, for example if the applier does not prune.
+	// DeleteObject means that the holder deletes the object that the edit has created. It does so after a run that has applied
+	// its objects, with the applier's rights, and only if no applier has claimed the object. Limits.WhyStays in
+	// sidecar/handover/transfer/deletion.go lists the other objects that stay, such as a PersistentVolumeClaim.
 	DeleteObject Action = "DeleteObject"
 	// OrphanObject means that the object that the edit has created stays in the cluster, although Git lacks it.
 	OrphanObject Action = "OrphanObject"

@@ -61,7 +61,7 @@ func IsKubectl(manager string) bool { return strings.HasPrefix(manager, "kubectl
 // release over, the fields that helm still owns come from a chart.
 var programNames = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(kube-|cert-manager|vpa-)|^(manager|helm|k3s|kubelet|reloader)$`)
 
-// IsPerson guesses whether a field manager is a person's tool. vpa-updater is none, for example. An unknown name counts as a
+// IsPerson guesses whether a field manager is a person's tool. For example, vpa-updater is not. An unknown name counts as a
 // person's, because consoles and scripts have all kinds of names.
 //
 // The guess is for fields that are found on an object later: changes from before a hold, and hot-fixes that a run leaves alone.
