@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/cluster"
@@ -110,7 +108,7 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 	if err := r.SetupWithManager(ctx, h.mgr, appliers); err != nil {
 		return fmt.Errorf("set up: %w", err)
 	}
-	keeping := &keeper.Keeper{Appliers: h.keptAppliers(r.Client, surveyor), Client: r.Client, Live: r.Live, Now: now}
+	keeping := &keeper.Keeper{Appliers: keptAppliers(r), Client: r.Client, Live: r.Live, Now: now}
 	if err := keeping.SetupWithManager(h.mgr); err != nil {
 		return fmt.Errorf("set up: %w", err)
 	}
@@ -119,27 +117,16 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 }
 
 // keptAppliers returns how the keeper finds the appliers that this holder acts for.
-func (h *holder) keptAppliers(cached client.Reader, accounts reach.Accounts) keeper.Appliers {
-	driver, ok := h.kind.(*controller.Flux)
-	if !ok {
-		return keeper.ArgoCD{Cache: cached, Reach: h.argoCDReach(), Watches: h.argoCDNamespaces().Contains}
+func keptAppliers(r *controller.Reconciler) keeper.Appliers {
+	if driver, ok := r.Kind.(controller.ArgoCD); ok {
+		return keeper.ArgoCD{Cache: r.Client, Reach: driver.Reach(r), Watches: driver.Namespaces.Contains}
 	}
+	driver := r.Kind.(*controller.Flux)
 	return keeper.Flux{
-		Cache: cached, Reach: reach.Flux{Accounts: accounts}, ClusterUID: h.home,
-		Leads: func() bool { return driver.Leader.State().Leads },
-		InShard: func(k *kustomizev1.Kustomization) bool {
-			watched := driver.Watched == "" || driver.Watched == k.Namespace
-			return watched && driver.Shard.Matches(labels.Set(k.Labels))
-		},
+		Cache: r.Client, Reach: reach.Flux{Accounts: driver.Accounts}, ClusterUID: r.ClusterUID,
+		Leads:   func() bool { return driver.Leader.State().Leads },
+		InShard: driver.InShard,
 	}
-}
-
-// argoCDReach reaches nothing in another cluster, where the holder lacks the account of Argo CD.
-func (h *holder) argoCDReach() reach.ArgoCD {
-	if h.provider != "" {
-		return reach.ArgoCD{}
-	}
-	return reach.ArgoCD{Config: h.mgr.GetConfig(), Namespace: h.argoCDNamespaces().Home}
 }
 
 func uncached(c cluster.Cluster) (client.Client, error) {

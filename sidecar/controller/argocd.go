@@ -57,8 +57,8 @@ func (k ArgoCD) parentOf(ctx context.Context, r *Reconciler, t *v1alpha1.ArgoCDT
 	return get(ctx, r.Client, types.NamespacedName(*ref), &application.Application{})
 }
 
-// objects reaches nothing in another cluster, where the holder lacks the account of Argo CD.
-func (k ArgoCD) objects(r *Reconciler) reach.ArgoCD {
+// Reach returns the way to the objects of Applications. It reaches nothing in another cluster, where the holder lacks the account of Argo CD.
+func (k ArgoCD) Reach(r *Reconciler) reach.ArgoCD {
 	if r.ApplierCluster != "" {
 		return reach.ArgoCD{}
 	}
@@ -71,7 +71,7 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 	if live {
 		read = r.Live
 	}
-	s := argocdSeen{argocd.Seen{Now: r.Now().UTC(), FreshToken: r.NewToken(), ClusterUID: r.ClusterUID, Lease: r.Heartbeat}, r.Client, k.objects(r)}
+	s := argocdSeen{argocd.Seen{Now: r.Now().UTC(), FreshToken: r.NewToken(), ClusterUID: r.ClusterUID, Lease: r.Heartbeat}, r.Client, k.Reach(r)}
 	trigger, err := get(ctx, read, key, &v1alpha1.ArgoCDTrigger{})
 	if err != nil || trigger == nil {
 		return s, err

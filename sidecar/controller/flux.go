@@ -31,7 +31,7 @@ type Flux struct {
 	Applier applier.Applier
 
 	// Accounts reaches the objects that a run must skip. Nil: no run skips any.
-	Accounts Accounts
+	Accounts reach.Accounts
 
 	// Notify gets each event for Flux's notification-controller, and must not wait. Nil: no event is sent.
 	Notify events.AnnotatedEventRecorder
@@ -248,12 +248,18 @@ func mayHold(ctx context.Context, r *Reconciler, s flux.Seen, candidates []bindi
 	return s, err
 }
 
+// InShard reports whether the kustomize-controller of this holder reconciles k.
+func (f *Flux) InShard(k *kustomizev1.Kustomization) bool {
+	watched := f.Watched == "" || f.Watched == k.Namespace
+	return watched && f.Shard.Matches(labels.Set(k.Labels))
+}
+
 // controller describes the kustomize-controller of this pod, and whether it reconciles k. k may be nil.
 func (f *Flux) controller(r *Reconciler, k *kustomizev1.Kustomization) flux.Controller {
 	state := f.Leader.State()
 	c := flux.Controller{
 		Leads:               state.Leads,
-		Elsewhere:           k != nil && (!f.Shard.Matches(labels.Set(k.Labels)) || f.Watched != "" && f.Watched != k.Namespace),
+		Elsewhere:           k != nil && !f.InShard(k),
 		Leader:              state.Controller,
 		LedFor:              state.Since,
 		Lease:               state.Lease,

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -20,15 +18,6 @@ import (
 
 // marksWithin limits how long marks may keep a worker, which other triggers need for their suspends.
 const marksWithin = 15 * time.Second
-
-// Accounts reaches the objects of Kustomizations with the rights that Flux uses for them.
-type Accounts interface {
-	// Knows reports whether ClientFor can work for k.
-	Knows(k *kustomizev1.Kustomization) bool
-
-	// ClientFor returns a client without a cache. If k is nil, it has the rights of kustomize-controller.
-	ClientFor(ctx context.Context, k *kustomizev1.Kustomization) (client.Client, error)
-}
 
 // performMarks performs Mark or Unmark.
 func (s fluxSeen) performMarks(ctx context.Context, a hold.Action) error {

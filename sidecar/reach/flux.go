@@ -22,9 +22,12 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 )
 
-// Accounts makes clients with the rights that Flux uses for a Kustomization. *observe.Flux is one.
+// Accounts reaches the objects of Kustomizations with the rights that Flux uses for them. *observe.Flux is one.
 type Accounts interface {
+	// Knows reports whether ClientFor can work for k.
 	Knows(k *kustomizev1.Kustomization) bool
+
+	// ClientFor returns a client without a cache. If k is nil, it has the rights of kustomize-controller.
 	ClientFor(ctx context.Context, k *kustomizev1.Kustomization) (client.Client, error)
 }
 
