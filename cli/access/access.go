@@ -25,23 +25,46 @@ func Lacking(ctx context.Context, c client.Client, user string, rights []remedy.
 		namespace, _, _ := strings.Cut(rest, ":")
 		groups = append(groups, "system:serviceaccounts", "system:serviceaccounts:"+namespace)
 	}
-	reviews := make([]authorizationv1.SubjectAccessReview, len(rights))
+	lacking, err := denied(rights, func(asked *authorizationv1.ResourceAttributes) (bool, error) {
+		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{User: user, Groups: groups, ResourceAttributes: asked}}
+		err := c.Create(ctx, review)
+		return review.Status.Allowed, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("ask for the rights of %s: %w", user, err)
+	}
+	return lacking, nil
+}
+
+// CallerLacks asks the API server which of the rights the user of this command does not have. With an error, it returns none.
+func CallerLacks(ctx context.Context, c client.Client, rights ...remedy.Right) ([]remedy.Right, error) {
+	return denied(rights, func(asked *authorizationv1.ResourceAttributes) (bool, error) {
+		review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: asked}}
+		err := c.Create(ctx, review)
+		return review.Status.Allowed, err
+	})
+}
+
+// denied reviews several rights at a time, and returns those that are not allowed.
+func denied(rights []remedy.Right, allows func(*authorizationv1.ResourceAttributes) (bool, error)) (lacking []remedy.Right, _ error) {
+	allowed := make([]bool, len(rights))
 	var asking errgroup.Group
 	asking.SetLimit(reviewsAtOnce)
 	for i, r := range rights {
 		resource, subresource, _ := strings.Cut(r.Resource, "/")
-		reviews[i].Spec = authorizationv1.SubjectAccessReviewSpec{User: user, Groups: groups, ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Namespace: r.Namespace, Verb: r.Verb, Group: r.Group, Resource: resource, Subresource: subresource, Name: r.Name,
-		}}
-		asking.Go(func() error { return c.Create(ctx, &reviews[i]) })
+		asking.Go(func() (err error) {
+			allowed[i], err = allows(&authorizationv1.ResourceAttributes{
+				Namespace: r.Namespace, Verb: r.Verb, Group: r.Group, Resource: resource, Subresource: subresource, Name: r.Name,
+			})
+			return err
+		})
 	}
 	if err := asking.Wait(); err != nil {
-		return nil, fmt.Errorf("ask for the rights of %s: %w", user, err)
+		return nil, err
 	}
-	var lacking []remedy.Right
-	for i, review := range reviews {
-		if !review.Status.Allowed {
-			lacking = append(lacking, rights[i])
+	for i, r := range rights {
+		if !allowed[i] {
+			lacking = append(lacking, r)
 		}
 	}
 	return lacking, nil

@@ -114,9 +114,7 @@ func (r Adopter) findChangedFields(ctx context.Context, a *Adoption, m Mirrored)
 			continue
 		}
 		changed := Changed{Object: capture.IdentityOf(&live).String()}
-		for _, path := range capture.ChangedByPeople(&live) {
-			changed.Fields = append(changed.Fields, path.String())
-		}
+		changed.Fields = object.Paths(capture.ChangedByPeople(&live)).Names()
 		if len(changed.Fields) > 0 {
 			a.Changed = append(a.Changed, changed)
 		}

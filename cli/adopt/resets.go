@@ -125,10 +125,7 @@ func (f resetFinder) changeOf(ctx context.Context, ref v1alpha1.ObjectReference,
 		return "", err
 	}
 	live.SetManagedFields(writtenSince(live.GetManagedFields(), since))
-	var fields []string
-	for _, path := range capture.ChangedByPeople(live) {
-		fields = append(fields, path.String())
-	}
+	fields := object.Paths(capture.ChangedByPeople(live)).Names()
 	return strings.Join(fields, ", "), nil
 }
 

@@ -253,16 +253,7 @@ func (f *adoptFlags) confirm(cmd *cobra.Command, planned []*adopt.Adoption) erro
 	first := planned[0]
 	hasRisk := first.SelfManaged != "" || first.EndsSuspension
 	asExpected := f.Named && len(planned) == 1 && len(first.NewFiles) == 0 && len(first.SharedWith) == 0 && !hasRisk
-	if f.yes || f.Watch || asExpected {
-		return nil
-	}
-	if !isTerminal(cmd.InOrStdin()) {
-		return errors.New("nothing was changed, because there is no terminal to ask for confirmation; add --yes")
-	}
-	if !agrees(cmd.Context(), cmd.InOrStdin(), cmd.ErrOrStderr(), fmt.Sprintf("Hold the planned appliers (%d) as printed?", len(planned))) {
-		return errors.New("nothing was changed")
-	}
-	return nil
+	return confirmChange(cmd, f.yes || f.Watch || asExpected, fmt.Sprintf("Hold the planned appliers (%d) as printed?", len(planned)))
 }
 
 // verdict returns an error unless the command has done what the user asked for. A selection may contain appliers that cannot be held.

@@ -2,12 +2,13 @@ package command
 
 import (
 	"context"
+	"maps"
 	"os"
 	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
@@ -55,21 +56,10 @@ func baseHostsOfAppliers(ctx context.Context, c client.Client) []string {
 			byBranch[branch] = append(byBranch[branch], a)
 		}
 	}
-	var hosts []string
-	var mu sync.Mutex
-	var running sync.WaitGroup
-	slots := make(chan struct{}, repositoriesAtOnce)
-	for _, sharing := range byBranch {
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			found := baseHostsOfBranch(ctx, c, sharing)
-			mu.Lock()
-			defer mu.Unlock()
-			hosts = append(hosts, found...)
-		})
-	}
-	running.Wait()
+	branches := slices.Collect(maps.Values(byBranch))
+	found := make([][]string, len(branches))
+	workqueue.ParallelizeUntil(ctx, repositoriesAtOnce, len(branches), func(i int) { found[i] = baseHostsOfBranch(ctx, c, branches[i]) })
+	hosts := slices.Concat(found...)
 	slices.Sort(hosts)
 	return slices.Compact(hosts)
 }

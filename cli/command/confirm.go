@@ -3,11 +3,13 @@ package command
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 
+	"github.com/spf13/cobra"
 	"golang.org/x/term"
 )
 
@@ -32,4 +34,16 @@ func agrees(ctx context.Context, in io.Reader, out io.Writer, question string) b
 		fmt.Fprintln(out)
 		return false
 	}
+}
+
+// confirmChange asks the user, unless yes is true. It returns an error if the command must change nothing.
+func confirmChange(cmd *cobra.Command, yes bool, question string) error {
+	switch {
+	case yes:
+	case !isTerminal(cmd.InOrStdin()):
+		return errors.New("nothing was changed, because there is no terminal to ask for confirmation; add --yes")
+	case !agrees(cmd.Context(), cmd.InOrStdin(), cmd.ErrOrStderr(), question):
+		return errors.New("nothing was changed")
+	}
+	return nil
 }

@@ -36,12 +36,11 @@ Exit codes: 0 no check has failed, 1 at least one has, 2 wrong arguments.`,
 		Args:              cobra.NoArgs,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			namespace, name, _ := strings.Cut(trial, "/")
-			named := namespace != "" && name != "" && !strings.Contains(name, "/")
-			if cmd.Flags().Changed("trial-request") && !named {
+			target, err := parse(trial)
+			if cmd.Flags().Changed("trial-request") && err != nil {
 				return fmt.Errorf("--trial-request takes a GitTarget as NAMESPACE/NAME, not %q", trial)
 			}
-			facts, err := c.gather(cmd.Context(), types.NamespacedName{Namespace: namespace, Name: name})
+			facts, err := c.gather(cmd.Context(), target)
 			if apierrors.IsForbidden(err) {
 				err = fmt.Errorf("%w; run this as an administrator", err)
 			}

@@ -122,17 +122,6 @@ func (f *setupFlags) open(cmd *cobra.Command, c *cluster) (*install.Cluster, err
 	return target, nil
 }
 
-func (f *setupFlags) confirm(cmd *cobra.Command) error {
-	switch {
-	case f.yes:
-	case !isTerminal(cmd.InOrStdin()):
-		return errors.New("nothing was changed, because there is no terminal to ask for confirmation; add --yes")
-	case !agrees(cmd.Context(), cmd.InOrStdin(), cmd.ErrOrStderr(), "Go on?"):
-		return errors.New("nothing was changed")
-	}
-	return nil
-}
-
 // request checks the arguments, and reads the files of values.
 func (f *installFlags) request(cmd *cobra.Command) (r install.Request, err error) {
 	r = install.Request{Applier: install.Applier(f.applier), Registry: publishedIn, KeepVersion: f.keepVersion, Wait: f.wait}
@@ -174,7 +163,7 @@ func (f *installFlags) run(cmd *cobra.Command, c *cluster, target *install.Clust
 	if f.dryRun {
 		return nil
 	}
-	if err := f.confirm(cmd); err != nil {
+	if err := confirmChange(cmd, f.yes, "Go on?"); err != nil {
 		return err
 	}
 	if err := target.Install(ctx, plan); err != nil {

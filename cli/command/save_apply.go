@@ -8,7 +8,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
@@ -58,14 +57,9 @@ func gitmirrorAbsence(ctx context.Context, c client.Client, r *v1alpha1.CommitRe
 // triggerOfRequest returns the trigger of a request's GitTarget, or nil if the caller can read none.
 func triggerOfRequest(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest) v1alpha1.Trigger {
 	var target v1alpha1.GitTarget
-	ref := r.Spec.GitTargetRef
-	if c.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, &target) != nil || target.Spec.ApplyTriggerRef == nil {
+	if c.Get(ctx, client.ObjectKey(r.Spec.GitTargetRef), &target) != nil {
 		return nil
 	}
-	name := client.ObjectKey{Namespace: target.Namespace, Name: target.Spec.ApplyTriggerRef.Name}
-	trigger := access.TriggerOfKind(target.Spec.ApplyTriggerRef.Kind)
-	if c.Get(ctx, name, trigger) != nil {
-		return nil
-	}
+	trigger, _ := triggerOf(ctx, c, &target) // a save needs no right to it
 	return trigger
 }

@@ -55,17 +55,25 @@ Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 
 			if err != nil {
 				return err
 			}
-			rows, err := readOverview(cmd.Context(), c, only, cmd.ErrOrStderr())
+			server, err := c.discovery()
 			if err != nil {
 				return failure{err}
 			}
-			if err := addWatched(cmd.Context(), c, rows); err != nil {
+			reach, err := c.client()
+			if err != nil {
+				return failure{err}
+			}
+			rows, err := readOverview(cmd.Context(), reach, server.RESTClient(), only, cmd.ErrOrStderr())
+			if err != nil {
+				return failure{err}
+			}
+			if err := addWatched(cmd.Context(), reach, rows); err != nil {
 				printLine(cmd.ErrOrStderr(), "warning: watched edits may be missing: "+err.Error())
 			}
-			if err := addUneditable(cmd.Context(), c, rows); err != nil {
+			if err := addUneditable(cmd.Context(), reach, rows); err != nil {
 				printLine(cmd.ErrOrStderr(), "warning: the list of what cannot be edited may be missing: "+err.Error())
 			}
-			if err := addLeftOut(cmd.Context(), c, rows); err != nil {
+			if err := addLeftOut(cmd.Context(), reach, server, rows); err != nil {
 				printLine(cmd.ErrOrStderr(), "warning: edits of kinds that are not mirrored may be missing: "+err.Error())
 			}
 			return failed(output.show(cmd.OutOrStdout(), rows, func() {
@@ -73,7 +81,7 @@ Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 
 				case len(rows) > 0:
 					elsewhere := slices.ContainsFunc(rows, func(r overviewRow) bool { return r.Namespace != only.Namespace })
 					printOverview(cmd.OutOrStdout(), rows, elsewhere)
-					printRemedyForHosts(cmd.Context(), c, cmd.OutOrStdout(), rows)
+					printRemedyForHosts(cmd.Context(), reach, cmd.OutOrStdout(), rows)
 					printLeftOut(cmd.ErrOrStderr(), rows)
 				case c.allNamespaces:
 					printLine(cmd.ErrOrStderr(), "There is no trigger and no GitTarget; holdfast adopt creates them.")
@@ -90,17 +98,13 @@ Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 
 
 // readOverview returns the rows of a namespace, or of all if that is empty. With a name, it returns only those of that name.
 // It adds those of the GitTargets that the caller may get by name, unless it has found the name already.
-func readOverview(ctx context.Context, c *cluster, only client.ObjectKey, warnings io.Writer) ([]overviewRow, error) {
-	server, err := c.discovery()
-	if err != nil {
-		return nil, err
-	}
+func readOverview(ctx context.Context, reach client.Client, server rest.Interface, only client.ObjectKey, warnings io.Writer) ([]overviewRow, error) {
 	resources := []string{access.FluxTriggers, access.ArgoCDTriggers, gitTargets}
 	tables, errs := make([][]columns, len(resources)), make([]error, len(resources))
 	var reading sync.WaitGroup
 	for i, resource := range resources {
 		reading.Go(func() {
-			tables[i], errs[i] = readColumns(ctx, server.RESTClient(), resource, client.ObjectKey{Namespace: only.Namespace})
+			tables[i], errs[i] = readColumns(ctx, server, resource, client.ObjectKey{Namespace: only.Namespace})
 		})
 	}
 	reading.Wait()
@@ -112,7 +116,8 @@ func readOverview(ctx context.Context, c *cluster, only client.ObjectKey, warnin
 	rows = slices.DeleteFunc(rows, otherName)
 	var shared []overviewRow
 	if (len(rows) == 0 || only.Name == "") && (errs[2] == nil || apierrors.IsForbidden(errs[2])) {
-		if shared, err = readShared(ctx, c, server.RESTClient(), only.Namespace); err != nil {
+		var err error
+		if shared, err = readShared(ctx, reach, server, only.Namespace); err != nil {
 			return nil, err
 		}
 	}
@@ -144,11 +149,7 @@ func withShared(listed, shared []overviewRow) []overviewRow {
 }
 
 // readShared returns the rows of the sharedTargets and the mirroringTargets of a namespace.
-func readShared(ctx context.Context, c *cluster, server rest.Interface, namespace string) ([]overviewRow, error) {
-	reach, err := c.client()
-	if err != nil {
-		return nil, err
-	}
+func readShared(ctx context.Context, reach client.Client, server rest.Interface, namespace string) ([]overviewRow, error) {
 	targets, err := sharedTargets(ctx, reach, namespace)
 	if err != nil {
 		return nil, err

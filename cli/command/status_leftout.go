@@ -20,6 +20,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
@@ -45,6 +46,8 @@ type leftOutEdit struct {
 	Name      string `json:"name"`
 }
 
+func (e leftOutEdit) String() string { return e.Resource + " " + e.Namespace + "/" + e.Name }
+
 // adoptedNamespace is a namespace that holdfast adopt has made a GitTarget mirror.
 type adoptedNamespace struct {
 	row   *overviewRow
@@ -58,13 +61,9 @@ type servedKind struct {
 }
 
 // addLeftOut adds to the rows the edits of kinds that are left out, as far as the caller may list them.
-func addLeftOut(ctx context.Context, c *cluster, rows []overviewRow) error {
+func addLeftOut(ctx context.Context, reach client.Client, server discovery.DiscoveryInterface, rows []overviewRow) error {
 	if len(rows) == 0 {
 		return nil
-	}
-	reach, err := c.client()
-	if err != nil {
-		return err
 	}
 	rules, err := visibleRules(ctx, reach, rows)
 	if err != nil {
@@ -74,7 +73,7 @@ func addLeftOut(ctx context.Context, c *cluster, rows []overviewRow) error {
 	if len(adopted) == 0 {
 		return nil
 	}
-	kinds, err := c.servedKinds()
+	kinds, err := servedKinds(server)
 	if err != nil {
 		return err
 	}
@@ -162,11 +161,7 @@ func adoptedNamespaces(rows []overviewRow, rules []v1alpha1.WatchRule) map[strin
 }
 
 // servedKinds returns the namespaced resources that a WatchRule could name, sorted. It lacks those of an API that is down.
-func (c *cluster) servedKinds() ([]servedKind, error) {
-	server, err := c.discovery()
-	if err != nil {
-		return nil, err
-	}
+func servedKinds(server discovery.DiscoveryInterface) ([]servedKind, error) {
 	lists, err := server.ServerPreferredNamespacedResources()
 	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) {
 		return nil, err
@@ -226,18 +221,14 @@ func editedSince(o metav1.Object, since time.Time) bool {
 // printLeftOut warns of the edits of kinds that are left out, and prints the command that mirrors them.
 func printLeftOut(out io.Writer, rows []overviewRow) {
 	for _, row := range rows {
-		var objects, resources []string
-		for _, edit := range row.LeftOut {
-			objects = append(objects, edit.Resource+" "+edit.Namespace+"/"+edit.Name)
-			resources = append(resources, edit.Resource)
-		}
-		if len(objects) == 0 {
+		if len(row.LeftOut) == 0 {
 			continue
 		}
-		if more := len(objects) - shownLeftOut; more > 0 {
-			objects = append(objects[:shownLeftOut], fmt.Sprintf("and %d more", more))
+		var resources []string
+		for _, edit := range row.LeftOut {
+			resources = append(resources, edit.Resource)
 		}
-		printLine(out, "warning: these edits are not in Git, because their kinds are not mirrored: "+strings.Join(objects, ", "))
+		printLine(out, "warning: these edits are not in Git, because their kinds are not mirrored: "+remedy.ListFirst(row.LeftOut, shownLeftOut))
 		printLine(out, "  remedy: make them in Git, or an administrator mirrors these kinds too")
 		printLine(out, "    holdfast adopt -A "+strings.ToLower(row.Applier)+" --include "+strings.Join(slices.Compact(resources), ","))
 	}

@@ -16,11 +16,7 @@ import (
 )
 
 // addUneditable reads the lists of the GitTargets that have counted something.
-func addUneditable(ctx context.Context, c *cluster, rows []overviewRow) error {
-	reach, err := c.client()
-	if err != nil {
-		return err
-	}
+func addUneditable(ctx context.Context, reach client.Client, rows []overviewRow) error {
 	var reading errgroup.Group
 	reading.SetLimit(listsAtOnce)
 	for _, r := range rows {
@@ -62,7 +58,7 @@ func printUneditable(out io.Writer, rows []overviewRow) {
 }
 
 // printRemedyForHosts prints the one remedy for the missing hosts of all rows. The command replaces the list, so it needs the present one.
-func printRemedyForHosts(ctx context.Context, c *cluster, out io.Writer, rows []overviewRow) {
+func printRemedyForHosts(ctx context.Context, reach client.Client, out io.Writer, rows []overviewRow) {
 	var reported []v1alpha1.MissingHost
 	var names []string
 	for _, r := range rows {
@@ -73,8 +69,7 @@ func printRemedyForHosts(ctx context.Context, c *cluster, out io.Writer, rows []
 	for _, missing := range reported {
 		names = append(names, missing.Host)
 	}
-	reach, err := c.client()
-	if len(reported) == 0 || err != nil { // addUneditable has had the same error
+	if len(reported) == 0 {
 		return
 	}
 	problem := remedy.Problemf("gitmirror may not pull from %s", strings.Join(access.UnlistedHosts(nil, names), ", ")).

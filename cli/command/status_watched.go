@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 
 	"golang.org/x/sync/errgroup"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,14 +14,7 @@ import (
 )
 
 // addWatched adds the applier and the edits to each row of a GitTarget that only watches.
-func addWatched(ctx context.Context, c *cluster, rows []overviewRow) error {
-	if !slices.ContainsFunc(rows, func(r overviewRow) bool { return r.Watches }) {
-		return nil
-	}
-	reach, err := c.client()
-	if err != nil {
-		return err
-	}
+func addWatched(ctx context.Context, reach client.Client, rows []overviewRow) error {
 	var reading errgroup.Group
 	reading.SetLimit(listsAtOnce)
 	for i := range rows {

@@ -62,7 +62,7 @@ func suspendTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger) (s
 		return "", err
 	}
 	said := "suspended"
-	if op := t.Reported().Operation; op != nil && !op.Phase.Final() {
+	if op := t.Reported().Operation; op.InFlight() {
 		said += fmt.Sprintf("; the apply of commit %.10s goes on to its end", op.Commit)
 	}
 	if !status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld) {

@@ -99,3 +99,16 @@ func (c *cluster) listTriggers(cmd *cobra.Command, reach client.Client) (all []v
 	}
 	return all, nil
 }
+
+// triggerOf reads the trigger that a GitTarget names. It returns nil if the GitTarget names none, or if the read fails.
+func triggerOf(ctx context.Context, c client.Reader, target *v1alpha1.GitTarget) (v1alpha1.Trigger, error) {
+	ref := target.Spec.ApplyTriggerRef
+	if ref == nil {
+		return nil, nil
+	}
+	trigger := access.TriggerOfKind(ref.Kind)
+	if err := c.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: ref.Name}, trigger); err != nil {
+		return nil, fmt.Errorf("get %s %s: %w", ref.Kind, ref.Name, err)
+	}
+	return trigger, nil
+}

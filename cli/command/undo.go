@@ -66,14 +66,14 @@ Exit codes: 0 the cluster and Git have the old values; 1 one of them has not; 2 
 			case f.commit != "" && !commitPrefix.MatchString(f.commit):
 				return fmt.Errorf("--commit %q is not a hash of seven characters or more; holdfast why lists the commits of an object", f.commit)
 			}
-			u := &undoing{undoFlags: f, in: cmd.InOrStdin(), out: cmd.OutOrStdout(), errs: cmd.ErrOrStderr()}
+			u := &undoing{undoFlags: f, out: cmd.OutOrStdout(), errs: cmd.ErrOrStderr()}
 			if u.namespace, err = c.namespace(); err != nil {
 				return err
 			}
 			if u.gitTarget, err = parseIn(u.namespace, f.target); err != nil {
 				return err
 			}
-			return failed(u.run(cmd.Context(), c, kind, name))
+			return failed(u.run(cmd, c, kind, name))
 		},
 	}
 	flags := cmd.Flags()
@@ -90,7 +90,6 @@ Exit codes: 0 the cluster and Git have the old values; 1 one of them has not; 2 
 // undoing is one run of holdfast undo.
 type undoing struct {
 	undoFlags
-	in        io.Reader
 	out, errs io.Writer
 
 	client    client.Client
@@ -100,7 +99,8 @@ type undoing struct {
 }
 
 // run takes back an edit of an object, or the commit of the flags if kind is empty.
-func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err error) {
+func (u *undoing) run(cmd *cobra.Command, c *cluster, kind, name string) (err error) {
+	ctx := cmd.Context()
 	if u.client, err = c.client(); err != nil {
 		return err
 	}
@@ -140,14 +140,11 @@ func (u *undoing) run(ctx context.Context, c *cluster, kind, name string) (err e
 	live.Describe(plan, u.say)
 	u.printSideEffects(target.Status, plan)
 	u.printReview(target.Status, plan.Commit)
-	switch {
-	case u.dryRun:
+	if u.dryRun {
 		return nil
-	case u.yes:
-	case !isTerminal(u.in):
-		return errors.New("nothing was changed, because there is no terminal to ask for confirmation; add --yes")
-	case !agrees(ctx, u.in, u.errs, "Take it back?"):
-		return errors.New("nothing was changed")
+	}
+	if err := confirmChange(cmd, u.yes, "Take it back?"); err != nil {
+		return err
 	}
 	asked.Edit = plan.Edit
 	if err := u.takeBack(ctx, asked, live); err != nil {

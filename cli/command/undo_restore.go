@@ -6,10 +6,8 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/undo"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -84,14 +82,10 @@ func undoInGit(r *v1alpha1.CommitRequest) string {
 // holderTakesBack reports whether the holder of a GitTarget's trigger hands fields over and forces upgrades. It reports false if the
 // user may not read the trigger.
 func (u *undoing) holderTakesBack(ctx context.Context, target *v1alpha1.GitTarget) bool {
-	ref := target.Spec.ApplyTriggerRef
-	if ref == nil {
-		return false
-	}
 	ctx, cancel := u.bounded(ctx)
 	defer cancel()
-	trigger := access.TriggerOfKind(ref.Kind)
-	if u.client.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: ref.Name}, trigger) != nil {
+	trigger, _ := triggerOf(ctx, u.client, target) // an undo needs no right to it
+	if trigger == nil {
 		return false
 	}
 	source := trigger.Reported().Source

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -86,12 +86,9 @@ func whyNoTarget(namespace, from string, mayRequest bool) error {
 
 // mayRequest reports false only if the API server says that the caller may not create CommitRequests in a namespace.
 func mayRequest(ctx context.Context, c client.Client, namespace string) bool {
-	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
-		ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Verb: "create", Group: v1alpha1.GroupVersion.Group, Resource: "commitrequests", Namespace: namespace,
-		},
-	}}
-	return c.Create(ctx, review) != nil || review.Status.Allowed
+	requests := remedy.Scope{Namespace: namespace, Group: v1alpha1.GroupVersion.Group, Resource: "commitrequests"}
+	lacking, err := access.CallerLacks(ctx, c, remedy.Right{Verb: "create", Scope: requests})
+	return err != nil || len(lacking) == 0
 }
 
 // chooseUndoTargets returns the GitTargets whose status has the edit. If there is none, it returns those that have the object's file.

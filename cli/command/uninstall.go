@@ -68,7 +68,7 @@ func (f *uninstallFlags) run(cmd *cobra.Command, c *cluster, target *install.Clu
 	if err := f.checkLosses(cmd, target, removal); err != nil || f.dryRun {
 		return err
 	}
-	if err := f.confirm(cmd); err != nil {
+	if err := confirmChange(cmd, f.yes, "Go on?"); err != nil {
 		return err
 	}
 	if !f.yes && !f.force { // users may have edited while the question was open

@@ -265,14 +265,10 @@ func (q *inquiry) localTarget(ctx context.Context, name client.ObjectKey, rule s
 
 // mirror adds to a GitTarget its trigger and its Events, as far as the caller may read them.
 func (q *inquiry) mirror(ctx context.Context, target *v1alpha1.GitTarget) (why.Mirror, error) {
-	m := why.Mirror{Target: target}
-	if ref := target.Spec.ApplyTriggerRef; ref != nil {
-		trigger := access.TriggerOfKind(ref.Kind)
-		if err := q.client.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: ref.Name}, trigger); err == nil {
-			m.Trigger = trigger
-		} else if !access.Gone(err) && !apierrors.IsForbidden(err) {
-			return m, fmt.Errorf("get %s %s: %w", ref.Kind, ref.Name, err)
-		}
+	trigger, err := triggerOf(ctx, q.client, target)
+	m := why.Mirror{Target: target, Trigger: trigger}
+	if err != nil && !access.Gone(err) && !apierrors.IsForbidden(err) {
+		return m, err
 	}
 	if _, read := q.events[target.Namespace]; !read {
 		var events corev1.EventList

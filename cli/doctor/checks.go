@@ -114,8 +114,8 @@ func (f Facts) versions() (c Check) {
 			}
 		}
 		for _, pod := range controller.Pods {
-			if holder := holderOf(pod); holder != nil && f.Policy != nil && nameAndTag(holder.Image) != nameAndTag(f.Policy.Image) {
-				c.add(remedy.Problemf("the holder in pod %s/%s runs %s, and the chart has %s", pod.Namespace, pod.Name, holder.Image, f.Policy.Image).
+			if inject.HasHolder(pod) && f.Policy != nil && !inject.RunsHolder(pod, f.Policy.Image) {
+				c.add(remedy.Problemf("the holder in pod %s/%s runs %s, and the chart has %s", pod.Namespace, pod.Name, inject.HolderImage(pod), f.Policy.Image).
 					Mend("a holder is upgraded with its pod", controller.restart(f.Injector.Leaving)...))
 			}
 		}
@@ -126,9 +126,6 @@ func (f Facts) versions() (c Check) {
 	c.Summary = strings.Join(slices.Compact(append(found, "command "+f.Command)), ", ")
 	return c
 }
-
-// nameAndTag returns the last part of an image. A policy of the cluster may put a mirror in the place of the registry.
-func nameAndTag(image string) string { return image[strings.LastIndex(image, "/")+1:] }
 
 func older(found string, than *version.Version) bool {
 	v, err := version.ParseGeneric(found)

@@ -85,7 +85,7 @@ func (f Facts) withoutHolder(c Controller) *remedy.Problem {
 	for _, pod := range c.Pods {
 		ready := func(s corev1.ContainerStatus) bool { return s.Name == v1alpha1.HolderContainer && s.Ready }
 		switch {
-		case holderOf(pod) == nil:
+		case !inject.HasHolder(pod):
 			return remedy.Problemf("pod %s/%s has no holder", pod.Namespace, pod.Name).Mend("only a new pod gets one", c.restart(f.Injector.Leaving)...)
 		case !slices.ContainsFunc(pod.Status.InitContainerStatuses, ready):
 			return remedy.Problemf("the holder in pod %s/%s is not ready%s", pod.Namespace, pod.Name, whyNotReady([]corev1.Pod{pod}, v1alpha1.HolderContainer)).
@@ -93,15 +93,6 @@ func (f Facts) withoutHolder(c Controller) *remedy.Problem {
 		}
 	}
 	return nil
-}
-
-// holderOf returns the holder of a pod, or nil.
-func holderOf(pod corev1.Pod) *corev1.Container {
-	i := slices.IndexFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == v1alpha1.HolderContainer })
-	if i < 0 {
-		return nil
-	}
-	return &pod.Spec.InitContainers[i]
 }
 
 // shownRights is how many lacking rights a message names.
@@ -113,14 +104,8 @@ func (f Facts) rights() Check {
 	}
 	c := Check{Summary: "gitmirror and the holders have their roles, and gitmirror may read what is mirrored"}
 	for _, l := range f.Lacking {
-		var names []string
-		for _, r := range l.Rights[:min(len(l.Rights), shownRights)] {
-			names = append(names, r.String())
-		}
-		if more := len(l.Rights) - shownRights; more > 0 {
-			names = append(names, fmt.Sprintf("and %d more", more))
-		}
-		c.add(f.putBack(remedy.Problemf("%s, as %s, may not %s", l.Program, l.User, strings.Join(names, ", ")), f.valuesFor(l.User)...))
+		rights := remedy.ListFirst(l.Rights, shownRights)
+		c.add(f.putBack(remedy.Problemf("%s, as %s, may not %s", l.Program, l.User, rights), f.valuesFor(l.User)...))
 	}
 	if len(f.Unreadable) > 0 {
 		c.add(remedy.CannotRead(f.Gitmirror.user(), f.Unreadable))

@@ -59,15 +59,9 @@ func (p *Program) witnessDown(name string) *remedy.Problem {
 			Mend("wait for the next pod. If its node is lost, delete the Node, because Kubernetes starts none before that", kubectl+" get pod "+name+" -o wide")
 	case i < 0:
 		return remedy.Problemf(down, name, "does not exist").Mend("correct what the Events name", kubectl+" describe "+p.Ref())
-	case !isReady(p.Pods[i]):
+	case !remedy.IsReady(p.Pods[i]):
 		return remedy.Problemf(down, name, "is not ready"+whyNotReady(p.Pods[i:i+1], "gitmirror")).
 			Mend("correct what its Events or its log name", kubectl+" describe pod "+name, kubectl+" logs "+name)
 	}
 	return nil
-}
-
-func isReady(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }

@@ -98,7 +98,7 @@ func checkReady(pods ...corev1.Pod) error {
 		switch {
 		case pod.DeletionTimestamp != nil:
 			return fmt.Errorf("pod %s/%s is stopping", pod.Namespace, pod.Name)
-		case !isReady(pod):
+		case !remedy.IsReady(pod):
 			return notReady(pod)
 		}
 	}

@@ -1,7 +1,6 @@
 package install
 
 import (
-	"path"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,29 +32,6 @@ func (c controller) newPod() *corev1.Pod {
 
 func isLabelled(namespace *corev1.Namespace) bool {
 	return namespace.Labels[v1alpha1.InjectLabel] == v1alpha1.InjectEnabled
-}
-
-// holderImage returns the image of a pod's holder, or "" if it has none.
-func holderImage(pod corev1.Pod) string {
-	for _, container := range pod.Spec.InitContainers {
-		if container.Name == v1alpha1.HolderContainer {
-			return container.Image
-		}
-	}
-	return ""
-}
-
-func hasHolder(pod corev1.Pod) bool { return holderImage(pod) != "" }
-
-// runsHolder reports whether a pod's holder has this image. It ignores the registry, which a policy may replace by a mirror.
-func runsHolder(pod corev1.Pod, image string) bool {
-	return path.Base(holderImage(pod)) == path.Base(image)
-}
-
-func isReady(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 func isAmong(pods []corev1.Pod, pod corev1.Pod) bool {

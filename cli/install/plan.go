@@ -140,7 +140,7 @@ func (p *Plan) addControllers(s survey, onlyLabelled bool) (err error) {
 		if !labelLasts && !slices.Contains(p.labels, c.namespace) {
 			p.labels = append(p.labels, c.namespace)
 		}
-		lacksHolder := slices.ContainsFunc(c.pods, func(pod corev1.Pod) bool { return !runsHolder(pod, p.policy.Image) })
+		lacksHolder := slices.ContainsFunc(c.pods, func(pod corev1.Pod) bool { return !inject.RunsHolder(pod, p.policy.Image) })
 		if policyChanges || lacksHolder {
 			p.restarts = append(p.restarts, c)
 		}

@@ -4,20 +4,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
-	"golang.org/x/sync/errgroup"
-	authorizationv1 "k8s.io/api/authorization/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
-const (
-	reviewsAtOnce = 16 // requests to the API server
-	shownRights   = 5  // in a message
-)
+const shownRights = 5 // in a message
 
 // rights are those that a plan needs, each once.
 type rights []remedy.Right
@@ -67,27 +62,12 @@ func (p *Plan) rights() (needed rights) {
 
 // require returns an error that names the rights that the user lacks.
 func (c *Cluster) require(ctx context.Context, needed rights) error {
-	reviews := make([]authorizationv1.SelfSubjectAccessReview, len(needed))
-	var asking errgroup.Group
-	asking.SetLimit(reviewsAtOnce)
-	for i, r := range needed {
-		reviews[i].Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{Namespace: r.Namespace, Verb: r.Verb, Group: r.Group, Resource: r.Resource}
-		asking.Go(func() error { return c.client.Create(ctx, &reviews[i]) })
-	}
-	if err := asking.Wait(); err != nil {
+	lacking, err := access.CallerLacks(ctx, c.client, needed...)
+	if err != nil {
 		return fmt.Errorf("ask for your rights: %w", err)
-	}
-	var lacking []string
-	for i, review := range reviews {
-		if !review.Status.Allowed {
-			lacking = append(lacking, needed[i].String())
-		}
 	}
 	if len(lacking) == 0 {
 		return nil
 	}
-	if len(lacking) > shownRights {
-		lacking = append(lacking[:shownRights], fmt.Sprintf("and %d more", len(lacking)-shownRights))
-	}
-	return fmt.Errorf("you may not %s; run this as an administrator of the cluster", strings.Join(lacking, ", "))
+	return fmt.Errorf("you may not %s; run this as an administrator of the cluster", remedy.ListFirst(lacking, shownRights))
 }

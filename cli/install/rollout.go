@@ -15,6 +15,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
@@ -61,7 +63,7 @@ func (c *Cluster) awaitInjector(ctx context.Context, of controller, image string
 		switch {
 		case isDenied(err):
 			return nil // the rollout shows whether the workload's pods are refused too
-		case err == nil && !runsHolder(*pod, image):
+		case err == nil && !inject.RunsHolder(*pod, image):
 			return fmt.Errorf("new pods in %s get no holder yet; the API server must reach the injector's pods", of.Namespace)
 		}
 		return err
@@ -70,7 +72,7 @@ func (c *Cluster) awaitInjector(ctx context.Context, of controller, image string
 
 // awaitHolders waits until all pods of a restarted controller are new, and have the holder.
 func (c *Cluster) awaitHolders(ctx context.Context, of controller, image string) error {
-	outdated := func(pod corev1.Pod) bool { return isAmong(of.pods, pod) || !runsHolder(pod, image) }
+	outdated := func(pod corev1.Pod) bool { return isAmong(of.pods, pod) || !inject.RunsHolder(pod, image) }
 	err := c.await(ctx, func(ctx context.Context) error {
 		pods, err := c.podsOf(ctx, of.Workload)
 		return cmp.Or(err, checkStart(pods, of.pods), c.deleteStuck(ctx, of, pods, outdated), checkRollout(of.Workload, pods, outdated))
@@ -92,7 +94,7 @@ func (c *Cluster) replacePods(ctx context.Context, of controller, stamp string, 
 // deleteStuck deletes the outdated pods of a StatefulSet that have a holder and are not ready. Its rollout would wait for them for ever.
 func (c *Cluster) deleteStuck(ctx context.Context, of controller, pods []corev1.Pod, outdated func(corev1.Pod) bool) error {
 	for _, pod := range pods {
-		stuck := of.Kind == "statefulset" && hasHolder(pod) && !isReady(pod) && pod.DeletionTimestamp == nil
+		stuck := of.Kind == "statefulset" && inject.HasHolder(pod) && !remedy.IsReady(pod) && pod.DeletionTimestamp == nil
 		if !stuck || !outdated(pod) {
 			continue
 		}

@@ -59,14 +59,7 @@ func trialPod(beside controller, policy inject.Policy) *corev1.Pod {
 				Command:                  []string{"/holder", "--version"},
 				Resources:                policy.Resources,
 				TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-				SecurityContext: &corev1.SecurityContext{
-					AllowPrivilegeEscalation: new(false),
-					Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
-					ReadOnlyRootFilesystem:   new(true),
-					RunAsNonRoot:             new(true),
-					RunAsUser:                policy.RunAsUser,
-					SeccompProfile:           &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
-				},
+				SecurityContext:          policy.SecurityContext(),
 			}},
 		},
 	}

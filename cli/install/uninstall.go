@@ -19,6 +19,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/release"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
@@ -103,7 +104,7 @@ func (r *Removal) planControllers(s survey) {
 		}
 	}
 	for _, c := range s.controllers {
-		if slices.ContainsFunc(c.pods, hasHolder) {
+		if slices.ContainsFunc(c.pods, inject.HasHolder) {
 			r.restarts = append(r.restarts, c)
 			r.Steps = append(r.Steps, "restart "+c.String())
 			r.needed.addRestart(c)
@@ -184,7 +185,7 @@ func (c *Cluster) removePrograms(ctx context.Context, r *Removal) error {
 		if of.Template.Annotations[restartedAt] == "" {
 			stamp = now()
 		}
-		if err := c.replacePods(ctx, of, stamp, hasHolder); err != nil {
+		if err := c.replacePods(ctx, of, stamp, inject.HasHolder); err != nil {
 			return err
 		}
 	}

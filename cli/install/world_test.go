@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
@@ -134,7 +135,7 @@ func (w *world) rollOut() {
 		switch {
 		case len(c.pods) == 0:
 			must(w.t, w.client.Create(w.t.Context(), c.newPod()))
-		case isReady(c.pods[0]) && c.pods[0].Annotations[restartedAt] != c.Template.Annotations[restartedAt]:
+		case remedy.IsReady(c.pods[0]) && c.pods[0].Annotations[restartedAt] != c.Template.Annotations[restartedAt]:
 			must(w.t, w.client.Delete(w.t.Context(), &c.pods[0]))
 		}
 	}
@@ -148,7 +149,7 @@ func (w *world) state() string {
 	pods, err := w.pods(w.t.Context(), c.Namespace, &client.ListOptions{})
 	must(w.t, err)
 	for _, pod := range pods {
-		text += fmt.Sprintf(", holder %q, ready %t", holderImage(pod), isReady(pod))
+		text += fmt.Sprintf(", holder %q, ready %t", inject.HolderImage(pod), remedy.IsReady(pod))
 	}
 	return text + ", restarted " + c.Template.Annotations[restartedAt]
 }

@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -86,20 +87,14 @@ func (r *Releaser) HandBackAll(ctx context.Context, out io.Writer, work []Held) 
 	}
 	begun := r.beginAll(ctx, work)
 	outcomes := make([]chan outcome, len(work))
-	slots := make(chan struct{}, atOnce)
 	for i := range work {
 		outcomes[i] = make(chan outcome, 1)
 	}
-	go func() {
-		for i, p := range begun {
-			slots <- struct{}{}
-			go func() {
-				line, err := r.handBack(ctx, p)
-				outcomes[i] <- outcome{line, err}
-				<-slots
-			}()
-		}
-	}()
+	lasting := context.WithoutCancel(ctx) // each hand-back must report its outcome, also after Ctrl-C
+	go workqueue.ParallelizeUntil(lasting, atOnce, len(work), func(i int) {
+		line, err := r.handBack(ctx, begun[i])
+		outcomes[i] <- outcome{line, err}
+	})
 	failed := 0
 	for i, h := range work {
 		var o outcome

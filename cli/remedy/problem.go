@@ -86,3 +86,15 @@ func AllowOtherAppliers(p *v1alpha1.KubeProvider) string {
 	}
 	return fmt.Sprintf(`kubectl patch kubeprovider.holdfast.dev %s --type=merge -p '{"spec":{"allowCrossNamespace":{"appliers":true}}}'`, p.Name)
 }
+
+// ListFirst names the first items for a message, and counts the others: "a, b, and 3 more".
+func ListFirst[T fmt.Stringer](items []T, limit int) string {
+	var names []string
+	for _, item := range items[:min(len(items), limit)] {
+		names = append(names, item.String())
+	}
+	if more := len(items) - limit; more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,6 +1,8 @@
 package remedy
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -17,3 +19,10 @@ type Workload struct {
 
 // Ref returns the workload as kubectl names it, such as deployment/holdfast-injector.
 func (w *Workload) Ref() string { return w.Kind + "/" + w.Name }
+
+// IsReady reports whether a pod has the condition Ready.
+func IsReady(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}

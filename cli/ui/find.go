@@ -81,8 +81,7 @@ func pageOf(pod *corev1.Pod) (Page, bool) {
 	if pod.Annotations[v1alpha1.InjectedAnnotation] == string(inject.ArgoCD) {
 		page.Applier = ArgoCD
 	}
-	isHolder := func(c corev1.Container) bool { return c.Name == v1alpha1.HolderContainer }
-	return page, slices.ContainsFunc(pod.Spec.InitContainers, isHolder)
+	return page, inject.HasHolder(*pod)
 }
 
 // findHolders returns the holders in a namespace, or in all if it is empty, by the rank of their pages. Finding none is an error.

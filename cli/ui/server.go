@@ -9,10 +9,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/cli/access"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
 
 const (
@@ -208,9 +210,7 @@ func (s *Server) reach(ctx context.Context, pod types.NamespacedName) (*connecti
 func (s *Server) forbidden(ctx context.Context, pod types.NamespacedName) bool {
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
-	var review authorizationv1.SelfSubjectAccessReview
-	review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{
-		Verb: "create", Resource: "pods", Subresource: "portforward", Namespace: pod.Namespace, Name: pod.Name,
-	}
-	return s.Client.Create(ctx, &review) == nil && !review.Status.Allowed
+	ports := remedy.Scope{Namespace: pod.Namespace, Resource: "pods/portforward"}
+	lacking, err := access.CallerLacks(ctx, s.Client, remedy.Right{Verb: "create", Scope: ports, Name: pod.Name})
+	return err == nil && len(lacking) > 0
 }

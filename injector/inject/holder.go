@@ -78,14 +78,7 @@ func holderOf(c *corev1.Container, f Flavour, p Policy) corev1.Container {
 			TerminationGracePeriodSeconds: new(int64(livenessGrace)),
 		},
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		SecurityContext: &corev1.SecurityContext{
-			AllowPrivilegeEscalation: new(false),
-			Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
-			ReadOnlyRootFilesystem:   new(true),
-			RunAsNonRoot:             new(true),
-			RunAsUser:                p.RunAsUser,
-			SeccompProfile:           &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
-		},
+		SecurityContext:          p.SecurityContext(),
 	}
 }
 

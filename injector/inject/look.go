@@ -62,7 +62,7 @@ func Look(pod *corev1.Pod, p Policy) Result {
 		r.Skip, r.Why = SkipNotRecognised, fmt.Sprintf("it is not a pod of %s or %s", Flux, ArgoCD)
 	case pod.DeletionTimestamp != nil, pod.Status.Phase == corev1.PodSucceeded, pod.Status.Phase == corev1.PodFailed:
 		r.Skip, r.Why = SkipEnding, "it has ended, or is being deleted"
-	case slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == v1alpha1.HolderContainer }):
+	case HasHolder(*pod):
 		r.Skip, r.Why = SkipAlreadyInjected, "it has its holder"
 	case pod.Annotations[v1alpha1.InjectLabel] == v1alpha1.InjectDisabled:
 		r.Skip, r.Why = SkipOptedOut, fmt.Sprintf("its annotation %s: %s asks for that", v1alpha1.InjectLabel, v1alpha1.InjectDisabled)

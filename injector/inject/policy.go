@@ -66,3 +66,15 @@ func ParsePolicy(data []byte) (Policy, error) {
 	}
 	return p, nil
 }
+
+// SecurityContext returns the restrictions of the holder's container.
+func (p Policy) SecurityContext() *corev1.SecurityContext {
+	return &corev1.SecurityContext{
+		AllowPrivilegeEscalation: new(false),
+		Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+		ReadOnlyRootFilesystem:   new(true),
+		RunAsNonRoot:             new(true),
+		RunAsUser:                p.RunAsUser,
+		SeccompProfile:           &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+	}
+}

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
 // Flavour is the controller that runs in a pod.
@@ -39,4 +41,24 @@ func controllerOf(pod *corev1.Pod, f Flavour) int {
 		}
 		return slices.ContainsFunc(slices.Concat(c.Command, c.Args), func(arg string) bool { return path.Base(arg) == string(ArgoCD) })
 	})
+}
+
+// HolderImage returns the image of a pod's holder, or "" if it has none.
+func HolderImage(pod corev1.Pod) string {
+	for _, container := range pod.Spec.InitContainers {
+		if container.Name == v1alpha1.HolderContainer {
+			return container.Image
+		}
+	}
+	return ""
+}
+
+// HasHolder reports whether a pod has a holder.
+func HasHolder(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == v1alpha1.HolderContainer })
+}
+
+// RunsHolder reports whether a pod's holder has this image. It ignores the registry, which a policy may replace by a mirror.
+func RunsHolder(pod corev1.Pod, image string) bool {
+	return path.Base(HolderImage(pod)) == path.Base(image)
 }
