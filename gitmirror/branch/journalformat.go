@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// journalVersion is the version of the format that this file defines; see docs/reference/formats.md. The JSON keys of its types are stored
+// journalVersion is the version of the format that this file defines; see docs/develop/formats.md. The JSON keys of its types are stored
 // on users' disks, so they never change; the journals in testdata prove that. A new key needs no new version if an older reader may ignore it.
 const journalVersion = 1
 

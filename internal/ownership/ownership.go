@@ -68,7 +68,7 @@ type Other struct {
 	Applied bool // it applies the field, so it will write the field again; an update happens once
 }
 
-// String returns the manager as operations and annotations store it, and as messages show it. docs/reference/formats.md has the format.
+// String returns the manager as operations and annotations store it, and as messages show it. docs/develop/formats.md has the format.
 func (o Other) String() string {
 	if o.Applied {
 		return fmt.Sprintf("field manager %s (Apply)", o.Manager)

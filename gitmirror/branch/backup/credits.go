@@ -6,7 +6,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/credit"
 )
 
-// creditsKey is the key in the Secret; see docs/reference/formats.md.
+// creditsKey is the key in the Secret; see docs/develop/formats.md.
 const creditsKey = "credits.json.gz"
 
 // Credits returns the authors of watched edits. It waits until the Secret is read, or ctx ends.

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// marksKey is the key in the Secret; see docs/reference/formats.md.
+	// marksKey is the key in the Secret; see docs/develop/formats.md.
 	marksKey = "marks.json.gz"
 	// maxTogether bounds the edits, the marks and the credits. The Secret also has the key for review branches.
 	maxTogether = 1_040_000

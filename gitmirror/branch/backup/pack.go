@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// dataKey is the key in the Secret; see docs/reference/formats.md. A format that this release cannot read needs another key.
+	// dataKey is the key in the Secret; see docs/develop/formats.md. A format that this release cannot read needs another key.
 	dataKey = "edits.jsonl.gz"
 	// maxBytes bounds the value of that key. The API server allows a Secret 1,048,576 bytes.
 	maxBytes = 1_000_000

@@ -14,7 +14,7 @@ import (
 // Key is the beginning of a line in the last paragraph of a commit message.
 type Key string
 
-// The trailers that gitmirror writes; see docs/reference/formats.md.
+// The trailers that gitmirror writes; see docs/develop/formats.md.
 const (
 	Write        Key = "Holdfast-Write: "     // the write that the commit was made for
 	Edits        Key = "Holdfast-Edits: "     // the ids of its edits, with spaces between
