@@ -48,17 +48,19 @@ func readKinds(folder string) ([]kind, error) {
 
 func (k kind) file() string { return strings.ToLower(k.name) + ".md" }
 
-func (k kind) page() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\n%s\n\n`apiVersion: %s`. Scope: %s.\n", k.name, prose(k.schema.Description), k.apiVersion, k.scope)
-	for _, part := range []string{"spec", "status"} {
-		s := k.schema.Properties[part]
-		fmt.Fprintf(&b, "\n## %s\n\n%s%s\n\n| field | type | meaning |\n|---|---|---|\n", part, prose(s.Description), rules(s))
-		var t table
-		t.addFields("", s)
-		b.WriteString(t.rows.String())
-	}
-	return b.String()
+func (k kind) spec() schema { return k.schema.Properties["spec"] }
+
+func (k kind) status() schema { return k.schema.Properties["status"] }
+
+func (k kind) heading() string {
+	return fmt.Sprintf("# %s\n\n%s\n\n`apiVersion: %s`. Scope: %s.\n", k.name, prose(k.schema.Description), k.apiVersion, k.scope)
+}
+
+// section returns a part of a page, with a row for each field of s.
+func section(title string, s schema) string {
+	var t table
+	t.addFields("", s)
+	return fmt.Sprintf("\n## %s\n\n%s%s\n\n| field | type | meaning |\n|---|---|---|\n%s", title, prose(s.Description), rules(s), t.rows.String())
 }
 
 // table has a row for each field. It lists the fields of a type once, however many fields have that type.

@@ -35,10 +35,12 @@ func write(crds, programs, out string) error {
 	if err != nil {
 		return err
 	}
-	pages := map[string]string{"README.md": indexPage(kinds), "edit-states.md": statesPage()}
-	for _, k := range kinds {
-		pages[k.file()] = k.page()
+	pages, err := kindPages(kinds)
+	if err != nil {
+		return err
 	}
+	pages["README.md"] = indexPage(kinds)
+	pages["edit-states.md"] = statesPage()
 	if pages["commands.md"], err = commandsPage(helpOf(filepath.Join(programs, "holdfast"))); err != nil {
 		return err
 	}
@@ -59,6 +61,7 @@ func write(crds, programs, out string) error {
 func indexPage(kinds []kind) string {
 	var b strings.Builder
 	b.WriteString("# Reference\n\n- [The command `holdfast`](commands.md)\n- [The flags of the programs](flags.md)\n")
+	b.WriteString("- [The fields of both triggers](" + triggersFile + ")\n")
 	b.WriteString("- [The states of an edit](edit-states.md)\n- [The values of the chart](../../charts/holdfast/README.md#values)\n\n")
 	b.WriteString("`kubectl explain` prints the same texts as the pages of the kinds. The [samples](../samples) show the fields in use.\n\n")
 	b.WriteString("| kind | meaning |\n|---|---|\n")
@@ -77,6 +80,8 @@ func statesPage() string {
 	for _, words := range editstate.All {
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", words.State, words.Label, prose(words.Meaning), prose(words.Remedy))
 	}
+	b.WriteString("\nOvertaken and Overridden are also the codes of two refusals, which\n")
+	b.WriteString("[mean something else](../troubleshoot/missing-edits.md#overtaken-and-overridden).\n")
 	return b.String()
 }
 

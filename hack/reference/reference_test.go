@@ -42,6 +42,32 @@ properties:
 	}
 }
 
+func TestAFieldThatBothTriggersShareIsListedOnce(t *testing.T) {
+	trigger := func(name string) kind {
+		return kind{name: name, schema: schema{Properties: map[string]schema{
+			"spec":   {Properties: map[string]schema{"maxWait": {Type: "string"}, "selfManaged": {Description: name}}},
+			"status": {Properties: map[string]schema{"due": {Type: "string"}}},
+		}}}
+	}
+	kinds := []kind{trigger("FluxTrigger"), trigger("ArgoCDTrigger")}
+	pages, err := kindPages(kinds)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for file, want := range map[string]string{triggersFile: "maxWait due", "fluxtrigger.md": "selfManaged", "argocdtrigger.md": "selfManaged"} {
+		for _, field := range []string{"maxWait", "due", "selfManaged"} {
+			if got := strings.Contains(pages[file], "`"+field+"`"); got != strings.Contains(want, field) {
+				t.Errorf("%s has %s: %t", file, field, got)
+			}
+		}
+	}
+
+	delete(kinds[0].status().Properties, "due")
+	if _, err := kindPages(kinds); err == nil {
+		t.Error("two different statuses got one page")
+	}
+}
+
 func TestEachCommandOfCobraHasASectionWithItsOwnFlags(t *testing.T) {
 	page, err := commandsPage(func(words ...string) (string, error) {
 		root, parent := &cobra.Command{Use: "holdfast"}, &cobra.Command{Use: "gitops"}
