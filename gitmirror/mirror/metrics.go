@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
@@ -17,6 +18,8 @@ import (
 
 // Metrics counts changes on their way from the watch to Git. It is a prometheus.Collector.
 type Metrics struct {
+	prometheus.Collector
+
 	changes *prometheus.CounterVec
 	refused prometheus.Counter
 	pushes  *prometheus.CounterVec
@@ -44,48 +47,32 @@ const (
 
 // NewMetrics returns Metrics with every count at zero.
 func NewMetrics() *Metrics {
+	registry := prometheus.NewRegistry()
 	return &Metrics{
-		changes: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Collector: registry,
+		changes: promauto.With(registry).NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_gitmirror_changes_total",
 			Help: "Changes of mirrored objects, once for each GitTarget, by outcome: Edit, Unresolved (an edit without a proven author), " +
 				"Resync (found when a watch started), or the reason why they are not written.",
 		}, []string{"outcome"}),
-		refused: prometheus.NewCounter(prometheus.CounterOpts{
+		refused: promauto.With(registry).NewCounter(prometheus.CounterOpts{
 			Name: "holdfast_gitmirror_edits_refused_total",
 			Help: "Edits that cannot be written to Git and were reported.",
 		}),
-		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
+		refusals: promauto.With(registry).NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_gitmirror_refusals_total",
 			Help: "Edits that cannot be written to Git, by the kind of their object and the code of the refusal.",
 		}, []string{"kind", "reason"}),
 		kinds: map[string]bool{},
-		pushes: prometheus.NewCounterVec(prometheus.CounterOpts{
+		pushes: promauto.With(registry).NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_gitmirror_pushes_total",
 			Help: "Pushes, by outcome: Pushed, Moved (another client pushed first; tried again), Rejected by the server, or Failed.",
 		}, []string{"outcome"}),
-		commits: prometheus.NewCounter(prometheus.CounterOpts{
+		commits: promauto.With(registry).NewCounter(prometheus.CounterOpts{
 			Name: "holdfast_gitmirror_commits_total",
 			Help: "Commits that were pushed.",
 		}),
 	}
-}
-
-// Describe implements prometheus.Collector.
-func (m *Metrics) Describe(c chan<- *prometheus.Desc) {
-	m.changes.Describe(c)
-	m.refused.Describe(c)
-	m.refusals.Describe(c)
-	m.pushes.Describe(c)
-	m.commits.Describe(c)
-}
-
-// Collect implements prometheus.Collector.
-func (m *Metrics) Collect(c chan<- prometheus.Metric) {
-	m.changes.Collect(c)
-	m.refused.Collect(c)
-	m.refusals.Collect(c)
-	m.pushes.Collect(c)
-	m.commits.Collect(c)
 }
 
 // maxKinds bounds the values of the label kind. Later kinds count as otherKinds.
