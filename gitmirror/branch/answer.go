@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -66,7 +67,7 @@ func (s State) landed(now time.Time, id, commit string) State {
 			continue
 		}
 		if missing = unwritten(w); w.unsaid != "" && commit == w.bare {
-			s.saves[id].end(SaveFailed, "", fmt.Sprintf("the edits are in commit %s with another message, because the Git server refused yours: %s", commit, w.unsaid))
+			s.saves[id].end(v1alpha1.ReasonFinalizeFailed, "", fmt.Sprintf("the edits are in commit %s with another message, because the Git server refused yours: %s", commit, w.unsaid))
 		}
 		t := s.targets[w.Target]
 		t.pushed, t.err, t.editedAt = commit, nil, later(t.editedAt, now)
@@ -74,7 +75,7 @@ func (s State) landed(now time.Time, id, commit string) State {
 		s.report(now, w, commit)
 	}
 	s = s.settle(func(w *pending) bool { return w.ID == id })
-	s.saves[id].end(SaveCommitted, commit, missing)
+	s.saves[id].end(v1alpha1.ReasonCommitted, commit, missing)
 	return s
 }
 
@@ -140,13 +141,13 @@ func (s *State) endWithoutCommit(now time.Time, w *pending) {
 	s.report(now, w, "")
 	switch missing := unwritten(w); {
 	case w.Undo != nil:
-		s.saves[w.ID].end(UndoRefused, "", changedMeanwhile)
+		s.saves[w.ID].end(v1alpha1.ReasonUndoRefused, "", changedMeanwhile)
 	case w.unsaid != "":
-		s.saves[w.ID].end(SaveFailed, "", "the Git server refused the message: "+w.unsaid)
+		s.saves[w.ID].end(v1alpha1.ReasonFinalizeFailed, "", "the Git server refused the message: "+w.unsaid)
 	case missing != "":
-		s.saves[w.ID].end(SaveFailed, "", missing)
+		s.saves[w.ID].end(v1alpha1.ReasonFinalizeFailed, "", missing)
 	default:
-		s.saves[w.ID].end(SaveAlreadyPresent, "", "the branch has these edits already")
+		s.saves[w.ID].end(v1alpha1.ReasonAlreadyPresent, "", "the branch has these edits already")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 )
@@ -123,7 +124,7 @@ func (s State) addWrites(closed []commitWindow) State {
 			w.base = c.edits[0].base
 		}
 		if c.save != nil && c.save.Result == "" {
-			w.ID, w.Message, w.Empty, c.save.Phase = c.save.ID, c.save.Message, c.save.Empty, SavePushing
+			w.ID, w.Message, w.Empty, c.save.Phase = c.save.ID, c.save.Message, c.save.Empty, v1alpha1.ReasonWaitingForPush
 			if c.save.Impersonator != "" {
 				w.Impersonators = []string{c.save.Impersonator}
 			}

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -117,8 +118,8 @@ func (m *model) checkSaves() {
 		case !known && m.state.saves[v.ID] == nil: // it waited when gitmirror stopped, and the next start asks for it again
 		case !known:
 			m.t.Fatalf("the save %s has not ended", v.ID)
-		case there && ended.Result == SaveFailed && c.write.Message == "":
-		case there != (ended.Result == SaveCommitted) || ended.Commit != c.hash:
+		case there && ended.Result == v1alpha1.ReasonFinalizeFailed && c.write.Message == "":
+		case there != (ended.Result == v1alpha1.ReasonCommitted) || ended.Commit != c.hash:
 			m.t.Fatalf("the save %s ended as %s, and the branch has %q", v.ID, ended, c.hash)
 		case there && (c.write.Author != v.Author || c.write.Target != v.Target || c.write.Message != "" && c.write.Message != v.Message): // "": the server refused the message
 			m.t.Fatalf("the commit of the save %s is by %s: %q", v.ID, c.write.Author.Name, c.write.Message)

@@ -128,7 +128,7 @@ func (s State) framed(v Save) string {
 
 // mayBeProposed reports whether a save has ended well, so that the request may have its edits.
 func (v *saving) mayBeProposed() bool {
-	return v.Result == SaveCommitted || v.Result == SaveAlreadyPresent || v.Result == SaveNoWindow
+	return v.Result == v1alpha1.ReasonCommitted || v.Result == v1alpha1.ReasonAlreadyPresent || v.Result == v1alpha1.ReasonNoWindow
 }
 
 // addProposal adds the requests to a Snapshot. Until they are read again, their newest edits count as in hand.
@@ -152,7 +152,7 @@ func (s State) addProposal(out *Snapshot) {
 		switch saved := v.Saved; {
 		case !v.mayBeProposed():
 		case p.outdated():
-			out.Saves[id] = Saved{Phase: SavePushing}
+			out.Saves[id] = Saved{Phase: v1alpha1.ReasonWaitingForPush}
 		case request != nil:
 			saved.PullRequest = &request.PullRequest
 			out.Saves[id] = saved

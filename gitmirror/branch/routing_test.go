@@ -82,7 +82,7 @@ func TestASaveWaitsForItsPartInABlockedRequest(t *testing.T) {
 		}
 		w.server.Git("branch", "--force", reviewBranch, head)
 		s = w.retried("the end of the save", func(s branch.Snapshot) bool { return s.Saves["save"].Result != "" })
-		if saved := s.Saves["save"]; saved.Result != branch.SaveCommitted || saved.Commit != w.server.Tip(reviewBranch) {
+		if saved := s.Saves["save"]; saved.Result != v1alpha1.ReasonCommitted || saved.Commit != w.server.Tip(reviewBranch) {
 			t.Errorf("%v: after the conflict: %+v", order, saved)
 		}
 	}

@@ -36,33 +36,10 @@ type Save struct {
 	Undo *undo.Undo `json:"-"`
 }
 
-// Result is how a Save ended.
-type Result string
-
-// Results of a Save.
-const (
-	SaveCommitted      Result = "Committed"      // the branch has Saved.Commit
-	SaveAlreadyPresent Result = "AlreadyPresent" // the branch had the edits already
-	SaveNoWindow       Result = "NoWindow"       // there was no edit to commit
-	SaveWindowMismatch Result = "WindowMismatch" // only another user was editing
-	SaveInProgress     Result = "SaveInProgress" // an earlier request of the user is not over
-	SaveFailed         Result = "FinalizeFailed" // Saved.Text says why
-)
-
-// SavePhase is how far a Save has come.
-type SavePhase string
-
-// Phases of a Save.
-const (
-	SaveWaiting    SavePhase = "WaitingForWindow" // for an edit of its author
-	SaveCollecting SavePhase = "CollectingWindow" // further edits of its author become part of the commit
-	SavePushing    SavePhase = "WaitingForPush"
-)
-
 // Saved is what a Snapshot says of a Save.
 type Saved struct {
-	Phase  SavePhase
-	Result Result // "": it is not over
+	Phase  v1alpha1.Reason // WaitingForWindow, CollectingWindow or WaitingForPush
+	Result v1alpha1.Reason // how it ended, such as Committed or NoWindow; "": it is not over
 	Commit string
 	Text   string // why it ended so, and which edits are missing; before that, why the last try since the request has failed
 
@@ -81,7 +58,7 @@ type saving struct {
 	forgotten bool // its end is of no interest any more
 }
 
-func (v *saving) waits() bool { return v.Result == "" && v.Phase == SaveWaiting }
+func (v *saving) waits() bool { return v.Result == "" && v.Phase == v1alpha1.ReasonWaitingForWindow }
 
 // mayBeOut reports whether an empty commit of the Save may be on its way to the branch since before the start. The journal has only
 // edits, so it does not say.
@@ -91,7 +68,7 @@ func (v *saving) mayBeOut() bool { return v.Again && v.Empty }
 func (v *saving) attaches() bool { return v.waits() && v.searched && !v.mayBeOut() }
 
 // end gives a Save its result.
-func (v *saving) end(r Result, commit, text string) {
+func (v *saving) end(r v1alpha1.Reason, commit, text string) {
 	if v != nil && v.Result == "" {
 		v.Result, v.Commit, v.Text = r, commit, text
 	}
@@ -129,14 +106,14 @@ func (s State) saveAsked(e SaveAsked) State {
 	if e.Save.Undo != nil {
 		return s.undoAsked(e.Now, e.Save)
 	}
-	v := &saving{Save: e.Save, Saved: Saved{Phase: SaveWaiting}, deadline: e.Now.Add(e.Save.Attach), searched: !e.Save.Again}
+	v := &saving{Save: e.Save, Saved: Saved{Phase: v1alpha1.ReasonWaitingForWindow}, deadline: e.Now.Add(e.Save.Attach), searched: !e.Save.Again}
 	ofAuthor := func(w commitWindow) bool { return w.target == v.Target && w.author == v.Author }
 	for _, other := range s.saves {
-		if v.Again || other.Target != v.Target || other.Author != v.Author || other.Result != "" || other.Phase == SavePushing {
+		if v.Again || other.Target != v.Target || other.Author != v.Author || other.Result != "" || other.Phase == v1alpha1.ReasonWaitingForPush {
 			continue
 		}
-		if !v.Next || other.Phase == SaveWaiting {
-			v.end(SaveInProgress, "", "an earlier save of this user is not over; kubectl get commitrequests.holdfast.dev -A shows what it waits for")
+		if !v.Next || other.Phase == v1alpha1.ReasonWaitingForWindow {
+			v.end(v1alpha1.ReasonSaveInProgress, "", "an earlier save of this user is not over; kubectl get commitrequests.holdfast.dev -A shows what it waits for")
 		}
 	}
 	s.saves[v.ID] = v
@@ -166,7 +143,7 @@ func (w *commitWindow) attach(now time.Time, v *saving) {
 	if v == nil || w.save != nil {
 		return
 	}
-	v.Phase = SaveCollecting
+	v.Phase = v1alpha1.ReasonCollectingWindow
 	w.save, w.opened, w.last, w.idle, w.max = v, now, now, v.Idle, v.Max
 }
 
@@ -198,23 +175,23 @@ func (s State) expireSaves(now time.Time) State {
 	for id, v := range s.saves {
 		t := s.targets[v.Target]
 		switch {
-		case v.forgotten && (v.Result != "" || v.Phase == SaveWaiting):
+		case v.forgotten && (v.Result != "" || v.Phase == v1alpha1.ReasonWaitingForWindow):
 			delete(s.saves, id)
 		case t == nil:
-			v.end(SaveFailed, "", "the GitTarget was deleted")
+			v.end(v1alpha1.ReasonFinalizeFailed, "", "the GitTarget was deleted")
 		case v.withdraws() && s.doing == idle:
 			s = s.withdraw(now, v)
 		case !v.waits() || !v.searched || now.Before(v.deadline):
 		case t.settings.Suspended:
-			v.end(SaveFailed, "", errSuspended.Error())
+			v.end(v1alpha1.ReasonFinalizeFailed, "", errSuspended.Error())
 		case v.Empty:
 			s = s.addWrites([]commitWindow{{target: v.Target, author: v.Author, made: now, save: v}})
 		case s.mismatched(v):
-			v.end(SaveWindowMismatch, "", "only another user was editing")
+			v.end(v1alpha1.ReasonWindowMismatch, "", "only another user was editing")
 		case t.pushed != "":
-			v.end(SaveNoWindow, "", fmt.Sprintf("there was no edit to commit. gitmirror commits edits by itself after some seconds; the newest commit is %s", t.pushed))
+			v.end(v1alpha1.ReasonNoWindow, "", fmt.Sprintf("there was no edit to commit. gitmirror commits edits by itself after some seconds; the newest commit is %s", t.pushed))
 		default:
-			v.end(SaveNoWindow, "", "there was no edit to commit")
+			v.end(v1alpha1.ReasonNoWindow, "", "there was no edit to commit")
 		}
 	}
 	return s

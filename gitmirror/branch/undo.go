@@ -4,13 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-)
-
-// Results of a Save with an Undo, beside SaveCommitted.
-const (
-	UndoWithdrawn Result = "Withdrawn"
-	UndoRefused   Result = "UndoRefused" // Saved.Text says why
 )
 
 // changedMeanwhile is the text of an undo whose plan is out of date.
@@ -21,10 +16,10 @@ const neverInGit = "the edit was not in Git, and does not get there"
 
 // undoAsked takes a Save with an Undo. The edits that came before it are written first.
 func (s State) undoAsked(now time.Time, save Save) State {
-	v := &saving{Save: save, Saved: Saved{Phase: SavePushing}, searched: true}
+	v := &saving{Save: save, Saved: Saved{Phase: v1alpha1.ReasonWaitingForPush}, searched: true}
 	s.saves[v.ID] = v
 	if v.Undo.Parked() { // the target has unparked it
-		v.end(UndoWithdrawn, "", neverInGit)
+		v.end(v1alpha1.ReasonWithdrawn, "", neverInGit)
 		return s
 	}
 	s = s.closeWindows(now, func(w commitWindow) bool { return w.target == v.Target })
@@ -64,11 +59,11 @@ func (s State) withdraw(now time.Time, v *saving) State {
 		}
 	}
 	if newest != v.Undo.Withdraws {
-		v.end(UndoRefused, "", changedMeanwhile)
+		v.end(v1alpha1.ReasonUndoRefused, "", changedMeanwhile)
 		return s
 	}
 	if slices.ContainsFunc(writes, func(w *pending) bool { return w.inDoubt && s.rejections[w.Author] == nil }) {
-		v.end(UndoRefused, "", "Git does not answer, and may have the edit; change the object back with kubectl, and gitmirror pushes that later")
+		v.end(v1alpha1.ReasonUndoRefused, "", "Git does not answer, and may have the edit; change the object back with kubectl, and gitmirror pushes that later")
 		return s
 	}
 	for _, w := range writes {
@@ -80,11 +75,11 @@ func (s State) withdraw(now time.Time, v *saving) State {
 		}
 		w.drop(isOfObject)
 		if len(w.edits) == 0 {
-			s.saves[w.ID].end(SaveFailed, "", v.Author.Name+" has taken the edits back")
+			s.saves[w.ID].end(v1alpha1.ReasonFinalizeFailed, "", v.Author.Name+" has taken the edits back")
 			s = s.settle(func(other *pending) bool { return other == w })
 		}
 	}
-	v.end(UndoWithdrawn, "", neverInGit)
+	v.end(v1alpha1.ReasonWithdrawn, "", neverInGit)
 	if s.failed == pushing {
 		return s.endFailure(idle)
 	}

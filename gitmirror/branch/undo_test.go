@@ -68,7 +68,7 @@ func TestEachUndoGoesOneEditBackUnderItsRequestersName(t *testing.T) {
 		if refusal != "" || u.Author != "alice" {
 			t.Fatalf("%+v: %s", u, refusal)
 		}
-		if ended := w.undo(u); ended.Result != branch.SaveCommitted {
+		if ended := w.undo(u); ended.Result != v1alpha1.ReasonCommitted {
 			t.Fatalf("%+v", ended)
 		}
 		w.wantWeb(value)
@@ -98,7 +98,7 @@ func TestAnUndoNamesTheLaterCommitInItsWayAndTakesBackNoPush(t *testing.T) {
 	if _, refusal := w.planUndo(v1alpha1.UndoRequest{Commit: pushed}); !strings.Contains(refusal, "no known live edit") {
 		t.Errorf("the push itself: %q", refusal)
 	}
-	if ended := w.undo(planned); ended.Result != branch.UndoRefused {
+	if ended := w.undo(planned); ended.Result != v1alpha1.ReasonUndoRefused {
 		t.Errorf("a plan from before the push: %+v", ended)
 	}
 	w.wantWeb("4")
@@ -108,7 +108,7 @@ func TestAnUndoChangesOnlyWhatWasReviewed(t *testing.T) {
 	w := editedTo(t, "2")
 	u, _ := w.planUndo(v1alpha1.UndoRequest{Object: &webRef})
 	u.Objects[0].Object.Name = "db"
-	if ended := w.undo(u); ended.Result != branch.UndoRefused {
+	if ended := w.undo(u); ended.Result != v1alpha1.ReasonUndoRefused {
 		t.Errorf("%+v", ended)
 	}
 	w.wantWeb("2")
@@ -122,10 +122,10 @@ func TestAnEditWhosePushIsRejectedIsWithdrawn(t *testing.T) {
 	planned, _ := w.planUndo(v1alpha1.UndoRequest{Object: &webRef})
 	another := planned
 	another.Edit, another.Withdraws = "another", "another"
-	if ended := w.undo(another); ended.Result != branch.UndoRefused {
+	if ended := w.undo(another); ended.Result != v1alpha1.ReasonUndoRefused {
 		t.Errorf("another edit: %+v", ended)
 	}
-	if ended := w.undo(planned); ended.Result != branch.UndoWithdrawn || len(w.records().In(v1alpha1.EditUndone)) != 1 {
+	if ended := w.undo(planned); ended.Result != v1alpha1.ReasonWithdrawn || len(w.records().In(v1alpha1.EditUndone)) != 1 {
 		t.Errorf("%+v", ended)
 	}
 	w.settled()
@@ -141,7 +141,7 @@ func TestAnEditThatGitMayHaveIsNotWithdrawn(t *testing.T) {
 	w.edit("apps", "alice", "web", "3")
 	w.until("the failure", func(s branch.Snapshot) bool { return s.Err != nil })
 	plan := v1alpha1.UndoPlan{Objects: []v1alpha1.UndoneObject{{Object: webRef}}}
-	if ended := w.undo(undo.Undo{UndoPlan: plan, Withdraws: w.records().In(v1alpha1.EditWaiting)[0].ID}); ended.Result != branch.UndoRefused || !strings.Contains(ended.Text, "may have the edit") {
+	if ended := w.undo(undo.Undo{UndoPlan: plan, Withdraws: w.records().In(v1alpha1.EditWaiting)[0].ID}); ended.Result != v1alpha1.ReasonUndoRefused || !strings.Contains(ended.Text, "may have the edit") {
 		t.Errorf("%+v", ended)
 	}
 }
@@ -156,7 +156,7 @@ func TestAWithdrawalDiscardsNoEditOfAnotherUser(t *testing.T) {
 	if _, refusal := w.planUndo(v1alpha1.UndoRequest{Object: &webRef}); !strings.Contains(refusal, "by bob and alice") {
 		t.Errorf("%q", refusal)
 	}
-	if ended := w.undo(ofBob); ended.Result != branch.UndoRefused {
+	if ended := w.undo(ofBob); ended.Result != v1alpha1.ReasonUndoRefused {
 		t.Errorf("a plan from before the second edit: %+v", ended)
 	}
 	if waiting := w.records().In(v1alpha1.EditWaiting); len(waiting) != 2 {

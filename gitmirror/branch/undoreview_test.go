@@ -70,7 +70,7 @@ func (w reviewed) choice(restarted bool) undo.Choice {
 func (w reviewed) undoesTo(u undo.Undo, digits string) {
 	w.Helper()
 	saved := w.undo(u)
-	if saved.Result != branch.SaveCommitted {
+	if saved.Result != v1alpha1.ReasonCommitted {
 		w.Fatalf("%+v", saved)
 	}
 	if got := w.server.Git("show", saved.Commit+":apps/web.yaml"); got != strings.TrimSpace(webWith(digits)["apps/web.yaml"]) {

@@ -173,7 +173,7 @@ func (r *CommitRequestReconciler) save(key requestKey, seen *conditions.RequestS
 		seen.Mirrored = r.Mirror.Save(s)
 	}
 	if saved, known := r.Mirror.Saved(target, s.ID); known {
-		seen.Phase, seen.Result, seen.Commit, seen.Text = v1alpha1.Reason(saved.Phase), v1alpha1.Reason(saved.Result), saved.Commit, saved.Text
+		seen.Phase, seen.Result, seen.Commit, seen.Text = saved.Phase, saved.Result, saved.Commit, saved.Text
 		seen.PullRequest = saved.PullRequest
 	}
 	if state, mirrored := r.Mirror.State(target); mirrored { // the status may still have a refusal that this commit has ended

@@ -71,7 +71,7 @@ func TestACommitRequestIsSavedByItsAuthorAndDeletedSomeTimeAfterItsEnd(t *testin
 		t.Fatalf("after a restart, asked for %+v", m.asked)
 	}
 
-	m.ended = branch.Saved{Phase: branch.SavePushing, Result: branch.SaveCommitted, Commit: "c1"}
+	m.ended = branch.Saved{Phase: v1alpha1.ReasonWaitingForPush, Result: v1alpha1.ReasonCommitted, Commit: "c1"}
 	for range 3 { // the result, the annotation, and that it was set
 		pass()
 	}

@@ -23,7 +23,7 @@ import (
 // Undoer plans how edits are taken back; a mirror.Mirror does.
 type Undoer interface {
 	PlanUndo(target types.NamespacedName, asked v1alpha1.UndoRequest, patient bool) (undo.Undo, string, error)
-	EndUndo(target types.NamespacedName, request string, result branch.Result)
+	EndUndo(target types.NamespacedName, request string, result v1alpha1.Reason)
 }
 
 const (
@@ -90,14 +90,14 @@ func (r *CommitRequestReconciler) undo(ctx context.Context, key requestKey, clus
 	}
 	switch saved, known := r.Mirror.Saved(client.ObjectKeyFromObject(seen.Target), string(u.uid)); {
 	case known:
-		seen.Phase, seen.Result, seen.Commit, seen.Text = v1alpha1.Reason(saved.Phase), v1alpha1.Reason(saved.Result), saved.Commit, saved.Text
+		seen.Phase, seen.Result, seen.Commit, seen.Text = saved.Phase, saved.Result, saved.Commit, saved.Text
 		seen.PullRequest = saved.PullRequest
 	case seen.Now.Sub(u.since) > undoPatience:
 		seen.Result, seen.Text = v1alpha1.ReasonFinalizeFailed, "the GitTarget is not mirrored any more, or writes to another branch"
 	}
 	seen.Undo, seen.UndoProposed = u.shown(seen.Result), u.proposed
 	if seen.Result != "" && u.plan.Sealed != "" {
-		r.Undoer.EndUndo(client.ObjectKeyFromObject(seen.Target), string(u.uid), branch.Result(seen.Result))
+		r.Undoer.EndUndo(client.ObjectKeyFromObject(seen.Target), string(u.uid), seen.Result)
 	}
 }
 

@@ -91,9 +91,9 @@ func (r *running) beginUndo(request string, u *undo.Undo) bool {
 }
 
 // EndUndo takes the result of an undo. If that has failed, what its user has restored becomes an edit. It is safe to repeat.
-func (m *Mirror) EndUndo(name types.NamespacedName, request string, result branch.Result) {
+func (m *Mirror) EndUndo(name types.NamespacedName, request string, result v1alpha1.Reason) {
 	ended := target.UndoEnded{Request: request, Result: target.UndoFailed}
-	if result == branch.SaveCommitted || result == branch.UndoWithdrawn {
+	if result == v1alpha1.ReasonCommitted || result == v1alpha1.ReasonWithdrawn {
 		ended.Result = target.UndoSucceeded
 	}
 	if r := m.running(name); r != nil {
