@@ -15,6 +15,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster/lease"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 )
@@ -64,7 +65,7 @@ type leaderAdviser struct {
 	term *lease.Term
 }
 
-func (a leaderAdviser) Warning(in *admission.Receiver, w admission.Write) string {
+func (a leaderAdviser) Warning(in *admission.Receiver, w capture.Write) string {
 	if !a.term.Leads() {
 		return ""
 	}

@@ -31,6 +31,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
 
@@ -89,7 +90,7 @@ type pod struct {
 
 func (p *pod) Unmirrored(*admission.Receiver) []watch.Scope { return nil }
 
-func (p *pod) Warning(*admission.Receiver, admission.Write) string {
+func (p *pod) Warning(*admission.Receiver, capture.Write) string {
 	if p.leads.Load() {
 		return "lost"
 	}

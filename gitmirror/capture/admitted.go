@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
@@ -48,4 +51,19 @@ func (e Editors) mayBeApplier(f *fact.Fact) string {
 		return "the service account " + account + " deleted it, and may be an applier's; name it without a pattern in spec.editors.serviceAccounts if it is not"
 	}
 	return ""
+}
+
+// Write is a request of a person that the API server is about to store. It may be a dry run.
+type Write struct {
+	By       *fact.Fact
+	Resource schema.GroupVersionResource
+
+	// Old is nil for a creation, and New for a deletion. With Scales, both are objects of the kind Scale.
+	Old, New *unstructured.Unstructured
+	Scales   bool
+}
+
+// Seen returns the change that a watch would report for the write.
+func (w Write) Seen() Seen {
+	return Seen{Resource: w.Resource.Resource, Old: w.Old, New: w.New}
 }

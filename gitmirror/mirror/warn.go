@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/warning"
@@ -16,14 +17,14 @@ import (
 )
 
 // Warning returns what to tell the user of a write, or "" if a target may commit it.
-func (a *Adviser) Warning(in *admission.Receiver, w admission.Write) string {
+func (a *Adviser) Warning(in *admission.Receiver, w capture.Write) string {
 	var targets []warning.Target
 	for _, l := range *a.lookouts.Load() {
 		if l.isIn(in) {
 			targets = append(targets, l.advised())
 		}
 	}
-	return warning.Warning(targets, warning.Write(w), time.Now())
+	return warning.Warning(targets, w, time.Now())
 }
 
 // Unmirrored returns the resources that the folders of a cluster's targets have, and that those targets do not watch.

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/admission"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
@@ -70,7 +71,7 @@ func (a advised) warning(user, kindAndName, value string) string {
 		o.SetLabels(map[string]string{"kustomize.toolkit.fluxcd.io/namespace": "flux-system", "kustomize.toolkit.fluxcd.io/name": "shop"})
 		return o
 	}
-	w := admission.Write{By: &fact.Fact{Username: user, Admitted: true}, Old: state("1")}
+	w := capture.Write{By: &fact.Fact{Username: user, Admitted: true}, Old: state("1")}
 	w.Resource = schema.GroupVersionResource{Version: "v1", Resource: strings.ToLower(kind) + "s"}
 	if value != "" {
 		w.New = state(value)
@@ -133,7 +134,7 @@ func TestAScaleIsWarnedOfBeforeTheFirstFetch(t *testing.T) {
 	target := s.target()
 	target.Suspended = true
 	a.set(target)
-	scale := admission.Write{By: &fact.Fact{Username: "alice", Admitted: true}, Resource: configMaps.GroupVersionResource, Scales: true}
+	scale := capture.Write{By: &fact.Fact{Username: "alice", Admitted: true}, Resource: configMaps.GroupVersionResource, Scales: true}
 	scale.Old, scale.New = scaledTo(1), scaledTo(2)
 	a.eventually("the warning", func() bool {
 		a.look()

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
@@ -19,14 +18,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
-
-// Write is an admission.Write.
-type Write struct {
-	By       *fact.Fact
-	Resource schema.GroupVersionResource
-	Old, New *unstructured.Unstructured
-	Scales   bool
-}
 
 // Target is what is known of one GitTarget. Its functions must not wait.
 type Target struct {
@@ -70,7 +61,7 @@ type advice struct {
 }
 
 // Warning returns what to tell the user of a write, or "" if one of the targets may commit it.
-func Warning(targets []Target, w Write, now time.Time) string {
+func Warning(targets []Target, w capture.Write, now time.Time) string {
 	var decisive advice
 	for _, t := range targets {
 		if own := t.advise(w, now); own.outcome > decisive.outcome {
@@ -80,7 +71,7 @@ func Warning(targets []Target, w Write, now time.Time) string {
 	return decisive.text
 }
 
-func (t Target) advise(w Write, now time.Time) advice {
+func (t Target) advise(w capture.Write, now time.Time) advice {
 	id := capture.IdentityOf(cmp.Or(w.New, w.Old))
 	id.Group = w.Resource.Group // a Scale has another
 	if !t.Mirrors(writeback.Intent{Object: id, Resource: w.Resource.Resource}) {
@@ -92,7 +83,7 @@ func (t Target) advise(w Write, now time.Time) advice {
 			return advice{outcome: maybeKept}
 		}
 	}
-	c, skip := t.Consider(t.WithEarlierEdits(w.seen(), t.Records))
+	c, skip := t.Consider(t.WithEarlierEdits(w.Seen(), t.Records))
 	if skip != "" {
 		return advice{}
 	}
@@ -111,12 +102,8 @@ func (t Target) advise(w Write, now time.Time) advice {
 	return t.adviseEdit(t.KeepingDeleted(edit.Intent), w, now)
 }
 
-func (w Write) seen() capture.Seen {
-	return capture.Seen{Resource: w.Resource.Resource, Old: w.Old, New: w.New}
-}
-
 // adviseEdit returns the advice for a write that the branch worker will get.
-func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
+func (t Target) adviseEdit(in writeback.Intent, w capture.Write, now time.Time) advice {
 	b, o := t.current()
 	records := t.Records(in.Object)
 	var verdict writeback.Verdict
@@ -152,7 +139,7 @@ func (t Target) adviseEdit(in writeback.Intent, w Write, now time.Time) advice {
 }
 
 // adviseUnmirrored returns the advice for a write of a resource that the target does not mirror.
-func (t Target) adviseUnmirrored(w Write) advice {
+func (t Target) adviseUnmirrored(w capture.Write) advice {
 	if w.Old == nil || w.Scales || !capture.NamesApplier(w.Old, t.Applier) || !t.WatchesNamespace(w.Old.GetNamespace()) {
 		return advice{}
 	}
@@ -160,7 +147,7 @@ func (t Target) adviseUnmirrored(w Write) advice {
 	if o == nil || steersAppliers(w.Resource.Group) || !o.Forecast.Applies(capture.IdentityOf(w.Old)) {
 		return advice{}
 	}
-	_, skip := t.Consider(t.WithEarlierEdits(w.seen(), t.Records))
+	_, skip := t.Consider(t.WithEarlierEdits(w.Seen(), t.Records))
 	switch {
 	case skip == "":
 		return advice{unwatched, warnUnwatched(w.Resource.GroupResource(), w.New == nil)}
@@ -185,7 +172,7 @@ func (t Target) current() (target.Branch, *Outlook) {
 }
 
 // scaled returns the live object before and after a write to its /scale, or nil for both if they are not known.
-func (t Target) scaled(w Write) (old, next *unstructured.Unstructured) {
+func (t Target) scaled(w capture.Write) (old, next *unstructured.Unstructured) {
 	if w.Old == nil || w.New == nil {
 		return nil, nil
 	}

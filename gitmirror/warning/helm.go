@@ -34,7 +34,7 @@ func (t Target) adviseOfRelease(in writeback.Intent) advice {
 
 // verdictOnValues returns the verdict on an edit that becomes values, and reports whether it does. Only the chart knows whether a
 // value decides, and there is no time to render it.
-func (t Target) verdictOnValues(in writeback.Intent, w Write, o *Outlook) (writeback.Verdict, bool) {
+func (t Target) verdictOnValues(in writeback.Intent, w capture.Write, o *Outlook) (writeback.Verdict, bool) {
 	if !t.Helm.WriteValues || w.Old == nil || len(in.Changes) == 0 {
 		return writeback.Verdict{}, false
 	}

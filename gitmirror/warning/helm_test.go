@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -40,7 +41,7 @@ func TestOnlyATemplateIsWarnedOfInAnEditThatBecomesValues(t *testing.T) {
 		}
 		in := writeback.Intent{Changes: []object.Change{{Old: row.old, Value: row.value}}}
 		own := Target{Spec: target.Spec{Helm: v1alpha1.GitTargetHelm{WriteValues: row.writes}}}
-		got, becomesValues := own.verdictOnValues(in, Write{Old: &unstructured.Unstructured{Object: live}}, &Outlook{Forecast: forecast})
+		got, becomesValues := own.verdictOnValues(in, capture.Write{Old: &unstructured.Unstructured{Object: live}}, &Outlook{Forecast: forecast})
 		if becomesValues != row.becomesValues || got.Code != row.want {
 			t.Errorf("%s: %q, becomes values: %t", row.rule, got.Code, becomesValues)
 		}

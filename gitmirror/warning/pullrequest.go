@@ -17,7 +17,7 @@ import (
 )
 
 // adviseProposed returns the advice for an edit that goes to a pull request.
-func (t Target) adviseProposed(p pullrequest.State, in writeback.Intent, w Write, now time.Time) advice {
+func (t Target) adviseProposed(p pullrequest.State, in writeback.Intent, w capture.Write, now time.Time) advice {
 	documents, valuesKind := t.documentsOf(in.Object, w.Old)
 	request := p.Route(t.Grouping, pullrequest.Fix{Author: ledger.Printable(w.By.Username), At: now, Objects: documents})
 	// Otherwise an approval may yet send the edit to a new request.

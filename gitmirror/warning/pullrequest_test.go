@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
@@ -54,7 +55,7 @@ func TestAWarningIsAboutTheRequestOfTheEdit(t *testing.T) {
 		live := &unstructured.Unstructured{}
 		live.SetManagedFields([]metav1.ManagedFieldsEntry{{Manager: "helm-controller"}})
 		live.SetLabels(map[string]string{"helm.toolkit.fluxcd.io/namespace": "shop", "helm.toolkit.fluxcd.io/name": row.release})
-		got := own.adviseProposed(p, writeback.Intent{Object: named(row.name), Gone: row.gone}, Write{By: &fact.Fact{}, Old: live}, time.Now())
+		got := own.adviseProposed(p, writeback.Intent{Object: named(row.name), Gone: row.gone}, capture.Write{By: &fact.Fact{}, Old: live}, time.Now())
 		if !strings.Contains(got.text, row.want) {
 			t.Errorf("%s: %q", row.rule, got.text)
 		}

@@ -18,20 +18,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
-// Write is a request of a person that the API server is about to store. It may be a dry run.
-type Write struct {
-	By       *fact.Fact
-	Resource schema.GroupVersionResource
-
-	// Old is nil for a creation, and New for a deletion. With Scales, both are objects of the kind Scale.
-	Old, New *unstructured.Unstructured
-	Scales   bool
-}
-
 // Adviser knows which writes Git will not get, in the cluster of each Receiver. Its methods must not wait.
 type Adviser interface {
 	// Warning returns what to tell the user of a write, or "".
-	Warning(in *Receiver, w Write) string
+	Warning(in *Receiver, w capture.Write) string
 
 	// Unmirrored returns the resources that mirrored folders have, and that their GitTargets do not watch.
 	Unmirrored(in *Receiver) []watch.Scope
@@ -47,7 +37,7 @@ func (r *Receiver) warnings(call *admissionv1.AdmissionRequest) []string {
 	if writers.IsApplier(options.FieldManager) || options.FieldManager == "helm" { // a person runs flux diff or helm upgrade
 		return nil
 	}
-	w := Write{
+	w := capture.Write{
 		By: &fact.Fact{Username: call.UserInfo.Username, Admitted: true}, Resource: schema.GroupVersionResource(call.Resource),
 		Old: decode(call.OldObject.Raw), New: decode(call.Object.Raw), Scales: call.SubResource == "scale",
 	}

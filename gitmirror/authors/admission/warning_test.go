@@ -10,14 +10,15 @@ import (
 	registration "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 )
 
 // pessimist warns of each write, and names its scopes as not mirrored.
 type pessimist []watch.Scope
 
-func (pessimist) Warning(*Receiver, Write) string      { return "lost" }
-func (p pessimist) Unmirrored(*Receiver) []watch.Scope { return p }
+func (pessimist) Warning(*Receiver, capture.Write) string { return "lost" }
+func (p pessimist) Unmirrored(*Receiver) []watch.Scope    { return p }
 
 func TestOnlyAPersonsOwnWriteGetsAWarningAndIsAllowed(t *testing.T) {
 	for _, c := range []struct {
