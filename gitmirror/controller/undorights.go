@@ -7,7 +7,6 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,7 +30,7 @@ func reviewUndo(ctx context.Context, c client.Client, user authenticationv1.User
 		if err != nil {
 			return fmt.Sprintf("your rights cannot be reviewed: look up the kind %s: %v", o.Object.Kind, err)
 		}
-		ways := waysByHand(o, mapping)
+		ways := rights.WaysByHand(o, mapping)
 		allowed, err := rights.AllowsOneOf(ctx, c, user, ways)
 		if err != nil {
 			return fmt.Sprintf("your rights cannot be reviewed; gitmirror needs the right to create subjectaccessreviews in this cluster: %v", err)
@@ -64,7 +63,7 @@ func mayRestore(ctx context.Context, c client.Client, user authenticationv1.User
 		if err != nil {
 			return false
 		}
-		write := waysByHand(o, mapping)[0]
+		write := rights.WaysByHand(o, mapping)[0]
 		read := write
 		read.Verb, read.Name = "get", o.Object.Name
 		for _, needed := range []authorizationv1.ResourceAttributes{read, write} {
@@ -74,28 +73,4 @@ func mayRestore(ctx context.Context, c client.Client, user authenticationv1.User
 		}
 	}
 	return true
-}
-
-// waysByHand returns the requests with which a user could make a change. Each of them is enough.
-func waysByHand(o v1alpha1.UndoneObject, mapping *meta.RESTMapping) []authorizationv1.ResourceAttributes {
-	way := func(verb, subresource, name string) authorizationv1.ResourceAttributes {
-		attributes := authorizationv1.ResourceAttributes{
-			Verb: verb, Group: o.Object.Group, Resource: mapping.Resource.Resource, Subresource: subresource, Name: name,
-		}
-		if mapping.Scope.Name() == meta.RESTScopeNameNamespace { // the document of another kind may name a namespace too
-			attributes.Namespace = o.Object.Namespace
-		}
-		return attributes
-	}
-	switch o.Action {
-	case v1alpha1.EditCreate:
-		return []authorizationv1.ResourceAttributes{way("create", "", "")}
-	case v1alpha1.EditDelete:
-		return []authorizationv1.ResourceAttributes{way("delete", "", o.Object.Name)}
-	}
-	ways := []authorizationv1.ResourceAttributes{way("patch", "", o.Object.Name), way("update", "", o.Object.Name)}
-	if o.Object.Group == "apps" && len(o.Fields) == 1 && object.PathOf(o.Fields[0]).String() == "spec.replicas" {
-		ways = append(ways, way("patch", "scale", o.Object.Name), way("update", "scale", o.Object.Name))
-	}
-	return ways
 }

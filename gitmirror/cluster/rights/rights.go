@@ -46,7 +46,11 @@ func ReviewSideEffects(ctx context.Context, c client.Client, user authentication
 		if err != nil {
 			return "", fmt.Errorf("look up the kind %s: %w", o.Kind, err)
 		}
-		requests := requestsFor(o, mapping)
+		change := v1alpha1.UndoneObject{Object: o.ObjectReference, Action: v1alpha1.EditUpdate}
+		if o.Hook { // Helm creates a hook to run it
+			change.Action = v1alpha1.EditCreate
+		}
+		requests := WaysByHand(change, mapping)
 		switch allowed, err := AllowsOneOf(ctx, c, user, requests); {
 		case apierrors.IsForbidden(err):
 			return "gitmirror lacks the right to create subjectaccessreviews in this cluster", nil
@@ -59,17 +63,26 @@ func ReviewSideEffects(ctx context.Context, c client.Client, user authentication
 	return "", nil
 }
 
-// requestsFor returns the requests with which a user could change an object, or run a hook. Each of them is enough.
-func requestsFor(o v1alpha1.AffectedObject, mapping *meta.RESTMapping) []authorizationv1.ResourceAttributes {
-	create := authorizationv1.ResourceAttributes{Verb: "create", Group: o.Group, Resource: mapping.Resource.Resource}
-	if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
-		create.Namespace = o.Namespace
+// WaysByHand returns the requests with which a user could make a change. Each of them is enough.
+func WaysByHand(o v1alpha1.UndoneObject, mapping *meta.RESTMapping) []authorizationv1.ResourceAttributes {
+	way := func(verb, subresource, name string) authorizationv1.ResourceAttributes {
+		attributes := authorizationv1.ResourceAttributes{
+			Verb: verb, Group: o.Object.Group, Resource: mapping.Resource.Resource, Subresource: subresource, Name: name,
+		}
+		if mapping.Scope.Name() == meta.RESTScopeNameNamespace { // the document of another kind may name a namespace too
+			attributes.Namespace = o.Object.Namespace
+		}
+		return attributes
 	}
-	if o.Hook {
-		return []authorizationv1.ResourceAttributes{create}
+	switch o.Action {
+	case v1alpha1.EditCreate:
+		return []authorizationv1.ResourceAttributes{way("create", "", "")}
+	case v1alpha1.EditDelete:
+		return []authorizationv1.ResourceAttributes{way("delete", "", o.Object.Name)}
 	}
-	patch, update := create, create
-	patch.Verb, patch.Name = "patch", o.Name
-	update.Verb, update.Name = "update", o.Name
-	return []authorizationv1.ResourceAttributes{patch, update}
+	ways := []authorizationv1.ResourceAttributes{way("patch", "", o.Object.Name), way("update", "", o.Object.Name)}
+	if o.Object.Group == "apps" && len(o.Fields) == 1 && object.PathOf(o.Fields[0]).String() == "spec.replicas" {
+		ways = append(ways, way("patch", "scale", o.Object.Name), way("update", "scale", o.Object.Name))
+	}
+	return ways
 }
