@@ -166,10 +166,8 @@ func trailers(w Write, plan writeback.Result) string {
 
 // short returns a name for people: "Deployment team-a/web".
 func short(id object.Identity) string {
-	if id.Namespace == "" {
-		return id.Kind + " " + id.Name
-	}
-	return id.Kind + " " + id.Namespace + "/" + id.Name
+	id.Group = ""
+	return id.String()
 }
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }

@@ -10,7 +10,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // Snapshot is what other packages may know of a branch. The worker never changes a Snapshot that it has returned. Its readers share
@@ -140,10 +139,6 @@ func bothStuck(busy bool, others, at time.Time) time.Time {
 
 // inHand returns the targets with edits in hand, each with the time since when none of them can be pushed; zero if one can.
 func (s State) inHand() map[types.NamespacedName]time.Time {
-	type targetObject struct {
-		target types.NamespacedName
-		id     object.Identity
-	}
 	since := map[types.NamespacedName]time.Time{}
 	add := func(target types.NamespacedName, at time.Time) {
 		others, busy := since[target]

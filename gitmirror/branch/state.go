@@ -121,6 +121,12 @@ type target struct {
 	deletions []pastDeletions
 }
 
+// targetObject names one object of one target.
+type targetObject struct {
+	target types.NamespacedName
+	id     object.Identity
+}
+
 // rejection is the server's refusal of a push that had the commits of one author only.
 type rejection struct {
 	text     string    // what the server said

@@ -7,10 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/holdfast-gitops/holdfast/internal/object"
-
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -170,10 +166,6 @@ func (s State) batch(now time.Time) (out []Write, next time.Time) {
 // batchOf is batch for the authors whose commits the server rejected, or for all others. All writes of a target that is suspended
 // or cannot be planned wait. A write also waits behind an earlier one that waits and edits the same fields, or the older value would win.
 func (s State) batchOf(now time.Time, rejected bool) (out []Write, next time.Time) {
-	type targetObject struct {
-		target types.NamespacedName
-		id     object.Identity
-	}
 	waiting := map[targetObject][]writeback.Intent{}
 	for _, w := range s.writes {
 		t, r := s.targets[w.Target], s.rejections[w.Author]

@@ -14,7 +14,6 @@ import (
 type reading struct {
 	remote string // the head of the branch; "" if it is deleted
 	head   string // remote, or else its last known commit; "" if that cannot be read
-	tip    string
 
 	base    string
 	commits []Commit
@@ -38,7 +37,7 @@ func (l *look) fetch(branch string) (string, error) {
 
 // read compares the review branch with the tip, and finds the objects in review.
 func (l *look) read() (err error) {
-	r, next := l.open, reading{tip: l.tip}
+	r, next := l.open, reading{}
 	next.remote, err = l.fetch(r.status.Branch)
 	if err != nil {
 		return err

@@ -22,6 +22,7 @@ import (
 // goroutine, so events keep their order.
 type stream struct {
 	ctx     context.Context
+	cancel  context.CancelFunc
 	scope   Scope
 	changed func(Scope)
 
@@ -35,7 +36,8 @@ type stream struct {
 var _ cache.ReflectorStore = (*stream)(nil)
 
 func newStream(ctx context.Context, scope Scope, changed func(Scope)) *stream {
-	return &stream{ctx: ctx, scope: scope, changed: changed, states: states{known: map[types.UID]*unstructured.Unstructured{}}}
+	ctx, cancel := context.WithCancel(ctx)
+	return &stream{ctx: ctx, cancel: cancel, scope: scope, changed: changed, states: states{known: map[types.UID]*unstructured.Unstructured{}}}
 }
 
 // run follows the scope until the stream's context is done.

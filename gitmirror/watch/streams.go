@@ -26,18 +26,13 @@ type Streams struct {
 	wg      sync.WaitGroup
 
 	mu      sync.Mutex
-	running map[Scope]*running
-}
-
-type running struct {
-	stream *stream
-	cancel context.CancelFunc
+	running map[Scope]*stream
 }
 
 // NewStreams returns the streams of the client's cluster. They end with ctx. changed is called when the Status of a
 // stream has changed. It must return quickly.
 func NewStreams(ctx context.Context, client dynamic.Interface, changed func(Scope)) *Streams {
-	return &Streams{ctx: ctx, client: client, changed: changed, running: map[Scope]*running{}}
+	return &Streams{ctx: ctx, client: client, changed: changed, running: map[Scope]*stream{}}
 }
 
 // Subscription delivers the events of one stream in order. It begins with an Initial event for each existing object.
@@ -67,22 +62,21 @@ func (s *Streams) Resume(scope Scope, start Start) *Subscription {
 func (s *Streams) subscribe(scope Scope, sub *Subscription) *Subscription {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := s.running[scope]
-	if r == nil {
-		ctx, cancel := context.WithCancel(s.ctx)
-		r = &running{stream: newStream(ctx, scope, s.changed), cancel: cancel}
-		s.running[scope] = r
-		s.wg.Go(func() { r.stream.run(s.client) })
+	shared := s.running[scope]
+	if shared == nil {
+		shared = newStream(s.ctx, scope, s.changed)
+		s.running[scope] = shared
+		s.wg.Go(func() { shared.run(s.client) })
 	}
-	sub.streams, sub.stream = s, r.stream
+	sub.streams, sub.stream = s, shared
 	sub.events, sub.closed = make(chan Event, ahead), make(chan struct{})
-	r.stream.mu.Lock()
-	defer r.stream.mu.Unlock()
-	sub.backlog = r.stream.states.snapshot()
-	if sub.progresses && r.stream.states.synced {
-		sub.backlog = append(sub.backlog, r.stream.states.progress())
+	shared.mu.Lock()
+	defer shared.mu.Unlock()
+	sub.backlog = shared.states.snapshot()
+	if sub.progresses && shared.states.synced {
+		sub.backlog = append(sub.backlog, shared.states.progress())
 	}
-	r.stream.subs = append(r.stream.subs, sub)
+	shared.subs = append(shared.subs, sub)
 	return sub
 }
 
@@ -161,7 +155,7 @@ func (s *Subscription) Close() {
 		defer s.stream.mu.Unlock()
 		s.stream.subs = slices.DeleteFunc(s.stream.subs, func(other *Subscription) bool { return other == s })
 		if len(s.stream.subs) == 0 {
-			s.streams.running[s.stream.scope].cancel()
+			s.stream.cancel()
 			delete(s.streams.running, s.stream.scope)
 		}
 	})
