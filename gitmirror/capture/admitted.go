@@ -31,7 +31,7 @@ func Admitted(c Candidate, f *fact.Fact, applierAccount string) *fact.Fact {
 		done.UserAgent = writers.Kubernetes + "/"
 	case account == applierAccount && c.intent.Gone,
 		runsApplier(account):
-		done.UserAgent = "kustomize-controller/"
+		done.UserAgent = writers.KustomizeController + "/"
 	}
 	return &done
 }

@@ -27,7 +27,7 @@ func (c Candidate) Before() *unstructured.Unstructured { return c.old }
 
 // ReleaseOf returns the HelmRelease that has installed an object. Its name is empty for another object, and for the copy of one.
 func ReleaseOf(live *unstructured.Unstructured) v1alpha1.NamespacedReference {
-	if release := tracking.Of(live).HelmRelease; release.Name != "" && !PlacedByFlux(live) && ownedBy(writers.HelmController, live) != nil {
+	if release := tracking.Of(live).HelmRelease; release.Name != "" && !PlacedByFlux(live) && len(entriesOf(writers.HelmController, live)) > 0 {
 		return release
 	}
 	return v1alpha1.NamespacedReference{}
@@ -35,10 +35,7 @@ func ReleaseOf(live *unstructured.Unstructured) v1alpha1.NamespacedReference {
 
 // OwnedByChart reports whether the program that deploys the chart of live owns a field, or one below it.
 func OwnedByChart(live *unstructured.Unstructured, field object.Path) bool {
-	return slices.ContainsFunc([]string{writers.HelmController, writers.ArgoCD}, func(manager string) bool {
-		owned := ownedBy(manager, live)
-		return owned != nil && owned(field)
-	})
+	return ownedBy(writers.HelmController, live, field) || ownedBy(writers.ArgoCD, live, field)
 }
 
 // TrackedBy reports whether an object belongs to an Application, by its tracking id or else by Argo CD's label.
@@ -48,22 +45,20 @@ func TrackedBy(live *unstructured.Unstructured, application v1alpha1.NamespacedR
 	switch {
 	case instance != "" && !m.Tracks(IdentityOf(live).Reference()):
 		return false
-	case instance == "" && ownedBy(writers.ArgoCD, live) != nil:
+	case instance == "" && len(entriesOf(writers.ArgoCD, live)) > 0:
 		instance = tracking.Instance(cmp.Or(live.GetLabels()[tracking.ArgoCDInstanceLabel], live.GetLabels()[tracking.InstanceLabel]))
 	}
 	return instance.Reference(application.Namespace) == application
 }
 
-// ownedBy returns a function that reports whether a manager owns a field of live, or one below it. It returns nil if the
-// manager has no entry in live.
-func ownedBy(manager string, live *unstructured.Unstructured) func(object.Path) bool {
-	found := slices.DeleteFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager != manager || e.Subresource != "" })
-	if len(found) == 0 {
-		return nil
-	}
-	return func(p object.Path) bool {
-		return slices.ContainsFunc(found, func(entry managed.Entry) bool { return has(live, entry, p) })
-	}
+// entriesOf returns the managedFields of one field manager, without those of subresources.
+func entriesOf(manager string, live *unstructured.Unstructured) []managed.Entry {
+	return slices.DeleteFunc(managed.Of(live.Object), func(e managed.Entry) bool { return e.Manager != manager || e.Subresource != "" })
+}
+
+// ownedBy reports whether a field manager owns a field of live, or one below it.
+func ownedBy(manager string, live *unstructured.Unstructured, field object.Path) bool {
+	return slices.ContainsFunc(entriesOf(manager, live), func(entry managed.Entry) bool { return has(live, entry, field) })
 }
 
 // upgraded reports whether the field managers show only helm-controller as the writer of a change.
@@ -122,7 +117,7 @@ func SetByHelm(live *unstructured.Unstructured, field object.Path) bool {
 // OutlastsSync reports whether Argo CD has applied an object, and would leave the element of a list that has this key. Only a
 // client-side apply removes an element that an editor owns, and only if it has applied that element before.
 func OutlastsSync(live *unstructured.Unstructured, key object.Path) bool {
-	return ownedBy(writers.ArgoCD, live) != nil && !object.Same(lastSynced(live), live.Object, key)
+	return len(entriesOf(writers.ArgoCD, live)) > 0 && !object.Same(lastSynced(live), live.Object, key)
 }
 
 func setBy(manager string, live *unstructured.Unstructured, field object.Path) bool {
@@ -130,8 +125,7 @@ func setBy(manager string, live *unstructured.Unstructured, field object.Path) b
 	_, isList := value.([]any)
 	_, isMap := value.(map[string]any)
 	shared := (isList || isMap) && len(ownersOf(object.Change{Path: field, Value: value}, live)) > 1
-	owned := ownedBy(manager, live)
-	return owned != nil && owned(field) && !shared
+	return ownedBy(manager, live, field) && !shared
 }
 
 // EditedSince reports whether another field manager than helm-controller and known operators may have written an object since then.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
 // Spoke describes a cluster to which appliers of another cluster may apply. They sign in with a kubeconfig, so their user need not
@@ -20,7 +21,7 @@ func (s *Spoke) Doubt(c Candidate, f *fact.Fact) *fact.Fact {
 		return f
 	}
 	doubted := *f
-	doubted.UserAgent = "kustomize-controller/"
+	doubted.UserAgent = writers.KustomizeController + "/"
 	return &doubted
 }
 

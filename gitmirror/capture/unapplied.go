@@ -92,9 +92,6 @@ func (e Editors) Leftovers(before, after map[string]any, live *unstructured.Unst
 	return all
 }
 
-// openMaps are the maps to which users and programs add keys of their own.
-var openMaps = []string{"labels", "annotations", "data", "binaryData"}
-
 // stillLive returns the parts of the value of c that live has, and whether it has all. The keys of labels and the like
 // are parts of their own, so that their removal takes no other key along. A structure, such as a probe, stays whole:
 // it may be invalid without one of its fields.
@@ -104,7 +101,7 @@ func stillLive(c object.Change, live map[string]any) (left []object.Change, all 
 	if !present || len(parts) == 0 && !c.In(live) {
 		return nil, false
 	}
-	all = !slices.Contains(openMaps, last.Key)
+	all = !object.IsOpenMap(last.Key)
 	if list, isList := value.([]any); isList && len(parts) > 0 {
 		all = len(list) == len(parts)
 	}

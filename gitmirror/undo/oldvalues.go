@@ -213,7 +213,7 @@ func takeBack(content map[string]any, inverse []object.Change) bool {
 func dropEmptied(content map[string]any, p object.Path) {
 	value, _ := object.Lookup(content, p)
 	emptyList := object.SameValue(value, []any{})
-	emptyMap := object.SameValue(value, map[string]any{}) && slices.Contains([]string{"labels", "annotations", "data", "binaryData"}, p[len(p)-1].Key)
+	emptyMap := object.SameValue(value, map[string]any{}) && object.IsOpenMap(p[len(p)-1].Key)
 	if emptyList || emptyMap {
 		_, _ = object.Apply(content, object.Change{Path: p, Remove: true}) // the path exists
 	}

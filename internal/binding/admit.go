@@ -4,6 +4,9 @@ import (
 	"path"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+	k8slabels "k8s.io/apimachinery/pkg/labels"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
@@ -22,24 +25,11 @@ func Admits(p *v1alpha1.KubeProvider, namespace string, labels map[string]string
 
 // Selects reports whether one of the selectors matches a namespace.
 func Selects(from v1alpha1.AccessFrom, namespace string, labels map[string]string) bool {
-	return slices.ContainsFunc(from.NamespaceSelectors, func(s v1alpha1.NamespaceSelector) bool { return fitsAll(s.MatchLabels, namespace, labels) })
-}
-
-// nameLabel is the label with a namespace's name. The API server sets it, and users cannot change it.
-const nameLabel = "kubernetes.io/metadata.name"
-
-// fitsAll reports whether a namespace has all the wanted labels.
-func fitsAll(wanted map[string]string, namespace string, labels map[string]string) bool {
-	for key, value := range wanted {
-		has, ok := labels[key]
-		if key == nameLabel {
-			has, ok = namespace, true
-		}
-		if !ok || has != value {
-			return false
-		}
-	}
-	return true
+	// The API server sets the label with the name, and users cannot change it.
+	all := k8slabels.Merge(labels, k8slabels.Set{corev1.LabelMetadataName: namespace})
+	return slices.ContainsFunc(from.NamespaceSelectors, func(s v1alpha1.NamespaceSelector) bool {
+		return k8slabels.ValidatedSetSelector(s.MatchLabels).Matches(all)
+	})
 }
 
 // AllowsBranch reports whether spec.allowedBranches of p allows branch. A glob that cannot be parsed allows nothing. An

@@ -76,7 +76,8 @@ type Step struct {
 	Action v1alpha1.PlanAction
 }
 
-func (o Observed) destroys() bool { return o.Effect == Prunes || o.Effect == Recreates || o.Orphaned }
+// Destroys reports whether the live object is deleted, even if the apply creates it again.
+func (o Observed) Destroys() bool { return o.Effect == Prunes || o.Effect == Recreates || o.Orphaned }
 
 // Classify returns the action for each object. One that is gone already has none. A generated object and its successor with
 // a new hash are one Update.
@@ -127,7 +128,7 @@ func withoutSurvivors(all []Observed) []Observed {
 		again = false
 		gone := map[string]bool{}
 		for _, o := range all {
-			if o.destroys() {
+			if o.Destroys() {
 				gone[o.UID] = true
 			}
 			for _, d := range o.Along {

@@ -32,8 +32,8 @@ func Judge(safety v1alpha1.Safety, observed []Observed) v1alpha1.Plan {
 		if plan.Actions = append(plan.Actions, a); a.Rule != "" {
 			blocked++
 		}
-		if a.Rule != "" || s.destroys() {
-			approved = append(approved, fmt.Sprint(s.Action, s.Object, s.UID, s.destroys())+s.Loosens)
+		if a.Rule != "" || s.Destroys() {
+			approved = append(approved, fmt.Sprint(s.Action, s.Object, s.UID, s.Destroys())+s.Loosens)
 		}
 		for _, d := range s.Along {
 			if !d.Derived || j.protects(d.Object) {
@@ -136,13 +136,13 @@ func (j judge) rule(s Step) v1alpha1.SafetyRule {
 	switch {
 	case s.Loosens != "":
 		return v1alpha1.RuleSelf
-	case s.destroys() && j.protects(s.Object), j.protectedAlong(s) != "", j.blindSpot(s) != "":
+	case s.Destroys() && j.protects(s.Object), j.protectedAlong(s) != "", j.blindSpot(s) != "":
 		return v1alpha1.RuleProtected
 	case deletes && !j.Prune:
 		return v1alpha1.RulePrune
-	case !j.allows(s.Action), s.destroys() && !deletes && !j.allows(v1alpha1.ActionReplace):
+	case !j.allows(s.Action), s.Destroys() && !deletes && !j.allows(v1alpha1.ActionReplace):
 		return v1alpha1.RuleAllow
-	case s.destroys() && j.keptAlong(s) != "":
+	case s.Destroys() && j.keptAlong(s) != "":
 		return v1alpha1.RuleStillInGit
 	case deletes && j.empties && !j.AllowEmpty:
 		return v1alpha1.RuleAllowEmpty

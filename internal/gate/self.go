@@ -64,7 +64,7 @@ func (own Own) Guard(commit string, observed []Observed) []Observed {
 	for i := range all {
 		o := &all[i]
 		switch {
-		case o.destroys() && (own.has(o.Object) || slices.ContainsFunc(o.Along, func(d Dependent) bool { return own.has(d.Object) })):
+		case o.Destroys() && (own.has(o.Object) || slices.ContainsFunc(o.Along, func(d Dependent) bool { return own.has(d.Object) })):
 			o.Loosens = "it removes this gate"
 		case o.Effect == Skips, o.Effect == Keeps && o.Owner != Absent:
 		case o.Object == own.named("GitOpsSource", own.Source) && o.Owner != Absent:

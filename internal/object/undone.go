@@ -105,12 +105,16 @@ func Members(c Change) []Change {
 			members = append(members, Change{Path: c.Path.With(Step{Name: NameOf(element)}), Remove: true, Old: element})
 		}
 	}
-	switch c.Path[len(c.Path)-1].Key {
-	case "labels", "annotations", "data", "binaryData":
+	if IsOpenMap(c.Path[len(c.Path)-1].Key) {
 		members = Keys(c)
 	}
 	if len(members) == 0 {
 		return []Change{c}
 	}
 	return members
+}
+
+// IsOpenMap reports whether a field with this key is a map to which each writer adds its own keys.
+func IsOpenMap(key string) bool {
+	return slices.Contains([]string{"labels", "annotations", "data", "binaryData"}, key)
 }

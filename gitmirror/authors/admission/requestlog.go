@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
 
 const (
@@ -175,12 +176,8 @@ func timeOfUpdate(old, next *unstructured.Unstructured) time.Time {
 }
 
 func lastWritten(object *unstructured.Unstructured) (last time.Time) {
-	field, _, _ := unstructured.NestedFieldNoCopy(object.Object, "metadata", "managedFields")
-	managers, _ := field.([]any)
-	for _, manager := range managers {
-		fields, _ := manager.(map[string]any)
-		text, _ := fields["time"].(string)
-		if at, err := time.Parse(time.RFC3339, text); err == nil && at.After(last) {
+	for _, entry := range managed.Of(object.Object) {
+		if at, err := time.Parse(time.RFC3339, entry.Time); err == nil && at.After(last) {
 			last = at
 		}
 	}

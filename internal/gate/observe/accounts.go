@@ -17,8 +17,7 @@ func (f *Flux) Knows(k *kustomizev1.Kustomization) bool {
 // one for the controller's own cluster and account.
 func (f *Flux) ClientFor(ctx context.Context, k *kustomizev1.Kustomization) (client.Client, error) {
 	if k == nil {
-		c, err := connect(f.Config, "")
-		return c.Client, err
+		return ClientAs(f.Config, "")
 	}
 	c, err := f.connectAs(ctx, k)
 	return c.Client, err

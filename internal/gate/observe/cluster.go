@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -35,7 +36,7 @@ type cluster struct {
 
 	// These are read once, so a cluster serves one plan.
 	censuses    *memo[string, *census] // by namespace
-	inventories *memo[client.ObjectKey, map[v1alpha1.ObjectReference]bool]
+	inventories *memo[client.ObjectKey, sets.Set[v1alpha1.ObjectReference]]
 }
 
 // connect returns a cluster that knows no kind yet, because kinds come and go. user is impersonated, unless it is empty.
@@ -46,7 +47,7 @@ func connect(config *rest.Config, user string) (c cluster, err error) {
 		config.Impersonate = rest.ImpersonationConfig{UserName: user}
 	}
 	c.censuses = &memo[string, *census]{}
-	c.inventories = &memo[client.ObjectKey, map[v1alpha1.ObjectReference]bool]{}
+	c.inventories = &memo[client.ObjectKey, sets.Set[v1alpha1.ObjectReference]]{}
 	if c.discovery, err = discovery.NewDiscoveryClientForConfig(config); err == nil {
 		c.Client, err = client.New(config, client.Options{})
 	}
@@ -129,7 +130,7 @@ func (c cluster) leftInventory(ctx context.Context, live *unstructured.Unstructu
 	if key.Name == "" {
 		return false
 	}
-	has, err := c.inventories.get(key, func() (map[v1alpha1.ObjectReference]bool, error) {
+	inventory, err := c.inventories.get(key, func() (sets.Set[v1alpha1.ObjectReference], error) {
 		o, err := c.live(ctx, v1alpha1.ObjectReference{Group: fluxGroup, Kind: kustomizationKind.Kind, Namespace: key.Namespace, Name: key.Name})
 		if o == nil {
 			return nil, err
@@ -138,13 +139,9 @@ func (c cluster) leftInventory(ctx context.Context, live *unstructured.Unstructu
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &k); err != nil || k.Status.Inventory == nil {
 			return nil, err
 		}
-		has := map[v1alpha1.ObjectReference]bool{}
-		for _, ref := range ownership.Applied(&k) {
-			has[ref] = true
-		}
-		return has, nil
+		return sets.New(ownership.Applied(&k)...), nil
 	})
-	return err == nil && has != nil && !has[Reference(live)]
+	return err == nil && inventory != nil && !inventory.Has(Reference(live))
 }
 
 // observed returns who has a live object, and what goes with it. live may be nil. captured reports whether it counts as a
@@ -164,7 +161,7 @@ func (c cluster) observed(ctx context.Context, o gate.Observed, live *unstructur
 	case len(others) > 0:
 		o.Owner, o.Other = gate.Another, others[0]
 	}
-	if o.Effect == gate.Prunes || o.Effect == gate.Recreates || o.Orphaned {
+	if o.Destroys() {
 		if o.Along, o.Unseen, err = c.along(ctx, live); err != nil {
 			return nil, fmt.Errorf("find what goes with %s: %w", gate.Name(o.Object), err)
 		}
