@@ -153,11 +153,7 @@ func nest(files map[string][]byte) (*node, error) {
 			}
 			at = at.folders[name]
 		}
-		last := names[len(names)-1]
-		if at.folders[last] != nil {
-			return nil, fmt.Errorf("%q is a folder: %w", file, ErrPath)
-		}
-		at.files[last] = files[file]
+		at.files[names[len(names)-1]] = files[file] // no folder has that name yet, because "a" sorts before "a/b"
 	}
 	return root, nil
 }

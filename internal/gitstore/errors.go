@@ -105,9 +105,6 @@ func (e *remoteError) Unwrap() []error {
 
 // classify turns whatever go-git returned into one of this package's errors, without the credentials that were used.
 func (r *Repository) classify(err error, c Credentials) error {
-	if err == nil {
-		return nil
-	}
 	if own, ok := errors.AsType[*remoteError](err); ok && (errors.Is(own, ErrHostKey) || errors.Is(own, ErrHostNotAllowed)) {
 		return own
 	}
