@@ -66,6 +66,8 @@ help: ## Print this help
 	@echo '  VERSIONS=oldest    demo, test-e2e: with the oldest Kubernetes, Flux and Argo CD of test-versions; or newest'
 	@echo '  INSTALL=1          test, test-all: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
+	@echo '  STORY=text         test-e2e, test-node: of those, only the stories whose names match this regular expression'
+	@echo '  DEMO=1             test-e2e: on the programs of the demo, as in make test'
 	@echo '  VERBOSE=1          test-e2e, test-node: print the name and the time of each story, as soak does'
 	@echo '  OWN_WORLDS=2       test-all, test-e2e, soak: how many stories that need a world to themselves run at a time (default: 1)'
 	@echo '  KEEP=1             leave the folder of a stopped world, with logs and repositories, and print where it is'
@@ -179,7 +181,7 @@ test-world: ## The parts of the test world, and the kinds and samples against th
 	@$(GO) -C test test $(race) -short -count=1 -timeout 15m ./cluster ./api
 
 .PHONY: test-e2e
-test-e2e: $(if $(LABEL),,test-world) ## The stories and the facts against the real kube-apiserver, Flux and Argo CD (LABEL=… picks some, KEEP=1 leaves their folder)
+test-e2e: $(if $(LABEL)$(STORY),,test-world) ## The stories and the facts against the real kube-apiserver, Flux and Argo CD (LABEL=… picks some, KEEP=1 leaves their folder)
 	@hack/stories.sh "$${LABEL:-!soak}"
 
 .PHONY: test-node
@@ -190,7 +192,7 @@ test-node: ## Stories with real pods on a real node; without root and containerd
 	@$(GO) -C test test $(race) -count=1 ./node
 	@gitea=$$(hack/gitea.sh) && PATH="$$PATH$${gitea:+:$$gitea}" && \
 	  $(GO) -C test test $(race) -short -count=1 -timeout 3h -v ./node/stories -ginkgo.timeout=170m -ginkgo.no-color \
-	    -ginkgo.label-filter="$${LABEL:-!soak}" $(if $(VERBOSE),-ginkgo.v -ginkgo.silence-skips)
+	    -ginkgo.label-filter="$${LABEL:-!soak}" $${STORY:+-ginkgo.focus="$$STORY"} $(if $(VERBOSE),-ginkgo.v -ginkgo.silence-skips)
 
 .PHONY: soak
 soak: ## What takes long and guards rare cases, for a night or before a release: the stories labelled soak, the world itself, the simulator for 10 minutes

@@ -5,6 +5,7 @@
 #
 # The stories run in groups, by the world that they need. Two groups run at a time, because more API servers starve each
 # other on two cores. A TARGET of make counts as one more group. DEMO=1 takes the demo's programs.
+# STORY is a regular expression that the name of a story must match too.
 set -eu
 
 # run WORLD PROCESSES LABELS
@@ -12,7 +13,7 @@ run() {
   verbosity=--succinct
   [ -z "${VERBOSE:-}" ] || verbosity=-v
   exec bin/ginkgo run --procs="$2" --label-filter="($STORIES) && $3" --timeout=3h --silence-skips --no-color $verbosity \
-    test/e2e/e2e.test -- -stories.world="$1" ${DEMO:+-stories.demo}
+    ${STORY:+--focus="$STORY"} test/e2e/e2e.test -- -stories.world="$1" ${DEMO:+-stories.demo}
 }
 
 if [ "$1" = --group ]; then

@@ -11,7 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/summary"
 )
 
-var _ = ReportAfterSuite("summary", summary.Print)
+var _ = ReportAfterSuite("summary", func(report Report) { summary.Print(report, "test-e2e") })
 
 // reportLogs reports the logs of a failed story. It must run before the story's cleanup, which may stop the world.
 func reportLogs() {

@@ -13,8 +13,9 @@ import (
 // Logs is the name of the report entry that says where the logs of a failed story are.
 const Logs = "the logs of the programs"
 
-// Print prints each failure with its cause, and then each story that has passed, the slowest first.
-func Print(report types.Report) {
+// Print prints each failure with its cause and the command that runs it again, and then each story that has passed, the
+// slowest first. target is the target of make that runs the suite.
+func Print(report types.Report, target string) {
 	if report.SuiteConfig.DryRun {
 		return
 	}
@@ -24,6 +25,7 @@ func Print(report types.Report) {
 		for _, cause := range causes(story) {
 			lines = append(lines, "    "+strings.ReplaceAll(strings.TrimSpace(cause), "\n", "\n    "))
 		}
+		lines = append(lines, "    to run it again: "+rerunCommand(target, report.SuiteConfig, story))
 	}
 	passed := report.SpecReports.WithLeafNodeType(types.NodeTypeIt).WithState(types.SpecStatePassed)
 	slices.SortFunc(passed, func(a, b types.SpecReport) int { return cmp.Compare(b.RunTime, a.RunTime) })

@@ -114,7 +114,7 @@ var _ = ReportAfterEach(func(report SpecReport) {
 	AddReportEntry("kubelet", world.LogTail(cluster.Kubelet))
 })
 
-var _ = ReportAfterSuite("summary", summary.Print)
+var _ = ReportAfterSuite("summary", func(report Report) { summary.Print(report, "test-node") })
 
 // The time that each part took, whatever became of it.
 var _ = ReportAfterSuite("how long each part took", func(report Report) {
