@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.4.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -39,8 +39,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-applications
   validationActions: [Warn, Audit]
@@ -55,8 +55,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -118,8 +118,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -135,8 +135,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -159,8 +159,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -204,8 +204,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -346,8 +346,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -367,8 +367,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -389,8 +389,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -416,7 +416,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -481,8 +481,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -503,8 +503,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -525,8 +525,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -539,8 +539,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -554,8 +554,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   type: ClusterIP
   selector:
@@ -577,8 +577,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -591,8 +591,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -729,8 +729,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -752,8 +752,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -780,8 +780,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -801,8 +801,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -852,8 +852,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -874,11 +874,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -909,8 +909,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   replicas: 2
   selector:
@@ -924,7 +924,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 80726e5ec08a640e6a07ead2369db4f8014217751ef8097f5e9def495b5e7688
+        checksum/policy: 54f198901398b7495556c64964c5f58c3229086a573f293373836e3f38bce5c0
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -941,7 +941,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -995,8 +995,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1091,8 +1091,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1113,8 +1113,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -1139,8 +1139,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1161,8 +1161,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1175,8 +1175,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1197,8 +1197,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1210,8 +1210,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1228,8 +1228,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1245,8 +1245,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1291,8 +1291,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1332,8 +1332,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1358,8 +1358,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1385,7 +1385,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1412,8 +1412,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.4.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -37,8 +37,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
@@ -55,8 +55,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-authors}
 subjects:
   - {kind: ServiceAccount, name: holdfast-gitmirror, namespace: "holdfast-system"}
@@ -72,8 +72,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -91,8 +91,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     admissions.enforcer/disabled: "true"
 # ==== clusters/clusterrole.yaml
@@ -107,8 +107,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -180,8 +180,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-remote-holder}
 subjects:
   - {kind: ServiceAccount, name: holdfast-remote-holder, namespace: "holdfast-system"}
@@ -198,8 +198,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # Only the holder that is elected becomes ready.
   replicas: 1
@@ -228,7 +228,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: holder
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/holder]
           args:
@@ -280,8 +280,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # Only the holder that is elected becomes ready.
   replicas: 1
@@ -310,7 +310,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: holder
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/holder]
           args:
@@ -360,8 +360,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -382,8 +382,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: holdfast-remote-holder}
 subjects:
   - {kind: ServiceAccount, name: holdfast-remote-holder, namespace: "holdfast-system"}
@@ -400,8 +400,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   type: LoadBalancer
   selector:
@@ -422,8 +422,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gate/binding.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -435,8 +435,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -452,8 +452,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -476,8 +476,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -521,8 +521,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -663,8 +663,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -684,8 +684,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -706,8 +706,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -735,7 +735,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -806,8 +806,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -828,8 +828,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -850,8 +850,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -864,8 +864,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -879,8 +879,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   type: ClusterIP
   selector:
@@ -902,8 +902,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -916,8 +916,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -1054,8 +1054,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -1077,8 +1077,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -1105,8 +1105,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1126,8 +1126,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -1177,8 +1177,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -1199,11 +1199,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -1234,8 +1234,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   replicas: 2
   selector:
@@ -1249,7 +1249,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 5a25874813470928165c2d750c651b69cd3f32198c9c30ea89bcb3419ca50c26
+        checksum/policy: c4041297c0a61e0fa1b966293fee4adae6cdac09f0516d983f60ce8759bf8f18
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -1267,7 +1267,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -1321,8 +1321,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1417,8 +1417,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1439,8 +1439,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -1465,8 +1465,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1487,8 +1487,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1501,8 +1501,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1523,8 +1523,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== monitoring/podmonitor-gitmirror.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -1538,8 +1538,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   selector:
     matchLabels:
@@ -1561,8 +1561,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # No label says which pods have a holder, but the name of the port does.
   selector: {}
@@ -1581,8 +1581,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # No label says which pods have a holder, but the name of the port does.
   selector: {}
@@ -1601,8 +1601,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   selector:
     matchLabels:
@@ -1623,8 +1623,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -1672,8 +1672,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -1706,8 +1706,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -1738,8 +1738,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -1765,8 +1765,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1783,8 +1783,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1800,8 +1800,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1846,8 +1846,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1887,8 +1887,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1913,8 +1913,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1941,7 +1941,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1968,8 +1968,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

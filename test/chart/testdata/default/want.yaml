@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.4.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -37,8 +37,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -54,8 +54,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -78,8 +78,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -123,8 +123,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -265,8 +265,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -286,8 +286,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -308,8 +308,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -337,7 +337,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -402,8 +402,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -424,8 +424,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -446,8 +446,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -460,8 +460,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -475,8 +475,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   type: ClusterIP
   selector:
@@ -498,8 +498,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -512,8 +512,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -650,8 +650,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -673,8 +673,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -701,8 +701,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -722,8 +722,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -773,8 +773,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -795,11 +795,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -830,8 +830,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   replicas: 2
   selector:
@@ -845,7 +845,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 5a25874813470928165c2d750c651b69cd3f32198c9c30ea89bcb3419ca50c26
+        checksum/policy: c4041297c0a61e0fa1b966293fee4adae6cdac09f0516d983f60ce8759bf8f18
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -863,7 +863,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -917,8 +917,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1013,8 +1013,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1035,8 +1035,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -1061,8 +1061,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1083,8 +1083,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1097,8 +1097,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1119,8 +1119,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1132,8 +1132,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1150,8 +1150,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1167,8 +1167,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1213,8 +1213,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1254,8 +1254,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1280,8 +1280,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1308,7 +1308,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1335,8 +1335,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

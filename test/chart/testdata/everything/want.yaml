@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.4.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -47,8 +47,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -68,8 +68,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -110,8 +110,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     admissions.enforcer/disabled: "true"
@@ -127,8 +127,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -146,8 +146,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -165,8 +165,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -184,8 +184,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -251,8 +251,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -341,8 +341,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -410,8 +410,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -429,8 +429,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -452,8 +452,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -477,8 +477,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -530,8 +530,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -554,8 +554,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -574,8 +574,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -601,8 +601,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -649,8 +649,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -794,8 +794,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -819,8 +819,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -843,8 +843,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -869,8 +869,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -894,8 +894,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -919,8 +919,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -944,8 +944,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -961,8 +961,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -979,8 +979,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1003,8 +1003,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1030,8 +1030,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1058,8 +1058,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1087,8 +1087,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1106,8 +1106,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1273,8 +1273,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1414,8 +1414,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1443,8 +1443,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1473,8 +1473,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1504,8 +1504,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1529,8 +1529,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1553,8 +1553,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1607,8 +1607,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1632,8 +1632,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1671,8 +1671,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1783,8 +1783,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     admissions.enforcer/disabled: "true"
@@ -1881,8 +1881,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1906,8 +1906,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1935,8 +1935,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1960,8 +1960,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -1977,8 +1977,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2002,8 +2002,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2019,8 +2019,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2052,8 +2052,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     release: prometheus
     team: platform
   annotations:
@@ -2079,8 +2079,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     release: prometheus
     team: platform
   annotations:
@@ -2103,8 +2103,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     release: prometheus
     team: platform
   annotations:
@@ -2127,8 +2127,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     release: prometheus
     team: platform
   annotations:
@@ -2153,8 +2153,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2185,8 +2185,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2273,8 +2273,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2302,8 +2302,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2331,8 +2331,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2377,8 +2377,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2409,8 +2409,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     team: platform
   annotations:
@@ -2430,8 +2430,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2450,8 +2450,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2499,8 +2499,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2542,8 +2542,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2570,8 +2570,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org
@@ -2637,8 +2637,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     team: platform
   annotations:
     contact: platform@example.org

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.4.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -42,8 +42,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-kustomizations
   validationActions: [Deny, Audit]
@@ -58,8 +58,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -124,8 +124,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -141,8 +141,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -165,8 +165,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -210,8 +210,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -352,8 +352,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -373,8 +373,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -395,8 +395,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -424,7 +424,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -489,8 +489,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -511,8 +511,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -533,8 +533,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -547,8 +547,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -562,8 +562,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   type: ClusterIP
   selector:
@@ -585,8 +585,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -599,8 +599,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -737,8 +737,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -760,8 +760,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -788,8 +788,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -809,8 +809,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -860,8 +860,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -882,11 +882,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -917,8 +917,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   replicas: 2
   selector:
@@ -932,7 +932,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 5a25874813470928165c2d750c651b69cd3f32198c9c30ea89bcb3419ca50c26
+        checksum/policy: c4041297c0a61e0fa1b966293fee4adae6cdac09f0516d983f60ce8759bf8f18
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -950,7 +950,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -1004,8 +1004,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1100,8 +1100,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1122,8 +1122,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 rules:
   - apiGroups:
     - ""
@@ -1148,8 +1148,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1170,8 +1170,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1184,8 +1184,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1206,8 +1206,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1219,8 +1219,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1237,8 +1237,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1254,8 +1254,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1300,8 +1300,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1341,8 +1341,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1367,8 +1367,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1395,7 +1395,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.4.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --timeout=1m, --within=4m]
@@ -1422,8 +1422,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.4.0
-    helm.sh/chart: holdfast-0.4.0
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
