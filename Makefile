@@ -26,7 +26,7 @@ MUTATE   ?= sidecar/flux sidecar/hold internal/binding internal/gate
 cheap-flags   := -trimpath -vet=off '-gcflags=all=-l -dwarf=false' -gcflags=std=-dwarf=false
 users-flags   := $(shell $(GO) env GOFLAGS)
 cheap-targets := demo cluster lint generate chart verify verify-source soak soak-rest soak-sim \
-  test test-all test-rest test-unit test-race test-image test-page test-world test-first test-others test-e2e test-node \
+  test test-all test-rest test-unit test-support test-race test-image test-page test-world test-first test-others test-e2e test-node \
   test-versions test-oldest test-newest test-histories histories
 $(cheap-targets): export GOFLAGS := $(strip $(subst $(cheap-flags),,$(users-flags)) $(cheap-flags))
 $(cheap-targets): export GOGC ?= 400
@@ -78,7 +78,7 @@ help: ## Print this help
 	@echo '  FUZZTIME=20s       fuzz: how long for each target'
 	@echo '  MUTATE=packages    mutate: these instead of the usual four, such as MUTATE=internal/binding'
 	@echo '  REQUIRE_NODE=1     test-node: where no node can be started, fail instead of skipping'
-	@echo '  RACE=1             test-unit, test-e2e, test-node: with the race detector; in test-e2e also gitmirror and the holder; needs a C compiler'
+	@echo '  RACE=1             test-unit, test-support, test-e2e, test-node: with the race detector; in test-e2e also gitmirror and the holder; needs a C compiler'
 
 .PHONY: demo
 demo: ## Watch an edit go all the way round in a real cluster; then it is yours (ONCE=1 ends it)
@@ -92,14 +92,14 @@ cluster: ## Start the real control plane and Flux alone, print KUBECONFIG and th
 	@$(GO) -C test run ./cluster/cmd/cluster
 
 first-tier  := test-unit test-first
-second-tier := test-workflows test-race test-page test-world test-others test-histories
+second-tier := test-support test-workflows test-race test-page test-world test-others test-histories
 
 .PHONY: test
-test: ## The unit tests, the simulator, and one story for each capability, on the programs of the demo
+test: ## The unit tests of the product, and a story for each main capability, on the programs of the demo
 	@hack/test.sh $(first-tier)
 
 .PHONY: test-all
-test-all: ## Also the other stories, Argo CD, a real node, a browser and the race detector; it names what this machine cannot run
+test-all: ## Also the chart, the simulator, the other stories, Argo CD, a real node, a browser and the race detector; it names what this machine cannot run
 	@hack/test.sh $(first-tier) $(second-tier)
 
 # What CI runs after test: the checks of the source, and what test-all adds.
@@ -139,15 +139,27 @@ test-newest:
 # The packages of gitmirror and the holder that start goroutines.
 concurrent-packages = $$(grep -rlE --include='*.go' '^[[:space:]]+go [a-z]|\.Go\(|AfterFunc\(' ./gitmirror ./sidecar ./internal/program/child | xargs dirname | sort -u)
 
+# The commit of the newest release, from which the stories on a node upgrade.
+previous-release = $(shell sed -n 's/^const previousRelease = "\(.*\)"/\1/p' test/node/stories/previous_test.go)
+
+# The tests of gitmirror/mirror mostly wait for its timers, so more of them run at once than there are cores.
+waiting-together := -parallel 8
+
+# In a checkout that lacks the commit of the release, git fails, and each package counts as changed.
 .PHONY: test-race
-test-race: ## The unit tests of the packages that start goroutines, with the race detector; needs a C compiler
-	@echo '== gitmirror and the holder, with the race detector'
-	@CGO_ENABLED=1 $(GO) test -race $(concurrent-packages)
+test-race: ## The race detector on the packages that start goroutines and have changed since the last release; needs a C compiler
+	@echo '== gitmirror and the holder, with the race detector: what has changed since $(previous-release)'
+	@for package in $(concurrent-packages); do \
+	  git diff --quiet '$(previous-release)' -- go.mod "$$package" 2>/dev/null || echo "$$package"; \
+	done | CGO_ENABLED=1 xargs -r $(GO) test -race
 
 .PHONY: test-unit
-test-unit: ## Tests that need no running world, the layer rule among them
+test-unit: ## The unit tests of the product, and the layer rule
 	@echo '== unit tests of the product'
-	@$(GO) test $(race) ./...
+	@$(GO) test $(race) -short $(waiting-together) ./...
+
+.PHONY: test-support
+test-support: ## The other tests that need no running world: the chart, the simulator, the links in the docs, and the tools of the tests
 	@echo '== unit tests of the test module'
 	@$(GO) -C test test $(race) -count=1 $(test-module-units)
 	@echo '== unit tests of hack/mutate'
@@ -205,6 +217,8 @@ soak-rest:
 	@echo '== the world itself, and a node whose test is killed'
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v ./cluster
 	@$(GO) -C test test $(race) -count=1 -timeout 30m -v -run '^TestANode' ./node/stories
+	@echo '== all packages that start goroutines, with the race detector'
+	@CGO_ENABLED=1 $(GO) test -race -timeout 30m $(concurrent-packages)
 	@echo '== a restart in each state of an edit, with more seeds'
 	@$(GO) test $(race) -count=1 ./gitmirror/mirror -run ARestartLoses -restart-seeds 8
 	@echo '== histories with inline values and with remote bases'

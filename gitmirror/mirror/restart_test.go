@@ -73,7 +73,11 @@ func TestARestartLosesNoEdit(t *testing.T) {
 	}
 	var rows sync.WaitGroup
 	slots := make(chan struct{}, 8) // a row mostly waits for the mirror's ticks, so more run at once than t.Parallel allows
-	for seed := range *restartSeeds {
+	seeds := *restartSeeds
+	if testing.Short() {
+		seeds = 1
+	}
+	for seed := range seeds {
 		for i, row := range restartsIn {
 			slots <- struct{}{}
 			rows.Go(func() {
