@@ -15,7 +15,7 @@ import (
 )
 
 // previousRelease is the commit of the newest release. releaseStories has the older ones.
-const previousRelease = "8f7c83d"
+const previousRelease = "c2de7489"
 
 // uninstall runs the command of the guide, checks that Flux has the team back, and revokes the bot's token.
 func (f *fleet) uninstall(ctx context.Context) {
@@ -49,7 +49,8 @@ func (f *fleet) uninstall(ctx context.Context) {
 	Expect(f.gitea.RevokeToken(ctx, bot)).To(Succeed())
 }
 
-// installPrevious installs the previous release by its own README. Its own command adopts the team, with pull requests.
+// installPrevious installs the previous release by its own README, so with two replicas of gitmirror. Its own command
+// adopts team-a with pull requests, and shop without them.
 func (f *fleet) installPrevious(ctx context.Context) {
 	GinkgoHelper()
 	By("the image of the previous release")
@@ -59,10 +60,55 @@ func (f *fleet) installPrevious(ctx context.Context) {
 	// Without values for the image, each chart runs its own, as docs/develop/publish.md says.
 	shell(ctx, regexp.MustCompile(`--set image\.\S+`).ReplaceAllString(helmInstallOf(checkout), ""))
 	Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", chartImageOf(checkout)))
+	for _, name := range []string{"team-a", "shop"} { // each hold must begin at the tip, so that it needs no run
+		appliesCommit(ctx, name, f.pull(ctx))
+		reconcile(ctx, "kustomization/"+name)
+	}
 	inHome := f.withToken(ctx, filepath.Join(checkout, "image"))
 	shell(ctx, inHome+"holdfast adopt kustomization/team-a --username bot --password-file token --pull-requests")
+	shell(ctx, inHome+"holdfast adopt kustomization/shop --username bot --password-file token")
+	kubectl(ctx, "-n", cluster.FluxNamespace, "patch", "gittarget/team-a", "--type=merge", "-p", `{"spec":{"pullRequest":{"grouping":"Together"}}}`)
 	shortenQuietPeriod(ctx)
-	eventuallyField(ctx, cluster.FluxNamespace, "fluxtrigger/team-a", "{.status.operation.phase}").Should(Equal("Succeeded"))
+	f.settles(ctx)
+	eventuallyField(ctx, cluster.FluxNamespace, "fluxtrigger/shop", "{.status.lastHandledRequest.outcome}").ShouldNot(BeEmpty())
+	eventuallyField(ctx, cluster.HoldfastNamespace, gitmirrorSet, "{.status.availableReplicas}").Should(Equal("2"))
+}
+
+// replicasAreKept waits until the injector keeps the replicas of a team's Deployment from a write by a controller of Flux.
+func replicasAreKept(ctx context.Context, team, controller, replicas string) {
+	GinkgoHelper()
+	dryRun := func() (string, error) {
+		return world.Kubectl(ctx, cluster.Admin, "-n", team, "patch", "deployment/web", "-p", `{"spec":{"replicas":9}}`,
+			"--dry-run=server", "-o", "jsonpath={.spec.replicas}",
+			"--as=system:serviceaccount:flux-system:"+controller, "--field-manager="+controller)
+	}
+	Eventually(ctx, dryRun).WithTimeout(podBound).WithPolling(time.Second).Should(Equal(replicas))
+}
+
+// staysUndeployedDuring scales the Helm release of shop, and calls upgrade while that edit is in Git and not deployed.
+// The edit must stay live, and Helm must not deploy it before a user asks for that.
+func staysUndeployedDuring(ctx context.Context, upgrade func()) {
+	GinkgoHelper()
+	const (
+		newestEdit = "{.status.committed[0].author} {.status.committed[0].state}"
+		release    = "{.metadata.generation} {.status.history[0].version}"
+	)
+	By("an edit of a Helm release is in Git, and is not deployed")
+	deployed := liveField(ctx, "shop", "helmrelease/web", release)
+	Expect(world.Kubectl(ctx, cluster.Bob, "-n", "shop", "scale", "deployment/web", "--replicas=0")).Error().NotTo(HaveOccurred())
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", newestEdit).Should(Equal(cluster.Bob + " NotDeployed"))
+	replicasAreKept(ctx, "shop", cluster.HelmController, "0")
+
+	upgrade()
+
+	By("the edit of the Helm release is still not deployed, until holdfast apply")
+	Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/shop", newestEdit)).To(Equal(cluster.Bob + " NotDeployed"))
+	Expect(liveField(ctx, "shop", "helmrelease/web", release)).To(Equal(deployed))
+	replicasAreKept(ctx, "shop", cluster.HelmController, "0")
+	shell(ctx, "holdfast apply flux-system/shop")
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", newestEdit).Should(Equal(cluster.Bob + " Applied"))
+	Expect(liveField(ctx, "shop", "helmrelease/web", "{.spec.values.replicaCount}")).To(Equal("0"))
+	Expect(liveField(ctx, "shop", "deployment/web", "{.spec.replicas}")).To(Equal("0"))
 }
 
 // upgradeDuringReview upgrades to the chart in a registry, while one edit is in a pull request and another waits for Git.
@@ -77,6 +123,7 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
 	edit(ctx, cluster.Alice, "scale deployment/web --replicas=0")
 	edited := liveField(ctx, "team-a", "deployment/web", state)
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", request).Should(Equal("1 " + cluster.Alice))
+	replicasAreKept(ctx, "team-a", cluster.KustomizeController, "0")
 	Expect(f.gitea.Down()).To(Succeed())
 	edit(ctx, cluster.Bob, "create configmap waiting --from-literal=for=git")
 	editWaits(ctx)
@@ -90,8 +137,10 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
 	shell(ctx, run[1])
 	Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", HavePrefix(registry+"/")))
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", request).Should(Equal("1 " + cluster.Alice + " " + cluster.Bob))
+	eventuallyField(ctx, cluster.HoldfastNamespace, gitmirrorSet, "{.status.availableReplicas}").Should(Equal("2"))
 
-	By("the new holder applies a push, and spares the edit in review")
+	By("the new holder applies a push, and the new injector keeps the field in review")
+	replicasAreKept(ctx, "team-a", cluster.KustomizeController, "0")
 	commit := f.pushLevel(ctx, "trace")
 	fetch(ctx)
 	appliesCommit(ctx, "team-a", commit)

@@ -41,7 +41,7 @@ func importRelease(ctx context.Context, commit, authority string) string {
 	dir := GinkgoT().TempDir()
 	develop(ctx, dir, `git archive `+commit+` | tar -x -C "$1"
 cd "$1/hack/image"
-sed -i 's/"GOFLAGS=", //' product/build.go
+sed -i 's/"GOFLAGS="[^,]*, //' product/build.go
 go run . -root "$1/image"`)
 	root := filepath.Join(dir, "image")
 	Expect(os.WriteFile(filepath.Join(root, trustedFile), []byte(authority), 0o644)).To(Succeed())
@@ -137,6 +137,11 @@ func upgradeFrom(ctx context.Context, commit string, steps ...string) *scene.Tea
 }
 
 func releaseStories() {
+	It("8f7c83d loses nothing", releaseBound, func(ctx SpecContext) {
+		installRelease(ctx, "8f7c83d", "")
+		upgradeFrom(ctx, "8f7c83d", helmUpgrade("charts/holdfast")...)
+	})
+
 	It("fda7712 loses nothing", releaseBound, func(ctx SpecContext) {
 		installRelease(ctx, "fda7712", "")
 		upgradeFrom(ctx, "fda7712", helmUpgrade("charts/holdfast")...)
