@@ -24,7 +24,8 @@ if [ "$1" = --group ]; then
     appliers) run own 1 "$alone && (helm || argocd)" ;;
     ownworld) run own 1 '!Serial && ownworld' ;;
     defaults) run defaults 6 "$together && first" ;;
-    usual)    run shared 5 "$together && !first && !gate" ;;
+    usual)    run shared 5 "$together && !first && !gate && !helm && !review" ;;
+    heavy)    run shared 3 "$together && !first && !gate && (helm || review)" ;;
     gate)     run shared 3 "$together && !first && gate" ;;
     serial)   run own 1 'Serial && !ownworld' ;;
     clusters) run own 1 'Serial && ownworld' ;;
@@ -47,6 +48,6 @@ go -C test build -o ../bin/ginkgo github.com/onsi/ginkgo/v2/ginkgo
 echo "== stories: $STORIES"
 code=0
 # The longest groups come first, so that both cores are busy until the end.
-echo alone usual defaults "$@" ownworld appliers gate | xargs -n 1 -P 2 "$0" --group || code=1
+echo alone usual defaults "$@" ownworld heavy appliers gate | xargs -n 1 -P 2 "$0" --group || code=1
 echo serial clusters | xargs -n 1 "$0" --group || code=1
 exit "$code"

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -53,6 +54,9 @@ func buildOnDemand(ctx context.Context, root string, v versions, out io.Writer) 
 
 // clientPath returns where a command line is, building it when the cache has none, which takes minutes.
 func (w *World) clientPath(ctx context.Context, name string) (string, error) {
+	if _, err := os.Stat(w.path("bin/" + name)); err == nil { // another story may be running it, so it is not replaced
+		return w.path("bin/" + name), nil
+	}
 	cache, err := openCache(w.options.Out)
 	if err != nil {
 		return "", err

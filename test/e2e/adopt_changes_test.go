@@ -103,9 +103,7 @@ var _ = Describe("Hot-fixes from before holdfast adopt", Label("badday", "adopt"
 	})
 
 	Context("with a HelmRelease", Label("helm", "alone"), func() {
-		BeforeEach(func(ctx SpecContext) {
-			Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-		}, NodeTimeout(30*time.Minute))
+		BeforeEach(runHelmController, NodeTimeout(30*time.Minute))
 
 		It("become values without an upgrade, and can be edited back after a restart", badDayBound, func(ctx SpecContext) {
 			h := adoptHotFixed(ctx, scene.Options{Name: "fixed-values", Helm: true}, migratingRelease("ChartVersion"))

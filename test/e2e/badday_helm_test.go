@@ -74,12 +74,10 @@ func (d badDay) revertScale(ctx context.Context, scale string) {
 	d.applied(ctx)
 }
 
-var _ = Describe("On a bad day, with a HelmRelease,", Label("badday", "helm", "alone"), func() {
+var _ = Describe("On a bad day, with a HelmRelease,", Label("badday", "helm"), func() {
 	const newestRelease = "{.status.history[0].version} {.status.history[0].status}"
 
-	BeforeEach(func(ctx SpecContext) {
-		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+	BeforeEach(runHelmController, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("edits run no hook, make no password and end no other hot-fix, and git revert takes them back", badDayBound, func(ctx SpecContext) {
 		d := newBadDay(ctx, scene.Options{Name: "day-helm", Helm: true}, migratingRelease("ChartVersion"))
@@ -127,7 +125,7 @@ var _ = Describe("On a bad day, with a HelmRelease,", Label("badday", "helm", "a
 		Expect(warnings(ctx, d.held.Name)).To(ContainSubstring("helm-controller has undone"))
 	})
 
-	It("an undo leaves the fix of another object in the same commit", badDayBound, func(ctx SpecContext) {
+	It("an undo leaves the fix of another object in the same commit", Label("alone"), badDayBound, func(ctx SpecContext) {
 		newBadDay(ctx, scene.Options{Name: "day-beside", Helm: true}, migratingRelease("ChartVersion")).undoBesideFix(ctx)
 	})
 

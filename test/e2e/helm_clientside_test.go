@@ -43,9 +43,7 @@ var _ = Describe("An edit of a HelmRelease that is applied client-side", Label("
 		Expect(world.Git.Commit(ctx, t.Name, "main", bob, "Change the values", map[string]string{releaseFile: document})).Error().NotTo(HaveOccurred())
 	}
 
-	BeforeAll(func(ctx SpecContext) {
-		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+	BeforeAll(runHelmController, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("is taken back by undo and by git revert, without a hand-over", releaseBound, func(ctx SpecContext) {
 		t, original := clientSideTeam(ctx, "helm-patched")

@@ -44,12 +44,10 @@ func pushReplacing(ctx context.Context, t *scene.Team, file, old, text string) {
 	fetched(ctx, t, push(ctx, t, "Release", map[string]string{file: strings.Replace(content, old, text, 1)}))
 }
 
-var _ = Describe("The value of a Helm edit", Label("helm", "future", "alone"), func() {
+var _ = Describe("The value of a Helm edit", Label("helm", "future"), func() {
 	const state = "{.spec.replicas} {..containers[0].image}"
 
-	BeforeEach(func(ctx SpecContext) {
-		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+	BeforeEach(runHelmController, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	// withValuesFiles creates a team whose release has a shared values file, and one of its own. Neither has a hash or a label.
 	withValuesFiles := func(ctx context.Context, name, lines string) *scene.Team {

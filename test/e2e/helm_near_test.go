@@ -118,9 +118,7 @@ var _ = Describe("A value with side effects", Label("helm", "near", "alone"), fu
 	}
 
 	Context("in a HelmRelease", func() {
-		BeforeEach(func(ctx SpecContext) {
-			Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-		}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+		BeforeEach(runHelmController, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 		It("is written if the autoscaler's minimum follows, and the author may change that", releaseBound, func(ctx SpecContext) {
 			scaleWithMinimum(ctx, autoscaledRelease(ctx, "near-flux"), releaseFile)

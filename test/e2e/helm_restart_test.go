@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"context"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -14,9 +13,7 @@ import (
 )
 
 var _ = Describe("An edit that waits for its chart", Label("helm", "alone", "soak"), func() {
-	BeforeEach(func(ctx SpecContext) {
-		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-	}, NodeTimeout(30*time.Minute)) // a cold build is long
+	BeforeEach(runHelmController, NodeTimeout(30*time.Minute)) // a cold build is long
 
 	It("is committed under its author after a run of the Kustomization and a kill of gitmirror", releaseBound, func(ctx SpecContext) {
 		DeferCleanup(func(ctx SpecContext) {

@@ -94,7 +94,7 @@ func awaitExactly(ctx context.Context, t *scene.Team, object, path, want string)
 
 var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone"), Ordered, ContinueOnFailure, func() {
 	BeforeAll(func(ctx SpecContext) {
-		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
+		runHelmController(ctx)
 		Expect(world.Helm(ctx, cluster.Admin, "version")).Error().NotTo(HaveOccurred()) // builds it
 	}, NodeTimeout(30*time.Minute)) // a cold build is most of it
 

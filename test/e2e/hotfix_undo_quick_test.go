@@ -113,9 +113,7 @@ var _ = Describe("A quick undo", Label("badday", "undo"), func() {
 	})
 
 	Context("of an object of a HelmRelease", Label("helm", "alone"), func() {
-		BeforeEach(func(ctx SpecContext) {
-			Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-		}, NodeTimeout(30*time.Minute)) // a cold build is most of it
+		BeforeEach(runHelmController, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 		It("needs neither the chart nor an upgrade", releaseBound, func(ctx SpecContext) {
 			chart := scene.Chart("")

@@ -137,10 +137,8 @@ var _ = Describe("Kept fields", Label("badday"), func() {
 		)
 	})
 
-	Context("of a Helm release", Label("helm", "alone"), func() {
-		BeforeEach(func(ctx SpecContext) {
-			Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-		}, NodeTimeout(30*time.Minute))
+	Context("of a Helm release", Label("helm"), func() {
+		BeforeEach(runHelmController, NodeTimeout(30*time.Minute))
 
 		It("outlive drift correction without an upgrade", releaseBound, func(ctx SpecContext) {
 			files := releaseOfRepository("  driftDetection: {mode: enabled}\n" + scene.Values)

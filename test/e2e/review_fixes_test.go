@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-var _ = Describe("The request of a fix", Label("review", "flux", "alone"), Ordered, ContinueOnFailure, func() {
+var _ = Describe("The request of a fix", Label("review", "flux"), Ordered, ContinueOnFailure, func() {
 	var host reviewHost
 	BeforeAll(host.start, NodeTimeout(3*time.Minute))
 

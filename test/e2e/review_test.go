@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -328,7 +327,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 
 	// A cold build of helm-controller is most of the time limit.
 	It("of a Helm release without KeepFields is undone by an upgrade, and comes back with the merge", Label("helm", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
-		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
+		runHelmController(ctx)
 		t := host.team(ctx, scene.Options{Name: "review-helm", Helm: true, Files: releaseOfRepository(scene.Values)})
 		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())
 		Expect(t.AwaitInstalled(ctx)).To(Succeed())

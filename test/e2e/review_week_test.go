@@ -159,9 +159,10 @@ func (t protectedTeam) playWeek(ctx context.Context) {
 	Expect(eventLines(ctx, t.Team)).NotTo(MatchRegexp("EditDropped|EditOvertaken|EditSuperseded|EditsNotPushed|WaitingForReview"))
 }
 
-var _ = Describe("Three fixes in review outlive ten releases of their Deployments", Label("review", "alone"), func() {
+// Ordered: each of these stories keeps a core busy, so only one runs at a time.
+var _ = Describe("Three fixes in review outlive ten releases of their Deployments", Label("review"), Ordered, ContinueOnFailure, func() {
 	var host reviewHost
-	BeforeEach(host.start, NodeTimeout(3*time.Minute))
+	BeforeAll(host.start, NodeTimeout(3*time.Minute))
 
 	It("under Flux, with a dependent", Label("flux"), weekBound, func(ctx SpecContext) {
 		const name = "week-flux"
@@ -188,7 +189,7 @@ var _ = Describe("Three fixes in review outlive ten releases of their Deployment
 
 	Context("under helm-controller,", Label("helm"), func() {
 		BeforeEach(func(ctx SpecContext) {
-			Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
+			runHelmController(ctx)
 			Expect(world.Helm(ctx, cluster.Admin, "version")).Error().NotTo(HaveOccurred()) // builds it
 		}, NodeTimeout(30*time.Minute))
 

@@ -43,7 +43,8 @@ func TestStories(t *testing.T) {
 	RegisterFailHandler(Fail)
 	SetDefaultEventuallyPollingInterval(scene.LookEvery)
 	SetDefaultConsistentlyPollingInterval(scene.LookEvery)
-	chosen = PreviewSpecs(name).SpecReports.WithState(types.SpecStatePassed)
+	allStories = PreviewSpecs(name).SpecReports
+	chosen = allStories.WithState(types.SpecStatePassed)
 	JustAfterEach(reportLogs) // after PreviewSpecs, which drops such a node if it is outside a container
 	RunSpecs(t, name)
 }

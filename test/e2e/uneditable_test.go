@@ -99,7 +99,7 @@ var _ = Describe("Before any edit, status, doctor and kubectl", Ordered, Continu
 	})
 
 	It("name the object of a HelmRelease that has a value from a Secret", Label("soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
-		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
+		runHelmController(ctx)
 		Expect(world.StartHolder(ctx)).To(Succeed())
 		files := releaseOfRepository("  valuesFrom: [{kind: Secret, name: hidden}]\n")
 		files["apps/secret.yaml"] = coreObject("Secret", "hidden", `stringData: {values.yaml: "image: {tag: only-in-the-secret}"}`)

@@ -132,9 +132,7 @@ var _ = Describe("A GitTarget that only watches", Label("watch"), func() {
 	})
 
 	Context("with a HelmRelease", Label("helm", "soak", "alone"), func() {
-		BeforeEach(func(ctx SpecContext) {
-			Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
-		}, NodeTimeout(30*time.Minute))
+		BeforeEach(runHelmController, NodeTimeout(30*time.Minute))
 
 		It("names the value, and sees drift correction undo the edit", releaseBound, func(ctx SpecContext) {
 			files := scene.Chart("shop/")

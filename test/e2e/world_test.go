@@ -40,9 +40,10 @@ var (
 	sharing      = unshared
 	demoPrograms = flag.Bool("stories.demo", false, "start each world on the programs of the demo")
 
-	chosen  types.SpecReports // the stories that the filters leave, in all processes
-	world   *cluster.World    // of the running story
-	started *cluster.World    // the one that this process must stop; nil if it has only joined one
+	allStories types.SpecReports // also those that the filters skip
+	chosen     types.SpecReports // the stories that the filters leave, in all processes
+	world      *cluster.World    // of the running story
+	started    *cluster.World    // the one that this process must stop; nil if it has only joined one
 )
 
 func init() {
@@ -59,12 +60,14 @@ var _ = SynchronizedBeforeSuite(func(ctx SpecContext) []byte {
 	// Stories whose runs wait for a health check must not take all workers from the others.
 	manyWorkers := []string{"--concurrent=16"}
 	startHoldfast(ctx, cluster.Options{Args: map[string][]string{cluster.KustomizeController: manyWorkers, cluster.SourceController: manyWorkers}})
-	needsArgoCD := func(story SpecReport) bool { return slices.Contains(story.Labels(), "argocd") }
-	if _, err := exec.LookPath(cluster.Redis); err == nil && slices.ContainsFunc(chosen, needsArgoCD) {
+	if _, err := exec.LookPath(cluster.Redis); err == nil && anyChosenHas("argocd") {
 		startArgoCD(ctx, started)
 	}
-	needsGate := func(story SpecReport) bool { return slices.Contains(story.Labels(), "gate") }
-	if slices.ContainsFunc(chosen, needsGate) {
+	if anyChosenHas("helm") {
+		Expect(started.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
+		Expect(started.HelmPath(ctx)).Error().NotTo(HaveOccurred()) // so that two stories do not install the command at once
+	}
+	if anyChosenHas("gate") {
 		installGate(ctx)
 	}
 	invitation, err := started.Invitation()
@@ -94,6 +97,11 @@ var _ = SynchronizedAfterSuite(func(ctx SpecContext) {
 		stopHoldfast(ctx)
 	}
 }, NodeTimeout(2*time.Minute))
+
+// anyChosenHas reports whether a story that the filters leave has a label.
+func anyChosenHas(label string) bool {
+	return slices.ContainsFunc(chosen, func(story SpecReport) bool { return slices.Contains(story.Labels(), label) })
+}
 
 // startWorld starts a world that outlives the context of a node.
 func startWorld(ctx context.Context, o cluster.Options) (*cluster.World, error) {
@@ -134,6 +142,13 @@ func startArgoCD(ctx context.Context, w *cluster.World) {
 	Expect(w.StartArgoCD(context.WithoutCancel(ctx))).To(Succeed())
 	if !w.Running(cluster.ArgoCDHolder) {
 		Expect(w.StartArgoCDHolder(context.WithoutCancel(ctx))).To(Succeed())
+	}
+}
+
+// runHelmController starts helm-controller, unless it runs. A shared world has it from its start, if a story has the label helm.
+func runHelmController(ctx SpecContext) {
+	if sharing == unshared {
+		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())
 	}
 }
 
