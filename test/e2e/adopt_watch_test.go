@@ -12,7 +12,7 @@ import (
 )
 
 var _ = Describe("holdfast adopt --watch", Label("adopt"), func() {
-	It("reads as Flux does, stops without a trace, and becomes a hold with a credential that may push", storyBound, func(ctx SpecContext) {
+	It("reads as Flux does, stops without a trace, and becomes a hold with a credential that may push", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "adopt-watch", NoHold: true})
 		forget(cluster.FluxNamespace, t.Name)
 		Expect(world.Git.DenyPush(t.Name, cluster.GitFlux)).To(Succeed())

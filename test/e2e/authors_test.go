@@ -118,7 +118,7 @@ var _ = Describe("Without audit flags, admission", Ordered, ContinueOnFailure, L
 		follows(ctx, t, tip)
 	})
 
-	It("lets writes succeed while gitmirror is down, and names authors again after its start", storyBound, func(ctx SpecContext) {
+	It("lets writes succeed while gitmirror is down, and names authors again after its start", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := admittedTeam(ctx, scene.Options{Name: "authors-down"})
 		Expect(world.StopGitmirror(false)).To(Succeed())
 		kubectl(ctx, cluster.Bob, "-n", t.Name, "label", "configmap/settings", "while=down")

@@ -56,7 +56,7 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Serial, L
 		Expect(t.AwaitBlocked(ctx, push(ctx, t, "No data", map[string]string{"apps/data.yaml": "# gone\n"}), "Delete of PersistentVolumeClaim")).NotTo(BeNil())
 	})
 
-	It("Argo CD on the hub does the same, and its gate says that it cannot plan", SpecTimeout(30*time.Minute), func(ctx SpecContext) { // a cold build is most of it
+	It("Argo CD on the hub does the same, and its gate says that it cannot plan", Label("soak"), SpecTimeout(30*time.Minute), func(ctx SpecContext) { // a cold build is most of it
 		runArgoCD(ctx)
 		t := s.team(ctx, scene.Options{Name: "spoke-argo", ArgoCD: true}, spoke)
 		s.goesRound(ctx, t)
@@ -119,7 +119,7 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Serial, L
 		Expect(world.LogTail(cluster.Gitmirror) + kubectl(ctx, cluster.Admin, "get", "holdfast", "-A", "-o", "yaml")).NotTo(ContainSubstring(tokenIn(kubeconfig)))
 	})
 
-	It("Flux in the spoke is held from the hub, and handed back without its KubeProvider", storyBound, func(ctx SpecContext) {
+	It("Flux in the spoke is held from the hub, and handed back without its KubeProvider", Label("soak"), storyBound, func(ctx SpecContext) {
 		s.page(ctx, cluster.Admin, blocks("operate/clusters.md")[2])
 		s.provide(ctx, "edge", "spoke", "allowCrossNamespace: {appliers: true}")
 		Expect(s.says(ctx, "edge", v1alpha1.ConditionReady, v1alpha1.ReasonSucceeded)).To(ContainSubstring("that of KubeProvider spoke"))

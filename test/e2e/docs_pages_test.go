@@ -106,7 +106,7 @@ var _ = Describe("The page about", Label("docs"), func() {
 		})).To(Succeed())
 	})
 
-	It("events lists what a holder and an injector told", Label("alone"), storyBound, func(ctx SpecContext) {
+	It("events lists what a holder and an injector told", Label("alone", "soak"), storyBound, func(ctx SpecContext) {
 		run := blocks("reference/events.md")
 		Expect(run).To(HaveLen(2))
 

@@ -134,7 +134,7 @@ var _ = Describe("A repository on Gitea", Ordered, ContinueOnFailure, Label("git
 		Expect(err).NotTo(HaveOccurred())
 	}, NodeTimeout(3*time.Minute))
 
-	It("is written over HTTPS, and fetched when Flux or Gitea's webhook tells of a push", storyBound, func(ctx SpecContext) {
+	It("is written over HTTPS, and fetched when Flux or Gitea's webhook tells of a push", Label("soak"), storyBound, func(ctx SpecContext) {
 		h := hostedTeam(ctx, gitea, "gitea-https")
 		h.hold(ctx, gitea.HTTPS(h.Name), map[string]string{"username": cluster.GiteaUser, "password": gitea.Token + "\n", "caFile": gitea.Authority, "token": "of the hook\n"})
 		h.mirrorsAnEdit(ctx)

@@ -50,7 +50,7 @@ var _ = Describe("With the admission webhook, kubectl", Ordered, Label("hotfix",
 		t = warnedTeam(ctx, "warned")
 	}, NodeTimeout(4*time.Minute))
 
-	It("warns a person of an edit that is refused later, and not of a good one", storyBound, func(ctx SpecContext) {
+	It("warns a person of an edit that is refused later, and not of a good one", Label("soak"), storyBound, func(ctx SpecContext) {
 		const setImage = "set image deployment/web web=registry.example/web:1.1"
 		Expect(t.AwaitWarning(ctx, strings.Fields(setImage)...)).To(Succeed())
 		Expect(warningsOf(ctx, t, cluster.Deployer, setImage+" --dry-run=server")).To(BeEmpty())

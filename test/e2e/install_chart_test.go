@@ -19,7 +19,7 @@ import (
 
 // Nothing runs here that a node would run: what is proven is what the API server and helm make of the chart. Pods, and the
 // uninstall's own Job, are proven on a real node.
-var _ = Describe("The chart", Label("install", "ownworld"), Ordered, func() {
+var _ = Describe("The chart", Label("install", "ownworld", "soak"), Ordered, func() {
 	var empty *cluster.World // without anything of Holdfast, and without Flux's controllers
 
 	run := func(ctx context.Context, args ...string) string {

@@ -79,7 +79,7 @@ func dashboardQueries(file string) map[string]string {
 }
 
 var _ = Describe("A real Prometheus", Label("monitoring", "alone"), func() {
-	It("answers each query of the dashboard, and sees the causes of the alerts", storyBound, func(ctx SpecContext) {
+	It("answers each query of the dashboard, and sees the causes of the alerts", Label("soak"), storyBound, func(ctx SpecContext) {
 		prerequisite.Command(GinkgoT(), "the dashboard and the alerts on a running Holdfast", cluster.Prometheus)
 		files := filepath.Join(world.Checkout(), "charts", "holdfast", "files", "monitoring")
 		panels, rules := dashboardQueries(filepath.Join(files, "dashboard.json")), filepath.Join(files, "alerts.yaml")

@@ -86,7 +86,7 @@ func labelCheck(ctx context.Context) doctor.Check {
 }
 
 var _ = Describe("The quick start", Label("quickstart"), func() {
-	It("lasts where Flux applies its own Namespace and Deployment, and holdfast doctor knows what would not", storyBound, func(ctx SpecContext) {
+	It("lasts where Flux applies its own Namespace and Deployment, and holdfast doctor knows what would not", Label("soak"), storyBound, func(ctx SpecContext) {
 		const system, workload = "quick-flux", "deployment/kustomize-controller"
 		t := team(ctx, scene.Options{Name: system, NoHold: true, Files: bootstrapped(system, "Deployment", "kustomize-controller", "app")})
 		there := strings.NewReplacer("flux-system", system)
@@ -211,7 +211,7 @@ var _ = Describe("The quick start", Label("quickstart"), func() {
 		Expect(said.errs).To(ContainSubstring("the commit is in Git, and is not applied: trigger " + target + ": it is suspended"))
 	})
 
-	It("is widened by the remedies of holdfast adopt, which stops early if no holder runs", Label("ownworld"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
+	It("is widened by the remedies of holdfast adopt, which stops early if no holder runs", Label("ownworld", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
 		ownWorld(ctx, cluster.Options{WithoutAudit: true})
 		helm, err := world.HelmPath(ctx) // a cold build is most of the time
 		Expect(err).NotTo(HaveOccurred())

@@ -97,7 +97,7 @@ var _ = Describe("An edit of an object of a remote base", Label("bases", "ownwor
 		return u, scene.Options{Name: name, Files: u.overlay(), Gentle: true, Prompt: true}
 	}
 
-	It("becomes a patch in the overlay, outlives an upgrade of the base, and is undone", releaseBound, func(ctx SpecContext) {
+	It("becomes a patch in the overlay, outlives an upgrade of the base, and is undone", Label("soak"), releaseBound, func(ctx SpecContext) {
 		u, options := published(ctx, "remote-flux")
 		t := heldWithoutRun(ctx, options)
 		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())

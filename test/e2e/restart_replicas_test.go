@@ -120,7 +120,7 @@ var _ = Describe("With two gitmirrors and their default flags,", Ordered, Contin
 		Expect(fieldOf(ctx, name, "configmap/spare", "{.metadata.name}")).To(BeEmpty())
 		Expect(changesSince(ctx, t, unapplied)).To(eachOnce)
 	},
-		Entry("if the leader stops", storyBound, (*cluster.Replica).Stop, cluster.LateEmpty),
+		Entry("if the leader stops", Label("soak"), storyBound, (*cluster.Replica).Stop, cluster.LateEmpty),
 		Entry("if the leader is killed, and leads again with an empty folder", storyBound, (*cluster.Replica).Kill, cluster.EarlyEmpty),
 		Entry("if the leader is killed, and its Lease runs out", Label("soak"), storyBound, (*cluster.Replica).Kill, cluster.LateKept),
 	)

@@ -31,7 +31,7 @@ var _ = Describe("doctor with pull requests on Gitea", Label("review", "flux"), 
 	var host reviewHost
 	BeforeAll(host.start, NodeTimeout(3*time.Minute))
 
-	It("proves the token with one trial request, if asked", reviewBound, func(ctx SpecContext) {
+	It("proves the token with one trial request, if asked", Label("soak"), reviewBound, func(ctx SpecContext) {
 		t := host.team(ctx, scene.Options{Name: "review-doctor"})
 		Expect(t.call(ctx, http.MethodPost, "/labels", `{"name":"live","color":"#00aabb"}`, nil)).To(Succeed())
 		t.hold(ctx, func(objects []client.Object) {

@@ -61,7 +61,7 @@ var _ = Describe("The request of a fix", Label("review", "flux"), Ordered, Conti
 		replicasWere("1", "5", "6")
 	})
 
-	It("takes its author's next edits until it is approved, and all edits of its objects", reviewBound, func(ctx SpecContext) {
+	It("takes its author's next edits until it is approved, and all edits of its objects", Label("soak"), reviewBound, func(ctx SpecContext) {
 		t := host.adopted(ctx, scene.Options{Name: "fix-grouped"})
 		branch := t.edit(ctx, cluster.Alice, scaleWebTo+"5")
 		request := t.propose(ctx, cluster.Bob, "create configmap banner --from-literal=a=b")

@@ -14,11 +14,11 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-var _ = Describe("The text of a pull request", Label("review", "flux", "alone"), Ordered, ContinueOnFailure, func() {
+var _ = Describe("The text of a pull request", Label("review", "flux"), Ordered, ContinueOnFailure, func() {
 	var host reviewHost
 	BeforeAll(host.start, NodeTimeout(3*time.Minute))
 
-	It("follows the templates, and keeps each reason and author over a restart and a squash", reviewBound, func(ctx SpecContext) {
+	It("follows the templates, and keeps each reason and author over a restart and a squash", Label("soak"), reviewBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		t := host.team(ctx, scene.Options{Name: "review-text"})
 		t.hold(ctx, func(objects []client.Object) {
