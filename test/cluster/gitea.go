@@ -180,6 +180,8 @@ DB_TYPE=sqlite3
 SQLITE_JOURNAL_MODE=WAL
 [security]
 INSTALL_LOCK=true
+; Each call of the API hashes the password, by default 50,000 times.
+PASSWORD_HASH_ALGO=pbkdf2$100$50
 [cron.update_checker]
 ENABLED=false
 [webhook]
