@@ -23,6 +23,7 @@ if [ "$1" = --group ]; then
     alone)    run own "${OWN_WORLDS:-1}" "$alone && !helm && !argocd" ;;
     appliers) run own 1 "$alone && (helm || argocd)" ;;
     ownworld) run own 1 '!Serial && ownworld' ;;
+    shared)   echo defaults heavy usual gate | xargs -n 1 "$0" --group; exit ;;
     defaults) run defaults 6 "$together && first" ;;
     usual)    run shared 5 "$together && !first && !gate && !helm && !review" ;;
     heavy)    run shared 3 "$together && !first && !gate && (helm || review)" ;;
@@ -47,7 +48,8 @@ go -C test build -o ../bin/ginkgo github.com/onsi/ginkgo/v2/ginkgo
 
 echo "== stories: $STORIES"
 code=0
-# The longest groups come first, so that both cores are busy until the end.
-echo alone usual defaults "$@" ownworld heavy appliers gate | xargs -n 1 -P 2 "$0" --group || code=1
+# The longest groups come first, so that both cores are busy until the end. A shared world can keep both cores busy, so
+# the shared worlds follow each other.
+echo shared alone ownworld "$@" appliers | xargs -n 1 -P 2 "$0" --group || code=1
 echo serial clusters | xargs -n 1 "$0" --group || code=1
 exit "$code"
