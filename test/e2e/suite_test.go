@@ -6,9 +6,10 @@
 //	alone     it starts, stops or pauses a program, or changes what all teams share; no other story runs in its world meanwhile
 //	ownworld  it starts a world with other options, so its process starts no usual one
 //	gate      it needs the gate's policies, and a holder with the controller's rights; such stories share a world of their own
+//	helm      it needs helm-controller or renders charts; it shares a world with the stories labelled review, which are as heavy
 //	soak      it guards a rarer case; it runs as if it were alone, and only when it is asked for
 //
-// The label first marks one story for each capability. `make test` runs those, on the demo's programs.
+// The label first marks one story for each main capability. `make test` runs those, on the demo's programs.
 package e2e
 
 import (
