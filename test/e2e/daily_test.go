@@ -46,7 +46,7 @@ func servedAt(url string) string {
 }
 
 var _ = Describe("The daily commands", Label("daily"), func() {
-	It("follow an edit from the cluster to its apply, and say why others are not in Git", Label("first", "alone"), storyBound, func(ctx SpecContext) {
+	It("follow an edit from the cluster to its apply, and say why others are not in Git", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		files := scene.Web("daily")
 		files["apps/login.yaml"] = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: login, namespace: daily}\ndata:\n  level: ${LEVEL}\n"

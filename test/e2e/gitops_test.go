@@ -38,7 +38,7 @@ var _ = Describe("holdfast gitops", Ordered, ContinueOnFailure, Label("gitops", 
 	var m machine
 	BeforeAll(func(ctx SpecContext) { m = emptyWorld(ctx) }, NodeTimeout(3*time.Minute))
 
-	It("takes an empty cluster to converged and back, with the commands of its guide", Label("first"), storyBound, func(ctx SpecContext) {
+	It("takes an empty cluster to converged and back, with the commands of its guide", storyBound, func(ctx SpecContext) {
 		prerequisite.Command(GinkgoT(), "the timers of holdfast gitops", "systemctl")
 		Expect(m.exits(ctx, 1, "holdfast gitops bootstrap %s --private-key-file identity --known-hosts-file known_hosts", m.url("missing"))).To(ContainSubstring(m.address))
 		Expect(kubectl(ctx, cluster.Admin, "get", "crds", "-o", "name")).To(BeEmpty(), "a wrong URL leaves nothing")
