@@ -183,6 +183,11 @@ func (l *Ledger) NoteOutcome(o Outcome) {
 		}
 		return
 	}
+	// If the watch began first, the worker has a creation twice: from the journal, and as an object that existed before the start.
+	// The second needs no commit, but the first still waits for its push.
+	if o.Result == AlreadyInGit && o.Edit.Initial && !r.Initial {
+		return
+	}
 	if o.Result == Pushed && slices.ContainsFunc(l.recordsOf(o.Commit), func(listed *Record) bool { return listed.PushedAt.IsZero() }) {
 		l.remove(r) // the last process has pushed it, and has written that into the status
 		return

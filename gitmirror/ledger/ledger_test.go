@@ -136,3 +136,15 @@ func TestAStatusThatGitmirrorHasNotWrittenGivesEachCommitOneRecord(t *testing.T)
 		t.Errorf("%d records", len(got))
 	}
 }
+
+func TestAJournalledCreationStillWaitsIfTheWatchHasListedItsObjectFirst(t *testing.T) {
+	l, now := opened(), time.Now()
+	created, listed := editOf("web", "1"), editOf("web", "1")
+	created.Author.User, listed.Initial = "alice", true
+	l.Accept(listed, now)
+	l.NoteOutcome(Outcome{Edit: created, Result: AlreadyQueued, At: now})
+	l.NoteOutcome(Outcome{Edit: listed, Result: AlreadyInGit, At: now})
+	if waiting, _ := l.Waiting(); len(waiting) != 1 || waiting[0].Author != "alice" {
+		t.Errorf("the status lists %+v", waiting)
+	}
+}
