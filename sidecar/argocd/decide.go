@@ -156,6 +156,11 @@ func (s State) serve() hold.Action {
 	case !hold.IsAt(s.Applier.Applied, ask.SameAs), s.comparesOtherCharts():
 		op.Reason = v1alpha1.ApplyCatchUp
 	}
+	if op.Reason == v1alpha1.ApplyDrift && len(op.Objects) == 0 {
+		if act, confirmed := s.confirmDrift(ask); !confirmed {
+			return act
+		}
+	}
 	return hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
 }
 

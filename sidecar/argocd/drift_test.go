@@ -7,6 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
 func TestWhichWritesAreDrift(t *testing.T) {
@@ -44,5 +46,47 @@ func TestAnObjectThatAnEditHasCreatedIsNoDrift(t *testing.T) {
 	entries := []metav1.ManagedFieldsEntry{{Manager: "kubectl-create", FieldsV1: metav1.NewFieldsV1(`{"f:data":{}}`)}}
 	if got := DriftCandidates(s, edits); len(got) != 1 || got[0].Name != "web" || ChangedOtherwise(got[0], entries, edits) {
 		t.Errorf("the candidates are %v, or the creation counts as a change", got)
+	}
+}
+
+// alice's edit is in commit. Argo CD has compared the commit before it, so her object is OutOfSync, and gitmirror asks for self-heal.
+func TestSelfHealIsRecordedOnlyIfAComparisonOfTheRequestedCommitShowsDrift(t *testing.T) {
+	outdated := seen(ifNeeded, differ("web"), func(s *Seen) {
+		s.Application.Status.Sync.Revision = other
+		s.Trigger.Status.Request = &v1alpha1.ApplyRequest{ID: "r1", Reason: v1alpha1.ApplyDrift, Commit: commit, EditedSince: other}
+	})
+	woken := func(changes ...change) Seen {
+		s := outdated
+		s.Trigger, s.Application = s.Trigger.DeepCopy(), s.Application.DeepCopy()
+		says(t, outdated)(&s)
+		s.Trigger.Status.Request = outdated.Trigger.Status.Request
+		for _, c := range changes {
+			c(&s)
+		}
+		return s
+	}
+	findsPush := func(s *Seen) {
+		s.Application.Status.Sync.Revision, s.Application.Status.ReconciledAt = "3333", metav1.NewTime(now.Add(time.Second))
+	}
+	fails := func(s *Seen) { findsPush(s); s.Application.Status.Sync = argocd.SyncStatus{Status: "Unknown"} }
+	for _, row := range []struct {
+		rule     string
+		seen     Seen
+		verb     hold.Verb
+		recorded bool
+		answered bool
+	}{
+		{"an outdated comparison only causes a refresh", outdated, Wake, false, false},
+		{"a refresh that was lost is asked for again", woken(), Wake, false, false},
+		{"nothing happens during the refresh", woken(annotated(refreshAnnotation, "normal"), later(time.Minute)), hold.Wait, false, false},
+		{"if the commit has the edit, the request ends without an operation", woken(differ()), hold.Wait, false, true},
+		{"drift that remains gets an operation", woken(differ("cart")), Wake, true, false},
+		{"a newer commit is left to the operation", woken(findsPush), Wake, true, false},
+		{"a comparison that fails is left to the operation", woken(fails), Wake, true, false},
+	} {
+		act := Decide(row.seen)
+		if st := act.Status; act.Verb != row.verb || (st.Operation != nil) != row.recorded || (st.LastHandledRequest != nil) != row.answered {
+			t.Errorf("%s: verb %q, operation %+v, answer %+v", row.rule, act.Verb, st.Operation, st.LastHandledRequest)
+		}
 	}
 }

@@ -20,7 +20,7 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 	atTip := tip != "" && tip == op.Commit
 	needsTip := s.Gated() || a.RefusesEmpty() || op.Reason == v1alpha1.ApplyDrift || op.Reason == v1alpha1.ApplySpecChanged || s.lacksRevisions(op)
 	_, refreshing := a.Annotations[refreshAnnotation]
-	op.Message = "waiting for Argo CD to compare the commit with the cluster"
+	op.Message = awaitingComparison
 	switch {
 	case refreshing:
 		return s.ReportProgress(op), false

@@ -62,12 +62,12 @@ func (s State) scope(op v1alpha1.Operation) (act hold.Action, ready bool) {
 	if act, passed := s.checkComparison(op); !passed {
 		return act, false
 	}
-	differing, last := outOfSync(a), s.Last()
+	differing := outOfSync(a)
 	drifted := s.drifted()
 	switch {
 	case forced, len(op.Objects) > 0, s.Applier.Tip != op.Commit:
-	case op.Reason == v1alpha1.ApplyDrift && len(drifted) == 0 && (last == nil || last.Phase == v1alpha1.OperationSucceeded):
-		return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeCurrent, Message: "the drift has ended"}), false
+	case op.Reason == v1alpha1.ApplyDrift && s.driftHasEnded():
+		return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeCurrent, Message: driftEnded}), false
 	case op.Reason == v1alpha1.ApplyDrift && len(drifted) > 0:
 		op.Objects = drifted[:min(len(drifted), v1alpha1.MaxObjects)]
 		return s.amend(op), false

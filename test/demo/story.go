@@ -133,16 +133,24 @@ func (s *story) begin() error {
 		if err := s.world.Apply(s.ctx, scene.HolderAsController); err != nil {
 			return err
 		}
-		start, log := s.world.StartHolder, cluster.Holder
+		start := s.world.StartHolder
 		if s.argocd {
-			start, log = s.world.StartArgoCDHolder, cluster.ArgoCDHolder
+			start = s.world.StartArgoCDHolder
 		}
 		if err := start(s.ctx); err != nil {
 			return err
 		}
-		see("less %[1]s/gitmirror.log %[1]s/%[2]s.log", quoted(s.world.LogDir()), log)
+		see("less %[1]s/gitmirror.log %[1]s/%[2]s.log", quoted(s.world.LogDir()), s.holderLog())
 		return nil
 	})
+}
+
+// holderLog returns the name of the holder's log.
+func (s *story) holderLog() string {
+	if s.argocd {
+		return cluster.ArgoCDHolder
+	}
+	return cluster.Holder
 }
 
 // prepareAuthors says where the authors come from, and returns gitmirror's arguments for that.
