@@ -16,6 +16,7 @@ type Line struct {
 	arrived int // how many requests have joined
 
 	began      time.Time // of the open round; zero between rounds
+	ends       time.Time // when the open round ends at the latest; a chain can put that off
 	started    int       // how many members the open round has admitted
 	paused     time.Time // since when the next round waits for the source; zero if it does not
 	hasFetched bool      // a fetch was asked for since the last round began
@@ -39,6 +40,9 @@ type entry struct {
 	prefetched string    // its newest Prefetch that was served
 	noticed    int64     // its newest NoticedAt that was served
 	turn       Turn
+
+	runningSince time.Time     // since when its operation is known; zero if it has none
+	lastRunTook  time.Duration // 0 if that run has failed, or was not seen
 }
 
 // isStarting reports whether the member is about to read the source.

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// Bound is how long a round may keep its source still.
+	// Bound is how long a round may keep its source still, unless it finishes a chain (see extendForChains).
 	Bound = 30 * time.Second
 
 	// fetchWithin is how long a round waits for a fetch. After that, it begins with the commit that the source has.
@@ -45,15 +45,18 @@ func (l *Line) Step(s Seen) Plan {
 		if e.Phase == Waiting && s.Kustomizations[e.name].Lagging { // it must not keep the others waiting
 			e.admitted = time.Time{}
 		}
+		e.timeRun(s)
 	}
 	g := newGraph(s, l.members)
 	q := l.sort(g)
+	l.extendForChains(g)
 	if l.isOpen() && l.isOver(s, q) {
 		l.end(s, q)
 		q = l.sort(g)
 	}
 	if !l.isOpen() && l.mayBegin(s, q) {
 		l.began, l.started, l.paused, l.hasFetched = s.Now, 0, time.Time{}, false
+		l.ends = s.Now.Add(Bound)
 	}
 	if l.isOpen() && !l.yields(q) {
 		l.admit(g, &q)
@@ -89,13 +92,13 @@ func (l *Line) yields(q queue) bool {
 	return (l.started > 0 || len(q.ready) == 0) && slices.ContainsFunc(q.unfetched, func(e *entry) bool { return e.Priority == Repair })
 }
 
-// isOver reports whether the open round has started all that it can, or has reached the Bound.
+// isOver reports whether the open round has started all that it can, or has used up its time.
 func (l *Line) isOver(s Seen, q queue) bool {
-	return s.Now.Sub(l.began) >= Bound || len(q.starting) == 0 && (len(q.hopeful) == 0 || l.yields(q))
+	return !s.Now.Before(l.ends) || len(q.starting) == 0 && (len(q.hopeful) == 0 || l.yields(q))
 }
 
 func (l *Line) end(s Seen, q queue) {
-	if s.Now.Sub(l.began) >= Bound {
+	if !s.Now.Before(l.ends) {
 		l.expired = s.Source.Commit
 	}
 	l.began = time.Time{}
@@ -140,7 +143,7 @@ func (l *Line) plan(s Seen, q queue) Plan {
 	source, mark := s.Source, l.began.UTC().Format(time.RFC3339Nano)
 	switch {
 	case l.isOpen():
-		p.Recheck = l.began.Add(Bound).Sub(s.Now)
+		p.Recheck = l.ends.Sub(s.Now)
 	case !l.paused.IsZero():
 		p.Recheck = l.paused.Add(fetchWithin).Sub(s.Now)
 	}
@@ -156,7 +159,8 @@ func (l *Line) plan(s Seen, q queue) Plan {
 		}
 	case source.Fetching: // a suspended source would report the fetch as handled
 	case l.isOpen():
-		if source.Freezable && !s.Serial && (len(q.hopeful) > 0 || len(q.starting) > 1 || slices.ContainsFunc(gated, (*entry).isStarting)) {
+		isFresh := s.Now.Sub(l.began) < Bound // the holder of another shard would end an older freeze at once
+		if isFresh && source.Freezable && !s.Serial && (len(q.hopeful) > 0 || len(q.starting) > 1 || slices.ContainsFunc(gated, (*entry).isStarting)) {
 			l.mark, p.Freeze, p.Confirm = mark, mark, len(gated) > 0
 		}
 	case source.Prefetches && len(q.starting)+len(q.hopeful)+len(q.unfetched) == 0:

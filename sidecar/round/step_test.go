@@ -158,6 +158,64 @@ func TestASlowDependencyDelaysOthersByTheBoundAndItsChainGoesFirstThen(t *testin
 	s.step("start app")
 }
 
+// playChain plays ten minutes in which the last of three Kustomizations in a chain waits for its run, and the branch gets a commit
+// every 20 seconds. A run takes that long, and ends Ready or not. It returns when the last one has started, and how long the
+// source was frozen at most. The first is 0 if it never started.
+func playChain(t *testing.T, runTakes time.Duration, ready bool) (started, longestFreeze time.Duration) {
+	t.Helper()
+	s := newStage(t)
+	s.held("base")
+	s.held("db", "base")
+	s.asks("app", "c1", Changed, "db")
+	applied, runningSince := map[string]string{}, map[string]time.Duration{}
+	var frozenFor time.Duration
+	for clock := time.Second; clock < 10*time.Minute; clock += time.Second {
+		s.Now = s.Now.Add(time.Second)
+		if frozenFor += time.Second; s.Source.Frozen == "" {
+			frozenFor, s.Source.Commit = 0, "c"+strconv.Itoa(1+int(clock/(20*time.Second)))
+		}
+		longestFreeze = max(longestFreeze, frozenFor)
+		for _, name := range []string{"base", "db"} {
+			k := s.Kustomizations[name]
+			switch phase := s.Phase(name); {
+			case phase == Running && clock-runningSince[name] >= runTakes:
+				k.Ready = ready
+				s.Join(name, Member{}, s.Now)
+			case phase == Idle && s.Turn(name).Needed && applied[name] != s.Source.Commit:
+				s.Join(name, Member{Phase: Waiting, Ask: name + clock.String(), AnyCommit: true, Priority: Unchanged}, s.Now)
+			case s.Turn(name).Permit == Start:
+				applied[name], runningSince[name] = s.Source.Commit, clock
+				s.runs(name)
+			}
+			k.Current = applied[name] == s.Source.Commit && s.Phase(name) != Running
+			s.Kustomizations[name] = k
+		}
+		switch plan := s.Step(s.Seen); {
+		case s.Turn("app").Permit == Start:
+			return clock, longestFreeze
+		case plan.Freeze != "":
+			s.Source.Frozen = plan.Freeze
+		case plan.Thaw:
+			s.Source.Frozen = ""
+		}
+	}
+	return 0, longestFreeze
+}
+
+func TestAChainWhoseRunsSucceedEndsAmongSteadyPushes(t *testing.T) {
+	for _, runTakes := range []time.Duration{15 * time.Second, 25 * time.Second, 90 * time.Second} {
+		if started, _ := playChain(t, runTakes, true); started == 0 {
+			t.Errorf("with runs of %s, the last Kustomization never starts", runTakes)
+		}
+	}
+}
+
+func TestAChainWhoseRunsFailDelaysOthersOnlyByAboutTheBound(t *testing.T) {
+	if _, longestFreeze := playChain(t, 2*time.Minute, false); longestFreeze > Bound+2*time.Second {
+		t.Errorf("the source was frozen for %s", longestFreeze)
+	}
+}
+
 func TestAFailedDependencyEndsTheRound(t *testing.T) {
 	s := inChain(t)
 	s.ends("base", false)
