@@ -26,6 +26,9 @@ const (
 	renewWithin = 20 * time.Second
 )
 
+// answerWithin bounds one renewal, so that another one fits into renewWithin.
+const answerWithin = renewWithin / 2
+
 // Lock is what the Lease of a source says.
 type Lock struct {
 	Suspended string            `json:"suspended,omitempty"` // by whom, when and why
@@ -107,7 +110,7 @@ func lock(ctx context.Context, c client.Client, s *v1alpha1.GitOpsSource) (_ con
 	}
 	// renew sets the holder, and returns the note of a suspend.
 	renew := func(holder *string, until time.Time) (suspended string, err error) {
-		ctx, cancel := context.WithDeadline(context.WithoutCancel(ctx), until)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(time.Until(until), answerWithin))
 		defer cancel()
 		err = changeLease(ctx, c, s, func(l *coordinationv1.Lease) error {
 			if ptr.Deref(l.Spec.HolderIdentity, "") != me {

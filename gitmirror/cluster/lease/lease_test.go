@@ -39,6 +39,7 @@ type replica struct {
 	lease   *stored
 	version int // as last seen
 	cutOff  atomic.Bool
+	hangs   atomic.Bool // the next request gets no answer
 	stop    context.CancelFunc
 	ended   chan error
 	drained atomic.Bool
@@ -48,7 +49,11 @@ func (r *replica) Identity() string   { return r.name }
 func (r *replica) Describe() string   { return r.name }
 func (r *replica) RecordEvent(string) {}
 
-func (r *replica) Get(context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+func (r *replica) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	if r.hangs.Swap(false) {
+		<-ctx.Done()
+		return nil, nil, ctx.Err()
+	}
 	r.lease.mu.Lock()
 	defer r.lease.mu.Unlock()
 	if r.cutOff.Load() {
@@ -63,7 +68,11 @@ func (r *replica) Create(context.Context, resourcelock.LeaderElectionRecord) err
 	return errors.New("it exists")
 }
 
-func (r *replica) Update(_ context.Context, record resourcelock.LeaderElectionRecord) error {
+func (r *replica) Update(ctx context.Context, record resourcelock.LeaderElectionRecord) error {
+	if r.hangs.Swap(false) {
+		<-ctx.Done()
+		return ctx.Err()
+	}
 	r.lease.mu.Lock()
 	defer r.lease.mu.Unlock()
 	if r.cutOff.Load() || r.version != r.lease.version {
@@ -165,6 +174,27 @@ func TestALeaderOutlastsAShortOutage(t *testing.T) {
 		time.Sleep(time.Minute)
 		if !leader.Leads() {
 			t.Error(leader.Check())
+		}
+	})
+}
+
+func TestALeaderOutlastsAnUnansweredRenewal(t *testing.T) {
+	withPair(t, func(t *testing.T, leader, _ *replica) {
+		leader.hangs.Store(true)
+		time.Sleep(time.Minute)
+		if !leader.Leads() {
+			t.Error(leader.Check())
+		}
+	})
+}
+
+func TestAStandbyStillLeadsAfterAnUnansweredRead(t *testing.T) {
+	withPair(t, func(t *testing.T, leader, standby *replica) {
+		standby.hangs.Store(true)
+		leader.stop()
+		time.Sleep(15 * time.Second)
+		if !standby.Leads() {
+			t.Error("the standby does not lead")
 		}
 	})
 }

@@ -17,6 +17,9 @@ const (
 	// renewDeadline is how long a leader works without a renewal. It outlasts a short outage of the API server.
 	renewDeadline = 20 * time.Second
 
+	// answerWithin bounds each request, so that another one fits before renewDeadline. controller-runtime's own locks take a half too.
+	answerWithin = renewDeadline / 2
+
 	// retryPeriod is the least time between two reads of a standby. With client-go's jitter, the most is 1.1s.
 	retryPeriod = 500 * time.Millisecond
 
@@ -44,6 +47,8 @@ type lock struct {
 
 // Get ends the Term if the Lease names another holder. Only that shows a pause during which both clocks stood still.
 func (l lock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerWithin)
+	defer cancel()
 	record, raw, err := l.Interface.Get(ctx)
 	l.term.mu.Lock()
 	defer l.term.mu.Unlock()
@@ -78,6 +83,8 @@ func (l lock) write(ctx context.Context, record resourcelock.LeaderElectionRecor
 	if err := t.Check(); err != nil {
 		return err
 	}
+	ctx, cancel := context.WithTimeout(ctx, answerWithin)
+	defer cancel()
 	record.RenewTime = metav1.NewTime(sent)
 	if err := send(ctx, record); err != nil {
 		return err
