@@ -58,7 +58,9 @@ func main() {
 	s.bindDeprecated(flag.CommandLine)
 	program.AddVersionFlag(flag.CommandLine, "injector", os.Stdout, os.Exit)
 	flag.Parse() // controller-runtime has added --kubeconfig
-	log := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: level}))
+	ctx := ctrl.SetupSignalHandler()
+	handler := slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: level})
+	log := program.QuietAtStop(ctx, handler)
 	ctrl.SetLogger(log)
 	program.WarnDeprecated(flag.CommandLine, log)
 
@@ -68,10 +70,10 @@ func main() {
 		config, err = program.Kubeconfig()
 	}
 	if err == nil {
-		err = run(ctrl.SetupSignalHandler(), config, s)
+		err = run(ctx, config, s)
 	}
 	if err != nil {
-		log.Error(err, "injector ends")
+		logr.FromSlogHandler(handler).Error(err, "injector ends")
 		os.Exit(1)
 	}
 }
