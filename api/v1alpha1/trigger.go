@@ -111,6 +111,9 @@ type ApplierReference struct {
 // String returns the name for messages, with the kind.
 func (r ApplierReference) String() string { return r.Kind + " " + r.Namespace + "/" + r.Name }
 
+// String returns the reference as namespace/name.
+func (r NamespacedReference) String() string { return r.Namespace + "/" + r.Name }
+
 // KindOf returns the kind of a trigger. An object from the API server does not always name its own kind.
 func KindOf(t Trigger) string {
 	if _, ok := t.(*ArgoCDTrigger); ok {
