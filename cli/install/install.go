@@ -44,6 +44,9 @@ func (c *Cluster) Install(ctx context.Context, p *Plan) error {
 	if !p.Upgrades() {
 		c.progress("the kinds and the namespace stay for the next try; holdfast uninstall removes them")
 	}
+	if a.applied && p.change.TakeOver {
+		return fmt.Errorf("%w; the changes are undone, but the fields that were taken over have the values of the earlier release", err)
+	}
 	return fmt.Errorf("%w; the changes are undone", err)
 }
 

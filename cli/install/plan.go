@@ -57,6 +57,7 @@ type Plan struct {
 	labels      []*corev1.Namespace
 	restarts    []controller
 	resets      resets
+	conflicts   []conflict
 }
 
 // Plan reads the cluster, and checks the values with the chart.
@@ -104,6 +105,12 @@ func (c *Cluster) PlanInstall(ctx context.Context, r Request) (*Plan, error) {
 	}
 	if err := c.require(ctx, p.rights()); err != nil {
 		return nil, err
+	}
+	if p.Upgrades() {
+		if p.conflicts, err = c.conflictsOf(ctx, p.objects); err != nil {
+			return nil, err
+		}
+		p.change.TakeOver = len(p.conflicts) > 0
 	}
 	p.resets = c.resetsOf(ctx, p.restarts, false)
 	return p, nil
@@ -174,7 +181,7 @@ func (p *Plan) Lines() (lines []string) {
 	for _, c := range p.restarts {
 		lines = append(lines, "  restart "+c.String())
 	}
-	lines = slices.Concat(lines, p.resets.lines(), p.resets.remedy())
+	lines = slices.Concat(lines, conflictLines(p.conflicts), p.resets.lines(), p.resets.remedy())
 	if p.newer != "" {
 		lines = append(lines, "The version stays. To upgrade to chart "+p.newer+", name its image with --image.")
 	}

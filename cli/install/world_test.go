@@ -51,6 +51,9 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 	w.namespacedKinds = namespacedKinds
 	w.client = fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(mapper).WithReturnManagedFields().WithInterceptorFuncs(interceptor.Funcs{
 		Create: w.create,
+		Apply: func(context.Context, client.WithWatch, runtime.ApplyConfiguration, ...client.ApplyOption) error {
+			return nil // each is a dry run, which the fake client would carry out
+		},
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, options ...client.PatchOption) error {
 			defer w.rollOut()
 			return c.Patch(ctx, o, patch, options...)

@@ -208,6 +208,34 @@ webhooks: [{name: inject.holdfast.dev, clientConfig: {caBundle: `+caBundle+`}}]
 		helm(ctx, "uninstall", "--no-hooks")
 	})
 
+	for _, serverSide := range []string{"true", "false"} {
+		It("is upgraded and rolled back by holdfast install after a fix with kubectl, server-side: "+serverSide, storyBound, func(ctx SpecContext) {
+			const gitmirror = "deployment/holdfast-gitmirror"
+			fix := func() {
+				run(ctx, "-n", cluster.HoldfastNamespace, "set", "resources", gitmirror, "--limits=memory=3Gi")
+			}
+			limit := func() string {
+				return run(ctx, "-n", cluster.HoldfastNamespace, "get", gitmirror, "-o", "jsonpath={.spec.template.spec.containers[0].resources.limits.memory}")
+			}
+			helm(ctx, "install", chart, "--server-side="+serverSide)
+			DeferCleanup(func(ctx SpecContext) { helm(ctx, "uninstall", "--no-hooks") }, NodeTimeout(time.Minute))
+			Expect(holdfast(ctx, cluster.Admin, "install", "--keep-version", "--dry-run").out).To(And(ContainSubstring("plan:"), Not(ContainSubstring("outside Helm"))))
+
+			fix()
+			said := holdfast(ctx, cluster.Admin, "install", "--keep-version", "--yes", "--wait=false")
+			Expect(said.code).To(BeZero(), said.errs)
+			Expect(said.out).To(ContainSubstring(".resources.limits.memory (kubectl-set)"))
+			Expect(limit()).To(Equal("1536Mi"))
+
+			By("no pod starts here, so an upgrade that waits is rolled back, also over a field that kubectl owns too")
+			fix()
+			said = holdfast(ctx, cluster.Admin, "install", "--set", "gitmirror.resources.limits.memory=3Gi", "--yes", "--timeout=5s")
+			Expect(said.errs).To(ContainSubstring("the changes are undone"))
+			Expect(helm(ctx, "status")).To(ContainSubstring("STATUS: deployed"))
+			Expect(limit()).To(Equal("1536Mi"))
+		})
+	}
+
 	It("is installed from a registry, with the image that was published with it", Label("soak"), storyBound, func(ctx SpecContext) {
 		installsFromARegistry(ctx, empty)
 	})

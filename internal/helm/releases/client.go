@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"helm.sh/helm/v4/pkg/action"
@@ -31,6 +32,8 @@ type Revision struct {
 	Chart  Chart
 	Values Values // without the chart's defaults
 	Busy   bool   // another operation runs, or was killed
+
+	serverSide bool // Helm 3 applies on the client, which meets no conflict, and fails if it is told to force one
 }
 
 // Change is an install or an upgrade.
@@ -40,6 +43,8 @@ type Change struct {
 	Values  Values // they replace those of From
 	Wait    bool   // until the objects are ready
 	Timeout time.Duration
+
+	TakeOver bool // an upgrade also sets the fields that another field manager has changed
 }
 
 func (c Change) strategy() kube.WaitStrategy {
@@ -66,7 +71,10 @@ func (c *Client) Current() (*Revision, error) {
 		}
 	}
 	busy := status.IsPending() || status == common.StatusUninstalling
-	return &Revision{Number: current.Version, Chart: chartOf(current.Chart), Values: current.Config, Busy: busy}, nil
+	return &Revision{
+		Number: current.Version, Chart: chartOf(current.Chart), Values: current.Config, Busy: busy,
+		serverSide: current.ApplyMethod == string(releasev1.ApplyMethodServerSideApply),
+	}, nil
 }
 
 // history returns the revisions, oldest first.
@@ -113,6 +121,8 @@ func (c *Client) upgrade(change Change, options ...kube.WaitOption) (release.Rel
 	upgrade := action.NewUpgrade(c.config)
 	upgrade.Namespace = c.name.Namespace
 	upgrade.ResetValues = true
+	upgrade.ServerSideApply = strconv.FormatBool(change.From.serverSide) // by default, a later revision that has failed would decide
+	upgrade.ForceConflicts = change.TakeOver && change.From.serverSide
 	upgrade.MaxHistory = maxHistory
 	upgrade.WaitStrategy, upgrade.WaitOptions = change.strategy(), options
 	upgrade.Timeout = change.Timeout
@@ -120,12 +130,14 @@ func (c *Client) upgrade(change Change, options ...kube.WaitOption) (release.Rel
 }
 
 // Revert removes an install, or rolls an upgrade back. It does not wait for pods.
+// A rollback also sets the fields that another field manager has changed, because a conflict would leave the release failed.
 func (c *Client) Revert(change Change) error {
 	if change.From == nil {
 		return c.Uninstall()
 	}
 	rollback := action.NewRollback(c.config)
 	rollback.Version = change.From.Number
+	rollback.ForceConflicts = change.From.serverSide
 	rollback.MaxHistory = maxHistory
 	rollback.WaitStrategy = kube.HookOnlyStrategy
 	rollback.Timeout = change.Timeout

@@ -2,9 +2,11 @@ package releases
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 	"testing/fstest"
 
@@ -75,6 +77,61 @@ func TestAFailedUpgradeIsRolledBack(t *testing.T) {
 	}
 	if got := current(t, c); got.Number != 3 || got.Values.Text("tag") != "first" || got.Chart.Version != "1.2.3" {
 		t.Errorf("the release is %+v", got)
+	}
+}
+
+// applyModes is a cluster that records how Helm updates its objects.
+type applyModes struct {
+	kube.Interface
+	modes []string
+}
+
+func (a *applyModes) Update(before, after kube.ResourceList, options ...kube.ClientUpdateOption) (*kube.Result, error) {
+	settings := reflect.New(reflect.TypeFor[kube.ClientUpdateOption]().In(0).Elem()) // Helm does not export the type
+	for _, option := range options {
+		if err, _ := reflect.ValueOf(option).Call([]reflect.Value{settings})[0].Interface().(error); err != nil {
+			return &kube.Result{}, err
+		}
+	}
+	mode := "client-side"
+	if settings.Elem().FieldByName("serverSideApply").Bool() {
+		mode = "server-side"
+	}
+	if settings.Elem().FieldByName("forceConflicts").Bool() {
+		mode = "forced"
+	}
+	a.modes = append(a.modes, mode)
+	return a.Interface.Update(before, after, options...)
+}
+
+func TestWhenAnUpgradeAndItsRollbackForceConflicts(t *testing.T) {
+	for _, row := range []struct {
+		rule, applyMethod string
+		takeOver          bool
+		want              string
+	}{
+		{"a rollback always forces", "ssa", false, "[server-side forced]"},
+		{"an upgrade forces if it takes fields over", "ssa", true, "[forced forced]"},
+		{"a release of Helm 3 has no conflicts to force", "", true, "[client-side client-side]"},
+	} {
+		t.Run(row.rule, func(t *testing.T) {
+			c, cluster, change := inMemory(t)
+			if _, err := c.Apply(t.Context(), change); err != nil {
+				t.Fatal(err)
+			}
+			history, err := c.history()
+			if err != nil {
+				t.Fatal(err)
+			}
+			history[0].ApplyMethod = row.applyMethod // the store is in memory
+			recorded := &applyModes{Interface: cluster}
+			c.config.KubeClient = recorded
+			change.From, change.TakeOver = current(t, c), row.takeOver
+			_, err = c.Apply(t.Context(), change)
+			if err := errors.Join(err, c.Revert(change)); err != nil || fmt.Sprint(recorded.modes) != row.want {
+				t.Errorf("%v, %v", recorded.modes, err)
+			}
+		})
 	}
 }
 

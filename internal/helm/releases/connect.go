@@ -15,10 +15,13 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
+// FieldManager is the field manager of a release's objects.
+const FieldManager = "helm"
+
 // Connect returns the client of one release, which need not exist.
 func Connect(config *rest.Config, name types.NamespacedName) (*Client, error) {
 	// The default is the program's name. The helm command would then meet a conflict in each field that it changes.
-	kube.ManagedFieldsManager = "helm"
+	kube.ManagedFieldsManager = FieldManager
 	c := &Client{name: name, config: quietConfiguration()}
 	return c, c.config.Init(connection{config, name.Namespace}, name.Namespace, "secret")
 }
