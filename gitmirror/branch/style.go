@@ -1,11 +1,6 @@
 package branch
 
-import (
-	"cmp"
-	"strings"
-
-	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-)
+import "github.com/holdfast-gitops/holdfast/api/v1alpha1"
 
 // Style is how the commits of a target look.
 type Style struct {
@@ -17,37 +12,7 @@ type Style struct {
 }
 
 // Person gives users a name and an address in Git. In both, {user} is what the * of User stands for, or the username.
-type Person struct {
-	User  string // may have a *. "": the edits whose user is not known
-	Name  string // "": the username
-	Email string
-}
+type Person = v1alpha1.CommitAuthor
 
 // author returns how the commits of a user name them.
-func (s Style) author(a Author) Author {
-	for _, p := range s.Authors {
-		user, ok := p.matches(a)
-		if !ok {
-			continue
-		}
-		return Author{
-			Name:  ledger.Printable(strings.ReplaceAll(cmp.Or(p.Name, a.Name), "{user}", user)),
-			Email: strings.ReplaceAll(p.Email, "{user}", ledger.Escape(user)), User: a.User,
-		}
-	}
-	return a
-}
-
-// matches reports whether p is for an author, and returns what {user} stands for.
-func (p Person) matches(a Author) (user string, ok bool) {
-	before, after, pattern := strings.Cut(p.User, "*")
-	switch {
-	case a.User == "":
-		return "unknown", p.User == "" && a == ledger.Unresolved
-	case !pattern:
-		return a.User, p.User == a.User
-	case len(a.User) < len(before)+len(after) || !strings.HasPrefix(a.User, before) || !strings.HasSuffix(a.User, after):
-		return "", false
-	}
-	return a.User[len(before) : len(a.User)-len(after)], true
-}
+func (s Style) author(a Author) Author { return a.Mapped(s.Authors) }

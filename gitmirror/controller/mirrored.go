@@ -106,9 +106,7 @@ func style(s conditions.TargetSeen) branch.Style {
 	if commit.SigningKey != nil {
 		out.Key = commit.SigningKey.SecretRef.Name
 	}
-	for _, a := range commit.Authors {
-		out.Authors = append(out.Authors, branch.Person(a))
-	}
+	out.Authors = commit.Authors
 	return out
 }
 

@@ -183,7 +183,7 @@ var Holdfast = Rules{
 	},
 	Parts: map[string][]string{
 		"api":       {},
-		"cli":       {"api", "charts", "gitmirror/capture", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/handover/transfer", "sidecar/hold", "sidecar/keeper", "sidecar/perform"}, // without a holder, it acts as one
+		"cli":       {"api", "charts", "gitmirror/capture", "gitmirror/ledger", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/handover/transfer", "sidecar/hold", "sidecar/keeper", "sidecar/perform"}, // without a holder, it acts as one
 		"injector":  {"api", "internal"},
 		"internal":  {"api"},
 		"sidecar":   {"api", "internal"},
