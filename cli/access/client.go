@@ -9,6 +9,7 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"github.com/go-logr/logr"
+	authenticationv1 "k8s.io/api/authentication/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -39,6 +40,15 @@ func ClientFor(config *rest.Config) (client.Client, error) {
 		return nil, fmt.Errorf("reach the cluster: %w", err)
 	}
 	return found, nil
+}
+
+// Username returns the name that the API server knows the caller by.
+func Username(ctx context.Context, c client.Client) (string, error) {
+	var self authenticationv1.SelfSubjectReview
+	if err := c.Create(ctx, &self); err != nil {
+		return "", fmt.Errorf("ask for your name: %w", err)
+	}
+	return self.Status.UserInfo.Username, nil
 }
 
 // Gone reports whether an object or its kind does not exist.

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	authenticationv1 "k8s.io/api/authentication/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -132,13 +131,4 @@ func failed(err error) error {
 
 func (s *session) timers() timer.Timers {
 	return timer.Timers{Client: s.Client, Server: s.Config.Host, Source: s.source, Say: s.Progress}
-}
-
-// username returns the name that the API server knows the caller by.
-func username(ctx context.Context, c client.Client) (string, error) {
-	var self authenticationv1.SelfSubjectReview
-	if err := c.Create(ctx, &self); err != nil {
-		return "", fmt.Errorf("ask for your name: %w", err)
-	}
-	return self.Status.UserInfo.Username, nil
 }

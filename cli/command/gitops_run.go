@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/gitops"
 	"github.com/holdfast-gitops/holdfast/cli/gitops/timer"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
@@ -104,7 +105,7 @@ func (s *session) suspend(message string) error {
 		printLine(s.out, fmt.Sprintf("%s is suspended already, %s", client.ObjectKeyFromObject(s.source), lock.Suspended))
 		return nil
 	}
-	user, err := username(s.ctx, s.Client)
+	user, err := access.Username(s.ctx, s.Client)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/gitops/timer"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
@@ -70,7 +71,7 @@ func (g *gitopsCommands) grant(cmd *cobra.Command, s *session, o *timer.Options)
 	if err := s.timers().Grant(s.ctx, *o); err != nil {
 		return nil, err
 	}
-	caller, err := username(s.ctx, s.Client)
+	caller, err := access.Username(s.ctx, s.Client)
 	if err != nil {
 		return nil, err
 	}

@@ -58,7 +58,7 @@ You need the verbs approve and patch on the trigger. For a GitOpsSource without 
 			case digest != "" && digest != plan.Digest:
 				return fmt.Errorf("the plan has another digest, %s; read it again", plan.Digest)
 			}
-			user, err := username(cmd.Context(), reach)
+			user, err := access.Username(cmd.Context(), reach)
 			if err != nil {
 				return err
 			}

@@ -57,7 +57,8 @@ func pullRequestFailure(target v1alpha1.GitTarget) *remedy.Problem {
 // trial judges a trial request. A missing label or reviewer stops no edit, so it is only a warning.
 func (f Facts) trial() Check {
 	t := f.Trial
-	c := Check{Summary: fmt.Sprintf("the credential of GitTarget %s has opened and closed %s, and its branch is deleted", t.Target, t.Request.URL)}
+	c := Check{Summary: fmt.Sprintf("the credential of GitTarget %s has opened and closed %s with a commit by %s, and its branch is deleted",
+		t.Target, t.Request.URL, t.Author)}
 	if t.Err != nil {
 		advice := "mend that, and run this again"
 		if errors.Is(t.Err, request.ErrRefused) || errors.Is(t.Err, request.ErrNoAPI) {

@@ -39,6 +39,8 @@ func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {
 		{"a ruleset for all branches", answers{{Target: reviewed, Rules: request.Rules{RefusesPushes: true}}}, Warning, "bypass"},
 		{"signatures without a key", answers{{Rules: request.Rules{NeedsSignatures: true}}}, Warning, "signingKey"},
 		{"and with one", answers{{Rules: request.Rules{NeedsSignatures: true}, Signs: true}}, OK, ""},
+		{"a refused author", answers{{Rules: request.Rules{RefusedAuthor: "bob@users.holdfast.invalid"}}}, Warning, "spec.commit.authors"},
+		{"a refused committer", answers{{Rules: request.Rules{RefusesCommitter: true}}}, Warning, "spec.commit.committer"},
 		{"a bearer token for Git", answers{{BearerRefused: true, Err: down}}, Warning, "remove bearerToken"},
 		{"gitmirror's report needs no answer", answers{{Target: failing, Err: down}}, Failed, "as gitmirror says"},
 	} {

@@ -15,7 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 )
 
 const (
@@ -31,7 +33,7 @@ type question struct {
 }
 
 // Ask returns an answer for each GitTarget, in their order.
-func Ask(ctx context.Context, cluster client.Reader, targets []v1alpha1.GitTarget) []remedy.BranchAnswer {
+func Ask(ctx context.Context, cluster client.Client, targets []v1alpha1.GitTarget) []remedy.BranchAnswer {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
 	answers := make([]remedy.BranchAnswer, len(targets))
@@ -58,24 +60,31 @@ func Ask(ctx context.Context, cluster client.Reader, targets []v1alpha1.GitTarge
 }
 
 // ask fills in the answers. Its error holds for all of them.
-func (q question) ask(ctx context.Context, cluster client.Reader, answers []*remedy.BranchAnswer) error {
+func (q question) ask(ctx context.Context, cluster client.Client, answers []*remedy.BranchAnswer) error {
 	h, err := connect(ctx, cluster, q.provider)
 	if err != nil {
 		return err
 	}
 	defer h.close()
+	caller, _ := access.Username(ctx, cluster) // without a name, only the author of unknown users is judged
+	push := request.Push{
+		Branch: q.branch, Committer: h.provider.Spec.Commit.Committer.Email,
+		Authors: []string{h.authorOf(caller).Email, h.authorOf("").Email},
+	}
 	if q.pullRequests {
-		err = h.askAboutReviews(ctx, q.branch, answers)
+		err = h.askAboutReviews(ctx, push, answers)
 	} else {
 		err = h.askAboutPushes(ctx, q.branch, answers)
 	}
 	if err != nil {
 		return err
 	}
-	rules, err := h.api.Rules(ctx, q.branch)
+	rules, err := h.api.Rules(ctx, push)
 	for _, a := range answers {
 		a.Signs = h.provider.Spec.Commit.SigningKey != nil
 		a.Rules.NeedsSignatures = a.Rules.NeedsSignatures || rules.NeedsSignatures // GitHub merges no unsigned commits either
+		a.Rules.RefusedAuthor = cmp.Or(a.Rules.RefusedAuthor, rules.RefusedAuthor)
+		a.Rules.RefusesCommitter = a.Rules.RefusesCommitter || rules.RefusesCommitter
 	}
 	return err
 }
@@ -89,8 +98,8 @@ func (h *host) askAboutPushes(ctx context.Context, branch string, answers []*rem
 }
 
 // askAboutReviews tries to read the pull requests, and looks for what would stop each GitTarget's review branches.
-func (h *host) askAboutReviews(ctx context.Context, base string, answers []*remedy.BranchAnswer) error {
-	if _, err := h.api.Find(ctx, base, base); err != nil {
+func (h *host) askAboutReviews(ctx context.Context, toBase request.Push, answers []*remedy.BranchAnswer) error {
+	if _, err := h.api.Find(ctx, toBase.Branch, toBase.Branch); err != nil {
 		return err
 	}
 	branches, errList := h.repo.BranchNames(ctx) // this machine may reach the API, and not SSH
@@ -101,7 +110,9 @@ func (h *host) askAboutReviews(ctx context.Context, base string, answers []*reme
 				a.Blocker = branch
 			}
 		}
-		rules, err := h.api.Rules(ctx, folder+"1")
+		toReview := toBase
+		toReview.Branch = folder + "1"
+		rules, err := h.api.Rules(ctx, toReview)
 		a.Rules, a.Err = rules, cmp.Or(err, errList)
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/forge"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -72,6 +73,11 @@ func connect(ctx context.Context, cluster client.Reader, name client.ObjectKey) 
 }
 
 func (h *host) close() { _ = os.RemoveAll(h.dir) }
+
+// authorOf returns the author that gitmirror gives to the edits of a user. An empty username stands for a user who is not known.
+func (h *host) authorOf(username string) ledger.Author {
+	return ledger.AuthorOf(username).Mapped(h.provider.Spec.Commit.Authors)
+}
 
 func readCredentials(ctx context.Context, cluster client.Reader, provider v1alpha1.GitProvider) (gitstore.Credentials, error) {
 	var secret corev1.Secret

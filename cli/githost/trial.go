@@ -13,7 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
@@ -28,14 +30,14 @@ const (
 
 // Try pushes an empty commit to a new branch, opens a request with the labels and reviewers of a GitTarget, closes it, and deletes
 // the branch. It also cleans up after a failure, and after ctx has ended.
-func Try(ctx context.Context, cluster client.Reader, name client.ObjectKey) remedy.Trial {
+func Try(ctx context.Context, cluster client.Client, name client.ObjectKey) remedy.Trial {
 	result := remedy.Trial{Target: name.String()}
 	err := try(ctx, cluster, name, &result)
 	result.Err = explain(err)
 	return result
 }
 
-func try(ctx context.Context, cluster client.Reader, name client.ObjectKey, result *remedy.Trial) error {
+func try(ctx context.Context, cluster client.Client, name client.ObjectKey, result *remedy.Trial) error {
 	var target v1alpha1.GitTarget
 	if err := cluster.Get(ctx, name, &target); err != nil {
 		return fmt.Errorf("read the GitTarget: %w", err)
@@ -56,7 +58,13 @@ func try(ctx context.Context, cluster client.Reader, name client.ObjectKey, resu
 	if _, err := h.api.Find(ctx, draft.Branch, draft.Base); err != nil { // without the API, push nothing
 		return err
 	}
-	commit, err := h.emptyCommit(ctx, cluster, target)
+	caller, err := access.Username(ctx, cluster)
+	if err != nil {
+		return err
+	}
+	by := h.authorOf(caller)
+	result.Author = by.Email
+	commit, err := h.emptyCommit(ctx, cluster, target, by)
 	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return err
 	}
@@ -75,17 +83,18 @@ func try(ctx context.Context, cluster client.Reader, name client.ObjectKey, resu
 	return cmp.Or(err, ctx.Err())
 }
 
-// emptyCommit has the committer, the template and the signature of gitmirror's commits, so the host's rules judge it alike.
-func (h *host) emptyCommit(ctx context.Context, cluster client.Reader, target v1alpha1.GitTarget) (gitstore.Commit, error) {
+// emptyCommit has an author, and the committer, the template and the signature of gitmirror's commits, so the host's rules judge it alike.
+func (h *host) emptyCommit(ctx context.Context, cluster client.Reader, target v1alpha1.GitTarget, by ledger.Author) (gitstore.Commit, error) {
 	tip, err := h.repo.Fetch(ctx, target.Spec.Branch)
 	if err != nil {
 		return gitstore.Commit{}, err
 	}
 	style := h.provider.Spec.Commit
 	committer := gitstore.Signature{Name: style.Committer.Name, Email: style.Committer.Email, When: time.Now()}
-	fill := strings.NewReplacer("{subject}", trialSubject, "{objects}", "", "{author}", committer.Name, "{email}", committer.Email)
+	author := gitstore.Signature{Name: by.Name, Email: by.Email, When: committer.When}
+	fill := strings.NewReplacer("{subject}", trialSubject, "{objects}", "", "{author}", author.Name, "{email}", author.Email)
 	message := fill.Replace(cmp.Or(target.Spec.Commit.Message.LiveTemplate, "{subject}"))
-	change := gitstore.Change{Parent: tip, Author: committer, Committer: committer, Message: strings.TrimSpace(message) + "\n", Empty: true}
+	change := gitstore.Change{Parent: tip, Author: author, Committer: committer, Message: strings.TrimSpace(message) + "\n", Empty: true}
 	if key := style.SigningKey; key != nil {
 		var secret corev1.Secret
 		if err := cluster.Get(ctx, client.ObjectKey{Namespace: target.Namespace, Name: key.SecretRef.Name}, &secret); err != nil {

@@ -9,11 +9,13 @@ import (
 	"sync/atomic"
 	"testing"
 
+	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
@@ -23,14 +25,15 @@ import (
 // reviewed is a GitTarget with pull requests, on a real Git server with a part of GitHub's API.
 type reviewed struct {
 	server         *gitstoretest.Server
-	cluster        client.Reader
+	cluster        client.Client
+	caller         string
 	target         v1alpha1.GitTarget
 	opened, closed atomic.Int32
 }
 
 // newReviewed lets the host refuse the calls for which refuses is true.
 func newReviewed(t *testing.T, refuses func(*http.Request) bool) *reviewed {
-	w := &reviewed{server: gitstoretest.New(t)}
+	w := &reviewed{server: gitstoretest.New(t), caller: "oidc:alice"}
 	w.server.Push("main", "bob", "Begin", map[string]string{"a": "a"})
 	w.server.Push("main", "bob", "Go on", map[string]string{"a": "b"})
 	w.server.Intercept(func(out http.ResponseWriter, r *http.Request, git http.Handler) {
@@ -47,6 +50,8 @@ func newReviewed(t *testing.T, refuses func(*http.Request) bool) *reviewed {
 			fmt.Fprint(out, `[{"type":"pull_request"},{"type":"required_signatures"}]`)
 		case strings.HasSuffix(r.URL.Path, "/rules/branches/holdfast/shop/git-1a2b3c4d/1"):
 			fmt.Fprint(out, `[{"type":"branch_name_pattern","parameters":{"operator":"starts_with","pattern":"fix/"}}]`)
+		case strings.HasSuffix(r.URL.Path, "/rules/branches/corp"):
+			fmt.Fprint(out, `[{"type":"commit_author_email_pattern","parameters":{"operator":"ends_with","pattern":"@corp.example"}}]`)
 		default:
 			fmt.Fprint(out, "[]")
 		}
@@ -54,6 +59,7 @@ func newReviewed(t *testing.T, refuses func(*http.Request) bool) *reviewed {
 	name, ref := metav1.ObjectMeta{Namespace: "shop", Name: "git", UID: "1a2b3c4d-5"}, v1alpha1.LocalReference{Name: "git"}
 	provider := &v1alpha1.GitProvider{ObjectMeta: name, Spec: v1alpha1.GitProviderSpec{URL: w.server.URL, SecretRef: &ref}}
 	provider.Spec.API.Kind, provider.Spec.Commit.Committer.Name = v1alpha1.HostGitHub, "Holdfast"
+	provider.Spec.Commit.Authors = []v1alpha1.CommitAuthor{{User: "oidc:*", Name: "{user}", Email: "{user}@corp.example"}}
 	provider.Status.Conditions = []metav1.Condition{{Type: "Ready", Status: "True"}}
 	w.target.ObjectMeta = name
 	w.target.Spec = v1alpha1.GitTargetSpec{GitProviderRef: ref, Branch: "main", PullRequest: &v1alpha1.GitTargetPullRequest{}}
@@ -62,7 +68,12 @@ func newReviewed(t *testing.T, refuses func(*http.Request) bool) *reviewed {
 	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
-	w.cluster = fake.NewClientBuilder().WithScheme(scheme).WithObjects(provider, secret, &w.target).Build()
+	whoAmI := func(_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption) error {
+		o.(*authenticationv1.SelfSubjectReview).Status.UserInfo.Username = w.caller
+		return nil
+	}
+	w.cluster = fake.NewClientBuilder().WithScheme(scheme).WithObjects(provider, secret, &w.target).
+		WithInterceptorFuncs(interceptor.Funcs{Create: whoAmI}).Build()
 	return w
 }
 
@@ -81,6 +92,32 @@ func TestRulesAreReadWithPullRequests(t *testing.T) {
 	}
 	if w.opened.Load() != 0 {
 		t.Error("a request was opened")
+	}
+}
+
+func TestRulesJudgeTheAddressesOfTheCallerAndOfAnUnknownUser(t *testing.T) {
+	for caller, want := range map[string]string{"bob": "bob@users.holdfast.invalid", "oidc:alice": "attribution-unresolved@holdfast.invalid"} {
+		w := newReviewed(t, func(*http.Request) bool { return false })
+		w.caller, w.target.Spec.Branch, w.target.Spec.PullRequest.BranchPrefix = caller, "corp", "fix/"
+		answer := Ask(t.Context(), w.cluster, []v1alpha1.GitTarget{w.target})[0]
+		if problem := answer.Problem(); problem == nil || !strings.Contains(problem.Message, want) {
+			t.Errorf("%s: %+v, %v", caller, problem, answer.Err)
+		}
+	}
+}
+
+func TestATrialHasTheCallersMappedAuthor(t *testing.T) {
+	var w *reviewed
+	var people atomic.Value
+	w = newReviewed(t, func(r *http.Request) bool {
+		if r.Method == http.MethodPatch { // the request is closed before its branch is deleted
+			people.Store(w.server.Git("log", "--all", "--not", "main", "--format=%an <%ae>, %cn"))
+		}
+		return false
+	})
+	trial := Try(t.Context(), w.cluster, client.ObjectKeyFromObject(&w.target))
+	if got := strings.TrimSpace(fmt.Sprint(people.Load())); trial.Err != nil || got != "alice <alice@corp.example>, Holdfast" {
+		t.Errorf("%s, %v", got, trial.Err)
 	}
 }
 

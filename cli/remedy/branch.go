@@ -31,6 +31,7 @@ type BranchAnswer struct {
 // Trial is the result of a trial request.
 type Trial struct {
 	Target  string          // as namespace/name
+	Author  string          // the address of the commit's author
 	Request request.Request // zero if none was opened
 	Err     error           // of the push or the opening
 	Left    error           // names what could not be removed
@@ -70,6 +71,12 @@ func (a BranchAnswer) Problem() *Problem {
 	case a.Rules.NeedsSignatures && !a.Signs:
 		return Problemf("%s: the host requires signed commits, and the GitProvider has no signing key", name).
 			Mend("set spec.commit.signingKey of the GitProvider, and add the public key to the committer's account at the host")
+	case a.Rules.RefusesCommitter:
+		return Problemf("%s: a rule of the host refuses the address of the committer, so no edit can be pushed", name).
+			Mend("set spec.commit.committer of the GitProvider to the name and the address of the credential's account")
+	case a.Rules.RefusedAuthor != "":
+		return Problemf("%s: a rule of the host refuses commits by %s", name, a.Rules.RefusedAuthor).
+			Mend("give each editor an accepted address in spec.commit.authors of the GitProvider. An entry without a user covers edits whose user is not known")
 	case a.Protection == request.PossiblyProtected && !hasPushed:
 		return Problemf("%s: branch %s has protection rules, and the host does not say whether they stop this credential", name, target.Spec.Branch).
 			Mend("if they do, "+remedy, SetPullRequest(target, v1alpha1.GitTargetPullRequest{}))

@@ -31,7 +31,7 @@ type host interface {
 	edit(ctx context.Context, number int64, title, body string) error
 	close(ctx context.Context, number int64) error
 	protection(ctx context.Context, branch string) (request.Protection, error)
-	rules(ctx context.Context, branch string) (request.Rules, error)
+	rules(ctx context.Context, push request.Push) (request.Rules, error)
 	approved(ctx context.Context, number int64) (bool, error)
 	// changed returns the requests that have changed last. It may leave out the open ones.
 	changed(ctx context.Context, last page) (page, error)
@@ -126,10 +126,10 @@ func (c *Client) Protection(ctx context.Context, branch string) (protection requ
 	return protection, err
 }
 
-// Rules returns what the host demands of pushes to a branch, which need not exist.
-func (c *Client) Rules(ctx context.Context, branch string) (rules request.Rules, err error) {
-	err = c.run(ctx, "read the rules for "+branch, func(ctx context.Context, s session) (err error) {
-		rules, err = s.rules(ctx, branch)
+// Rules returns what the host has against a push.
+func (c *Client) Rules(ctx context.Context, push request.Push) (rules request.Rules, err error) {
+	err = c.run(ctx, "read the rules for "+push.Branch, func(ctx context.Context, s session) (err error) {
+		rules, err = s.rules(ctx, push)
 		return err
 	})
 	return rules, err

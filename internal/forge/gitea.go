@@ -51,7 +51,7 @@ func (g gitea) protection(ctx context.Context, branch string) (request.Protectio
 }
 
 // rules knows none, because Gitea shows them only to the administrators of a repository.
-func (gitea) rules(context.Context, string) (request.Rules, error) {
+func (gitea) rules(context.Context, request.Push) (request.Rules, error) {
 	return request.Rules{}, nil
 }
 

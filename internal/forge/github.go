@@ -94,14 +94,20 @@ func (g gitHub) rulesetProtection(ctx context.Context, branch string) (request.P
 	return protection, nil
 }
 
-func (g gitHub) rules(ctx context.Context, branch string) (request.Rules, error) {
-	active, err := g.activeRules(ctx, branch, func(gitHubRule) bool { return true })
+func (g gitHub) rules(ctx context.Context, push request.Push) (request.Rules, error) {
+	active, err := g.activeRules(ctx, push.Branch, func(gitHubRule) bool { return true })
 	binds := func(is func(gitHubRule) bool) bool {
 		return slices.ContainsFunc(active, func(r gitHubRule) bool { return is(r) && g.enforcement(ctx, r) != request.Unprotected })
 	}
+	refuses := func(ruleType, text string) bool {
+		return binds(func(r gitHubRule) bool { return r.Type == ruleType && r.Parameters.refuses(text) })
+	}
 	return request.Rules{
 		NeedsSignatures: binds(func(r gitHubRule) bool { return r.Type == "required_signatures" }),
-		RefusesName:     binds(func(r gitHubRule) bool { return r.Type == "branch_name_pattern" && r.Parameters.refuses(branch) }),
+		RefusesName:     refuses("branch_name_pattern", push.Branch),
 		RefusesPushes:   binds(func(r gitHubRule) bool { return r.Type == "creation" || r.stopsPush() }),
+
+		RefusedAuthor:    push.RefusedAuthor(func(address string) bool { return refuses("commit_author_email_pattern", address) }),
+		RefusesCommitter: refuses("committer_email_pattern", push.Committer),
 	}, err
 }

@@ -151,18 +151,38 @@ func (g gitLab) protection(ctx context.Context, branch string) (request.Protecti
 	return protectionOf(answer.Protected, answer.CanPush)
 }
 
+// pushRules are the push rules of a project.
+type pushRules struct {
+	Names        string `json:"branch_name_regex"`
+	Signatures   bool   `json:"reject_unsigned_commits"`
+	Addresses    string `json:"author_email_regex"`     // GitLab applies it to the committer too
+	OnlyUsers    bool   `json:"member_check"`           // the author and the committer must have accounts
+	OwnCommitter bool   `json:"commit_committer_check"` // the committer must be the account that pushes
+}
+
+// refuses reports whether the rules are known to refuse an address, both for an author and for a committer.
+func (r pushRules) refuses(address string) bool {
+	pattern := namePattern{Operator: "regex", Pattern: r.Addresses}
+	return pattern.refuses(address) || (r.OnlyUsers && isPlaceholder(address))
+}
+
+// isPlaceholder reports whether an address cannot get mail, so that no account has confirmed it. Holdfast's defaults are such addresses.
+func isPlaceholder(address string) bool { return strings.HasSuffix(address, ".invalid") }
+
 // rules reads the push rules. The free tier has none, and a role may be too low to see them.
-func (g gitLab) rules(ctx context.Context, branch string) (request.Rules, error) {
-	var answer struct {
-		Names      string `json:"branch_name_regex"`
-		Signatures bool   `json:"reject_unsigned_commits"`
-	}
+func (g gitLab) rules(ctx context.Context, push request.Push) (request.Rules, error) {
+	var answer pushRules
 	err := g.api.get(ctx, g.project+"/push_rule", &answer)
 	if err != nil && !hasStatus(err, http.StatusForbidden, http.StatusNotFound) {
 		return request.Rules{}, err
 	}
 	names := namePattern{Operator: "regex", Pattern: answer.Names}
-	return request.Rules{NeedsSignatures: answer.Signatures, RefusesName: names.refuses(branch)}, nil
+	return request.Rules{
+		NeedsSignatures:  answer.Signatures,
+		RefusesName:      names.refuses(push.Branch),
+		RefusedAuthor:    push.RefusedAuthor(answer.refuses),
+		RefusesCommitter: answer.refuses(push.Committer) || (answer.OwnCommitter && isPlaceholder(push.Committer)),
+	}, nil
 }
 
 // approved ignores the field of that name, which is true if no rule demands an approval.

@@ -177,7 +177,9 @@ func TestMovedRepositories(t *testing.T) {
 }
 
 func TestRules(t *testing.T) {
-	rules := func(ctx context.Context, c *Client) (any, error) { return c.Rules(ctx, "h/1") }
+	push := request.Push{Branch: "h/1", Committer: "bot@holdfast.invalid", Authors: []string{"alice@corp.example", "bob@users.holdfast.invalid"}}
+	rules := func(ctx context.Context, c *Client) (any, error) { return c.Rules(ctx, push) }
+	const ofCorp = `"operator":"ends_with","pattern":"@corp.example"`
 	rule := func(kind, parameters string) step {
 		return step{"GET ~/rules/branches/h%2F1?page=1", 200, `[{"type":"` + kind + `","parameters":{` + parameters + `}}]`}
 	}
@@ -191,10 +193,17 @@ func TestRules(t *testing.T) {
 		{"a forbidden word", rules, "RefusesName:true", []step{name(`"operator":"contains","pattern":"h/","negate":true`), binds}},
 		{"a name that fits", rules, "RefusesName:false", []step{name(`"operator":"regex","pattern":"^(h|fix)/"`)}},
 		{"a pattern that cannot be read", rules, "RefusesName:false", []step{name(`"operator":"regex","pattern":"("`)}},
+		{"a pattern for authors", rules, "RefusedAuthor:bob@users.holdfast.invalid RefusesCommitter:false", []step{rule("commit_author_email_pattern", ofCorp), binds}},
+		{"a bypass of that pattern", rules, "RefusedAuthor: ", []step{rule("commit_author_email_pattern", ofCorp), bypassed}},
+		{"a pattern for committers", rules, "RefusedAuthor: RefusesCommitter:true", []step{rule("committer_email_pattern", ofCorp), binds}},
 		{"a team that the token cannot see", callOpen, `"Members"`, []step{{"", 200, "[]"}, {"", 201, pullJSON()}, {"", 200, "[]"}, {"", 201, "{}"}, {"", 422, leak}}},
 	})
 	checkRules(t, v1alpha1.HostGitLab, []hostRule{
 		{"push rules", rules, "NeedsSignatures:true RefusesName:true", []step{{"GET ~/push_rule", 200, `{"branch_name_regex":"^fix/","reject_unsigned_commits":true}`}}},
+		{"a pattern for addresses", rules, "RefusedAuthor:alice@corp.example RefusesCommitter:true", []step{{"", 200, `{"author_email_regex":"@shop.example$"}`}}},
+		{"only users may be authors", rules, "RefusedAuthor:bob@users.holdfast.invalid RefusesCommitter:true", []step{{"", 200, `{"member_check":true}`}}},
+		{"the account must be the committer", rules, "RefusedAuthor: RefusesCommitter:true", []step{{"", 200, `{"commit_committer_check":true}`}}},
+		{"no rule on addresses", rules, "RefusedAuthor: RefusesCommitter:false", []step{{"", 200, `{"author_email_regex":"","member_check":false}`}}},
 		{"none", rules, "RefusesName:false", []step{{"", 200, "null"}}},
 		{"hidden ones", rules, "RefusesName:false", []step{{"", 403, leak}}},
 	})

@@ -18,4 +18,24 @@ type Rules struct {
 	NeedsSignatures bool
 	RefusesName     bool // the name does not fit a pattern for branches
 	RefusesPushes   bool // the account may not create the branch, or not add commits to it
+
+	RefusedAuthor    string // the first of Push.Authors that a rule refuses; may be ""
+	RefusesCommitter bool
+}
+
+// Push is what the rules of a host are asked about.
+type Push struct {
+	Branch    string   // it need not exist
+	Committer string   // an email address
+	Authors   []string // email addresses
+}
+
+// RefusedAuthor returns the first of the authors for which refuses is true, or "".
+func (p Push) RefusedAuthor(refuses func(address string) bool) string {
+	for _, address := range p.Authors {
+		if refuses(address) {
+			return address
+		}
+	}
+	return ""
 }
