@@ -15,8 +15,17 @@ image:
 # Flux and Argo CD use their own Secrets.
 imagePullSecrets: []
 
-# -- User id of all containers, also of the holder. With `null`, the platform chooses it, as OpenShift requires.
+# -- User id of all containers, also of the holder. With `false`, the platform chooses it, as OpenShift requires.
+# `null` means the same, but some tools drop it.
 runAsUser: 65532
+
+hostNetwork:
+  # -- Run the injector and gitmirror in the network of their nodes. Turn it on if the API server cannot reach pods, as on EKS
+  # with Calico or Cilium as an overlay. Each replica then needs a node of its own.
+  enabled: false
+  # -- First of the ten ports that both programs then use on a node. They replace `injector.port` and `gitmirror.admission.port`.
+  # The API server calls the first and the fourth.
+  firstPort: 10340
 
 # -- Labels of all objects and of the chart's pods.
 commonLabels: {}
@@ -83,8 +92,8 @@ injector:
   port: 10250
   # -- Keep one replica running while nodes are drained.
   podDisruptionBudget: true
-  # -- Install the webhook that keeps edited fields for triggers with `pendingEdits: KeepFields`. Turn it off
-  # in a cluster that refuses webhooks for all resources. Runs then skip edited objects, or wait.
+  # -- Install the webhook that keeps edited fields for triggers with `pendingEdits: KeepFields`. Without it,
+  # runs skip edited objects, or wait.
   keepFields: true
   # -- Deprecated. Evicts pods that should have a holder and have none, and gives the injector the right to evict pods.
   restartMissing: false
@@ -144,6 +153,8 @@ gitmirror:
   # server. `audit` is stronger, and needs both. With `both`, an audit event wins.
   authors: audit
   admission:
+    # -- Port of that webhook in the pod. On EKS with Fargate, kubelet has 10250, so use 9445 there.
+    port: 10250
     # -- The only namespaces for which the API server may call that webhook. Default: all that are mirrored.
     namespaces: []
     # -- The only resources, such as `configmaps` or `deployments.apps`. Default: all that are mirrored.
@@ -171,7 +182,7 @@ gitmirror:
       annotations: {}
   data:
     # -- Maximum size of the local copies of the repositories. They are a cache: gitmirror can fetch them again.
-    # One fetch may take half of it.
+    # One fetch may take half of it. Without `persistent`, the pod requests this much `ephemeral-storage`, unless `gitmirror.resources` names that.
     size: 2Gi
     # -- Keep the copies on a persistent volume, so that gitmirror fetches less after a restart. Edits that cannot be
     # pushed outlive the pod without it too, in the Secret `holdfast-journal`, up to 1 MB. The volume has no such bound.

@@ -97,6 +97,10 @@ func TestEachFaultFailsItsCheckWithARemedy(t *testing.T) {
 		{"no source of authors", func(f *Facts) { f.Gitmirror = running("g", "--audit-bind-address=0") }, "authors", "both off"},
 		{"no audit event", func(f *Facts) { f.Gitmirror = running("g", "--audit-bind-address=:9443") }, "authors", "no audit event"},
 		{"a webhook that is not written", func(f *Facts) { admission(f).Status = "False" }, "authors", "as gitmirror says"},
+		{"a webhook on another port", func(f *Facts) {
+			admission(f).Status, f.AdmissionProbed = "Unknown", true
+			f.Gitmirror = running("holdfast-gitmirror", "--audit-bind-address=0", "--admission-bind-address=:10343")
+		}, "authors", "port 10343"},
 		{"a webhook that is not reached", func(f *Facts) { admission(f).Status, f.AdmissionProbed = "Unknown", true }, "authors", "port 10250"},
 		{"a webhook that had no reason to be called passes", func(f *Facts) { admission(f).Status = "Unknown" }, "", ""},
 		{"a host that is down", func(f *Facts) { f.GitProviders[0].Status.Conditions[0] = condition("Ready", "False", "Unreachable") }, "git", "reach the Git host"},

@@ -89,8 +89,10 @@ func (f Facts) authors() (c Check) {
 	case called.Status == metav1.ConditionTrue:
 		sources = append(sources, "the API server calls the admission webhook")
 	case f.AdmissionProbed:
+		address := f.Gitmirror.flag("admission-bind-address")
+		port := address[strings.LastIndex(address, ":")+1:]
 		c.add(remedy.Problemf("the API server does not reach the admission webhook").
-			Mend("let firewalls and NetworkPolicies admit it to port 10250 of gitmirror's pod. If its Service is missing, Helm puts it back",
+			Mend("let firewalls and NetworkPolicies admit it to port "+port+" of gitmirror's pod. If its Service is missing, Helm puts it back",
 				f.release().Upgrade()))
 	default:
 		sources = append(sources, "admission is on; it can be tested once something is mirrored")

@@ -46,7 +46,7 @@ func TestTheFirstPlanFitsTheCluster(t *testing.T) {
 		{"never the first policy", has{fluxIn("a"), deployment("a", "source-controller"), policy("a", "Egress")}, "", "plan:|!networkPolicy"},
 		{"a closed namespace", has{fluxIn("a"), policy("holdfast-system", "Ingress")}, "", "networkPolicy.enabled=true"},
 		{"Argo CD", has{argoCD(), app}, "", `flux.enabled=false|Account="default"|chartHosts=["charts.example"]|restart statefulset/`},
-		{"OpenShift", has{openShift, argoCD()}, "", "runAsUser=null"},
+		{"OpenShift", has{openShift, argoCD()}, "", "runAsUser=false"},
 		{"both", has{fluxIn("a"), argoCD()}, "", `label namespace a|label namespace cd|[{"namespace":"a"|,{"namespace":"cd"`},
 		{"the user's values win", has{fluxIn("a"), argoCD()}, "argocd.enabled=false,gitmirror.replicas=1", "replicas=1|!Argo CD"},
 		{"they are not printed", has{fluxIn("a")}, "commonLabels.a=secret", "plan:|!secret"},
@@ -143,7 +143,7 @@ func TestAnImageNeedsATagOrADigest(t *testing.T) {
 
 func TestAnExportHasTheFieldsOfItsApplier(t *testing.T) {
 	export := func(applier client.Object, chart string) []string {
-		plan, err := newWorld(t, applier).Plan(t.Context(), request(t, "1.10"))
+		plan, err := newWorld(t, applier).Plan(t.Context(), request(t, "1.10", "injector.resources.limits.cpu=null"))
 		must(t, err)
 		var out strings.Builder
 		must(t, plan.Export(&out, chart))
@@ -162,5 +162,5 @@ func TestAnExportHasTheFieldsOfItsApplier(t *testing.T) {
 	var app argocd.Application
 	must(t, yaml.UnmarshalStrict([]byte(export(argoCD(), "oci://r.example/all/hf")[0]), &app))
 	expect(t, app.Spec.Source.RepoURL+" "+app.Spec.Source.Chart, "r.example/all hf", "!oci:")
-	expect(t, string(app.Spec.Source.Helm.Raw), `"valuesObject":{"argocd":`, `"hook":false`)
+	expect(t, string(app.Spec.Source.Helm.Raw), `"values":"argocd:\n`, "hook: false", "cpu: null", "!valuesObject") // Argo CD drops a null there
 }

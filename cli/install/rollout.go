@@ -64,7 +64,8 @@ func (c *Cluster) awaitInjector(ctx context.Context, of controller, image string
 		case isDenied(err):
 			return nil // the rollout shows whether the workload's pods are refused too
 		case err == nil && !inject.RunsHolder(*pod, image):
-			return fmt.Errorf("new pods in %s get no holder yet; the API server must reach the injector's pods", of.Namespace)
+			return fmt.Errorf("new pods in %s get no holder yet; the API server must reach the injector's pods, "+
+				"which on EKS with an overlay network takes --set hostNetwork.enabled=true", of.Namespace)
 		}
 		return err
 	})

@@ -145,7 +145,7 @@ func (s survey) firstValues(added []controller) (values releases.Values, _ error
 		}
 		values = values.Merge(recommended)
 		if c.namespace.Annotations["openshift.io/sa.scc.uid-range"] != "" {
-			values = values.With("runAsUser", nil)
+			values = values.With("runAsUser", false)
 		}
 	}
 	if len(s.policiesFor(s.home, labels.Set(ofChart))) > 0 {

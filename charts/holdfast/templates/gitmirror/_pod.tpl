@@ -7,6 +7,8 @@
 {{- end }}
 {{- end }}
 {{- $witnesses := include "holdfast.witnesses" . | fromYamlArray }}
+{{- $ports := (include "holdfast.listeners" . | fromYaml).gitmirror }}
+{{- $onHost := (.Values.hostNetwork).enabled }}
 {{- $placement := omit $v }}
 {{- if $witnesses }}
 {{- $_ := set $placement "affinity" (merge (deepCopy ($v.affinity | default dict)) (include "holdfast.witnesses.apart" . | fromYaml)) }}
@@ -16,6 +18,9 @@ metadata:
 spec:
   serviceAccountName: holdfast-gitmirror
   automountServiceAccountToken: true
+  {{- if $onHost }}
+  {{- include "holdfast.hostNetwork" . | nindent 2 }}
+  {{- end }}
   # When it stops, it first pushes its edits, which takes up to half a minute.
   terminationGracePeriodSeconds: {{ if $witnesses }}43{{ else }}40{{ end }}
   securityContext:
@@ -32,9 +37,13 @@ spec:
         - --data-dir=/var/lib/gitmirror
         - --journal-secret=holdfast-journal
         - --witness-secret=holdfast-witnesses
+        {{- if $onHost }}
+        {{- /* The default is the host name, which is the node's here. */}}
+        - --identity=$(POD_NAME)
+        {{- end }}
         {{- if $witnesses }}
         - --peers={{ include "holdfast.witnesses.peers" . }}
-        - --peer-bind-address=:9446
+        - --peer-bind-address=:{{ $ports.peer }}
         {{- end }}
         - --poll-interval={{ $v.pollInterval }}
         {{- with $v.pushInterval }}
@@ -54,17 +63,17 @@ spec:
         - {{ printf "--artifact-hosts=%s" (join "," .) | quote }}
         {{- end }}
         {{- if $v.notices }}
-        - --notice-bind-address=:9292
+        - --notice-bind-address=:{{ $ports.notices }}
         {{- end }}
-        - --metrics-bind-address=:8080
-        - --health-probe-bind-address=:8081
+        - --metrics-bind-address=:{{ $ports.metrics }}
+        - --health-probe-bind-address=:{{ $ports.health }}
         {{- if include "holdfast.audit" . }}
-        - --audit-bind-address=:9443
+        - --audit-bind-address=:{{ $ports.audit }}
         - --audit-tls-cert-file=/etc/holdfast/audit/tls.crt
         - --audit-tls-key-file=/etc/holdfast/audit/tls.key
         - --audit-client-ca-file=/etc/holdfast/audit/ca.crt
         {{- if (.Values.clusters).audit }}
-        - --audit-remote-bind-address=:9444
+        - --audit-remote-bind-address=:{{ $ports.clusters }}
         {{- end }}
         {{- if $v.audit.tokenSecretName }}
         - --audit-token-file=/etc/holdfast/audit-token/token
@@ -73,7 +82,7 @@ spec:
         - --audit-bind-address=0
         {{- end }}
         {{- if include "holdfast.admission" . }}
-        - --admission-bind-address=:10250
+        - --admission-bind-address=:{{ $ports.admission }}
         - --admission-url={{ include "holdfast.admissionURLs" . }}
         {{- with (.Values.clusters).admissionURL }}
         - {{ printf "--admission-remote-url=%s" . | quote }}
@@ -92,28 +101,31 @@ spec:
       env:
         - name: MEMORY_LIMIT
           valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
+        {{- if $onHost }}
+        - name: POD_NAME
+          valueFrom: {fieldRef: {fieldPath: metadata.name}}
+        {{- end }}
         {{- with $v.extraEnv }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       ports:
         {{- if $v.notices }}
-        - {name: http-notices, containerPort: 9292}
+        - {name: http-notices, containerPort: {{ $ports.notices }}}
         {{- end }}
         {{- if include "holdfast.audit" . }}
-        - {name: https-audit, containerPort: 9443}
+        - {name: https-audit, containerPort: {{ $ports.audit }}}
         {{- end }}
         {{- if include "holdfast.admission" . }}
-        {{- /* Firewalls of managed clusters let the API server reach this port, because it is kubelet's. */}}
-        - {name: https-admission, containerPort: 10250}
+        - {name: https-admission, containerPort: {{ $ports.admission }}}
         {{- end }}
         {{- if (.Values.clusters).audit }}
-        - {name: https-clusters, containerPort: 9444}
+        - {name: https-clusters, containerPort: {{ $ports.clusters }}}
         {{- end }}
         {{- if $witnesses }}
-        - {name: https-peer, containerPort: 9446}
+        - {name: https-peer, containerPort: {{ $ports.peer }}}
         {{- end }}
-        - {name: http-metrics, containerPort: 8080}
-        - {name: http-health, containerPort: 8081}
+        - {name: http-metrics, containerPort: {{ $ports.metrics }}}
+        - {name: http-health, containerPort: {{ $ports.health }}}
       {{- if $witnesses }}
       # The Services that select both pods must drop this one before it stops.
       lifecycle:
@@ -130,7 +142,7 @@ spec:
         failureThreshold: 10
         {{- end }}
       resources:
-        {{- toYaml $v.resources | nindent 8 }}
+        {{- include "holdfast.gitmirror.resources" $v | nindent 8 }}
       securityContext:
         {{- include "holdfast.containerSecurity" . | nindent 8 }}
       volumeMounts:
@@ -171,6 +183,19 @@ spec:
     {{- with $v.extraVolumes }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+{{- end -}}
+
+{{/*
+The resources of the container, from the values of gitmirror. An emptyDir counts as ephemeral storage, and GKE Autopilot evicts a
+pod that uses more than it has requested, or 1Gi.
+*/}}
+{{- define "holdfast.gitmirror.resources" -}}
+{{- $resources := deepCopy (.resources | default dict) -}}
+{{- $isNamed := hasKey (merge (dict) ($resources.requests | default dict) ($resources.limits | default dict)) "ephemeral-storage" -}}
+{{- if not (or .data.persistent $isNamed) -}}
+{{- $resources = merge $resources (dict "requests" (dict "ephemeral-storage" .data.size)) -}}
+{{- end -}}
+{{- toYaml $resources -}}
 {{- end -}}
 
 {{/* The spec of the claim for a data folder, from gitmirror.data. */}}

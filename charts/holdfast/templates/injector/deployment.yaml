@@ -1,11 +1,18 @@
 {{- $v := .Values.injector }}
-{{- $port := $v.port | default 10250 | int }}
+{{- $ports := (include "holdfast.listeners" . | fromYaml).injector }}
+{{- $onHost := (.Values.hostNetwork).enabled }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   {{- include "holdfast.metadata" (dict "root" . "name" "holdfast-injector" "namespace" .Release.Namespace "component" "injector" "annotations" $v.annotations) | nindent 2 }}
 spec:
   replicas: {{ $v.replicas }}
+  {{- if $onHost }}
+  # An old pod stops first, because a new one needs its ports if no other node is free.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "holdfast.selector" (dict "component" "injector") | nindent 6 }}
@@ -17,6 +24,9 @@ spec:
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
+      {{- if $onHost }}
+      {{- include "holdfast.hostNetwork" . | nindent 6 }}
+      {{- end }}
       securityContext:
         {{- include "holdfast.podSecurity" (dict "root" .) | nindent 8 }}
       {{- with include "holdfast.placement" (dict "root" . "values" $v) | trim }}
@@ -30,6 +40,10 @@ spec:
           args:
             - --namespace=$(NAMESPACE)
             - --log-level={{ $v.logLevel }}
+            {{- if $onHost }}
+            - --metrics-bind-address=:{{ $ports.metrics }}
+            - --health-probe-bind-address=:{{ $ports.health }}
+            {{- end }}
             {{- if $v.restartMissing }}
             - --restart-missing
             {{- end }}
@@ -37,7 +51,7 @@ spec:
             - {{ quote . }}
             {{- end }}
             - --secret=holdfast-injector-certificates
-            - --webhook-port={{ $port }}
+            - --webhook-port={{ $ports.webhook }}
           env:
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
@@ -45,9 +59,9 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
-            - {name: https-webhook, containerPort: {{ $port }}}
-            - {name: http-metrics, containerPort: 8080}
-            - {name: http-health, containerPort: 8081}
+            - {name: https-webhook, containerPort: {{ $ports.webhook }}}
+            - {name: http-metrics, containerPort: {{ $ports.metrics }}}
+            - {name: http-health, containerPort: {{ $ports.health }}}
           # Without it, the API server would still call a replica that has stopped.
           lifecycle:
             preStop: {sleep: {seconds: 5}}

@@ -1,5 +1,6 @@
 {{- with .Values.networkPolicy }}
 {{- if .enabled }}
+{{- $peerPort := (include "holdfast.listeners" $ | fromYaml).gitmirror.peer }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -23,7 +24,7 @@ spec:
       {{- end }}
     {{- end }}
     {{- if include "holdfast.witnesses" $ }}
-    - {{ include "holdfast.ports" (list 9446) | nindent 6 | trim }}
+    - {{ include "holdfast.ports" (list $peerPort) | nindent 6 | trim }}
       from:
         - podSelector:
             matchLabels:
@@ -39,7 +40,7 @@ spec:
   egress:
     {{- include "holdfast.egress" . | nindent 4 }}
     {{- if include "holdfast.witnesses" $ }}
-    - {{ include "holdfast.ports" (list 9446) | nindent 6 | trim }}
+    - {{ include "holdfast.ports" (list $peerPort) | nindent 6 | trim }}
       to:
         - podSelector:
             matchLabels:
