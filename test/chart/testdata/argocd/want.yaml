@@ -451,6 +451,7 @@ spec:
               memory: 1536Mi
             requests:
               cpu: 50m
+              ephemeral-storage: 2Gi
               memory: 128Mi
           securityContext:
             allowPrivilegeEscalation: false
