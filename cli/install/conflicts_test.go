@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -84,7 +85,9 @@ func TestAFailedUpgradeSaysThatTakenFieldsAreNotRestored(t *testing.T) {
 }
 
 func TestOnlyAnUnansweredDryRunStopsThePlan(t *testing.T) {
+	olderKind := &apierrors.StatusError{ErrStatus: metav1.Status{Code: 500, Message: ".spec.allowedGitTargets: field not declared in schema"}}
 	for answer, want := range map[error]string{
+		olderKind: "plan:",
 		apierrors.NewBadRequest("a policy refuses it"): "plan:",
 		apierrors.NewServiceUnavailable("overloaded"):  "overloaded",
 	} {
