@@ -2,6 +2,7 @@ package gitstore
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -26,6 +27,10 @@ var (
 	ErrRepositoryNotFound = errors.New("the Git server has no such repository, or hides it from these credentials")
 	// ErrUnreachable: no answer, or one that is not Git's. Trying again later may help.
 	ErrUnreachable = errors.New("the Git server cannot be reached")
+	// ErrForbidden comes with ErrAuthentication if the server answers 403, as it may also do for a rate limit.
+	ErrForbidden = errors.New("the Git server forbids the request")
+	// ErrCertificate comes with ErrUnreachable if the server's certificate is not trusted.
+	ErrCertificate = errors.New("the certificate of the Git server is not trusted")
 	// ErrAmbiguousURL: the server could take the URL for another repository than package repourl does.
 	ErrAmbiguousURL = errors.New("the path of the url must not have .., %3F or %23, and over HTTP no %25; write the plain path of the repository")
 	// ErrHostNotAllowed: Options.Hosts lacks a host. Nothing was sent to it.
@@ -85,7 +90,7 @@ func (e *MovedError) Error() string {
 // remoteError is a failed exchange with the server. Its text is made here and never taken over from a library unchecked.
 type remoteError struct {
 	kind  error
-	cause error // only ever context.Canceled or context.DeadlineExceeded
+	cause error // only ever ErrForbidden, ErrCertificate, context.Canceled or context.DeadlineExceeded
 	text  string
 }
 
@@ -116,8 +121,12 @@ func (r *Repository) classify(err error, c Credentials) error {
 	switch {
 	case errors.Is(err, transport.ErrEmptyRemoteRepository):
 		return ErrEmptyRepository
-	case errors.Is(err, transport.ErrAuthenticationRequired), errors.Is(err, transport.ErrAuthorizationFailed):
+	case errors.Is(err, transport.ErrAuthenticationRequired):
 		out.kind = ErrAuthentication
+	case errors.Is(err, transport.ErrAuthorizationFailed):
+		out.kind, out.cause = ErrAuthentication, ErrForbidden
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		out.cause = ErrCertificate
 	case OverSSH(r.url) && sshRefused(err):
 		out.kind = ErrAuthentication
 	case errors.Is(err, transport.ErrRepositoryNotFound):

@@ -33,7 +33,7 @@ type Options struct {
 	Credentials func(context.Context) (Credentials, error)
 	// Hosts are the only hosts to contact, also for a redirect and for the token of an App. Empty: all.
 	Hosts Hosts
-	// RedirectsToHosts lets a redirect lead to another of Hosts. Set it only without Credentials.
+	// RedirectsToHosts lets a redirect lead to another of Hosts. Set it only if Credentials have nothing but authorities.
 	RedirectsToHosts bool
 	// Timeout bounds listing the refs and pushing, each. Default 30s.
 	Timeout time.Duration

@@ -41,12 +41,9 @@ func (r *Repository) newClient(settings tlsSettings) (*http.Client, error) {
 		t.TLSClientConfig.Certificates = []tls.Certificate{pair}
 	}
 	if settings.authorities != "" {
-		trusted, err := x509.SystemCertPool()
+		trusted, err := Trusted(settings.authorities)
 		if err != nil {
-			return nil, fmt.Errorf("read the machine's authorities: %w", err)
-		}
-		if !trusted.AppendCertsFromPEM([]byte(settings.authorities)) {
-			return nil, &remoteError{kind: ErrAuthentication, text: "ca.crt has no certificate, PEM"}
+			return nil, err
 		}
 		t.TLSClientConfig.RootCAs = trusted
 	}
@@ -61,6 +58,18 @@ func (r *Repository) newClient(settings tlsSettings) (*http.Client, error) {
 			return nil
 		},
 	}, nil
+}
+
+// Trusted returns the machine's authorities together with those of Credentials.Authorities.
+func Trusted(authorities string) (*x509.CertPool, error) {
+	trusted, err := x509.SystemCertPool()
+	if err != nil {
+		return nil, fmt.Errorf("read the machine's authorities: %w", err)
+	}
+	if !trusted.AppendCertsFromPEM([]byte(authorities)) {
+		return nil, &remoteError{kind: ErrAuthentication, text: "ca.crt has no certificate, PEM"}
+	}
+	return trusted, nil
 }
 
 // sameHost says whether a redirect stays on the server it came from; http to https on the default ports does.
