@@ -2,8 +2,10 @@ package target
 
 import (
 	"slices"
+	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
@@ -35,3 +37,24 @@ func (f Findings) WithoutMovedBases(folder *render.Snapshot) Findings {
 }
 
 func isRemoval(c object.Change) bool { return c.Remove }
+
+// Uncompared returns the Notices for an EditSearch that lacks a remote base, because its host fails. folders are the snapshots of
+// the commits that it compares. The first Notice names the base. The others name the objects without a document that a user or a
+// program has written since the last apply.
+func (q EditSearch) Uncompared(folders []*render.Snapshot, now time.Time) []Notice {
+	i := slices.IndexFunc(folders, func(s *render.Snapshot) bool { return s.HostFailure() != nil })
+	if i < 0 {
+		return nil
+	}
+	folder := folders[i]
+	notices := []Notice{notice(object.Identity{}, v1alpha1.ReasonEditRefused,
+		"%s. So gitmirror cannot find edits that its objects got while gitmirror did not run, and the next apply may undo them", folder.HostFailure())}
+	for id, live := range q.Live.Objects {
+		o := folder.Find(id)
+		if (o == nil || o.Problem != nil) && capture.WrittenAt(live, now).After(q.Spec.AppliedAt) {
+			notices = append(notices, notice(id, v1alpha1.ReasonEditRefused,
+				"%s may have an edit from while gitmirror did not run. That is not committed, because %s; to keep it, add a patch in Git", id, folder.HostFailure()))
+		}
+	}
+	return notices
+}

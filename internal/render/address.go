@@ -37,7 +37,7 @@ func ParseAddress(entry string, isComponent bool) (Address, error) {
 	var a Address
 	if u, err := parseWithoutLogin(entry); err == nil && !isComponent {
 		a.File = u.String()
-		if slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(u.Path)) {
+		if IsManifestName(u.Path) {
 			return a, nil
 		}
 	}
@@ -55,6 +55,11 @@ func ParseAddress(entry string, isComponent bool) (Address, error) {
 		return a, errURL
 	}
 	return a, nil
+}
+
+// IsManifestName reports whether a path ends as that of a manifest does.
+func IsManifestName(file string) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(file))
 }
 
 func parseWithoutLogin(text string) (*url.URL, error) {

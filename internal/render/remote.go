@@ -18,8 +18,8 @@ const (
 
 // Remotes has the remote bases: what kustomizations name by a URL.
 type Remotes interface {
-	// Get returns a base whose fetch has begun at or after a time, which may be zero. An *UnlistedError and a *Problem are final.
-	// Each other error may pass by itself, and is ErrFetching while a fetch runs.
+	// Get returns a base whose fetch has begun at or after a time, which may be zero. IsFinal knows the final errors.
+	// Each other error passes within a bounded time, and is ErrFetching while a fetch runs.
 	Get(a Address, notBefore time.Time) (*Base, error)
 }
 
@@ -46,11 +46,17 @@ var ErrFetching = errors.New("it is being fetched")
 
 // UnlistedError means that a URL or a redirect leads to a host that may not be contacted.
 type UnlistedError struct {
-	Host    string
-	Setting string // where a user lists hosts
+	Host      string
+	Redirects []string // the hosts to which Host is known to redirect the URL
+	Setting   string   // where a user lists hosts
 }
 
 func (e *UnlistedError) Error() string { return e.Host + " is not in " + e.Setting }
+
+// HostError means that a listed host fails to give a base, and is waited for no longer. The applier may well get that base.
+type HostError struct{ Cause string }
+
+func (e *HostError) Error() string { return e.Cause }
 
 // UnavailableError means that a remote base cannot be had at this moment. A later try may succeed.
 type UnavailableError struct {
@@ -89,8 +95,9 @@ type remoteBases struct {
 	mounts      []mount
 	fetching    int
 	bytes       int
-	unlisted    *Problem // names all missing hosts
-	lacking     *Problem // about the first base that is left out
+	unlisted    *Problem   // names all missing hosts
+	lacking     *Problem   // about the first base that is left out
+	failed      []*Problem // about the bases that are left out because their hosts fail
 	unavailable error
 }
 
@@ -100,8 +107,9 @@ func (s *Snapshot) remoteResource(l *Layer, entry string, isComponent bool, dept
 	switch {
 	case problem != nil:
 		s.remote.lacking = cmp.Or(s.remote.lacking, problem)
-		if problem != s.remote.unlisted {
-			s.omit(problem)
+		s.omit(problem)
+		if isComponent && slices.Contains(s.remote.failed, problem) { // it may change each object of the layer
+			l.problem = problem
 		}
 		return nil
 	case m.Commit == "":
@@ -156,13 +164,18 @@ func (s *Snapshot) notFetched(l *Layer, a Address, err error) *Problem {
 	if errors.As(err, new(*Problem)) {
 		return Remote.In(l.File, "%s lists the remote base %s, which cannot be fetched: %v; add a patch there", s.nameOf(l), a, err)
 	}
+	problem := Remote.In(l.File, "%s lists the remote base %s, which cannot be fetched now: %v", s.nameOf(l), a, err)
+	s.remote.failed = append(s.remote.failed, problem)
+	if IsFinal(err) {
+		return problem
+	}
 	unavailable := &UnavailableError{Address: a, Cause: err}
 	if errors.Is(err, ErrFetching) {
 		s.remote.fetching++
 		s.fail(unavailable)
 	}
 	s.remote.unavailable = cmp.Or[error](s.remote.unavailable, unavailable)
-	return Remote.In(l.File, "%s lists the remote base %s, which cannot be fetched now: %v", s.nameOf(l), a, err)
+	return problem
 }
 
 // addUnlisted adds a host to the one problem that names all missing hosts, and returns that.
@@ -172,10 +185,9 @@ func (s *Snapshot) addUnlisted(l *Layer, e *UnlistedError) *Problem {
 		s.Omitted = slices.Insert(s.Omitted, 0, s.remote.unlisted) // a refusal names the first problem of its code
 	}
 	p := s.remote.unlisted
-	if !slices.Contains(p.Hosts, e.Host) {
-		p.Hosts = append(p.Hosts, e.Host)
-		slices.Sort(p.Hosts)
-	}
+	p.Hosts = slices.Concat(p.Hosts, []string{e.Host}, e.Redirects)
+	slices.Sort(p.Hosts)
+	p.Hosts = slices.Compact(p.Hosts)
 	p.Message = fmt.Sprintf("%s needs remote bases from hosts that are not listed; add %s to %s",
 		s.nameOf(s.root), strings.Join(p.Hosts, ","), e.Setting)
 	return p
@@ -235,7 +247,10 @@ func (s *Snapshot) MayMove(o *Object) bool {
 	return moves(o.File) || slices.ContainsFunc(o.Layer.Chain(), func(l *Layer) bool { return moves(l.File) })
 }
 
-// Unavailable returns an *UnavailableError if the snapshot lacks a remote base only because its host has failed.
+// HostFailure returns the problem of the first remote base that the snapshot lacks because its host fails, or nil.
+func (s *Snapshot) HostFailure() *Problem { return cmp.Or(s.remote.failed...) }
+
+// Unavailable returns an *UnavailableError if the snapshot lacks a remote base whose host is still waited for.
 func (s *Snapshot) Unavailable() error { return s.remote.unavailable }
 
 // CheckRemotes returns an *UnavailableError unless each remote base is as its host has given it at or after a time.
@@ -254,12 +269,12 @@ func (s *Snapshot) CheckRemotes(notBefore time.Time) (first error) {
 
 // IsFinal reports whether an error of Remotes stays until Git, the host or the list of hosts changes.
 func IsFinal(err error) bool {
-	return errors.As(err, new(*Problem)) || errors.As(err, new(*UnlistedError))
+	return errors.As(err, new(*Problem)) || errors.As(err, new(*UnlistedError)) || errors.As(err, new(*HostError))
 }
 
 func (a answer) equals(other answer) bool {
 	if a.err != nil || other.err != nil {
-		return IsFinal(a.err) && IsFinal(other.err)
+		return IsFinal(a.err) && IsFinal(other.err) && a.err.Error() == other.err.Error()
 	}
 	return a.base.Version == other.base.Version
 }

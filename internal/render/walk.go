@@ -212,7 +212,7 @@ func (s *Snapshot) addDocuments(l *Layer, file string) {
 
 // omit notes something that may give objects, which the snapshot does not have.
 func (s *Snapshot) omit(p *Problem) {
-	if !s.omitted[p.Message] {
+	if !s.omitted[p.Message] && p != s.remote.unlisted { // addUnlisted has noted that one
 		s.omitted[p.Message], s.Omitted = true, append(s.Omitted, p)
 	}
 }

@@ -30,6 +30,9 @@ func (p *plan) mayCreate(in *Intent) error {
 		return errLiftsGuard
 	case object.IdentityOf(in.Whole) != in.Object.Unversioned():
 		return NoPlace.In("", "its state is not the object it should be")
+	case p.now.HostFailure() != nil: // with a second document of it, the applier's build would fail
+		failure := p.now.HostFailure()
+		return render.Remote.In(failure.File, "a remote base may have it already, and %s", failure.Message)
 	case byHelm(in.Whole):
 		return p.omitted(render.Chart, render.Unreadable, render.BuildFailed)
 	}

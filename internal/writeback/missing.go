@@ -24,9 +24,9 @@ func (p *plan) jobForMissing(in *Intent) (*job, error) {
 	case len(guessed) > 0 && !in.Create:
 		return nil, Variable.In(guessed[0].File, "%s may name it by a variable; change it there", guessed[0].File)
 	case in.Gone && in.OfChart: // Argo CD leaves no mark of Helm
-		return nil, p.omitted(render.BuildFailed, render.Chart)
+		return nil, p.omitted(render.BuildFailed, render.Chart, render.Remote)
 	case in.Gone:
-		return nil, p.omitted(render.BuildFailed)
+		return nil, p.omitted(render.BuildFailed, render.Remote)
 	}
 	switch o := p.now.Unapplied(in.Object); {
 	case o != nil && in.adopts():

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 	"testing"
+	"time"
 
 	gocmp "github.com/google/go-cmp/cmp"
 
@@ -115,5 +116,46 @@ func TestEditsBesideARemoteConfigMap(t *testing.T) {
 	delete(want, "kustomization.yaml")
 	if diff := gocmp.Diff(want, textsOf(unlisted.Files)); diff != "" || len(unlisted.Refused) != 1 || !strings.Contains(unlisted.Refused[0].Reason, "add files.example to the list") {
 		t.Errorf("%s\n%v", diff, unlisted.Refused)
+	}
+}
+
+// failingHost gives no base, and is waited for no longer.
+type failingHost struct{}
+
+func (failingHost) Get(render.Address, time.Time) (*render.Base, error) {
+	return nil, &render.HostError{Cause: "its host does not answer"}
+}
+
+func TestNoEditIsLostWithoutARemoteBase(t *testing.T) {
+	planner := Planner{render.New(10, kustomize.Build).WithRemotes(failingHost{})}
+	const withBase = "resources: [web.yaml, 'https://files.example/settings.yaml']\n"
+	settings := object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "team-a", Name: "settings"}
+	whole := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"namespace": "team-a", "name": "settings"}}
+	for _, row := range []struct {
+		rule, kustomization string
+		edit                Intent
+		written             bool
+	}{
+		{"an edit of an own object is written", withBase, scaleTo(t, 3), true},
+		{"not if a missing component may change it", "resources: [web.yaml]\ncomponents: ['https://git.example/o/r/more']", scaleTo(t, 3), false},
+		{"a deletion is refused", withBase, Intent{Object: settings, Resource: "configmaps", Whole: whole, Gone: true}, false},
+		{"a creation is refused", withBase, Intent{Object: settings, Resource: "configmaps", Whole: whole, Create: true}, false},
+	} {
+		files := rendertest.Files{"web.yaml": web, "kustomization.yaml": row.kustomization}
+		result, err := planner.Plan(".", Reading{}, files.In("."), nil, []Intent{row.edit})
+		refused := len(result.Refused) == 1 && strings.Contains(result.Refused[0].Reason, "its host does not answer")
+		if err != nil || len(result.Files) > 0 != row.written || refused == row.written {
+			t.Errorf("%s: %v, %v, %v", row.rule, textsOf(result.Files), result.Refused, err)
+		}
+	}
+
+	before := rendertest.Files{"web.yaml": web, "kustomization.yaml": withBase}
+	after := rendertest.Files{"web.yaml": web, "kustomization.yaml": withBase + "patches: [{patch: '{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: b}}'}]"}
+	commit := Reversal{Before: before.In("."), After: after.In("."), Edited: []object.Identity{settings}}
+	if _, err := planner.Transitions(".", Reading{}, commit); err == nil {
+		t.Error("an edit in review seems to change nothing")
+	}
+	if _, err := planner.Revert(".", Reading{}, after.In("."), commit); err == nil {
+		t.Error("an edit seems to be taken back already")
 	}
 }

@@ -57,7 +57,7 @@ type Planner struct{ *render.Renderer }
 // is neither written nor refused. One that cannot be written whole is refused, and the others go on.
 //
 // since is the folder as it was when the edits were made; nil: only these edits have changed it. A field that a later
-// push has set is refused. Plan fails as Render does, and while the host of a remote base is down; then no refusal counts.
+// push has set is refused. Plan fails as Render does, and while the host of a remote base is waited for; then no refusal counts.
 func (pl Planner) Plan(folder string, r Reading, t, since render.Tree, intents []Intent) (Result, error) {
 	now, err := pl.Open(folder, r.Settings, t)
 	if err != nil {

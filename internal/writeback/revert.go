@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -44,6 +45,9 @@ func (pl Planner) Revert(folder string, r Reading, now render.Tree, rev Reversal
 	after, errAfter := pl.renderAll(folder, r, rev.After)
 	tip, errTip := pl.renderTip(folder, r, now)
 	if err := cmp.Or(errBefore, errAfter, errTip); err != nil {
+		return Reverted{}, err
+	}
+	if err := rev.checkRendered(before, after); err != nil {
 		return Reverted{}, err
 	}
 	var out Reverted
@@ -96,7 +100,7 @@ func (pl Planner) renderAll(folder string, r Reading, t render.Tree) (renderedFo
 	return renderedFolder{s, all}, err
 }
 
-// renderTip is renderAll for the commit that gets a change. It fails while the host of a remote base is down.
+// renderTip is renderAll for the commit that gets a change. It fails while the host of a remote base is waited for.
 func (pl Planner) renderTip(folder string, r Reading, t render.Tree) (renderedFolder, error) {
 	tip, err := pl.renderAll(folder, r, t)
 	if err != nil {
@@ -125,6 +129,21 @@ func (rev Reversal) liveNames(before, after renderedFolder) map[object.Identity]
 		}
 	}
 	return edited
+}
+
+// checkRendered fails if an edited object may be in a remote base whose host fails. The commit would seem to change nothing in it.
+func (rev Reversal) checkRendered(before, after renderedFolder) error {
+	failure := cmp.Or(before.HostFailure(), after.HostFailure())
+	if failure == nil {
+		return nil
+	}
+	for _, id := range rev.Edited {
+		in := &Intent{Object: id}
+		if o := cmp.Or(locate(after.Snapshot, in), locate(before.Snapshot, in)); o == nil || o.Problem != nil {
+			return fmt.Errorf("read the edit of %s: %s", id, failure.Message)
+		}
+	}
+	return nil
 }
 
 // inverses returns what takes the commit back at the tip, for each object that still has a part of its edit.

@@ -28,6 +28,8 @@ type Transition struct {
 type Contents struct {
 	Objects map[object.Identity]map[string]any
 	Faults  int // how many files or builds are left out; they may hide objects
+
+	LacksBase bool // the host of a remote base fails, so the same commit may give more objects later
 }
 
 // Action returns what the transition does, or "" if it does nothing.
@@ -137,7 +139,7 @@ func (pl Planner) Contents(folder string, r Reading, t render.Tree) (Contents, e
 	if err != nil {
 		return Contents{}, err
 	}
-	all := Contents{Objects: map[object.Identity]map[string]any{}, Faults: len(rendered.Omitted)}
+	all := Contents{Objects: map[object.Identity]map[string]any{}, Faults: len(rendered.Omitted), LacksBase: rendered.HostFailure() != nil}
 	for key, o := range rendered.output {
 		all.Objects[key] = o.content
 	}
@@ -149,6 +151,9 @@ func (pl Planner) Transitions(folder string, r Reading, commit Reversal) ([]Tran
 	before, errBefore := pl.renderAll(folder, r, commit.Before)
 	after, errAfter := pl.renderAll(folder, r, commit.After)
 	if err := cmp.Or(errBefore, errAfter); err != nil {
+		return nil, err
+	}
+	if err := commit.checkRendered(before, after); err != nil {
 		return nil, err
 	}
 	edited := commit.liveNames(before, after)

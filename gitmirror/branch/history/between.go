@@ -43,6 +43,8 @@ type version struct {
 	*render.Snapshot
 	hashes map[string]string // of the folder's files, by path
 	broken bool              // a missing object may only be hidden by a faulty file
+
+	lacksBase bool // a missing object of a remote base may still be applied
 }
 
 func (r Reader) version(commit string) (v version, err error) {
@@ -53,15 +55,22 @@ func (r Reader) version(commit string) (v version, err error) {
 		return v, err
 	}
 	isFault := func(p *render.Problem) bool { return p.Code == render.Unreadable || p.Code == render.BuildFailed }
-	v.broken = v.Unavailable() != nil || slices.ContainsFunc(v.Omitted, isFault)
+	v.broken = slices.ContainsFunc(v.Omitted, isFault) || slices.ContainsFunc(v.Objects, lacksRemoteInput)
+	v.lacksBase = slices.ContainsFunc(v.Omitted, func(p *render.Problem) bool { return p.Code == render.Remote })
 	return v, nil
 }
 
-// mayHave reports whether the version has an object of another one, or a faulty file that may hide it.
+// lacksRemoteInput reports whether an object needs a component or a patch that could not be fetched. Not even its name is certain.
+func lacksRemoteInput(o *render.Object) bool {
+	return o.Problem != nil && o.Problem.Code == render.Remote
+}
+
+// mayHave reports whether the version has an object of another one, or a faulty file or a missing base that may hide it.
 func (v version) mayHave(o *render.Object, other version) bool {
 	fileIsGone := v.hashes[o.File] == "" && other.hashes[o.File] != ""
-	mayBeHidden := v.broken && !fileIsGone
-	return mayBeHidden || v.Find(o.Identity) != nil
+	mayBeHidden := (v.broken || lacksRemoteInput(o)) && !fileIsGone
+	mayBeInBase := v.lacksBase && render.IsRemote(o.File)
+	return mayBeHidden || mayBeInBase || v.Find(o.Identity) != nil
 }
 
 // difference is how one object differs between two commits.

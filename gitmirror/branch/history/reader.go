@@ -32,7 +32,7 @@ type Reader struct {
 	Reading    writeback.Reading
 	Closed     bool // the applier reads nothing from other folders but what kustomizations and sources name
 
-	// Tips are the newest commits. Render fails for them while the host of a remote base is down. An older commit is rendered
+	// Tips are the newest commits. Render fails for them while the host of a remote base is waited for. An older commit is rendered
 	// without that base, so that a push which removes a dead URL takes effect.
 	Tips []string
 

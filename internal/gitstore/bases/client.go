@@ -11,6 +11,8 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
+	"strings"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
@@ -23,7 +25,11 @@ const (
 	maxRedirects  = 10
 )
 
-var errFileTooLarge = refusef("it has more than %d MiB", gitstore.MaxFileBytes>>20)
+var (
+	errFileTooLarge = refusef("it has more than %d MiB", gitstore.MaxFileBytes>>20)
+	errCertificate  = &render.HostError{Cause: "the certificate of its host is not trusted"}
+	errForbidden    = &render.HostError{Cause: "its host answers with status 403, as for a rate limit or a private base"}
+)
 
 // refusef returns an error that is final.
 func refusef(format string, args ...any) error { return render.Remote.In("", format, args...) }
@@ -34,6 +40,8 @@ type client struct {
 	setting string
 	tempDir string
 	http    *http.Client
+
+	authorities string // besides those of the machine, PEM
 }
 
 // newClient returns a client that uses the proxy of the environment.
@@ -51,28 +59,62 @@ func newClient(hosts gitstore.Hosts, setting, tempDir string) client {
 	return c
 }
 
-// checkAddress returns a final error unless the host of an address is listed.
-func (c client) checkAddress(a render.Address) error {
-	u, err := url.Parse(cmp.Or(a.File, a.Repository))
+// trusting returns a client that also trusts some authorities. It shares no connection with c.
+func (c client) trusting(authorities string) (client, error) {
+	trusted, err := gitstore.Trusted(authorities)
 	if err != nil {
-		return refusef("its URL is not valid")
+		return c, err
 	}
-	return c.checkHost(u)
+	transport := c.http.Transport.(*http.Transport).Clone()
+	transport.TLSClientConfig = &tls.Config{RootCAs: trusted}
+	transport.DisableKeepAlives = true // the client serves one fetch
+	c.http = &http.Client{Transport: transport, CheckRedirect: c.http.CheckRedirect}
+	c.authorities = authorities
+	return c, nil
 }
 
+// checkAddress returns the URL of an address, or a final error if its host is not listed.
+func (c client) checkAddress(a render.Address) (*url.URL, error) {
+	u, err := url.Parse(cmp.Or(a.File, a.Repository))
+	if err != nil {
+		return nil, refusef("its URL is not valid")
+	}
+	return u, c.checkHost(u)
+}
+
+// checkHost returns a final error if the host of a URL is not listed. That also names the hosts of known redirects.
 func (c client) checkHost(u *url.URL) error {
 	if len(c.hosts) > 0 && c.hosts.Allows(u) {
 		return nil
 	}
-	return c.unlisted(u.Host)
+	return c.unlisted(u.Host, knownRedirects(u)...)
+}
+
+// The paths at which github.com redirects to a file.
+var (
+	releaseFile = regexp.MustCompile(`^/[^/]+/[^/]+/releases/(latest/)?download/`)
+	rawFile     = regexp.MustCompile(`^/[^/]+/[^/]+/raw/`)
+)
+
+// knownRedirects returns the hosts to which GitHub redirects a URL. With them, one upgrade lists all that the base needs.
+func knownRedirects(u *url.URL) []string {
+	switch {
+	case u.Host != "github.com":
+		return nil
+	case releaseFile.MatchString(u.Path):
+		return []string{"release-assets.githubusercontent.com", "objects.githubusercontent.com"}
+	case rawFile.MatchString(u.Path):
+		return []string{"raw.githubusercontent.com"}
+	}
+	return nil
 }
 
 // unlisted returns the error for a host that the list lacks. A remedy repeats the host, so it must be one entry of a list.
-func (c client) unlisted(host string) error {
+func (c client) unlisted(host string, redirects ...string) error {
 	if !gitstore.IsHost(host) {
 		return refusef("the name of its host is not valid")
 	}
-	return &render.UnlistedError{Host: host, Setting: c.setting}
+	return &render.UnlistedError{Host: host, Redirects: redirects, Setting: c.setting}
 }
 
 // fetch returns the base at an address. previous is what the same address has given before, or nil.
@@ -126,9 +168,13 @@ func (c client) download(ctx context.Context, address string) ([]byte, error) {
 		return nil, errors.New("its host has broken off the answer")
 	case len(text) > gitstore.MaxFileBytes:
 		return nil, errFileTooLarge
+	case isWebPage(text) && render.IsManifestName(request.URL.Path):
+		return nil, errors.New("its host answers with a web page, such as one for a login")
 	}
 	return text, nil
 }
+
+func isWebPage(text []byte) bool { return strings.HasPrefix(http.DetectContentType(text), "text/html") }
 
 // causeOf words a request without an answer. The error of net/http quotes the URL.
 func causeOf(err error) error {
@@ -136,7 +182,7 @@ func causeOf(err error) error {
 		return errors.Unwrap(err)
 	}
 	if errors.As(err, new(*tls.CertificateVerificationError)) {
-		return errors.New("the certificate of its host is not trusted")
+		return errCertificate
 	}
 	return errors.New("its host does not answer")
 }
@@ -148,6 +194,8 @@ func checkStatus(code int) error {
 	switch {
 	case mayPass:
 		return fmt.Errorf("its host answers with status %d", code)
+	case code == http.StatusForbidden:
+		return errForbidden
 	case code >= http.StatusMultipleChoices:
 		return errNotFound
 	}

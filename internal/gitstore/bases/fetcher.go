@@ -1,8 +1,10 @@
 package bases
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -17,6 +19,7 @@ const (
 	maxEntries = 4096
 
 	fetchWithin = time.Minute
+	giveUpAfter = time.Minute     // a host that has failed for so long is waited for no longer
 	staleAfter  = time.Minute     // a later use of a base that can move fetches it again, in the background
 	minPause    = time.Second     // between two fetches of one base
 	outagePause = 3 * time.Second // the same, after a failure
@@ -24,14 +27,26 @@ const (
 
 // Fetcher fetches remote bases in the background. It implements render.Remotes, and is safe for concurrent use.
 type Fetcher struct {
+	*store
+	provider Provider // may be zero
+}
+
+// store is what the Fetchers of all providers share.
+type store struct {
 	ctx    context.Context
 	client client
 	now    func() time.Time
 	within time.Duration
 
 	mu      sync.Mutex
-	entries *simplelru.LRU[render.Address, *entry]
+	entries *simplelru.LRU[key, *entry]
 	free    int // bytes
+}
+
+// key identifies an entry.
+type key struct {
+	render.Address
+	provider string // whose authorities count; "": the base is on another host
 }
 
 // entry is what is known of one address.
@@ -41,7 +56,8 @@ type entry struct {
 	refusal  error
 	answered time.Time
 
-	outage      error // why the last fetch has given no answer; nil if it has
+	outage      error     // why the last fetch has given no answer; nil if it has, or if the host is waited for no longer
+	failsSince  time.Time // zero if the last fetch has given an answer
 	pausesUntil time.Time
 	running     chan struct{} // is closed when the fetch ends; nil if none runs
 }
@@ -49,9 +65,9 @@ type entry struct {
 // New returns a Fetcher that contacts only these hosts, and none if the list is empty. setting tells users where to add a host.
 // Each fetch of a repository has a folder in tempDir while it runs. The end of ctx ends all fetches.
 func New(ctx context.Context, hosts gitstore.Hosts, setting, tempDir string) *Fetcher {
-	f := &Fetcher{ctx: ctx, client: newClient(hosts, setting, tempDir), now: time.Now, within: fetchWithin, free: maxKept}
-	f.entries, _ = simplelru.NewLRU(maxEntries, func(_ render.Address, e *entry) { f.free += e.size() }) // only a size below 1 fails
-	return f
+	f := &store{ctx: ctx, client: newClient(hosts, setting, tempDir), now: time.Now, within: fetchWithin, free: maxKept}
+	f.entries, _ = simplelru.NewLRU(maxEntries, func(_ key, e *entry) { f.free += e.size() }) // only a size below 1 fails
+	return &Fetcher{store: f}
 }
 
 // Get returns at once, with what is in memory. It starts a fetch if that is missing or too old.
@@ -62,15 +78,20 @@ func (f *Fetcher) Get(a render.Address, notBefore time.Time) (*render.Base, erro
 
 // get is Get. With render.ErrFetching, it also returns a channel that tells when to ask again; nil while fetches pause.
 func (f *Fetcher) get(a render.Address, notBefore time.Time) (*render.Base, <-chan struct{}, error) {
-	if err := f.client.checkAddress(a); err != nil {
+	u, err := f.client.checkAddress(a)
+	if err != nil {
 		return nil, nil, err
+	}
+	k := key{Address: a}
+	if f.provider.isOnHostOf(u) {
+		k.provider = f.provider.Name
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	e, known := f.entries.Get(a)
+	e, known := f.entries.Get(k)
 	if !known {
 		e = &entry{}
-		f.entries.Add(a, e)
+		f.entries.Add(k, e)
 	}
 	if e.base != nil && e.base.PinnedBy(a) {
 		return e.base, nil, nil
@@ -80,7 +101,7 @@ func (f *Fetcher) get(a render.Address, notBefore time.Time) (*render.Base, <-ch
 	due := !usable || now.Sub(e.answered) > staleAfter
 	if due && e.running == nil && !now.Before(e.pausesUntil) {
 		e.running = make(chan struct{})
-		go f.fetch(a, *e, now)
+		go f.fetch(k, *e, now)
 	}
 	switch {
 	case usable:
@@ -92,26 +113,55 @@ func (f *Fetcher) get(a render.Address, notBefore time.Time) (*render.Base, <-ch
 }
 
 // fetch asks the host, and replaces the entry.
-func (f *Fetcher) fetch(a render.Address, e entry, began time.Time) {
+func (f *Fetcher) fetch(k key, e entry, began time.Time) {
 	defer close(e.running)
 	ctx, cancel := context.WithTimeout(f.ctx, f.within)
 	defer cancel()
-	base, err := f.client.fetch(ctx, a, e.base)
-	next := &entry{base: base, refusal: err, answered: began, pausesUntil: f.now().Add(minPause)}
-	if err != nil && !render.IsFinal(err) {
-		if ctx.Err() != nil {
-			err = errors.New("its host takes more than " + f.within.String())
-		}
-		next = &entry{base: e.base, refusal: e.refusal, answered: e.answered, outage: err, pausesUntil: f.now().Add(outagePause)}
+	base, err := f.ask(ctx, k, e.base)
+	if err != nil && !render.IsFinal(err) && ctx.Err() != nil {
+		err = errors.New("its host takes more than " + f.within.String())
 	}
+	next := e.after(base, err, began, f.now())
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.entries.Remove(a)
-	f.entries.Add(a, next)
+	f.entries.Remove(k)
+	f.entries.Add(k, next)
 	f.free -= next.size()
 	for f.free < 0 {
 		f.entries.RemoveOldest()
 	}
+}
+
+// ask is client.fetch with the authorities of the key's provider.
+func (f *Fetcher) ask(ctx context.Context, k key, previous *render.Base) (*render.Base, error) {
+	c := f.client
+	if k.provider != "" {
+		credentials, err := f.provider.Credentials(ctx)
+		if err == nil && credentials.Authorities != "" {
+			c, err = c.trusting(credentials.Authorities)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read ca.crt of the GitProvider: %w", err)
+		}
+	}
+	return c.fetch(ctx, k.Address, previous)
+}
+
+// after returns the entry for the result of a fetch. A failure of the host never replaces a copy. If that failure is final or has
+// lasted for giveUpAfter, it counts as an answer: callers go on with the copy, or without the base.
+func (e entry) after(base *render.Base, err error, began, now time.Time) *entry {
+	isHostError := errors.As(err, new(*render.HostError))
+	if err == nil || render.IsFinal(err) && !isHostError {
+		return &entry{base: base, refusal: err, answered: began, pausesUntil: now.Add(minPause)}
+	}
+	next := &entry{base: e.base, answered: began, failsSince: cmp.Or(e.failsSince, began), pausesUntil: now.Add(outagePause)}
+	switch {
+	case !isHostError && now.Sub(next.failsSince) < giveUpAfter:
+		next.refusal, next.answered, next.outage = e.refusal, e.answered, err
+	case e.base == nil:
+		next.refusal = &render.HostError{Cause: err.Error()}
+	}
+	return next
 }
 
 func (e *entry) size() int {

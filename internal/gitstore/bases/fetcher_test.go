@@ -1,13 +1,19 @@
 package bases
 
 import (
+	"context"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,6 +23,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
 )
 
 const manifest = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}"
@@ -96,6 +103,8 @@ func TestFiles(t *testing.T) {
 			for _, err := w.Write(nil); err == nil; {
 				_, err = io.WriteString(w, strings.Repeat("#", 1<<16))
 			}
+		case "/login.yaml":
+			fmt.Fprint(w, "<!DOCTYPE html><title>Sign in</title>")
 		default:
 			http.Error(w, "hunter2", http.StatusNotFound)
 		}
@@ -112,6 +121,7 @@ func TestFiles(t *testing.T) {
 		site + "/endless.yaml":                                       "final: it has more than 8 MiB",
 		site + "/gone.yaml":                                          "final: its host does not have it",
 		site + "/o/r/gone":                                           "final: its host does not have it",
+		site + "/login.yaml":                                         "passing: its host answers with a web page",
 		site + "/busy.yaml":                                          "passing: its host answers with status 429",
 		site + "/o/r/busy":                                           "passing: its host answers with status 429",
 	} {
@@ -179,6 +189,131 @@ func TestABaseStaysWhileItsHostIsDown(t *testing.T) {
 	b.elapsed.Add(int64(time.Hour))
 	b.expect(entry, b.now(), "passing: its host does not answer")
 	b.expect(entry, time.Time{}, ".="+manifest)
+}
+
+func TestAnOutageBecomesFinalAndEndsWithTheNextAnswer(t *testing.T) {
+	var down atomic.Bool
+	site := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		if down.Load() {
+			gitstoretest.Hangup(w)
+			return
+		}
+		fmt.Fprint(w, manifest)
+	})
+	known, unknown := site+"/known.yaml", site+"/unknown.yaml"
+	b := newBench(t, site)
+	b.expect(known, time.Time{}, ".="+manifest)
+	down.Store(true)
+	for range 2 { // the second outage gets the whole wait again
+		b.elapsed.Add(int64(time.Hour))
+		b.expect(known, b.now(), "passing: its host does not answer")
+		b.expect(unknown, b.now(), "passing: its host does not answer")
+
+		b.elapsed.Add(int64(time.Minute))
+		b.expectSoon(known, b.now(), ".="+manifest)
+		b.expectSoon(unknown, b.now(), "final: its host does not answer")
+
+		down.Store(false)
+		b.elapsed.Add(int64(time.Hour))
+		b.expect(known, b.now(), ".="+manifest)
+		b.expect(unknown, b.now(), ".="+manifest)
+		down.Store(true)
+		unknown += "?again"
+	}
+}
+
+// expectSoon is expect after a failure, which Get reports until the next fetch has ended.
+func (b *bench) expectSoon(entry string, notBefore time.Time, want string) {
+	b.Helper()
+	for end := time.Now().Add(10 * time.Second); strings.HasPrefix(b.get(entry, notBefore), "passing") && time.Now().Before(end); {
+		runtime.Gosched()
+	}
+	b.expect(entry, notBefore, want)
+}
+
+func TestAForbiddenAnswerReplacesNoCopy(t *testing.T) {
+	git := gitstoretest.New(t)
+	git.Public.Store(true)
+	git.Push("main", "bob", "one", map[string]string{"prod/kustomization.yaml": "{}"})
+	var limited atomic.Bool
+	forbid := func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if limited.Load() {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
+		next.ServeHTTP(w, r)
+	}
+	git.Intercept(forbid)
+	file := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		forbid(w, r, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, manifest) }))
+	}) + "/a.yaml"
+	for entry, want := range map[string]string{file: ".=" + manifest, git.URL + "/prod": "prod/kustomization.yaml={}"} {
+		b := newBench(t, entry)
+		limited.Store(false)
+		b.expect(entry, time.Time{}, want)
+		limited.Store(true)
+		b.elapsed.Add(int64(time.Hour))
+		b.expect(entry, b.now(), want)
+		newBench(t, entry).expect(entry, time.Time{}, "final: its host answers with status 403")
+	}
+}
+
+// overTLS returns the URL of a repository at a host with a private authority, and that authority.
+func overTLS(t *testing.T, git *gitstoretest.Server) (repository, authority string) {
+	server := httptest.NewUnstartedServer(httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: hostOf(git.URL)}))
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return server.URL + "/repo.git", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+}
+
+func TestABadCertificateIsFinal(t *testing.T) {
+	repository, _ := overTLS(t, gitstoretest.New(t))
+	for _, entry := range []string{repository + "/a.yaml", repository + "/prod", "git::" + repository + "/prod"} {
+		newBench(t, repository).expect(entry, time.Time{}, "final: the certificate of its host is not trusted")
+	}
+}
+
+func TestTheAuthorityOfAProviderCountsOnlyForItsOwnBasesOnItsHost(t *testing.T) {
+	git := gitstoretest.New(t)
+	git.Public.Store(true)
+	git.Push("main", "bob", "one", map[string]string{"prod/kustomization.yaml": "{}"})
+	git.Intercept(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if r.Header.Get("Authorization") != "" {
+			t.Error("a credential was sent")
+		}
+		next.ServeHTTP(w, r)
+	})
+	repository, authority := overTLS(t, git)
+	b := newBench(t, repository)
+	for _, row := range []struct{ name, url, authority, want string }{
+		{"own", repository, authority, "prod/kustomization.yaml={}"},
+		{"over SSH", "ssh://git@127.0.0.1:2222/fleet", authority, "prod/kustomization.yaml={}"},
+		{"without the authority", repository, "", "final: the certificate"},
+		{"on another host", "https://git.example/fleet", authority, "final: the certificate"},
+	} {
+		b.Fetcher = b.For(Provider{Name: row.name, URL: row.url, Credentials: func(context.Context) (gitstore.Credentials, error) {
+			return gitstore.Credentials{Username: "holdfast", Password: "hunter2", Authorities: row.authority}, nil
+		}})
+		b.expect(repository+"/prod", time.Time{}, row.want)
+	}
+}
+
+func TestTheHostsToWhichGitHubRedirectsAreMissingAtOnce(t *testing.T) {
+	const assets = "github.com objects.githubusercontent.com release-assets.githubusercontent.com"
+	for entry, want := range map[string]string{
+		"https://github.com/o/r/releases/download/v1/a.yaml":     assets,
+		"https://github.com/o/r/releases/latest/download/a.yaml": assets,
+		"https://github.com/o/r/raw/main/a.yaml":                 "github.com raw.githubusercontent.com",
+		"https://github.com/o/r//releases/download?ref=v1":       "github.com",
+		"https://git.example/o/r/releases/download/v1/a.yaml":    "git.example",
+	} {
+		folder := rendertest.Files{"kustomization.yaml": "resources: ['" + entry + "']"}
+		got := render.New(1, nil).WithRemotes(newBench(t).Fetcher).MissingHosts(".", folder.In(".")) // no host is listed, so none is contacted
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: %v", entry, got)
+		}
+	}
 }
 
 func TestGetDoesNotWaitForAHostThatHangs(t *testing.T) {

@@ -24,7 +24,12 @@ func (c client) fetchFolder(ctx context.Context, a render.Address, previous *ren
 		return nil, fmt.Errorf("make room for its repository: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // the owner of tempDir removes what stays
-	repository, err := gitstore.Open(dir, a.Repository, gitstore.Options{Hosts: c.hosts, RedirectsToHosts: true, Depth: 1, MaxFetchBytes: maxPack})
+	repository, err := gitstore.Open(dir, a.Repository, gitstore.Options{
+		Hosts: c.hosts, RedirectsToHosts: true, Depth: 1, MaxFetchBytes: maxPack,
+		Credentials: func(context.Context) (gitstore.Credentials, error) {
+			return gitstore.Credentials{Authorities: c.authorities}, nil
+		},
+	})
 	if err != nil {
 		return nil, refusef("%v", err)
 	}
@@ -75,6 +80,10 @@ func (c client) causeInGit(err error) error {
 	switch host := gitstore.RefusedHost(err); {
 	case host != "":
 		return c.unlisted(host)
+	case errors.Is(err, gitstore.ErrCertificate):
+		return errCertificate
+	case errors.Is(err, gitstore.ErrForbidden):
+		return errForbidden
 	case errors.Is(err, gitstore.ErrAuthentication), errors.Is(err, gitstore.ErrRepositoryNotFound):
 		return errNotFound
 	case errors.Is(err, gitstore.ErrRevisionNotFound), errors.Is(err, gitstore.ErrEmptyRepository):
