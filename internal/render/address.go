@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Address is a URL in the resources or components of a kustomization. It has no user and no password.
+// Address is a URL in a kustomization. It has no user and no password.
 //
 // kustomize first asks for a resource as a file. If the answer is no manifest, it takes the URL for a folder of a Git
 // repository. So both readings may be set.
@@ -55,6 +55,15 @@ func ParseAddress(entry string, isComponent bool) (Address, error) {
 		return a, errURL
 	}
 	return a, nil
+}
+
+// parseFileAddress reads a URL that can only be a file, such as that of a patch.
+func parseFileAddress(entry string) (Address, error) {
+	u, err := parseWithoutLogin(entry)
+	if err != nil {
+		return Address{}, err
+	}
+	return Address{File: u.String()}, nil
 }
 
 // IsManifestName reports whether a path ends as that of a manifest does.

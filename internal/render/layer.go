@@ -2,6 +2,7 @@ package render
 
 import (
 	"cmp"
+	"path"
 	"reflect"
 	"slices"
 
@@ -21,6 +22,7 @@ type Layer struct {
 
 	entry      string               // by which Parent lists it, if it is a component
 	built      *types.Kustomization // Spec, with what the applier overrides
+	fetched    map[string]string    // the paths of the single files that it names by URLs, by those URLs
 	members    []member
 	components []*Layer
 	generated  []*Object // one for each generator
@@ -34,6 +36,11 @@ type Layer struct {
 type member struct {
 	object *Object
 	layer  *Layer
+}
+
+// PathOf returns the path of a file that the layer names, such as a patch. For a URL, it is a path of a remote base.
+func (l *Layer) PathOf(entry string) string {
+	return cmp.Or(l.fetched[entry], path.Join(l.Folder, entry))
 }
 
 // Chain returns the layers that work on the resources of l, in their order. It ends with the applier's own.

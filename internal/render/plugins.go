@@ -59,8 +59,8 @@ var fileless = []string{"AnnotationsTransformer", "ImageTagTransformer", "LabelT
 func (s *Snapshot) transformer(l *Layer, entry string) (safe []byte, err error) {
 	text := []byte(entry)
 	if !isInline(entry) {
-		s.input(path.Join(l.Folder, entry), asBytes)
-		if text, err = s.Read(path.Join(l.Folder, entry)); err != nil {
+		s.input(l.PathOf(entry), asBytes)
+		if text, err = s.Read(l.PathOf(entry)); err != nil {
 			return nil, err
 		}
 	}

@@ -33,6 +33,9 @@ func References(f File, t Tree) (paths []string, known bool) {
 	if found.err != nil || slices.ContainsFunc(slices.Concat(k.Resources, k.Components), func(r string) bool { return remote.MatchString(r) || path.IsAbs(r) }) {
 		return nil, false
 	}
+	if len(urlsOfFiles(k)) > 0 {
+		return nil, false
+	}
 	fields, _ := yamledit.DecodeAt(text, found.index) // it was parsed above
 	if slices.ContainsFunc(opaque, func(field string) bool { return fields[field] != nil }) {
 		return nil, false

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"sigs.k8s.io/kustomize/api/types"
 )
 
 // Bounds of the remote bases of one applier.
@@ -103,7 +105,8 @@ type remoteBases struct {
 
 // remoteResource reads a URL in the resources or components of a layer. It returns a layer for a folder.
 func (s *Snapshot) remoteResource(l *Layer, entry string, isComponent bool, depth int) *Layer {
-	m, problem := s.mountOf(l, entry, isComponent)
+	a, err := ParseAddress(entry, isComponent)
+	m, problem := s.mountOf(l, a, err)
 	switch {
 	case problem != nil:
 		s.remote.lacking = cmp.Or(s.remote.lacking, problem)
@@ -119,14 +122,46 @@ func (s *Snapshot) remoteResource(l *Layer, entry string, isComponent bool, dept
 	return s.folderResource(l, path.Join(m.root, m.address.Folder), depth)
 }
 
-// mountOf returns the base of an entry, whose files the snapshot can read from then on; or why it is left out.
-func (s *Snapshot) mountOf(l *Layer, entry string, isComponent bool) (mount, *Problem) {
+// unfetchedFile stands for a file at a URL that could not be fetched. No file has this path.
+const unfetchedFile = remotePrefix
+
+// fetchFiles fetches the files that a layer names by URLs outside of its resources and components, such as a patch.
+// It returns why one is missing, or nil.
+func (s *Snapshot) fetchFiles(l *Layer) (missing *Problem) {
+	l.fetched = map[string]string{}
+	for _, entry := range urlsOfFiles(*l.built) {
+		a, err := parseFileAddress(entry)
+		m, problem := s.mountOf(l, a, err)
+		l.fetched[entry] = cmp.Or(m.root, unfetchedFile)
+		missing = cmp.Or(missing, problem)
+	}
+	return missing
+}
+
+// urlsOfFiles returns the references to single files that kustomize downloads.
+func urlsOfFiles(k types.Kustomization) []string {
+	entries := slices.Clone(k.Transformers)
+	for _, p := range slices.Concat(k.Patches, k.PatchesJson6902) {
+		entries = append(entries, p.Path)
+	}
+	for _, p := range k.PatchesStrategicMerge {
+		entries = append(entries, string(p))
+	}
+	mapFiles(k, func(entry string) string {
+		entries = append(entries, entry)
+		return entry
+	})
+	return slices.DeleteFunc(entries, func(entry string) bool { return !overHTTP.MatchString(entry) })
+}
+
+// mountOf returns the base at an address, whose files the snapshot can read from then on; or why it is left out. errAddress is the
+// error of parsing that address.
+func (s *Snapshot) mountOf(l *Layer, a Address, errAddress error) (mount, *Problem) {
 	if s.renderer.remotes == nil { // the URL may have a password
 		return mount{}, Remote.In(l.File, "%s lists a URL, which is not fetched for a plan; copy the base into the repository", s.nameOf(l))
 	}
-	a, err := ParseAddress(entry, isComponent)
-	if err != nil {
-		return mount{}, Remote.In(l.File, "%s lists a URL that Holdfast cannot use: %v; add a patch there", s.nameOf(l), err)
+	if errAddress != nil {
+		return mount{}, Remote.In(l.File, "%s lists a URL that Holdfast cannot use: %v; add a patch there", s.nameOf(l), errAddress)
 	}
 	if i := slices.IndexFunc(s.remote.mounts, func(m mount) bool { return m.address == a }); i >= 0 {
 		return s.remote.mounts[i], nil
@@ -244,7 +279,8 @@ func (s *Snapshot) MayMove(o *Object) bool {
 		m, _, isRemote := s.mountWith(file)
 		return isRemote && !m.PinnedBy(m.address)
 	}
-	return moves(o.File) || slices.ContainsFunc(o.Layer.Chain(), func(l *Layer) bool { return moves(l.File) })
+	// A file at a URL names no commit, so it can always move.
+	return moves(o.File) || slices.ContainsFunc(o.Layer.Chain(), func(l *Layer) bool { return moves(l.File) || len(l.fetched) > 0 })
 }
 
 // HostFailure returns the problem of the first remote base that the snapshot lacks because its host fails, or nil.

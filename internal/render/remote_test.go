@@ -89,6 +89,47 @@ func TestRemoteBasesGiveWhatTheirCopiesGive(t *testing.T) {
 	}
 }
 
+func TestAFileAtAURLGivesWhatItsCopyGives(t *testing.T) {
+	const jsonPatch = `[{"op": "add", "path": "/spec/minReadySeconds", "value": 7}]`
+	const strategic = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: db}, spec: {minReadySeconds: 7}}"
+	for field, text := range map[string]string{
+		"patches: [{path: FILE, target: {name: db}}]":                           jsonPatch,
+		"patchesJson6902: [{path: FILE, target: {kind: Deployment, name: db}}]": jsonPatch,
+		"patchesStrategicMerge: [FILE]":                                         strategic,
+		"configMapGenerator: [{name: a, files: [FILE, other=FILE]}]":            "<html>",
+		"configMapGenerator: [{name: a, envs: [FILE]}]":                         "A=b",
+		"replacements: [{path: FILE}]":                                          "{source: {name: db}, targets: [{select: {name: db}, fieldPaths: [spec.a], options: {create: true}}]}",
+		"commonAnnotations: {a: b}\nconfigurations: [FILE]":                     "commonAnnotations: [{path: spec/more, create: true}]",
+		"transformers: [FILE]":                                                  "{apiVersion: builtin, kind: PrefixTransformer, metadata: {name: a}, prefix: p-, fieldSpecs: [{path: metadata/name}]}",
+	} {
+		kustomization := "resources: [db.yaml]\n" + field
+		built, errBuild := files{k: strings.ReplaceAll(kustomization, "FILE", "given"), "apps/db.yaml": db, "apps/given": text}.Kustomize("apps")
+		kustomization = strings.ReplaceAll(kustomization, "FILE", "https://u:hunter2@files.example/given")
+		s, err := renderWith(t, rendertest.Remotes{"https://files.example/given": {".": text}}, kustomization)
+		if err := errors.Join(err, errBuild); err != nil {
+			t.Fatal(field, err)
+		}
+		want, got := map[string]any{}, map[string]any{}
+		for _, o := range built {
+			want[o.GetName()] = o.Object
+		}
+		for _, o := range s.Objects {
+			got[o.Name], _ = s.Content(o)
+		}
+		if diff := cmp.Diff(want, got); diff != "" || !s.MayMove(s.Objects[0]) {
+			t.Errorf("%s: it may move: %t; -kustomize +snapshot:\n%s", field, s.MayMove(s.Objects[0]), diff)
+		}
+
+		s, err = renderWith(t, rendertest.Remotes{}, kustomization)
+		if err != nil || len(s.Omitted) != 1 || fmt.Sprint(s.Omitted[0].Hosts) != "[files.example]" || s.Objects[0].Problem != s.Omitted[0] {
+			t.Errorf("%s without its host: %v, %v", field, err, s.Omitted)
+		}
+		if _, known := render.References(render.File{Path: k}, files{k: kustomization}.In("apps")); known {
+			t.Errorf("%s: only a commit of the folder can change it", field)
+		}
+	}
+}
+
 func TestOneProblemNamesAllMissingHostsAndTheOwnObjectsStay(t *testing.T) {
 	listed := rendertest.Remotes{"https://git.example/o/r@v1": upstream}
 	s, err := renderWith(t, listed, "resources: [db.yaml, 'https://u:hunter2@z.example/a.yaml', 'https://git.example/o/r/deploy?ref=v1', 'https://z.example/b.yaml']"+mergingOverlay)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -60,7 +59,7 @@ func (b *sandbox) addLayer(l *Layer, objects []*Object) (string, []*Object) {
 		spec = b.instead[l]
 	}
 	k := mapFiles(*spec, func(relative string) string {
-		file := path.Join(l.Folder, relative)
+		file := l.PathOf(relative)
 		return b.add(entry{name: file, hash: b.inputs[file].digest, load: func() ([]byte, error) { return b.Read(file) }})
 	})
 	for _, m := range l.members {

@@ -106,6 +106,7 @@ func (s *Snapshot) fill(l *Layer, depth int) {
 			l.components = append(l.components, below)
 		}
 	}
+	unfetched := s.fetchFiles(l)
 	s.readPatches(l)
 	s.readGenerators(l)
 	s.readPlugins(l)
@@ -115,6 +116,7 @@ func (s *Snapshot) fill(l *Layer, depth int) {
 	})
 	l.transforms = slices.ContainsFunc(effects, l.has) || len(k.Configurations)+len(k.Crds) > 0 // they add fields for a namespace
 	s.connected = s.connected || slices.ContainsFunc(connecting, l.has)
+	l.problem = cmp.Or(unfetched, l.problem) // a file that is not fetched cannot be read either
 	if l.problem != nil {
 		s.omit(l.problem)
 	}
@@ -175,15 +177,15 @@ func (l *Layer) inside(file string) bool {
 
 // referred reads a file that a layer names. If that fails, the layer has a problem.
 func (s *Snapshot) referred(l *Layer, entry string, as role) (string, *scanned) {
-	file := path.Join(l.Folder, entry)
-	if s.leavesItsRepository(l, file) {
+	file := l.PathOf(entry)
+	if l.fetched[entry] == "" && s.leavesItsRepository(l, file) {
 		l.problem = errLeaves(l)
 		return file, &scanned{err: l.problem}
 	}
 	found := s.input(file, as)
 	switch hidden := s.hidden(file); {
-	case found.err != nil && remote.MatchString(entry):
-		l.problem = Remote.In(l.File, "%s needs a file from a URL, and Holdfast fetches only resources and components; edit the object in Git", s.nameOf(l))
+	case found.err != nil && l.fetched[entry] == "" && remote.MatchString(entry): // the URL may have a password
+		l.problem = Remote.In(l.File, "%s needs a file from a URL, and only https:// and http:// are fetched; edit the object in Git", s.nameOf(l))
 	case hidden != nil:
 		l.problem = hidden
 	case found.err != nil:

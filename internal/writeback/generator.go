@@ -3,7 +3,6 @@ package writeback
 import (
 	"encoding/base64"
 	"fmt"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -104,7 +103,7 @@ func (g generator) find(key string) *pair {
 	}
 	for i, entry := range listOf(g.fields["files"]) {
 		if name, file := render.SplitFileSource(fmt.Sprint(entry)); name == key {
-			file = path.Join(g.layer.Folder, file)
+			file = g.layer.PathOf(file)
 			return &pair{string(g.read(file)), file, func(value string) bool {
 				g.texts[file] = []byte(value)
 				return true
@@ -147,7 +146,7 @@ var disabledVariable = regexp.MustCompile(`^#+ ?[\w.-]+=`)
 func (g generator) envFiles() (files []string) {
 	for _, entry := range append(slices.Clip(listOf(g.fields["envs"])), g.fields["env"]) {
 		if name, is := entry.(string); is {
-			files = append(files, path.Join(g.layer.Folder, name))
+			files = append(files, g.layer.PathOf(name))
 		}
 	}
 	return files

@@ -119,6 +119,35 @@ func TestEditsBesideARemoteConfigMap(t *testing.T) {
 	}
 }
 
+func TestAnEditBesideFilesAtURLsIsWrittenToTheFolder(t *testing.T) {
+	files := rendertest.Files{"web.yaml": web, "kustomization.yaml": "resources: [web.yaml]\npatches:\n- path: https://files.example/patch.yaml\n" +
+		"configMapGenerator:\n- {name: settings, namespace: team-a, envs: ['https://files.example/env'], options: {disableNameSuffixHash: true}}\n"}
+	resize := Intent{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "team-a", Name: "settings"},
+		Changes: []object.Change{{Path: objecttest.Path(t, "data.size"), Old: "s", Value: "xl"}}}
+	for _, row := range []struct {
+		rule, patched string
+		edit          Intent
+		file, want    string
+	}{
+		{"another field goes to its document", "minReadySeconds", scaleTo(t, 3), "web.yaml", "replicas: 3"},
+		{"a field of the patch gets a later patch", "replicas", scaleTo(t, 3), "web-deployment-patch.yaml", "replicas: 3"},
+	} {
+		remotes := rendertest.Remotes{
+			"https://files.example/patch.yaml": {".": "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: team-a}, spec: {" + row.patched + ": 2}}"},
+			"https://files.example/env":        {".": "size=s"},
+		}
+		result, err := Planner{render.New(10, kustomize.Build).WithRemotes(remotes)}.Plan(".", Reading{}, files.In("."), nil, []Intent{row.edit, resize})
+		if got := textsOf(result.Files); err != nil || !strings.Contains(got[row.file], row.want) {
+			t.Errorf("%s: %v, %v, %v", row.rule, got, result.Refused, err)
+		}
+		for file := range result.Files {
+			if strings.Contains(file, "example") {
+				t.Errorf("%s: %s is written", row.rule, file)
+			}
+		}
+	}
+}
+
 // failingHost gives no base, and is waited for no longer.
 type failingHost struct{}
 

@@ -2,7 +2,6 @@ package writeback
 
 import (
 	"cmp"
-	"path"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -97,7 +96,7 @@ func generatorsOf(s *render.Snapshot, file string) (count int) {
 	for l := range layers {
 		for _, g := range l.Spec.ConfigMapGenerator {
 			for _, entry := range g.FileSources {
-				if _, name := render.SplitFileSource(entry); path.Join(l.Folder, name) == file {
+				if _, name := render.SplitFileSource(entry); l.PathOf(name) == file {
 					count++
 				}
 			}
