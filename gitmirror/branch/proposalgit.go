@@ -126,7 +126,7 @@ func (g proposalGit) Contents(commit string) (writeback.Contents, error) {
 		return writeback.Contents{}, err
 	}
 	contents, err := g.Planner.Contents(g.target.Folder, g.target.Reading, files)
-	if err == nil {
+	if err == nil && !contents.LacksBase {
 		g.versions.Add(commit, contents)
 	}
 	return contents, err
