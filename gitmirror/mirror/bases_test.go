@@ -1,19 +1,29 @@
 package mirror
 
 import (
+	"context"
+	"encoding/pem"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/bases"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore/gitstoretest"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // withBases lets the mirror fetch from loopback.
@@ -124,5 +134,84 @@ func TestAnEditOutlastsAnOutageAndSeesATagThatHasMoved(t *testing.T) {
 	s.eventually("the commit", func() bool { return strings.Contains(s.patchIn("apps", "web"), "value: edited") })
 	if told := s.refusals(); len(told) > 0 {
 		t.Errorf("told: %q", told)
+	}
+}
+
+// pushBaseOverTLS gives the folder apps the ConfigMap web, and a remote base with the ConfigMap db. The host of the base has the
+// name of the Git host, and a private authority. It returns the commit and that authority.
+func (s *stage) pushBaseOverTLS() (commit, authority string) {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, manifestOf("db", "1")) }))
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	s.Cleanup(server.Close)
+	commit = s.server.Push("main", "bob", "a remote base", map[string]string{"apps/kustomization.yaml": "resources: [web.yaml, '" + server.URL + "/db.yaml']\n"})
+	return commit, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+}
+
+func TestABaseOnTheHostOfTheGitProviderGetsItsAuthority(t *testing.T) {
+	var credentials atomic.Pointer[gitstore.Credentials]
+	s := begin(t, withBases(t), func(o *Options) {
+		o.Credentials = func(context.Context, types.NamespacedName) (gitstore.Credentials, error) {
+			return *credentials.Load(), nil
+		}
+	})
+	_, authority := s.pushBaseOverTLS()
+	credentials.Store(&gitstore.Credentials{Username: gitstoretest.Username, Password: gitstoretest.Password, Authorities: authority})
+	s.put("db", "1", "1")
+	s.set(s.target())
+	s.watched()
+	s.put("db", "2", "edited")
+	s.eventually("the commit", func() bool { return strings.Contains(s.patchIn("apps", "db"), "value: edited") })
+}
+
+func TestAStartGoesOnWithoutABaseAndNamesTheEditsThatItCannotFind(t *testing.T) {
+	s := begin(t, withBases(t))
+	target := s.target()
+	target.Compare = true
+	target.Applied, _ = s.pushBaseOverTLS()
+	s.put("web", "1", "edited")
+	s.put("db", "1", "edited")
+	s.set(target)
+	s.until("the comparison and its commit", func(st core.Report) bool { return !st.Blind && !st.Busy && st.Pushed != "" })
+	if got := s.server.Git("diff", "--name-status", target.Applied, "main"); got != "M\tapps/web.yaml" {
+		t.Errorf("the commits have %q", got)
+	}
+	told := strings.Join(s.refusals(), "\n")
+	if !strings.Contains(told, "is not trusted. So gitmirror cannot find edits") || !strings.Contains(told, "ConfigMap shop/db may have an edit") ||
+		strings.Contains(told, "shop/web") {
+		t.Errorf("told %s", told)
+	}
+}
+
+func TestTheObjectsOfABaseThatCannotBeHadAreNeitherDeletedNorCreated(t *testing.T) {
+	s := begin(t, withBases(t))
+	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/db.yaml":
+			fmt.Fprint(w, manifestOf("db", "1"))
+		case "/patch.yaml":
+			fmt.Fprint(w, manifestOf("web", "2"))
+		default:
+			http.NotFound(w, r)
+		}
+	}))
+	t.Cleanup(site.Close)
+	push := func(base, patch string) string {
+		return s.server.Push("main", "bob", "other URLs", map[string]string{"apps/kustomization.yaml": fmt.Sprintf(
+			"{namePrefix: p-, resources: [web.yaml, '%[1]s/%[2]s.yaml'], patches: [{path: '%[1]s/%[3]s.yaml'}]}", site.URL, base, patch)})
+	}
+	line := []string{push("db", "patch"), push("gone", "patch"), push("db", "patch"), push("db", "gone"), push("db", "patch")}
+	s.set(s.target())
+	s.until("the last commit", func(st core.Report) bool { return st.Tip == line[4] })
+	r := s.mirror.running(apps)
+	all := func(*render.Snapshot, *render.Object) bool { return true }
+	found, err := r.patientCommits(r.target.Load()).Scan(t.Context(), ledger.Scan{Tip: line[0]}, line[4], all, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range found.Changes {
+		if c.Action != v1alpha1.EditUpdate || len(c.Fields) > 0 {
+			t.Errorf("commit %d: %s of %s %v", slices.Index(line, c.Commit), c.Action, c.Object.Name, c.Fields)
+		}
 	}
 }

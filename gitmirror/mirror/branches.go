@@ -104,13 +104,13 @@ func (m *Mirror) branch(t Target) (*owned, error) {
 	}
 	var proposes *branch.ProposalOptions
 	if t.Proposes != nil {
-		proposes = &branch.ProposalOptions{Origin: *t.Proposes, Store: repo, Forges: m.forges, Planner: m.planner(t.Name), Key: m.opts.ProofKey, Pushed: m.opts.Metrics.pushed}
+		proposes = &branch.ProposalOptions{Origin: *t.Proposes, Store: repo, Forges: m.forges, Planner: m.planner(t), Key: m.opts.ProofKey, Pushed: m.opts.Metrics.pushed}
 	}
 	b.worker = branch.New(branch.Options{
 		Proposal:   proposes,
 		Watches:    key.watches,
 		Repository: counted,
-		Planner:    m.planner(t.Name),
+		Planner:    m.planner(t),
 		History:    m.history,
 		Branch:     key.branch,
 		Poll:       m.opts.Poll,

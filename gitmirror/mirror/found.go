@@ -14,6 +14,7 @@ func (r *running) compare(t *setup, q target.EditSearch) {
 	commits := r.patientCommits(t)
 	commits.Tips = append(commits.Tips, q.Tip)
 	q.Origins = commits
+	ofBases := uncompared(commits, q)
 	findings, err := q.Run(commits, r.snapshot.Load().Editors, began)
 	if err == nil && len(findings.Found) > 0 {
 		if tip, errTip := commits.Render(q.Tip); errTip == nil { // else the folder is unfit, and has no remote base
@@ -21,6 +22,7 @@ func (r *running) compare(t *setup, q target.EditSearch) {
 		}
 	}
 	if err == nil {
+		findings.Notices = append(findings.Notices, ofBases...)
 		findings.Found = append(findings.Found, r.findInReleases(t, q, began)...)
 	}
 	if findings.Unread != nil {

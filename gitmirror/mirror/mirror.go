@@ -107,7 +107,7 @@ var errStopping = fmt.Errorf("gitmirror is stopping: %w", context.Canceled)
 func New(o Options) *Mirror {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Mirror{
-		opts: o, index: newIndex(o), news: workqueue.NewTyped[news](), ctx: ctx, cancel: cancel,
+		opts: o, index: render.New(indexedFiles, nil), news: workqueue.NewTyped[news](), ctx: ctx, cancel: cancel,
 		history:  history.NewCache(),
 		forges:   forge.NewPool(),
 		targets:  map[types.NamespacedName]*running{},
@@ -122,8 +122,8 @@ func New(o Options) *Mirror {
 
 // planner returns a Planner whose builds count against a GitTarget. Its namespace is no team: holdfast adopt puts all
 // GitTargets into one.
-func (m *Mirror) planner(target types.NamespacedName) writeback.Planner {
-	return writeback.Planner{Renderer: m.index.With(m.opts.Build(target.String()))}
+func (m *Mirror) planner(t Target) writeback.Planner {
+	return writeback.Planner{Renderer: m.indexOf(t).With(m.opts.Build(t.Name.String()))}
 }
 
 // Start calls Changed and Refused until ctx is done. Then it lets applies end, ends the streams, lets the last changes get their

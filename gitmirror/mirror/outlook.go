@@ -106,7 +106,7 @@ func (l *lookout) refresh() bool {
 	}
 	files, err := t.repo.Files(next.commit, t.Folder)
 	if err == nil {
-		next.Forecast, err = m.planner(t.Name).Forecast(t.Folder, t.Reading, files, t.WatchesKind)
+		next.Forecast, err = m.planner(t.Target).Forecast(t.Folder, t.Reading, files, t.WatchesKind)
 	}
 	if err == nil { // else the condition Validated says why
 		next.unmirrored = t.unmirrored(next.Forecast.Objects)

@@ -12,7 +12,7 @@ import (
 func (r *running) commits(t *setup) history.Reader {
 	snap := r.branchState()
 	return history.Reader{
-		Repository: t.repo, Renderer: r.mirror.planner(r.name).Renderer, Cache: r.mirror.history,
+		Repository: t.repo, Renderer: r.mirror.planner(t.Target).Renderer, Cache: r.mirror.history,
 		Target: r.name, Folder: t.Folder, Reading: t.Reading, Closed: t.Closed, Tips: []string{snap.Tip, snap.Head()},
 	}
 }

@@ -85,7 +85,7 @@ func (r *running) replanRefused(t *setup) {
 	var plan writeback.Result
 	files, err := t.repo.Files(head, t.Folder)
 	if err == nil {
-		plan, err = r.mirror.planner(r.name).Plan(t.Folder, r.settings(t).Reading, files, nil, intents)
+		plan, err = r.mirror.planner(t.Target).Plan(t.Folder, r.settings(t).Reading, files, nil, intents)
 	}
 	if errors.As(err, new(*render.UnavailableError)) {
 		return

@@ -22,7 +22,7 @@ func (m *Mirror) PlanUndo(name types.NamespacedName, asked v1alpha1.UndoRequest,
 		return undo.Undo{}, "", undo.ErrUnsettled
 	}
 	t := r.target.Load()
-	choice := undo.Choice{Folder: undo.Folder{Store: t.repo, Planner: m.planner(name), Path: t.Folder, Reading: t.Reading}}
+	choice := undo.Choice{Folder: undo.Folder{Store: t.repo, Planner: m.planner(t.Target), Path: t.Folder, Reading: t.Reading}}
 	choice.Reading.Secrets = r
 	choice.Restores = asked.PublicKey != "" && t.LetsUndoRestore()
 	choice.Keeps = t.KeepsFields()
