@@ -27,6 +27,7 @@ func (r Releases) Inspect(ctx context.Context, release editable.Release) editabl
 		return all.result(editable.Failure{Err: worded(values.FluxChart{}, err)})
 	}
 	defer o.close()
+	all.hasUnreadValues = o.chart.HasUnreadValues
 	err = all.withValues(o.chart, o.chart.Values)
 	if len(all.open) > 0 && (err == nil || values.IsFinal(err)) {
 		deployed, _ := o.chart.Live.MergedByFlux() // without values, the render fails or differs
@@ -61,6 +62,8 @@ type comparison struct {
 	release  editable.Release
 	open     []*unstructured.Unstructured
 	refusals map[*unstructured.Unstructured]*search.Refusal // from the first render that has the object, or else the first of all
+
+	hasUnreadValues bool // as in search.Release
 }
 
 func newComparison(release editable.Release) *comparison {
@@ -121,7 +124,12 @@ func (c *comparison) result(failure editable.Failure) (result editable.Result) {
 			lacking = append(lacking, live)
 			continue
 		}
-		result.Findings = append(result.Findings, editable.Differs(live, cmp.Or(c.refusals[live], &search.Refusal{Code: search.Differs})))
+		refusal := cmp.Or(c.refusals[live], &search.Refusal{Code: search.Differs})
+		found := editable.Differs(live, refusal)
+		if c.hasUnreadValues {
+			found.OnlyField = refusal.Field
+		}
+		result.Findings = append(result.Findings, found)
 	}
 	if len(lacking) > 0 {
 		result.Findings = append(result.Findings, editable.NotRendered(c.release, lacking, failure))

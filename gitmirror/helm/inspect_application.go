@@ -38,6 +38,7 @@ func (a Application) Inspect(ctx context.Context, release editable.Release) edit
 // compare compares the open objects with each chart of one state. It returns the first failure, or one that may pass.
 func (s *synced) compare(ctx context.Context, at state, all *comparison) (failure error) {
 	for _, source := range slices.Backward(at.folder.Releases) {
+		all.hasUnreadValues = all.hasUnreadValues || values.HasUnreadFiles(source)
 		objects, err := s.objectsOf(ctx, at, source, mostTelling(all.release.Objects))
 		if err == nil {
 			err = all.with(func(*unstructured.Unstructured) ([]map[string]any, error) { return objects, nil })

@@ -60,6 +60,16 @@ func TestWhatTheInspectionOfAHelmReleaseFinds(t *testing.T) {
 	}
 }
 
+func TestWithASecretAFindingConcernsOnlyItsField(t *testing.T) {
+	for valuesFrom, want := range map[string]string{"": "", withSecret: "spec.size"} {
+		release := inspected(t, target.HelmRelease(web).Reference(), "size: 1")
+		result := site{template: sized, own: "size: 2", valuesFrom: valuesFrom}.releases(t).Inspect(t.Context(), release)
+		if len(result.Findings) != 1 || result.Findings[0].OnlyField.String() != want {
+			t.Errorf("with %q: %+v", valuesFrom, result)
+		}
+	}
+}
+
 func TestWhatTheInspectionOfAnApplicationFinds(t *testing.T) {
 	const dependencies = ", dependencies: [{name: a, version: 1.0.0, repository: 'https://a.example'}, {name: b, version: 1.x, repository: 'oci://b.example/c'}]"
 	for _, row := range []struct{ rule, more, values, want string }{

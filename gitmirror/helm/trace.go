@@ -81,7 +81,7 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, l
 	case h.Spec.KubeConfig != nil, len(h.Status.History) == 0:
 		return nil, render.Chart.In("", "it has the labels of a HelmRelease that has installed nothing in this cluster")
 	}
-	c := values.FluxChart{Live: layers, Layers: layers, Folder: r.Folder, HasSecrets: h.hasSecrets(), PreservesValues: h.GetUpgrade().PreserveValues}
+	c := values.FluxChart{Live: layers, Layers: layers, Folder: r.Folder, PreservesValues: h.GetUpgrade().PreserveValues}
 	if from.folder != nil {
 		c.Layers, err = layers.Committed(from.folder)
 		if err != nil {
@@ -100,7 +100,7 @@ func (r Releases) open(ctx context.Context, name v1alpha1.NamespacedReference, l
 	if err != nil {
 		return nil, err
 	}
-	c.Release = search.Release{Values: merged, AllowSideEffects: r.AllowSideEffects}
+	c.Release = search.Release{Values: merged, HasUnreadValues: h.hasSecrets(), AllowSideEffects: r.AllowSideEffects}
 	err = loaded.MatchHelm(merged, live.Object)
 	if err == nil {
 		c.Outline, err = loaded.Outline(merged)

@@ -103,3 +103,34 @@ func TestAChartMayNeedTheValuesOfASecret(t *testing.T) {
 		{"without a Secret, a missing value counts", needing("", "", required), "size: 1", "size: 2", "login.yaml:1 fails;"},
 	})
 }
+
+func TestAFieldOfASecretCountsOnlyIfTheEditCanTouchIt(t *testing.T) {
+	const (
+		password = "{name: PW, value: hunter2}"
+		ownEnv   = ", env: [{name: PW, value: {{ .Values.password }} }{{ range .Values.env }}, {{ toJson . }}{{ end }}]"
+		givenEnv = ", env: {{ toJson .Values.env }}, tolerations: {{ toJson .Values.tolerations }}"
+		preset   = ", limits: {{ with .Values.limits }}{{ toJson . }}{{ else }}{cpu: 1m}{{ end }}"
+		refused  = "from a Secret"
+	)
+	with := func(template, own string) site {
+		return site{template: sized + template, defaults: "password: none, env: [], tolerations: [], limits: {}", own: "size: 1" + own, valuesFrom: withSecret}
+	}
+	env := func(elements string) string { return "size: 1, env: [" + elements + "]" }
+	withoutSecret := with(ownEnv, "")
+	withoutSecret.valuesFrom = ""
+	commitEach(t, []editRow{
+		{"a scale beside a variable", with(ownEnv, ""), env(password), "size: 2, env: [" + password + "]", "size: 2"},
+		{"not without a Secret", withoutSecret, env(password), "size: 2, env: [" + password + "]", "differently"},
+		{"a new variable from another value", with(ownEnv, ""), env(password), env(password + ", {name: A, value: b}"), "name: A"},
+		{"not the variable itself", with(ownEnv, ""), env(password), env("{name: PW, value: other}"), refused},
+		{"no copy of its value", with(ownEnv, ""), env(password), env(password + ", {name: URL, value: 'app:hunter2@db'}"), refused},
+		{"a scale beside a list", with(givenEnv, ""), env(password), "size: 2, env: [" + password + "]", "size: 2"},
+		{"another list", with(givenEnv, ""), env(password), env(password) + ", tolerations: [{key: a}]", "key: a"},
+		{"the list of the Secret is not replaced", with(givenEnv, ""), env(password), env(password + ", {name: A, value: b}"), refused},
+		{"nor by a change of another element", with(givenEnv, ", env: [{name: A, value: a}]"),
+			env(password + ", {name: A, value: a}"), env(password + ", {name: A, value: b}"), refused},
+		{"nor by the removal of another element", with(givenEnv, ", env: [{name: A, value: a}]"), env(password + ", {name: A, value: a}"), env(password), refused},
+		{"nor if Git has the same names", with(givenEnv, ", env: [{name: PW, value: none}]"), env(password), env(password + ", {name: A, value: b}"), refused},
+		{"a preset does not replace a value of the Secret", with(preset, ""), "size: 1, limits: {cpu: 2m}", "size: 1, limits: {cpu: 2m, memory: 1Gi}", refused},
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -25,6 +26,9 @@ func (t Target) adviseOfRelease(in writeback.Intent) advice {
 	case v1alpha1.UneditableNotRendered:
 		return advice{lost, notInGit("the chart of this object cannot be rendered", false) + seeStatus}
 	case v1alpha1.UneditableDiffers:
+		if !object.ChangedPaths(in.Changes).Overlaps(t.Uneditable.OnlyFieldOf(in.Object.Reference())) { // nil is the whole object
+			return advice{}
+		}
 		return advice{lost, notInGit("this object differs from what its chart renders", false) + seeStatus}
 	case v1alpha1.UneditableChartUnavailable:
 		return advice{delayed, "gitmirror could not get the chart of this object; your edit may wait" + seeStatus}

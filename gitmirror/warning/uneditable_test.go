@@ -37,3 +37,19 @@ func TestAnObjectThatCannotBeEditedIsWarnedOfInFixedWords(t *testing.T) {
 		}
 	}
 }
+
+func TestAFieldOfASecretWarnsOnlyOfItsOwnEdit(t *testing.T) {
+	web := object.Identity{Kind: "Deployment", Name: "web"}
+	found := editable.Finding{Concerned: []v1alpha1.ObjectReference{web.Reference()}, OnlyField: object.Through("spec", "password")}
+	found.Cause = v1alpha1.UneditableDiffers
+	var book editable.Book
+	book.TakeFolder(time.Time{}, editable.Folder{Findings: []editable.Finding{found}})
+	own := Target{Uneditable: book.List()}
+	own.Helm.WriteValues = true
+	for field, want := range map[string]outcome{"password": lost, "replicas": unconcerned} {
+		got := own.adviseOfRelease(writeback.Intent{Object: web, Changes: []object.Change{{Path: object.Through("spec", field)}}})
+		if got.outcome != want {
+			t.Errorf("%s: %+v", field, got)
+		}
+	}
+}

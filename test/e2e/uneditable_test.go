@@ -110,8 +110,10 @@ var _ = Describe("Before any edit, status, doctor and kubectl", Ordered, Continu
 		Expect(holdfast(ctx, cluster.Admin, "status", "-n", t.Name).out).To(ContainSubstring(finding))
 		Expect(doctorsCheck(ctx, "editable").Problems).To(ConsistOf(HaveField("Message", ContainSubstring(finding))))
 		Expect(liveField(ctx, t.Name, "gittarget/web", "{.status}")).NotTo(ContainSubstring("only-in-the-secret"))
-		Expect(t.AwaitWarning(ctx, strings.Fields(tryScale)...)).To(Succeed())
-		Expect(warningsOf(ctx, t, cluster.Alice, tryScale)).To(ConsistOf(ContainSubstring("this object differs from what its chart renders")))
+		const tryImage = "set image deployment/web web=registry.example/web:2 --dry-run=server"
+		Expect(t.AwaitWarning(ctx, strings.Fields(tryImage)...)).To(Succeed())
+		Expect(warningsOf(ctx, t, cluster.Alice, tryImage)).To(ConsistOf(ContainSubstring("this object differs from what its chart renders")))
+		Expect(warningsOf(ctx, t, cluster.Alice, tryScale)).NotTo(ContainElement(ContainSubstring("differs")))
 
 		By("the same value in Git, which changes no live object")
 		push(ctx, t, "Name the tag", map[string]string{releaseFile: files[releaseFile] + "  values:\n    image: {tag: only-in-the-secret}\n"})

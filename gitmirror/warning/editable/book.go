@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 const (
@@ -123,7 +124,7 @@ func (b *Book) Take(now time.Time, r Release, result Result) {
 // List is the state of a Book at one time. It is never changed.
 type List struct {
 	Status v1alpha1.Uneditable
-	causes map[v1alpha1.ObjectReference]v1alpha1.UneditableCause
+	causes map[v1alpha1.ObjectReference]Finding
 }
 
 // CauseOf returns why the edits of a live object of a release would not reach Git, or "". l may be nil.
@@ -131,12 +132,17 @@ func (l *List) CauseOf(name v1alpha1.ObjectReference) v1alpha1.UneditableCause {
 	if l == nil {
 		return ""
 	}
-	return l.causes[name]
+	return l.causes[name].Cause
+}
+
+// OnlyFieldOf returns Finding.OnlyField for a live object that has a cause.
+func (l *List) OnlyFieldOf(name v1alpha1.ObjectReference) object.Path {
+	return l.causes[name].OnlyField
 }
 
 // List returns all findings. Those about single objects of releases come last, so that they push no other out of the status.
 func (b *Book) List() *List {
-	l := &List{causes: map[v1alpha1.ObjectReference]v1alpha1.UneditableCause{}}
+	l := &List{causes: map[v1alpha1.ObjectReference]Finding{}}
 	all := slices.Clone(b.folder.Findings)
 	for _, p := range b.pages {
 		all = append(all, p.findings...)
@@ -151,7 +157,7 @@ func (b *Book) List() *List {
 			l.Status.Parts = append(l.Status.Parts, found.UneditablePart)
 		}
 		for _, name := range found.Concerned {
-			l.causes[name] = found.Cause
+			l.causes[name] = found
 		}
 		for _, missing := range found.Hosts {
 			if len(l.Status.MissingHosts) < v1alpha1.MaxMissingHosts {

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -19,6 +20,7 @@ import (
 type Finding struct {
 	v1alpha1.UneditablePart
 	Concerned []v1alpha1.ObjectReference // the live objects
+	OnlyField object.Path                // if it is set, edits of other fields may reach Git
 	Hosts     []v1alpha1.MissingHost
 }
 

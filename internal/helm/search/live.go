@@ -15,11 +15,11 @@ var helmMarks = []string{"app.kubernetes.io/managed-by", "meta.helm.sh/release-n
 // placeholder matches what a stable render has for a random text or for the time: xxx, zeros, and the start of 1970.
 var placeholder = regexp.MustCompile(`^((?i:x{3,})$|0[0-]*$|1970)`)
 
-// firstDifference returns a field in which a rendered object is not the live one before an edit, or nil.
+// differingFields returns the fields in which a rendered object is not the live one before an edit.
 //
 // Such a field shows that the release has values which the search does not know. A write could then replace a list from
 // a Secret, or copy its elements to Git.
-func firstDifference(rendered map[string]any, edit Edit, changes []object.Change) object.Path {
+func differingFields(rendered map[string]any, edit Edit, changes []object.Change) (differing []object.Change) {
 	spelled, before := tidy(rendered), tidy(edit.Before)
 	bare, after := canonical(rendered), canonical(edit.After)
 	managed := managedFieldsOf(edit)
@@ -32,10 +32,10 @@ func firstDifference(rendered map[string]any, edit Edit, changes []object.Change
 		case managed.mayBeDefault(d) && len(d.Path) > len(carrier):
 		case carrier == nil && edit.Unwritten.Overlaps(d.Path.String()):
 		case carrier != nil, managed.applier == nil, managed.isOfApplier(d.Path):
-			return d.Path
+			differing = append(differing, d)
 		}
 	}
-	return nil
+	return differing
 }
 
 // Upgraded returns the edit as if an upgrade from one render of its object to another had come before it. The edited fields stay

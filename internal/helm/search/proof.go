@@ -45,6 +45,8 @@ type goal struct {
 	base    map[string]any // the edited object in first
 	final   map[string]any // base with the edit
 	steps   []step         // from base to final
+
+	differing []object.Change // from base to the live object before the edit
 }
 
 // newGoal renders the release, checks that it gives the live object, and makes the edit in the rendered object.
@@ -63,8 +65,9 @@ func newGoal(release Release, edit Edit) (*goal, error) {
 	g.base = tidy(first[g.edited])
 	before, after := tidy(edit.Before), tidy(edit.After)
 	changes := object.Diff(before, after)
-	if field := firstDifference(g.base, edit, changes); field != nil {
-		return nil, &Refusal{Code: Differs, Field: field}
+	g.differing = differingFields(g.base, edit, changes)
+	if err := g.checkEdited(changes); err != nil {
+		return nil, err
 	}
 	final := object.MapOf(object.Copy(g.base))
 	for _, c := range changes {

@@ -12,6 +12,10 @@ type Release struct {
 	// Values are the user's values, merged from all their sources, without the chart's defaults.
 	Values map[string]any
 
+	// HasUnreadValues reports whether the release has further values that the caller cannot read, such as those of a Secret.
+	// The render may then differ from the live object in the fields that the edit cannot touch.
+	HasUnreadValues bool
+
 	// Outline says which values the chart has.
 	Outline Outline
 

@@ -156,6 +156,9 @@ func (g *goal) answer(a attempt) (Answer, error) {
 	}
 	old := object.MapOf(object.Copy(g.release.Values))
 	answer := Answer{Writes: writesBetween(nil, old, a.values), SideEffects: g.sideEffects(a.rendered, last)}
+	if err := g.checkWritten(a, answer.Writes); err != nil {
+		return Answer{}, err
+	}
 	answer.Copied = g.copiedDefaults(answer.Writes)
 	if g.release.AllowSideEffects.Any {
 		return answer, nil

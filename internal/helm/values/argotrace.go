@@ -78,7 +78,7 @@ func (t *argoTracer) trace() (*writeback.Values, error) {
 
 // asOneFile returns the release as if all layers were one file. So a search also finds a value that a parameter decides.
 func (t *argoTracer) asOneFile() (search.Release, error) {
-	release := search.Release{AllowSideEffects: t.AllowSideEffects}
+	release := search.Release{AllowSideEffects: t.AllowSideEffects, HasUnreadValues: HasUnreadFiles(t.source)}
 	ofChart, ofUser := t.all.split()
 	renderValues := t.chart.Render
 	if len(ofChart) > 0 && ofChart[0].access == writable { // the defaults are the user's, as in an umbrella chart
@@ -142,11 +142,15 @@ func (t *argoTracer) prove(edit search.Edit, _ []search.Write, before, after lay
 		if err != nil {
 			return nil, err
 		}
-		t.changed = t.all.with(changed)
-		t.rendered, err = t.render(t.changed)
-		return t.tracked(t.rendered, err)
+		layers := t.all.with(changed)
+		rendered, err := t.render(layers)
+		if object.SameValue(values, after.values) { // the proof renders other values too
+			t.changed, t.rendered = layers, rendered
+		}
+		return t.tracked(rendered, err)
 	}
-	_, err := search.Prove(search.Release{Values: before.values, AllowSideEffects: t.AllowSideEffects, Render: renderLayer}, edit, after.values)
+	release := search.Release{Values: before.values, HasUnreadValues: t.release.HasUnreadValues, AllowSideEffects: t.AllowSideEffects, Render: renderLayer}
+	_, err := search.Prove(release, edit, after.values)
 	return err
 }
 

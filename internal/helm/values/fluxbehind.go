@@ -24,7 +24,7 @@ func (c FluxChart) TraceBehind(edit search.Edit) (*writeback.Values, error) {
 	edited := object.MapOf(object.Copy(rendered))
 	for _, change := range object.Diff(edit.Before, edit.After) {
 		fits := object.Make(edited, change) == nil && !keepsUnknownWord(change, rendered, edited)
-		mayLoseSecret := c.HasSecrets && lacksElements(change.Path, rendered, edit.Before)
+		mayLoseSecret := c.HasUnreadValues && lacksElements(change.Path, rendered, edit.Before)
 		if !fits || mayLoseSecret {
 			return nil, &search.Refusal{Code: search.Differs, Field: change.Path}
 		}

@@ -26,7 +26,6 @@ type FluxChart struct {
 	RenderInstall func(values map[string]any) ([]map[string]any, error)
 
 	FailureRemedy   string // "" unless the last upgrade has failed
-	HasSecrets      bool   // among its valuesFrom
 	PreservesValues bool   // an upgrade keeps each value of the revision before
 }
 

@@ -29,7 +29,7 @@ type applier interface {
 // place returns the change of a document that gives an edit. It is zero if the values give the edit already.
 func place(a applier, release search.Release, edit search.Edit) (*writeback.Values, error) {
 	found := &writeback.Values{}
-	edit, answer, err := findBesideStandIns(release, edit)
+	answer, err := findBesideStandIns(release, edit)
 	if err != nil || len(answer.Writes) == 0 {
 		return found, err
 	}

@@ -1,8 +1,6 @@
 package values
 
 import (
-	"errors"
-	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -12,34 +10,19 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// findBesideStandIns is search.Find for a release whose renders may have a chart.StandIn. A field with one may differ from the live
-// object, unless it is edited. The returned edit says so, for later proofs.
-func findBesideStandIns(release search.Release, edit search.Edit) (search.Edit, search.Answer, error) {
+// findBesideStandIns is search.Find for a release whose renders may have a chart.StandIn. It refuses to write one.
+func findBesideStandIns(release search.Release, edit search.Edit) (search.Answer, error) {
 	answer, err := search.Find(release, edit)
-	if refusal, refused := errors.AsType[*search.Refusal](err); refused && refusal.Code == search.Differs {
-		objects, _ := release.Render(release.Values) // the search has just made this render
-		if fields := standInsOf(find(objects, object.IdentityOf(edit.Before), isHook)); len(fields) > 0 {
-			edit.Unwritten = slices.Concat(edit.Unwritten, fields)
-			answer, err = search.Find(release, edit)
-		}
-	}
 	for _, w := range answer.Writes {
-		if len(standInsOf(w.Value)) > 0 { // a list of the render is written whole
-			return edit, search.Answer{}, &search.Refusal{Code: search.Copies, Values: []object.Path{w.Path}}
+		if object.HasText(w.Value, func(text string) bool { return strings.Contains(text, chart.StandIn) }) { // a list of the render is written whole
+			return search.Answer{}, &search.Refusal{Code: search.Copies, Values: []object.Path{w.Path}}
 		}
 	}
-	return edit, answer, err
+	return answer, err
 }
 
-// standInsOf returns the names of the fields that have a chart.StandIn.
-func standInsOf(value any) (fields []string) {
-	for _, leaf := range object.TextsOf(nil, value) {
-		if strings.Contains(leaf.Text, chart.StandIn) {
-			fields = append(fields, leaf.Path.String())
-		}
-	}
-	return fields
-}
+// HasUnreadFiles returns search.Release.HasUnreadValues for a source.
+func HasUnreadFiles(source *render.ChartSource) bool { return unreadFiles(source) != "" }
 
 // unreadFiles returns chart.Options.Unread for a source: its values files that are encrypted, or at an address such as secrets://.
 // It leaves the addresses out, because they may have a token.
