@@ -37,13 +37,8 @@ type Applier struct {
 	Released []AppliedKind             // by its HelmReleases
 	Parent   v1alpha1.ApplierReference // what applies or generates it; empty if nothing does
 
-	Obstacle      *remedy.Problem // why it can be neither held nor watched; nil if its own spec allows it
-	HoldObstacle  *remedy.Problem // why it can only be watched
-	Manages       string          // the first of its objects that is a part of Holdfast, Flux or Argo CD
-	ParentDecides bool            // the parent writes the field by which the holder would hold it
-	Manual        bool            // it is an Application that only users sync
-	Suspended     bool            // it is a Kustomization that a user has suspended
-	SignedOnly    bool            // its source takes only signed commits
+	Verdict
+	SignedOnly bool // its source takes only signed commits
 
 	layout              Layout
 	alone               *withoutParent // nil unless it is a child
@@ -108,19 +103,10 @@ func OfKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sou
 			a.releases = append(a.releases, v1alpha1.NamespacedReference{Namespace: o.Namespace, Name: o.Name})
 		}
 	}
-	manager := ownership.Applier(k)
+	a.Verdict = JudgeKustomization(k, copied, g, a.Parent.Name != "" && ownership.Applier(k) == writers.KustomizeController)
 	a.Manages = holdflux.ManagedPart(k, "flux-system")
-	switch refusal := holdflux.RefuseSource("it", k, copied, g, ""); {
-	case k.Spec.KubeConfig != nil:
+	if a.OtherCluster {
 		a.Obstacle = otherCluster()
-	case refusal != nil:
-		a.Obstacle = remedy.Problemf("%s", refusal.Message)
-	case manager == writers.KustomizeController && a.Parent.Name != "":
-		a.ParentDecides = true
-	case manager != "":
-		a.HoldObstacle = remedy.Problemf("field manager %s applies its spec.suspend", manager).Mend("remove the field from what that manager applies")
-	case k.Spec.Suspend && !ownership.Marked(k):
-		a.Suspended = true
 	}
 	return a
 }
@@ -134,7 +120,6 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 	a := Applier{
 		ApplierReference: reference(Application, app.Namespace, app.Name), Labels: app.Labels, project: app.Spec.Project,
 		controllerNamespace: cmp.Or(app.Status.ControllerNamespace, app.Namespace),
-		Manual:              app.Spec.SyncPolicy == nil || app.Spec.SyncPolicy.Automated == nil,
 	}
 	a.servers = []string{a.controllerNamespace + "/argocd-server"}
 	if owner := metav1.GetControllerOf(app); owner != nil && owner.Kind == ApplicationSet {
@@ -155,25 +140,13 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 		a.Source, a.layout = *source, known.LayoutOf(app)
 		a.writesValues = len(a.layout.charts) > 0
 	}
+	a.Verdict = JudgeApplication(app, a.layout, a.Parent.Name != "")
 	a.Manages = hold.ManagedPart(inGit, a.controllerNamespace)
-	withoutObjects := *app // the user may allow what it manages
-	withoutObjects.Status.Resources = nil
-	switch why := holdargocd.Unsupported(&withoutObjects); {
-	case !app.Spec.Destination.InCluster():
+	switch {
+	case a.OtherCluster:
 		a.Obstacle = otherCluster()
-	case why != "":
-		a.Obstacle = remedy.Problemf("it %s", why)
-	case app.GitSource().LooksPinned():
-		a.Obstacle = remedy.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
-	case app.Status.SourceType == "Plugin":
-		a.Obstacle = remedy.Problemf("its source is of the type %s, so no edit can be written to its files", app.Status.SourceType).
-			Mend("leave it to Argo CD, or keep its manifests as plain YAML, with kustomize or as a chart")
-	case a.layout.OnlyValues && len(a.layout.ValuesFiles) == 0:
-		a.Obstacle = a.layout.noOwnFile()
-	case len(a.Applied) == 0:
-		a.Obstacle = notAppliedYet()
-	default:
-		a.ParentDecides = app.Automates() && a.Parent.Name != ""
+	case a.Obstacle == nil && len(a.Applied) == 0:
+		a.Obstacle, a.ParentDecides = notAppliedYet(), false
 	}
 	a.hasChild = known.hasChild(app)
 	return a.asChild(app, known)

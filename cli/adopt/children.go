@@ -83,15 +83,12 @@ type withoutParent struct {
 // asChild returns the applier of an Application as a child, if its edits belong in its manifest and can go there.
 func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
 	parent := known.parentOf(app)
-	if parent == nil || !app.Spec.Destination.InCluster() || !known.WantsInlineValues(app) {
+	if parent == nil || !known.WantsInlineValues(app) {
 		return a
 	}
-	withoutObjects := *app // the user may allow what it manages
-	withoutObjects.Status.Resources = nil
-	if why := holdargocd.UnsupportedChild(&withoutObjects, parent); why != "" {
-		if app.GitSource() == nil {
-			a.Obstacle = remedy.Problemf("it %s", why)
-		}
+	verdict, isChild := a.AsChild(app, parent)
+	if !isChild {
+		a.Verdict = verdict
 		return a
 	}
 	a.Parent = reference(Application, parent.Namespace, parent.Name)
@@ -100,7 +97,7 @@ func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
 		a.alone.holdObstacle = parentProblem(a, regexp.QuoteMeta(a.Name))
 	}
 	a.Source, a.layout, a.writesValues = *holdargocd.ChildSource(app, parent), known.ChildLayout(app, parent), true
-	a.Obstacle, a.ParentDecides = nil, app.EnablesAutomation()
+	a.Verdict = verdict
 	if len(a.Applied) == 0 {
 		a.Obstacle = notAppliedYet()
 	}

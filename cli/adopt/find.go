@@ -200,8 +200,5 @@ func rollingSync(ctx context.Context, c client.Client, name v1alpha1.ApplierRefe
 	if err := c.Get(ctx, client.ObjectKey(name.NamespacedReference), &set); err != nil {
 		return remedy.Problemf("%s cannot be read: %v", name, err)
 	}
-	if strategy, _, _ := unstructured.NestedString(set.Object, "spec", "strategy", "type"); strategy == "RollingSync" {
-		return remedy.Problemf("%s syncs it by the strategy RollingSync", name).Mend("leave it to Argo CD, or remove spec.strategy of the ApplicationSet")
-	}
-	return nil
+	return ObstacleOfSet(name, set.Object)
 }

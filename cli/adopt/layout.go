@@ -104,11 +104,19 @@ func (known *Applications) LayoutOf(app *argocd.Application) (l Layout) {
 
 // isChart reports whether the source with an index is a chart.
 func isChart(app *argocd.Application, index int) bool {
-	source, types := app.Spec.AllSources()[index], app.Status.SourceTypes
-	if len(app.Spec.Sources) == 0 {
-		types = []string{app.Status.SourceType}
+	source := app.Spec.AllSources()[index]
+	return !source.InGit() || source.Helm != nil || typeOf(app, index) == "Helm"
+}
+
+// typeOf returns the type that the status gives the source with an index, such as Helm, or "".
+func typeOf(app *argocd.Application, index int) string {
+	switch {
+	case len(app.Spec.Sources) == 0:
+		return app.Status.SourceType
+	case index < len(app.Status.SourceTypes):
+		return app.Status.SourceTypes[index]
 	}
-	return !source.InGit() || source.Helm != nil || index < len(types) && types[index] == "Helm"
+	return ""
 }
 
 func chartName(source *argocd.Source) string {

@@ -11,6 +11,7 @@ import (
 	watcherv1 "github.com/fluxcd/source-watcher/api/v2/v1beta1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -37,11 +38,12 @@ type declaration struct {
 // applier is a Kustomization or an Application.
 type applier struct {
 	place
-	settings render.Settings
-	app      *argocd.Application // nil for a Kustomization
-	url      string              // "": not known
-	obstacle string              // why it cannot be held
-	skipped  string              // why its objects are not judged
+	settings    render.Settings
+	app         *argocd.Application // nil for a Kustomization
+	url         string              // "": not known
+	verdict     adopt.Verdict       // layOut completes it
+	underParent adopt.Verdict       // of a Kustomization, if another one applies it
+	skipped     string              // why its objects are not judged
 }
 
 func declares(id object.Identity) bool {
@@ -141,7 +143,7 @@ func (c Checkout) appliersOf(declared, others []declaration) (all []applier) {
 				sources := slices.Concat(declared, others)
 				copied := copyOf(k, nearestFirst(sources, one.file))
 				repository, _ := holdflux.RepositoryOf(k, copied)
-				all = append(all, ofKustomization(one.place, k, copied, sourceOf(repository, sources)))
+				all = append(all, ofKustomization(one, k, copied, sourceOf(repository, sources)))
 			}
 		case "Application":
 			a := as[argocd.Application](one.content)
@@ -201,13 +203,12 @@ func sourceOf(ref types.NamespacedName, declared []declaration) *sourcev1.GitRep
 	return &sourcev1.GitRepository{}
 }
 
-func ofKustomization(at place, k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) applier {
-	a := applier{place: at, url: g.Spec.URL, settings: render.Settings{Applier: "Kustomization " + path.Join(k.Namespace, k.Name),
+func ofKustomization(declared declaration, k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) applier {
+	a := applier{place: declared.place, url: g.Spec.URL, settings: render.Settings{Applier: "Kustomization " + path.Join(k.Namespace, k.Name),
 		From: holdflux.FolderOf(k, copied), Substitution: holdflux.Substitution(k.Spec.PostBuild)}}
 	a.settings.SetFlux(k.Spec, copied, g.Spec)
-	if refusal := holdflux.RefuseSource(a.settings.Applier, k, copied, g, ""); refusal != nil {
-		a.obstacle = refusal.Message
-	}
+	a.verdict = adopt.JudgeKustomization(k, copied, g, false)
+	a.underParent = adopt.JudgeKustomization(k, copied, g, object.Has(declared.content, object.Through("spec", "suspend")))
 	// Another source is often packed from this checkout. Its root may be any folder, so only a path says which objects it has.
 	if _, isGit := holdflux.RepositoryOf(k, copied); !isGit && a.settings.From == "." {
 		a.skipped = "its source is no Git repository"
@@ -225,21 +226,16 @@ func ofInstance(instance declaration) []applier {
 	k.Namespace, k.Name, g.Namespace, g.Name = instance.Namespace, instance.Namespace, instance.Namespace, instance.Namespace
 	k.Spec.Path, k.Spec.SourceRef.Kind = sync.Path, sync.Kind
 	g.Spec.URL, g.Spec.Reference = sync.URL, &sourcev1.GitRepositoryRef{Name: sync.Ref}
-	return []applier{ofKustomization(instance.place, k, nil, g)}
+	return []applier{ofKustomization(instance, k, nil, g)}
 }
 
 func ofApplication(at place, app *argocd.Application) applier {
 	a := applier{place: at, app: app, settings: render.Settings{Applier: "Application " + path.Join(app.Namespace, app.Name), Namespace: app.Spec.Destination.Namespace}}
-	if why := holdargocd.Unsupported(app); why != "" {
-		a.obstacle = "it " + why
-	}
+	a.verdict = adopt.JudgeApplication(app, adopt.Layout{}, false)
 	source, bound := app.GitSource(), holdargocd.BoundSource(app)
 	if bound == nil {
 		a.skipped = "it has no folder or values file in one branch"
 		return a
-	}
-	if source.LooksPinned() {
-		a.obstacle = cmp.Or(a.obstacle, "its targetRevision looks like a tag or a commit; let it follow a branch")
 	}
 	a.url, a.settings.From = source.RepoURL, path.Join(".", bound.Path)
 	if a.settings.SetArgoCD(app) != nil {

@@ -98,7 +98,7 @@ func (c Checkout) checkFolders(r *render.Renderer, report Reporter, charts []ins
 }
 
 func (c Checkout) checkApplier(r *render.Renderer, one instance) (Applier, error) {
-	judged := Applier{Name: one.name(), File: one.file, Folder: one.layout.Folder, Obstacle: one.obstacle}
+	judged := Applier{Name: one.name(), File: one.file, Folder: one.layout.Folder, Obstacle: one.obstacle()}
 	if !one.here {
 		judged.Skipped = cmp.Or(one.skipped, "its folder is not in this checkout")
 		if one.skipped == "" && c.has(one.settings.From) {
@@ -106,9 +106,10 @@ func (c Checkout) checkApplier(r *render.Renderer, one instance) (Applier, error
 		}
 		return judged, nil
 	}
-	s, err := c.judge(r, one, &judged)
-	if s != nil {
-		judged.Condition = selfManaged(s)
+	_, err := c.judge(r, one, &judged)
+	if judged.Obstacle == "" && !one.unnamed {
+		one.verdict.Manages = managedPart(one, judged.Objects)
+		judged.Condition = one.verdict.Condition()
 	}
 	return judged, err
 }
@@ -126,14 +127,14 @@ func (c Checkout) judge(r *render.Renderer, one instance, a *Applier) (*render.S
 	return s, err
 }
 
-// selfManaged says what a trigger needs if its Kustomization applies a part of Flux; else "".
-func selfManaged(s *render.Snapshot) string {
-	var objects []v1alpha1.ObjectReference
-	for _, o := range s.Objects {
-		objects = append(objects, o.Reference())
+// managedPart returns the first object of an applier that is a part of Holdfast, Flux or Argo CD, or "".
+func managedPart(one instance, objects []Object) string {
+	var references []v1alpha1.ObjectReference
+	for _, o := range objects {
+		references = append(references, v1alpha1.ObjectReference{Group: o.Group, Kind: o.Kind, Namespace: o.Namespace, Name: o.Name})
 	}
-	if part := hold.ManagedPart(objects, "flux-system"); part != "" && s.Settings.Tool == render.Flux {
-		return "with spec.selfManaged: Allow, because it manages " + part
+	if one.app != nil {
+		return hold.ManagedPart(references, one.app.Namespace)
 	}
-	return ""
+	return hold.ManagedPart(references, "flux-system")
 }

@@ -1,12 +1,38 @@
 package check
 
 import (
+	"cmp"
 	"path"
 
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
-	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 )
+
+// completeVerdict judges an instance again, with its parent and its layout.
+func (i *instance) completeVerdict() {
+	switch {
+	case i.app != nil:
+		hasParent := i.app.ApplicationSet() != "" || i.parent != nil && i.parent.app != nil
+		ofSet := i.verdict.HoldObstacle
+		i.verdict = adopt.JudgeApplication(i.app, i.layout, hasParent)
+		i.verdict.HoldObstacle = ofSet
+	case i.parent != nil && i.parent.app == nil:
+		i.verdict = i.underParent
+	}
+}
+
+// obstacle returns why an applier cannot be held, with the remedy, or "".
+func (a applier) obstacle() string {
+	problem := cmp.Or(a.verdict.Obstacle, a.verdict.HoldObstacle)
+	switch {
+	case problem == nil:
+		return ""
+	case problem.Remedy == "":
+		return problem.Message
+	}
+	return problem.Message + "; " + problem.Remedy
+}
 
 // asChild lets the edits of an Application become inline values in the folder of its parent, if holdfast adopt would.
 func (i *instance) asChild(known *adopt.Applications) {
@@ -14,29 +40,19 @@ func (i *instance) asChild(known *adopt.Applications) {
 		return
 	}
 	parent := i.parent.app
-	source := holdargocd.ChildSource(i.app, parent)
-	if source == nil {
-		if i.app.GitSource() == nil {
-			i.obstacle = "it " + holdargocd.UnsupportedChild(i.app, parent)
-		}
+	verdict, isChild := i.verdict.AsChild(i.app, parent)
+	if isChild && i.settings.SetChild(i.app, parent) != nil {
 		return
 	}
-	if i.settings.SetChild(i.app, parent) != nil {
+	i.verdict = verdict
+	if !isChild {
 		return
 	}
-	i.here, i.skipped, i.obstacle, i.settings.From = true, "", "", path.Join(".", source.Path)
+	i.here, i.skipped, i.settings.From = true, "", path.Join(".", holdargocd.ChildSource(i.app, parent).Path)
 	i.layout = known.ChildLayout(i.app, parent)
-	if i.parent.obstacle != "" {
-		i.obstacle = "its values are in its own manifest, and its parent " + i.parent.settings.Applier + " cannot be held"
+	if i.parent.obstacle() != "" {
+		i.verdict.Obstacle = remedy.Problemf("its values are in its own manifest, and its parent %s cannot be held", i.parent.settings.Applier)
 	}
-}
-
-// unsupported returns why an instance cannot be held if its Application is app, or "".
-func (i instance) unsupported(app *argocd.Application) string {
-	if i.layout.Parent != nil {
-		return holdargocd.UnsupportedChild(app, i.parent.app)
-	}
-	return holdargocd.Unsupported(app)
 }
 
 // isTwinOf reports whether i is a child with the manifest of another instance.

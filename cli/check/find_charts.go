@@ -140,7 +140,7 @@ func setSourceTypes(app *argocd.Application, releases []*render.ChartSource) {
 	app.Status.SourceType, app.Status.SourceTypes = types[0], types
 }
 
-// layOut gives each instance the folder that holdfast adopt would choose.
+// layOut gives each instance the folder that holdfast adopt would choose, and its verdict.
 func layOut(all []instance) {
 	var known adopt.Applications
 	for _, one := range distinctOf(all) {
@@ -153,6 +153,7 @@ func layOut(all []instance) {
 		if one.here && one.app != nil {
 			all[i].layout, all[i].readers = known.LayoutOf(one.app), known.ReadersBeside(one.app.GitSource())
 		}
+		all[i].completeVerdict()
 		all[i].asChild(&known)
 	}
 }

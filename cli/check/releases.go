@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/helm/values"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -28,7 +27,7 @@ type release struct {
 	objects  []map[string]any
 }
 
-// releasesOf renders the charts of an Application. It notes in a which ones fail, and whether their objects prevent a hold.
+// releasesOf renders the charts of an Application. It notes in a which ones fail.
 func (c Checkout) releasesOf(s *render.Snapshot, one instance, a *Applier) (all []release) {
 	for _, source := range s.Releases {
 		objects, err := c.objectsOf(s, source)
@@ -38,13 +37,6 @@ func (c Checkout) releasesOf(s *render.Snapshot, one instance, a *Applier) (all 
 		}
 		rules := values.ArgoRules{AllowSideEffects: asAdopted, Readers: one.readers, Declared: func() string { return one.file }}
 		all = append(all, release{Checkout: c, snapshot: s, source: source, rules: rules, objects: objects})
-		synced := one.app.DeepCopy()
-		for _, content := range objects {
-			synced.Status.Resources = append(synced.Status.Resources, argocd.ResourceStatus{Resource: argocd.Resource(identityIn(source, content).Reference())})
-		}
-		if why := one.unsupported(synced); why != "" {
-			a.Obstacle = "it " + why
-		}
 	}
 	return all
 }

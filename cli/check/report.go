@@ -30,7 +30,7 @@ type Applier struct {
 	File      string   `json:"file,omitempty"`
 	Folder    string   `json:"folder,omitempty"`
 	Obstacle  string   `json:"obstacle,omitempty"`  // why it cannot be held
-	Condition string   `json:"condition,omitempty"` // what its trigger needs
+	Condition string   `json:"condition,omitempty"` // what its hold needs besides holdfast adopt
 	Skipped   string   `json:"skipped,omitempty"`   // why its objects are not judged
 	Objects   []Object `json:"objects,omitempty"`
 	Omitted   []Cause  `json:"omitted,omitempty"`

@@ -9,6 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -32,6 +36,7 @@ var parameter = regexp.MustCompile(`\{\{-?\s*\.?(.*?)\s*-?\}\}`)
 // ofSet returns the Applications of an ApplicationSet. It replaces plain parameters, and runs no template.
 func (c Checkout) ofSet(set declaration) (all []applier) {
 	spec := object.MapOf(set.content["spec"])
+	name := v1alpha1.ApplierReference{Kind: set.Kind, NamespacedReference: v1alpha1.NamespacedReference{Namespace: set.Namespace, Name: set.Name}}
 	complete := true
 	for _, g := range *as[[]setGenerator](spec["generators"]) {
 		each := slices.Concat(g.List.Elements, c.directories(g))
@@ -43,7 +48,10 @@ func (c Checkout) ofSet(set declaration) (all []applier) {
 				})
 			}))
 			app.Namespace = set.Namespace
-			all = append(all, ofApplication(set.place, app))
+			app.OwnerReferences = []metav1.OwnerReference{{Kind: set.Kind, Name: set.Name, Controller: new(true)}}
+			generated := ofApplication(set.place, app)
+			generated.verdict.HoldObstacle = adopt.ObstacleOfSet(name, set.content)
+			all = append(all, generated)
 		}
 	}
 	if !complete {
