@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/holdfast-gitops/holdfast/internal/helm/search"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -89,5 +90,22 @@ func TestAChartMayRequireAValueOfAFileThatIsNotRead(t *testing.T) {
 		if got := fmt.Sprint(found, err); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", template, got)
 		}
+	}
+}
+
+func TestAFieldOfAFileThatIsNotReadRefusesNoEditOfAnother(t *testing.T) {
+	o, err := site{spec: inGit("valueFiles: [prod.yaml, 'secrets://keys.yaml']"), files: files{"web/prod.yaml": "x: 1\n"}}.open(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	object.MapOf(o.live["data"])["password"] = "hunter2"
+	o.live["metadata"] = map[string]any{"name": "web", "managedFields": []any{map[string]any{
+		"manager": "argocd", "operation": "Apply", "fieldsV1": map[string]any{"f:data": map[string]any{"f:password": map[string]any{}}},
+	}}}
+	after := object.MapOf(object.Copy(o.live))
+	_, _ = object.Apply(after, debug) // the result shows whether it was made
+	found, err := o.Trace(search.Edit{Before: o.live, After: after, Manager: "argocd"}, o.rules)
+	if err != nil || fmt.Sprint(found.Names) != "[level]" || fmt.Sprint(found.Followers) != "[Pod reader]" {
+		t.Errorf("%+v, %v", found, err)
 	}
 }
