@@ -20,7 +20,7 @@ func (s State) synced(e Synced) State {
 	}
 	s.nextPoll, s.covered = s.pollAfter(e.Now), s.newestAtStart
 	if e.Proposal != nil {
-		s = s.looked(e.Now, *e.Proposal)
+		s = s.looked(*e.Proposal)
 	}
 	s.judged = e.Tip
 	for _, w := range s.writes {

@@ -66,7 +66,7 @@ func (s State) look() *Look {
 }
 
 // looked takes the result of a Look.
-func (s State) looked(now time.Time, next pullrequest.State) State {
+func (s State) looked(next pullrequest.State) State {
 	p := s.proposing
 	if p.Head != "" && next.Head != p.Head && next.Tip == p.Tip && !p.outdated() {
 		s.foreignMoves++ // a reviewer has changed or ended a request
@@ -75,7 +75,7 @@ func (s State) looked(now time.Time, next pullrequest.State) State {
 	if !p.outdated() {
 		p.saves = nil
 	}
-	if next.Again.After(now) && next.Again.Before(s.nextPoll) {
+	if !next.Again.IsZero() && next.Again.Before(s.nextPoll) { // it has passed already if the Look was slow
 		s.nextPoll = next.Again
 	}
 	return s

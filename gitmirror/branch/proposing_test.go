@@ -27,3 +27,13 @@ func isSync(e Effect) bool {
 	_, is := e.(Sync)
 	return is
 }
+
+func TestALookThatBecameDueDuringTheLastOneFollowsAtOnce(t *testing.T) {
+	began := time.Now()
+	s, _ := Step(NewState(Config{Poll: time.Hour, Proposal: &pullrequest.State{}}), TargetSet{Now: began})
+	found := &pullrequest.State{Tip: "a", Head: "a", Again: began.Add(time.Second)}
+	_, effects := Step(s, Synced{Now: began.Add(2 * time.Second), Tip: "a", Proposal: found})
+	if !slices.ContainsFunc(effects, isSync) {
+		t.Errorf("the effects are %+v", effects)
+	}
+}

@@ -180,7 +180,7 @@ func (l *look) exchange() error {
 	c.offered = writesOf(r.seen.commits)
 	title, body := request.Text(*pull, l.summary())
 	differs := title != "" || body != pull.Body
-	if differs && len(r.objects)+len(r.superseded) > 0 {
+	if differs && !r.mayBeMerged() {
 		if err := l.host.Edit(l.ctx, pull.Number, title, body); err != nil {
 			return err
 		}
@@ -189,6 +189,13 @@ func (l *look) exchange() error {
 		return l.host.Close(l.ctx, pull.Number)
 	}
 	return nil
+}
+
+// mayBeMerged reports whether nothing is left to merge because the tip has the edits. The host may not have reported the merge
+// yet, so the request keeps its text.
+func (r *review) mayBeMerged() bool {
+	isEmpty := len(r.objects)+len(r.superseded) == 0
+	return isEmpty && (r.arrived || len(r.seen.commits) == 0)
 }
 
 // askApprovals asks about the requests that a fix would join only because of its author. If the host fails, a request counts as

@@ -66,3 +66,22 @@ func TestOnlyAuthorsOfProposedEditsAreCoAuthors(t *testing.T) {
 		}
 	}
 }
+
+func TestARequestWithNothingLeftSaysWhetherItsEditIsLive(t *testing.T) {
+	for _, row := range []struct {
+		rule string
+		act  act
+		live bool
+	}{
+		{"an edit that is taken back is not live", edits(webSize, "1"), false},
+		{"an edit that the branch has got stays in the text, because the host may report a merge late", pushes(webSize, "3"), true},
+	} {
+		w := newWorld(t.Fatalf)
+		w.edit(webSize, "3")
+		row.act(w)
+		w.look()
+		if body := w.requests[0].Body; strings.Contains(body, "already live") != row.live {
+			t.Errorf("%s: %s", row.rule, body)
+		}
+	}
+}
