@@ -98,7 +98,7 @@ func (r *dryRun) one(ctx context.Context, d Document) (_ *Change, err error) {
 	forced := c.Live != nil && (r.force || marked("force", kustomizev1.EnabledValue, d.Unstructured, c.Live))
 	edited := r.handOverOf(c.Live) != nil && isMirrored(r.mirrored, c.Live) // it has no labels after kubectl create or replace
 	switch {
-	case leftAlone(d.Unstructured, c.Live), c.Live != nil && marked("ssa", kustomizev1.IfNotPresentValue, d.Unstructured):
+	case leftAlone(d.Unstructured, r.afterHandOver(c.Live)), c.Live != nil && marked("ssa", kustomizev1.IfNotPresentValue, d.Unstructured):
 		c.Effect = gate.Skips
 		return c, nil
 	case d.sealed:

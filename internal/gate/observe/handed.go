@@ -33,6 +33,15 @@ func (r *dryRun) handOverOf(live *unstructured.Unstructured) *Handed {
 	return &r.handed[i]
 }
 
+// afterHandOver returns a live object as the run will find it. The hand-over may remove a mark that makes Flux skip the object.
+// live may be nil.
+func (r *dryRun) afterHandOver(live *unstructured.Unstructured) *unstructured.Unstructured {
+	if handed := r.handOverOf(live); handed != nil {
+		return &unstructured.Unstructured{Object: handed.Give(live.Object)}
+	}
+	return live
+}
+
 // sendAfterHandOver is send for the object as the run will find it. One dry run cannot build on another. So the API server's
 // library merges the document here, and the API server defaults, admits and validates the result.
 func (r *dryRun) sendAfterHandOver(ctx context.Context, d Document, live *unstructured.Unstructured, forced bool) (*unstructured.Unstructured, error) {

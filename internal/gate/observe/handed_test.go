@@ -97,3 +97,26 @@ func TestASyncChangesAnObjectWhoseAdditionIsTakenBack(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlanDoesNotSkipAnObjectWhoseHandOverRemovesItsMark(t *testing.T) {
+	d := Document{Unstructured: &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "web"}, "data": map[string]any{"a": "b"},
+	}}}
+	unmarked := d.DeepCopy()
+	unmarked.SetUID("u")
+	unmarked.SetResourceVersion("7")
+	live := unmarked.DeepCopy()
+	live.SetAnnotations(map[string]string{"kustomize.toolkit.fluxcd.io/reconcile": "disabled"})
+	give := func(map[string]any) map[string]any { return unmarked.DeepCopy().Object }
+	for uid, want := range map[string]gate.Effect{"u": gate.Changes, "other": gate.Skips} {
+		run := dryRun{
+			cluster: cluster{Client: patching{t: t}, discovery: builtInSchemas{}},
+			manager: "applier", handed: []Handed{{uid, give}},
+			mirrored: []v1alpha1.MirroredKind{{Kind: "ConfigMap"}},
+			listed:   map[v1alpha1.ObjectReference]*unstructured.Unstructured{Reference(live): live},
+		}
+		if c, err := run.one(t.Context(), d); err != nil || c.Effect != want {
+			t.Errorf("with a hand-over of %s: got %+v, %v", uid, c, err)
+		}
+	}
+}
