@@ -4,7 +4,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -18,14 +17,7 @@ import (
 // An apply does not always make the live object agree with Git. What it leaves is no edit.
 
 // LeftAlone reports whether a document or a live object tells Flux not to update the object. The holder's mark does not count.
-func LeftAlone(object map[string]any) bool {
-	o := unstructured.Unstructured{Object: object}
-	return slices.ContainsFunc([]map[string]string{o.GetAnnotations(), o.GetLabels()}, func(marks map[string]string) bool {
-		ssa := marks["kustomize.toolkit.fluxcd.io/ssa"]
-		return strings.EqualFold(ssa, "IfNotPresent") || strings.EqualFold(ssa, "Ignore") ||
-			strings.EqualFold(marks[v1alpha1.FluxReconcileLabel], "disabled") && marks[v1alpha1.SparedLabel] == ""
-	})
-}
+func LeftAlone(obj map[string]any) bool { return len(object.SkipMarks(obj)) > 0 }
 
 // DriftRule is an entry in spec.ignore of a Kustomization. An empty field selects every object.
 type DriftRule struct {

@@ -15,6 +15,7 @@
 //	existing.go                            What becomes of changes from before the hold?
 //	restore.go                             Is this write from holdfast undo?
 //	undone.go, undeployed.go               What has an apply reset, and which edits must the next run know of?
+//	skipmarks.go                           When does a mark go that makes Flux skip an object?
 //	neighbours.go                          Which of several GitTargets gets a new object?
 //	report.go, words.go, pullrequest.go    What do the status and the Events say?
 package target

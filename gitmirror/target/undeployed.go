@@ -26,7 +26,8 @@ func (e Ran) fold(s *State) {
 	}
 	live := e.World.Lookup()
 	s.out.News = s.Ledger.NoteRun(e.Run, func(u ledger.Undeployed) bool {
-		return s.spec.RemovesOnTakeBack() && s.objectOf(u.EditedObject, live) != nil
+		needsHandOver := s.objectOf(u.EditedObject, live) != nil || keepsSkipMark(u, live(object.Referred(u.ObjectReference)))
+		return s.spec.RemovesOnTakeBack() && needsHandOver
 	}, s.now)
 }
 
@@ -34,7 +35,9 @@ func (e Ran) fold(s *State) {
 func (s *State) objectOf(o v1alpha1.EditedObject, live ledger.Live) *unstructured.Unstructured {
 	obj := live(object.Referred(o.ObjectReference))
 	switch {
-	case obj == nil, capture.LeftAlone(obj.Object), o.UID != "" && o.UID != string(obj.GetUID()):
+	case obj == nil, o.UID != "" && o.UID != string(obj.GetUID()):
+		return nil
+	case capture.LeftAlone(obj.Object) && len(s.takenBackSkipMarks(obj)) == 0:
 		return nil
 	case o.HelmRelease == nil && capture.BelongsElsewhere(obj, s.spec.Applier):
 		return nil
@@ -99,6 +102,7 @@ func (s *State) HandOver(w World, objects []v1alpha1.HandedObject) (handed []v1a
 	live := w.Lookup()
 	for _, o := range objects {
 		if obj := s.objectOf(o.EditedObject, live); obj != nil {
+			o.Fields = s.withSkipMarks(o.Fields, obj)
 			o.Managers = s.editors.ManagersOf(obj, o.Fields)
 			handed = append(handed, o)
 		}

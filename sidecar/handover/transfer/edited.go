@@ -91,7 +91,7 @@ func (d *draft) take(field v1alpha1.UndoneField) managed.Set {
 // ForServerSide moves the edited fields to the applier's Apply entry.
 func (e Edited) ForServerSide() map[string]any {
 	d := e.begin()
-	d.remove(d.inOtherShape())
+	d.remove(slices.Concat(d.inOtherShape(), e.skipMarksToRemove()))
 	for _, field := range e.Fields {
 		d.owners = d.owners.give(e.entryKey(e.Applier, "Apply"), d.take(field))
 		if path := d.pathOf(field); len(path) > 0 {
@@ -100,6 +100,18 @@ func (e Edited) ForServerSide() map[string]any {
 	}
 	d.owners.store(d.result)
 	return d.result
+}
+
+// skipMarksToRemove returns the labels and annotations that are taken back, and that make Flux skip the object. Ownership cannot
+// remove them, because the run would not write the object.
+func (e Edited) skipMarksToRemove() (paths []object.Path) {
+	marks := object.SkipMarks(e.Live)
+	for _, field := range e.Fields {
+		if path := object.PathOf(field); field.Remove && marks.Contains(path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 // inOtherShape returns the additions that ownership cannot remove, because an entry is of an API version with other paths.

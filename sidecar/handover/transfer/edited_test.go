@@ -206,3 +206,26 @@ func TestARunRemovesWhatDriftCorrectionHasBroughtBack(t *testing.T) {
 	s.run(edited)
 	s.expect(edited)
 }
+
+func TestTheHolderRemovesAMarkThatWouldMakeFluxSkipTheRun(t *testing.T) {
+	const reconcile, ssa = "kustomize.toolkit.fluxcd.io/reconcile", "kustomize.toolkit.fluxcd.io/ssa"
+	for _, row := range []struct {
+		rule, place, key, value, beside string
+		takenBack, goes                 bool
+	}{
+		{"an annotation that is taken back goes", "annotations", reconcile, "disabled", "a", true, true},
+		{"a label that is taken back goes", "labels", ssa, "Ignore", "a", true, true},
+		{"a mark that Git has stays", "annotations", reconcile, "disabled", "a", false, false},
+		{"another value is left to the run", "annotations", ssa, "Merge", "a", true, false},
+		{"the holder's own mark stays", "labels", reconcile, "disabled", v1alpha1.SparedLabel, true, false},
+	} {
+		live := parse(t, "{kind: ConfigMap, metadata: {"+row.place+": {"+row.key+": "+row.value+", "+row.beside+": b}}}")
+		path := object.Through("metadata", row.place, row.key)
+		e := Edited{Live: live.Object, Applier: "applier"}
+		e.Fields = []v1alpha1.UndoneField{{Path: path.Steps(), Remove: row.takenBack}}
+		got := e.ForServerSide()
+		if object.Has(got, path) == row.goes || !object.Has(got, object.Through("metadata", row.place, row.beside)) {
+			t.Errorf("%s: got %v", row.rule, got)
+		}
+	}
+}
