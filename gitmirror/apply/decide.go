@@ -147,6 +147,9 @@ func Decide(s Seen) Decision {
 		if wait := s.Memory.takenBackAt.Add(s.QuietPeriod).Sub(s.Now); wait > 0 && !s.Hurry && s.Branch.TakeBack.Cause == v1alpha1.EditRefused {
 			return Decision{Wait: wait}
 		}
+		if s.Branch.TakeBack.Cause == v1alpha1.EditOvertaken { // the cluster has gone back to an earlier state, so any object may differ
+			return s.ask(v1alpha1.ApplyRepair)
+		}
 		return s.ask(v1alpha1.ApplyRefusal)
 	}
 	if s.needsNoRun() && s.Memory.touchedAt.After(s.Memory.askedAt) {
