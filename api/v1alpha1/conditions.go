@@ -146,6 +146,9 @@ const (
 	// ReasonFieldLeft: a field was removed in Git, and stays live because another field manager owns it.
 	ReasonFieldLeft Reason = "FieldLeft"
 
+	// ReasonClusterRewound: mirrored objects have gone back to an earlier state, as after a restore of etcd. That is no edit.
+	ReasonClusterRewound Reason = "ClusterRewound"
+
 	// ReasonLineOfBot: a committed edit changes or overrides a line that Flux's image automation or Renovate updates.
 	ReasonLineOfBot Reason = "LineOfBot"
 

@@ -40,6 +40,10 @@ const (
 
 	// WrittenByApplier: only appliers wrote the object.
 	WrittenByApplier Skip = "WrittenByApplier"
+
+	// Rewound: the cluster has gone back to an earlier state, as after a restore of etcd.
+	Rewound Skip = "Rewound"
+
 	// SeenBefore: the ledger has this edit already.
 	SeenBefore Skip = "SeenBefore"
 )

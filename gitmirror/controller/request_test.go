@@ -608,3 +608,23 @@ func TestAPendingRepairSurvivesARestart(t *testing.T) {
 		t.Errorf("after the apply: %+v", f.Status)
 	}
 }
+
+func TestAClusterThatHasGoneBackIsRepairedOnce(t *testing.T) {
+	a := ask(t)
+	a.mirror.states["web"] = core.Report{Branch: core.Branch{Tip: "c1", MovedAt: noon.Add(-time.Hour)}}
+	a.pass()
+	a.clock.SetTime(noon.Add(time.Hour))
+	a.pass()
+	a.answer(v1alpha1.OutcomeSucceeded)
+
+	a.mirror.states["web"] = core.Report{Branch: core.Branch{Tip: "c1", MovedAt: noon.Add(-time.Hour)}, RewoundAt: a.clock.Now()}
+	f, _ := a.pass()
+	repair := f.Status.Request
+	if repair == nil || repair.Reason != v1alpha1.ApplyRepair {
+		t.Fatalf("the request is %+v", repair)
+	}
+	a.answer(v1alpha1.OutcomeSucceeded)
+	if f, _ = a.pass(); f.Status.Request.ID != repair.ID {
+		t.Errorf("another request follows: %+v", f.Status.Request)
+	}
+}

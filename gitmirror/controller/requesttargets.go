@@ -113,6 +113,9 @@ func (of *targets) addBound(t v1alpha1.Trigger, target *v1alpha1.GitTarget, stat
 	of.edits = append(of.edits, state.Undeployed...)
 	of.takeBacks = append(of.takeBacks, run.TakeBacksOfRecords(state.Unwanted, target.Spec.OnRefusal, last)...)
 	of.takeBacks = append(of.takeBacks, run.TakeBackOfReviews(state.Proposal, last))
+	if !state.RewoundAt.IsZero() {
+		of.takeBacks = append(of.takeBacks, run.TakeBack{Cause: v1alpha1.EditOvertaken, At: state.RewoundAt})
+	}
 }
 
 // addUnmirrored adds a GitTarget that is not mirrored, as just after gitmirror has started. Its status says which edits are in review.

@@ -33,6 +33,9 @@ func (r *running) consider(sub *watch.Subscription, res target.Resource) {
 		seen := capture.Seen{Resource: res.Resource, Old: ev.Old, New: ev.New, Initial: ev.Type == watch.Initial, Replayed: ev.Replayed}
 		c, skip := t.Consider(t.WithEarlierEdits(seen, r.records))
 		c.Seen = time.Now()
+		if ev.Rewound && (skip == "" || skip == capture.PlacedByApplier) {
+			skip = capture.Rewound
+		}
 		r.memory.saw(ev.Old, c, skip == "" && t.MayHaveSecrets)
 		var admitted *fact.Fact
 		isOneRequest := ev.Type != watch.Initial && !ev.Replayed

@@ -105,6 +105,8 @@ type Report struct {
 
 	Uneditable *v1alpha1.Uneditable // the shell sets it; nil: it has not looked yet
 
+	RewoundAt time.Time // when an object last went back to an earlier state, as after a restore of etcd; may be zero
+
 	Resuming  bool         // edits from before the start are about to reach the branch worker
 	Bookmarks bookmark.Set // to store after the status
 }
@@ -122,7 +124,7 @@ func (s *State) Report(now time.Time, w World) Report {
 		Withheld: s.withheldObjects(w), Overridden: s.Ledger.Overridden(), Unwanted: s.LiveRefusals(w),
 	}
 	r.Resuming, r.Bookmarks = s.Resuming(), s.bookmarks(now)
-	r.Unlisted = s.existingIsUnlisted()
+	r.Unlisted, r.RewoundAt = s.existingIsUnlisted(), s.rewoundAt
 	r.PushErr, r.FetchErr = w.Branch.errors(now)
 	if err := cmp.Or(w.Branch.FolderErr, s.folder.unfit, s.comparison.err); err != nil {
 		r.PathErr = err.Error()

@@ -44,6 +44,7 @@ type State struct {
 	checked         string             // the applied commit of the newest Check
 	confirmed       string             // the newest Spec.Confirmed that was used
 	started         time.Time          // in whole seconds, as the times of a status
+	rewoundAt       time.Time          // see Report.RewoundAt
 	sampled         samples
 
 	now time.Time // the time of the current step

@@ -7,6 +7,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // recordChange gives a change to the ledger before its author is known. So an apply that resets an edit is noticed at once.
@@ -24,6 +25,17 @@ func (s *State) recordChange(e Changed) {
 			return
 		}
 	}
+}
+
+// oneRewindLasts is for how long the changes of all watches count as one restore, which gets one Event.
+const oneRewindLasts = time.Minute
+
+// noteRewind asks for a repair, because an object has gone back to an earlier state.
+func (s *State) noteRewind(id object.Identity) {
+	if s.now.Sub(s.rewoundAt) > oneRewindLasts {
+		s.tell(clusterRewound(id))
+	}
+	s.rewoundAt, s.out.News = s.now, true
 }
 
 // fetchedWithin is how long after its apply a commit may still be missing from the store.

@@ -81,6 +81,12 @@ func foundOvertaken(id object.Identity, field object.Path) Notice {
 		"an edit of %s was made while gitmirror did not run, and Git has changed too: %s. Git counts; to have the edited value, set it in Git", id, field)
 }
 
+func clusterRewound(id object.Identity) Notice {
+	return notice(id, v1alpha1.ReasonClusterRewound,
+		"the cluster has gone back to an earlier state, as after a restore of etcd; the first changed object is %s. These changes are not committed. "+
+			"A held applier now applies Git again. Make each edit again that Git lacks, such as one in review", id)
+}
+
 func notAnEditor(id object.Identity, account string) Notice {
 	return notice(id, v1alpha1.ReasonNotAnEditor,
 		"writes of service account %s are not committed; the first was to %s. If they are edits, add the account to spec.editors.serviceAccounts", account, id)

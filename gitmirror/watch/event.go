@@ -48,6 +48,9 @@ type Event struct {
 	// requests may have led to it.
 	Replayed bool
 
+	// Rewound is true for each Replayed change of a list that shows an earlier state of the cluster, as after a restore of etcd.
+	Rewound bool
+
 	// Resumed is true if the change happened before the subscription began.
 	Resumed bool
 

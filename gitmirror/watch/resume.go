@@ -125,8 +125,8 @@ func (r *replay) list(ctx context.Context, version string) error {
 	for i := range list.Items {
 		objects = append(objects, &list.Items[i])
 	}
-	changes := slices.DeleteFunc(r.states.replace(objects), func(e Event) bool { return e.Type == Initial })
-	r.events, r.states.version = append(r.events, changes...), version
+	changes := slices.DeleteFunc(r.states.replace(objects, version), func(e Event) bool { return e.Type == Initial })
+	r.events = append(r.events, changes...)
 	return nil
 }
 

@@ -37,9 +37,25 @@ func (s *states) remove(uid types.UID) (Event, bool) {
 	return Event{Type: Deleted, Old: old}, old != nil
 }
 
-// replace stores the states of all existing objects and returns the changes, sorted by namespace and name. Deletions
-// come first, so that an object that was created again comes after the one with the same name.
-func (s *states) replace(objects []*unstructured.Unstructured) []Event {
+// isRewound reports whether a list with this version is from a cluster that has gone back to an earlier state. A restore of
+// etcd can raise the cluster's version, and a controller can then raise that of an object. So each sign counts.
+func (s *states) isRewound(objects []*unstructured.Unstructured, version string) bool {
+	for _, obj := range objects {
+		switch old := s.known[obj.GetUID()]; {
+		case old == nil && isOlder(obj.GetResourceVersion(), s.version): // the stream has seen its deletion
+			return true
+		case old == nil:
+		case isOlder(obj.GetResourceVersion(), old.GetResourceVersion()), obj.GetGeneration() < old.GetGeneration():
+			return true
+		}
+	}
+	return isOlder(version, s.version)
+}
+
+// replace stores the states of all objects that exist at a version, and returns the changes, sorted by namespace and name.
+// Deletions come first, so that an object that was created again comes after the one with the same name.
+func (s *states) replace(objects []*unstructured.Unstructured, version string) []Event {
+	rewound := s.synced && s.isRewound(objects, version)
 	slices.SortFunc(objects, byName)
 	there := make(map[types.UID]bool, len(objects))
 	for _, obj := range objects {
@@ -56,7 +72,7 @@ func (s *states) replace(objects []*unstructured.Unstructured) []Event {
 	var events []Event
 	for _, old := range gone {
 		e, _ := s.remove(old.GetUID())
-		e.Replayed = true
+		e.Replayed, e.Rewound = true, rewound
 		events = append(events, e)
 	}
 	for _, obj := range objects {
@@ -64,13 +80,13 @@ func (s *states) replace(objects []*unstructured.Unstructured) []Event {
 		if !ok {
 			continue
 		}
-		e.Replayed = s.synced
+		e.Replayed, e.Rewound = s.synced, rewound
 		if !s.synced {
 			e.Type = Initial
 		}
 		events = append(events, e)
 	}
-	s.synced = true
+	s.synced, s.version = true, version
 	return events
 }
 

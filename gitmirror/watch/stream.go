@@ -148,8 +148,8 @@ func (s *stream) Replace(list []any, version string) error {
 		objects = append(objects, obj)
 	}
 	s.fold(func() []Event {
-		s.backlog, s.states.version = backlog{}, version
-		return append(s.states.replace(objects), s.states.progress())
+		s.backlog = backlog{}
+		return append(s.states.replace(objects, version), s.states.progress())
 	})
 	return nil
 }
