@@ -17,6 +17,7 @@ type template []templateField
 type templateField struct {
 	path  object.Path
 	texts []string
+	keys  bool // texts are the keys of the map at path
 }
 
 // templateOf returns the template of a document. It is empty if the document opts out of variables.
@@ -24,12 +25,25 @@ func templateOf(doc map[string]any) template {
 	if SubstitutionOf(v1alpha1.SubstitutionAlways, doc) == "" {
 		return nil
 	}
+	return fieldsWithVariable(object.LeavesOf(nil, doc), false)
+}
+
+// keyTemplateOf returns the maps of a document that have a variable in a key.
+func keyTemplateOf(doc map[string]any) template {
+	if SubstitutionOf(v1alpha1.SubstitutionAlways, doc) == "" {
+		return nil
+	}
+	return fieldsWithVariable(object.KeysOf(nil, doc), true)
+}
+
+// fieldsWithVariable groups texts by their paths, and returns the groups that have a variable.
+func fieldsWithVariable(leaves []object.Leaf, keys bool) template {
 	var t template
 	index := map[string]int{}
-	for _, l := range object.LeavesOf(nil, doc) {
+	for _, l := range leaves {
 		i, known := index[l.Path.String()]
 		if !known {
-			i, t = len(t), append(t, templateField{path: l.Path})
+			i, t = len(t), append(t, templateField{path: l.Path, keys: keys})
 			index[l.Path.String()] = i
 		}
 		t[i].texts = append(t[i].texts, l.Text)
@@ -107,7 +121,7 @@ func templateKey(obj map[string]any) object.Identity {
 
 // Add adds the template of a document.
 func (ts Templates) Add(doc map[string]any) {
-	if t := templateOf(doc); len(t) > 0 {
+	if t := append(templateOf(doc), keyTemplateOf(doc)...); len(t) > 0 {
 		ts[templateKey(doc)] = append(ts[templateKey(doc)], t...)
 	}
 }
@@ -152,7 +166,18 @@ func (ts Templates) Substitutes(live map[string]any) []Substitute {
 	if len(t) == 0 {
 		return nil
 	}
-	return substitutesOf(t.fillings(object.LeavesOf(nil, object.Sanitize(live)))...)
+	live = object.Sanitize(live)
+	var values template
+	var all []filling
+	for _, f := range t {
+		if !f.keys {
+			values = append(values, f)
+			continue
+		}
+		keys := slices.DeleteFunc(object.KeysOf(nil, live), func(key object.Leaf) bool { return len(key.Path) != len(f.path) })
+		all = append(all, template{f}.fillings(keys)...)
+	}
+	return substitutesOf(append(all, values.fillings(object.LeavesOf(nil, live))...)...)
 }
 
 // Size returns about how many bytes the templates take.
