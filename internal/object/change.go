@@ -133,10 +133,11 @@ func (c Change) SetBy(patch any) (set, same bool) {
 }
 
 // Applied reports whether base, which was applied, says something else than c has made of the live object. What base lacks was not
-// applied, and neither was an empty value or a variable of Flux.
+// applied, and neither was an empty value, or a variable of Flux in a value or a key.
 func Applied(base map[string]any, c Change) bool {
 	was, present := Lookup(base, c.Path)
-	return present && !empty(was) && !ContainsVariable(was) && (c.Remove || !Contains(c.Path, c.Value, was))
+	hasVariable := ContainsVariable(was) || Variable.MatchString(c.Path.String())
+	return present && !empty(was) && !hasVariable && (c.Remove || !Contains(c.Path, c.Value, was))
 }
 
 // Has reports whether doc has a value at p.
