@@ -47,7 +47,7 @@ func (r *running) listFiles() {
 		r.mirror.opts.Log.Error(err, "cannot check for changes that an edit hides", "target", r.name, "commit", now.commit)
 	}
 	for _, note := range hidden {
-		r.mirror.opts.Refused(r.ctx, r.name, target.ChangeHidden(note))
+		r.notify(r.ctx, []target.Notice{target.ChangeHidden(note)})
 	}
 	files, count := t.Files(rendered)
 	r.listing = now

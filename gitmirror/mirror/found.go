@@ -25,6 +25,9 @@ func (r *running) compare(t *setup, q target.EditSearch) {
 		findings.Notices = append(findings.Notices, ofBases...)
 		findings.Found = append(findings.Found, r.findInReleases(t, q, began)...)
 	}
+	if err == nil && len(findings.Found) > 0 {
+		err = r.learnForFound(findings.Found)
+	}
 	if findings.Unread != nil {
 		r.mirror.opts.Log.Info("the commit that was applied last cannot be read, for example after a force push; edits made since then are compared with the newest commit",
 			"target", r.name, "commit", t.Applied, "cause", findings.Unread.Error())

@@ -210,10 +210,17 @@ func deployedBeside(commits history.Reader, tip string) func(commit string) (*re
 	}
 }
 
-// publish gives the findings to the warnings and to the status.
+// publish gives the findings to the warnings and to the status. If it cannot learn their secrets, a later look publishes them.
 func (r *running) publish() {
 	next := r.inspection.book.List()
-	if before := r.inspection.list.Swap(next); before == nil || !reflect.DeepEqual(before.Status, next.Status) {
+	before := r.inspection.list.Load()
+	isNew := before == nil || !reflect.DeepEqual(before.Status, next.Status)
+	if isNew && slices.ContainsFunc(next.Status.Parts, namesLiveField) && r.learnSecrets() != nil {
+		r.inspection.failed()
+		return
+	}
+	r.inspection.list.Store(next)
+	if isNew {
 		r.mirror.news.Add(news{target: r.name})
 	}
 }

@@ -108,8 +108,9 @@ func (r *running) submit(out target.Effects) {
 	for _, edit := range out.Edits {
 		switch {
 		case edit.Found:
+			field := edit.Intent.Changes[0].Path.String()
 			m.opts.Log.Info("found an edit that was made while gitmirror did not run", "target", r.name, "object", edit.Intent.Object.String(),
-				"author", edit.Author.Name, "field", edit.Intent.Changes[0].Path.String(), "fields", len(edit.Intent.Changes))
+				"author", edit.Author.Name, "field", r.guard().Message(field, field), "fields", len(edit.Intent.Changes))
 		case !edit.Confirmed:
 			edit.Intent = r.amongNeighbours(t, edit.Intent)
 			m.opts.Metrics.edited(edit.Author)

@@ -179,12 +179,6 @@ func (r *running) perform(ctx context.Context, out target.Effects) {
 	r.notify(ctx, out.Notices)
 }
 
-func (r *running) notify(ctx context.Context, notices []target.Notice) {
-	for _, n := range notices {
-		r.mirror.opts.Refused(ctx, r.name, n)
-	}
-}
-
 // set changes how the target is mirrored. Only the owner calls it.
 func (r *running) set(t Target, repo *gitstore.Repository) {
 	t.Resources = r.step(target.Set{Spec: t.Spec}).Watch

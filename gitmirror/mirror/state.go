@@ -7,7 +7,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
@@ -25,9 +24,7 @@ func (m *Mirror) State(name types.NamespacedName) (s target.Report, ok bool) {
 func (r *running) report() target.Report {
 	world := r.world(r.followBranch())
 	s := r.state.Report(time.Now(), world)
-	if listed := r.state.Existing(world); listed != nil {
-		s.Trail.Existing = target.ExistingWithoutSecrets(listed, r.memory.substitutes.Values(r.target.Load().applier()))
-	}
+	s.Trail.Existing = r.state.Existing(world)
 	if !s.StuckSince.IsZero() {
 		s.Stuck = append(s.Stuck, r.state.AheadOfGit()...)
 	}
@@ -35,11 +32,7 @@ func (r *running) report() target.Report {
 	if list := r.inspection.list.Load(); list != nil {
 		s.Uneditable = &list.Status
 	}
-	if len(s.Undeployed) > 0 {
-		target.WithoutSecrets(s.Undeployed, r.memory.substitutes.Values(r.target.Load().applier()))
-		s.Trail.Undeployed = run.Listed(s.Undeployed)
-	}
-	return s
+	return guarded(s, r.guard())
 }
 
 // followBranch gives the reports of the branch worker to the ledger, and returns the snapshot after them. Only the owner calls it.

@@ -14,7 +14,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -214,17 +213,6 @@ func (s *State) Existing(w World) *v1alpha1.ExistingObjects {
 	}
 	s.comparison.existing.listed = left
 	return left
-}
-
-// ExistingWithoutSecrets returns a copy of status.existing in which each path ends above the first key that has a secret.
-func ExistingWithoutSecrets(listed *v1alpha1.ExistingObjects, secrets []postbuild.Substitute) *v1alpha1.ExistingObjects {
-	listed = listed.DeepCopy()
-	for i, o := range listed.Objects {
-		edits := []ledger.Undeployed{{UndeployedObject: v1alpha1.UndeployedObject{EditedObject: o}}}
-		WithoutSecrets(edits, secrets)
-		listed.Objects[i] = edits[0].EditedObject
-	}
-	return listed
 }
 
 // isReplaced reports whether an apply or a later edit has replaced a field of status.existing.

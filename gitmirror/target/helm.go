@@ -280,16 +280,16 @@ func (s *State) tellEndedResets() {
 	for _, u := range s.Ledger.DrainEndedResets() {
 		if u.Again {
 			s.tell(notice(u.Object, v1alpha1.ReasonEditOvertaken,
-				"an apply or an upgrade has undone an edit of %s (%s) before its push. That field was edited again since", u.Object, u.Field))
+				"an apply or an upgrade has undone an edit of %s (%s) before its push. That field was edited again since", u.Object, fieldName(u.Field)))
 			continue
 		}
 		if u.State == v1alpha1.EditObsolete {
 			s.tell(notice(u.Object, v1alpha1.ReasonEditOvertaken,
-				"an apply or an upgrade has undone an edit of %s (%s) before its push. A later commit has changed that field, and counts", u.Object, u.Field))
+				"an apply or an upgrade has undone an edit of %s (%s) before its push. A later commit has changed that field, and counts", u.Object, fieldName(u.Field)))
 			continue
 		}
 		s.tell(notice(u.Object, v1alpha1.ReasonEditOvertaken,
-			"helm-controller has undone an edit of %s (%s) before it had deployed its values. The upgrade with them brings the edit back", u.Object, u.Field))
+			"helm-controller has undone an edit of %s (%s) before it had deployed its values. The upgrade with them brings the edit back", u.Object, fieldName(u.Field)))
 	}
 }
 

@@ -29,7 +29,7 @@ func undoneInReview(edit v1alpha1.CommittedEdit, field string, r v1alpha1.PullRe
 		by = "helm-controller"
 	}
 	return notice(id, v1alpha1.ReasonEditOvertaken,
-		"%s has undone an edit of %s (%s), which is in review. It comes back with the merge of %s; if that is too late, make the edit again", by, id, field, r)
+		"%s has undone an edit of %s (%s), which is in review. It comes back with the merge of %s; if that is too late, make the edit again", by, id, fieldName(field), r)
 }
 
 func unprovenBranch(branch string) Notice {

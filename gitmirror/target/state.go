@@ -97,6 +97,7 @@ type Notice struct {
 	Object  object.Identity
 	Reason  v1alpha1.Reason
 	Message string
+	Field   string // the field of a live object that Message names, or ""; its path may have a secret
 }
 
 // Step folds one event into s, and returns what to do.

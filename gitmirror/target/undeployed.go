@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture/secrets"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
@@ -78,21 +79,10 @@ func (s *State) undeployed(w World, refused []ledger.Record) []ledger.Undeployed
 }
 
 // WithoutSecrets shortens each path that has a secret in a key, to the field above that key.
-func WithoutSecrets(edits []ledger.Undeployed, secrets []postbuild.Substitute) {
-	hasSecret := func(step v1alpha1.FieldStep) bool {
-		return postbuild.Redact(step.Key+step.Name, secrets) != step.Key+step.Name
-	}
-	shortened := func(fields []v1alpha1.UndoneField) (all []v1alpha1.UndoneField) {
-		for _, field := range fields {
-			if at := slices.IndexFunc(field.Path, hasSecret); at >= 0 {
-				field = v1alpha1.UndoneField{Path: field.Path[:max(at, 1)]}
-			}
-			all = append(all, field)
-		}
-		return all
-	}
+func WithoutSecrets(edits []ledger.Undeployed, values []postbuild.Substitute) {
+	guard := secrets.Guard{Values: values}
 	for i, u := range edits {
-		edits[i].Fields, edits[i].Pending.Fields = shortened(u.Fields), shortened(u.Pending.Fields)
+		edits[i].Fields, edits[i].Pending.Fields = guard.Fields(u.Fields), guard.Fields(u.Pending.Fields)
 	}
 }
 

@@ -17,8 +17,19 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
+// fieldName is the path of a field of a live object, as a text.
+type fieldName string
+
+// notice returns a Notice. Pass a field of a live object as an object.Path or a fieldName, so that the shell can guard it.
 func notice(id object.Identity, reason v1alpha1.Reason, format string, args ...any) Notice {
-	return Notice{Object: id, Reason: reason, Message: fmt.Sprintf(format, args...)}
+	n := Notice{Object: id, Reason: reason, Message: fmt.Sprintf(format, args...)}
+	for _, arg := range args {
+		switch arg.(type) {
+		case object.Path, fieldName:
+			n.Field = fmt.Sprint(arg)
+		}
+	}
+	return n
 }
 
 const whyUnseen = "is in Git and was not there when gitmirror started, and gitmirror does not know whether a user has deleted it. " +
@@ -104,7 +115,7 @@ func editorUnproven(id object.Identity, initial bool) Notice {
 func fieldRewritten(edit capture.Edit, field string) Notice {
 	return notice(edit.Intent.Object, v1alpha1.ReasonFieldRewritten,
 		"service account %s has set %s of %s %d times within %.0f minutes, and each time counts as an edit. If it is an operator, set spec.editors.serviceAccounts to a list without it",
-		capture.AccountOf(edit.Username), field, edit.Intent.Object, capture.RewriteCount, capture.RewriteWithin.Minutes())
+		capture.AccountOf(edit.Username), fieldName(field), edit.Intent.Object, capture.RewriteCount, capture.RewriteWithin.Minutes())
 }
 
 func whyRejected(b Branch) string {

@@ -103,7 +103,7 @@ func fieldLeft(res target.Resource, id object.Identity, left capture.Leftover) t
 	if name := left.Field[len(left.Field)-1].Name; name != "" { // the list may change before the user runs the command
 		patch = fmt.Sprintf(`{"op":"test","path":%q,"value":%q},%s`, left.Pointer+"/name", name, patch)
 	}
-	return target.Notice{Object: id, Reason: v1alpha1.ReasonFieldLeft, Message: fmt.Sprintf(
+	return target.Notice{Object: id, Reason: v1alpha1.ReasonFieldLeft, Field: left.Field.String(), Message: fmt.Sprintf(
 		"%s of %s was removed in Git, and stays live because field manager %q owns it. To remove it, run: kubectl patch %s --namespace=%s --type=json -p %s",
 		left.Field, id, left.Manager, status.ShellWord(res.GroupResource().String()+"/"+id.Name), id.Namespace, status.ShellWord("["+patch+"]"))}
 }

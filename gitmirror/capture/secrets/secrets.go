@@ -7,6 +7,7 @@ package secrets
 import (
 	"cmp"
 	"sync"
+	"sync/atomic"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -56,6 +57,7 @@ type Live struct {
 type Known struct {
 	values   *lru.Cache[postbuild.Substitute, struct{}]
 	replaced *lru.Cache[types.UID, *unstructured.Unstructured] // objects before their first edit since the last plan
+	learnt   atomic.Bool                                       // a Learn with a build has succeeded
 
 	mu      sync.Mutex // of Learn
 	applied string     // Folder.Applied, also during an operation
@@ -120,6 +122,7 @@ func (k *Known) Learn(f Folder, build bool) error {
 		}
 	}
 	if build { // else a build may find more in them
+		k.learnt.Store(true)
 		for _, obj := range replaced {
 			k.replaced.Remove(obj.GetUID())
 		}
