@@ -7,6 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // fix returns what decides the pull request of a write.
@@ -75,6 +76,15 @@ func (s State) splitByRequest() State {
 	s.writes = writes
 	s.putBlockedPartsLast()
 	return s
+}
+
+// hasUnblockedPart reports whether a write has an object of a request that takes edits. A write is only split between effects,
+// so it can still have the object of a blocked request too.
+func (s State) hasUnblockedPart(w *pending) bool {
+	return slices.ContainsFunc(w.Intents, func(in writeback.Intent) bool {
+		request := s.proposing.With(in.InGit().Object.Reference())
+		return request != nil && !request.Blocked()
+	})
 }
 
 // putBlockedPartsLast exchanges the place and the ID of a part that must wait with those of a later part that need not. The parts

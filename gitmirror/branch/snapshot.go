@@ -147,7 +147,7 @@ func (s State) inHand() map[types.NamespacedName]time.Time {
 	before := map[targetObject]time.Time{} // since when an earlier edit of the object is stuck: the next one waits behind it
 	for _, w := range s.writes {
 		at := s.obstacleSince(w.Target, w.Author)
-		if request := s.requestOf(w); request.Blocked() {
+		if request := s.requestOf(w); request.Blocked() && !s.hasUnblockedPart(w) {
 			at = later(at, later(request.Since.Time, w.Made))
 		}
 		for _, in := range w.Intents {
