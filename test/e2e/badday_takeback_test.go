@@ -102,6 +102,24 @@ var _ = Describe("On a bad day, what is taken back", Label("badday"), func() {
 		newBadDay(ctx, scene.Options{Name: "day-back"}, webWithLogin).takeBackEachWay(ctx)
 	})
 
+	It("is gone although it tells Flux to skip its object", Label("flux", "soak"), badDayBound, func(ctx SpecContext) {
+		const annotation = `{.metadata.annotations.kustomize\.toolkit\.fluxcd\.io/reconcile}`
+		d := newBadDay(ctx, scene.Options{Name: "day-skipped"}, webWithLogin)
+		freeze := d.edit(ctx, "annotate configmap/settings kustomize.toolkit.fluxcd.io/reconcile=disabled")
+		added := push(ctx, d.held, "Add a key", map[string]string{
+			"apps/kustomization.yaml": d.held.Files["apps/kustomization.yaml"] +
+				"patches:\n  - patch: '{apiVersion: v1, kind: ConfigMap, metadata: {name: settings, namespace: day-skipped}, data: {added: by-bob}}'\n",
+		})
+		Expect(d.held.AwaitApplied(ctx, added)).Error().NotTo(HaveOccurred())
+		Expect(live(ctx, d.held, "settings").Data).NotTo(HaveKey("added"))
+
+		d.revert(ctx, freeze)
+		reverted := head(ctx, d.held)
+		awaitExactly(ctx, d.held, "configmap/settings", annotation+"{.data.added}", "by-bob")
+		Expect(d.held.AwaitApplied(ctx, reverted)).Error().NotTo(HaveOccurred())
+		Expect(head(ctx, d.held)).To(Equal(reverted), "the holder's removal is no edit")
+	})
+
 	Context("under Argo CD", Label("argocd"), func() {
 		BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
