@@ -5,10 +5,14 @@ const (
 	// SparedLabel names the trigger, by uid, whose holder has set FluxReconcileLabel.
 	SparedLabel = "holdfast.dev/spared"
 
+	// SparedCustomLabel takes the place of SparedLabel on a custom resource. An operator such as Strimzi copies labels to its pods,
+	// which restarts them, but it leaves out labels with Flux's prefix.
+	SparedCustomLabel = "kustomize.toolkit.fluxcd.io/holdfast-spared"
+
 	// FluxReconcileLabel with the value "disabled" makes kustomize-controller skip an object.
 	FluxReconcileLabel = "kustomize.toolkit.fluxcd.io/reconcile"
 
-	// SparingFieldManager is the field manager of both labels.
+	// SparingFieldManager is the field manager of these labels.
 	SparingFieldManager = "holdfast-sparing"
 )
 

@@ -31,3 +31,12 @@ func TestTheHolderMakesNoEdit(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHoldersMarkIsNotAUsersWishToLeaveAnObjectAlone(t *testing.T) {
+	for label, want := range map[string]bool{v1alpha1.SparedLabel: false, v1alpha1.SparedCustomLabel: false, "team": true} {
+		labels := map[string]any{label: "1", v1alpha1.FluxReconcileLabel: "disabled"}
+		if got := LeftAlone(map[string]any{"metadata": map[string]any{"labels": labels}}); got != want {
+			t.Errorf("with the label %s: %t", label, got)
+		}
+	}
+}

@@ -20,7 +20,8 @@ func Sanitize(obj map[string]any) map[string]any {
 		for _, k := range volatileMetadata {
 			delete(meta, k)
 		}
-		if labels := MapOf(meta["labels"]); labels[v1alpha1.SparedLabel] != nil { // the holder has set it, for one run
+		labels := MapOf(meta["labels"])
+		if labels[v1alpha1.SparedLabel] != nil || labels[v1alpha1.SparedCustomLabel] != nil { // the holder has set it, for one run
 			delete(labels, v1alpha1.FluxReconcileLabel)
 		}
 		dropMarks(meta, "labels")

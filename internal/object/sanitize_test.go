@@ -45,6 +45,7 @@ func TestSanitizeLeavesWhatBelongsIntoGit(t *testing.T) {
 			`{'apiVersion':'v1','kind':'PersistentVolumeClaim','metadata':{},'spec':{}}`},
 		{"a volume a person chose stays", `{'apiVersion':'v1','kind':'PersistentVolumeClaim','spec':{'volumeName':'pv'}}`,
 			`{'apiVersion':'v1','kind':'PersistentVolumeClaim','spec':{'volumeName':'pv'}}`},
+		{"the holder's mark on a custom resource goes", `{'metadata':{'labels':{'kustomize.toolkit.fluxcd.io/holdfast-spared':'u','kustomize.toolkit.fluxcd.io/reconcile':'disabled'}}}`, `{'metadata':{}}`},
 		{"the holder's mark goes", `{'metadata':{'labels':{'holdfast.dev/spared':'u','kustomize.toolkit.fluxcd.io/reconcile':'disabled'}}}`, `{'metadata':{}}`},
 		{"a Namespace is its name and labels", `{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'a','labels':{'kubernetes.io/metadata.name':'a','team':'x'}},'spec':{'finalizers':['kubernetes']}}`,
 			`{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'a','labels':{'team':'x'}}}`},

@@ -18,9 +18,10 @@ var skipMarks = []struct{ key, value string }{
 func SkipMarks(obj map[string]any) (paths Paths) {
 	for _, place := range []string{"annotations", "labels"} {
 		marks := MapOf(MapOf(obj["metadata"])[place])
+		isSpared := marks[v1alpha1.SparedLabel] != nil || marks[v1alpha1.SparedCustomLabel] != nil
 		for _, mark := range skipMarks {
 			value, _ := marks[mark.key].(string)
-			ofHolder := mark.key == v1alpha1.FluxReconcileLabel && marks[v1alpha1.SparedLabel] != nil
+			ofHolder := mark.key == v1alpha1.FluxReconcileLabel && isSpared
 			if strings.EqualFold(value, mark.value) && !ofHolder {
 				paths = append(paths, Through("metadata", place, mark.key))
 			}

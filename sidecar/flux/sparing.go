@@ -189,5 +189,6 @@ func (s State) leftMarks() string {
 	if !s.InFlight() || !mustUnmark(*s.Trigger.Status.Operation) {
 		return ""
 	}
-	return fmt.Sprintf(". If an object has the label %s, remove that and %s", v1alpha1.SparedLabel, v1alpha1.FluxReconcileLabel)
+	return fmt.Sprintf(". If an object has the label %s or %s, remove that and %s",
+		v1alpha1.SparedLabel, v1alpha1.SparedCustomLabel, v1alpha1.FluxReconcileLabel)
 }

@@ -1,6 +1,7 @@
 package perform
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -139,30 +140,45 @@ func (m marker) change(ctx context.Context, o v1alpha1.InventoryObject, write fu
 // add marks an object, unless its user has told Flux to skip it already.
 func (m marker) add(ctx context.Context, live *metav1.PartialObjectMetadata) error {
 	reconcile, labelled := live.Labels[v1alpha1.FluxReconcileLabel]
-	ofUser := labelled && live.Labels[v1alpha1.SparedLabel] == ""
+	ofUser := labelled && sparedBy(live) == ""
 	switch {
 	case ofUser && strings.EqualFold(reconcile, kustomizev1.DisabledValue):
 		return nil
 	case ofUser:
 		return errLabelTaken
-	case reconcile == kustomizev1.DisabledValue && live.Labels[v1alpha1.SparedLabel] == string(m.trigger):
+	case reconcile == kustomizev1.DisabledValue && sparedBy(live) == string(m.trigger):
 		return nil
 	}
 	before := live.DeepCopy()
 	metav1.SetMetaDataLabel(&live.ObjectMeta, v1alpha1.FluxReconcileLabel, kustomizev1.DisabledValue)
-	metav1.SetMetaDataLabel(&live.ObjectMeta, v1alpha1.SparedLabel, string(m.trigger))
+	delete(live.Labels, v1alpha1.SparedLabel) // an earlier release may have left it on a custom resource
+	metav1.SetMetaDataLabel(&live.ObjectMeta, sparedLabelFor(live.GroupVersionKind().Group), string(m.trigger))
 	return m.patch(ctx, before, live)
+}
+
+// sparedLabelFor returns the label that names the trigger on the objects of an API group.
+func sparedLabelFor(group string) string {
+	if strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
+		return v1alpha1.SparedCustomLabel
+	}
+	return v1alpha1.SparedLabel
+}
+
+// sparedBy returns the uid of the trigger whose mark an object has, or "".
+func sparedBy(live *metav1.PartialObjectMetadata) string {
+	return cmp.Or(live.Labels[v1alpha1.SparedLabel], live.Labels[v1alpha1.SparedCustomLabel])
 }
 
 // remove removes the mark of an object, if it has one.
 func (m marker) remove(ctx context.Context, live *metav1.PartialObjectMetadata) error {
-	by := live.Labels[v1alpha1.SparedLabel]
+	by := sparedBy(live)
 	if by == "" || m.trigger != "" && by != string(m.trigger) {
 		return nil
 	}
 	before := live.DeepCopy()
 	delete(live.Labels, v1alpha1.FluxReconcileLabel)
 	delete(live.Labels, v1alpha1.SparedLabel)
+	delete(live.Labels, v1alpha1.SparedCustomLabel)
 	return m.patch(ctx, before, live)
 }
 

@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"regexp"
 	"testing"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -112,5 +115,34 @@ func TestASparedObjectReturnsToItsOwnInventory(t *testing.T) {
 		if entries := k.Status.Inventory.Entries; entries[len(entries)-1].ID != want {
 			t.Errorf("with the labels of %s, the inventory is %v", applier, entries)
 		}
+	}
+}
+
+// The pattern is Strimzi's default for the labels that it does not copy to its pods. A change of another label restarts them.
+func TestTheMarkOfAKafkaHasNoLabelThatStrimziCopies(t *testing.T) {
+	notCopied := regexp.MustCompile(`^kustomize.toolkit.fluxcd.io.*`)
+	live := &unstructured.Unstructured{}
+	live.SetGroupVersionKind(schema.GroupVersionKind{Group: "kafka.strimzi.io", Version: "v1", Kind: "Kafka"})
+	live.SetNamespace("shop")
+	live.SetName("limits")
+	s := sparing(v1alpha1.MarksPending, "shop_limits_kafka.strimzi.io_Kafka")
+	kafka := &s.Trigger.Status.Operation.Sparing.Objects[0]
+	kafka.Group, kafka.Kind = "kafka.strimzi.io", "Kafka"
+	c := fake.NewClientBuilder().WithScheme(runtime.NewScheme()).WithObjects(live).Build()
+	labelsAfter := func(verb hold.Verb) labels {
+		if err := errors.Join(Action(t.Context(), c, nil, s, hold.Action{Verb: verb}), c.Get(t.Context(), client.ObjectKeyFromObject(live), live)); err != nil {
+			t.Fatal(err)
+		}
+		return live.GetLabels()
+	}
+
+	marked := labelsAfter(hold.Mark)
+	for key := range marked {
+		if !notCopied.MatchString(key) {
+			t.Errorf("Strimzi copies the label %s", key)
+		}
+	}
+	if left := labelsAfter(hold.Unmark); marked[reconcile] != "disabled" || len(left) > 0 {
+		t.Errorf("the labels are %v, and then %v", marked, left)
 	}
 }
