@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,9 +9,11 @@ import (
 	"net/http"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
@@ -42,11 +45,21 @@ func newKeepHandler(config *rest.Config) (*keepHandler, error) {
 	}
 	config = rest.CopyConfig(config)
 	config.QPS = -1 // an applier waits for each read
-	live, err := client.New(config, client.Options{Scheme: scheme})
+
+	// With a fixed mapper, the first call does not wait for discovery.
+	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{v1alpha1.GroupVersion})
+	for _, empty := range emptyTriggers() {
+		mapper.Add(v1alpha1.GroupVersion.WithKind(v1alpha1.KindOf(empty)), meta.RESTScopeNamespace)
+	}
+	live, err := client.New(config, client.Options{Scheme: scheme, Mapper: mapper})
 	return &keepHandler{live: live}, err
 }
 
-// Handle refuses an applier's write only if it cannot tell which fields to keep.
+func emptyTriggers() []v1alpha1.Trigger {
+	return []v1alpha1.Trigger{&v1alpha1.FluxTrigger{}, &v1alpha1.ArgoCDTrigger{}}
+}
+
+// Handle refuses an applier's write only if it cannot tell which fields to keep, or if they could get the object deleted.
 func (h *keepHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
 	changed, err := h.review(ctx, req)
 	switch {
@@ -74,15 +87,15 @@ func (h *keepHandler) review(ctx context.Context, req admission.Request) ([]byte
 	if writer.Probes() {
 		label = written.GetLabels()[v1alpha1.KeptLabel]
 	}
-	if label == "" || keep.Excluded(req.Kind.Group, req.Kind.Kind, &stored) != "" {
+	if label == "" || keep.FactsOf(schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}, &stored).WhyUnsafe() != "" {
 		return nil, nil
+	}
+	if writer.Probes() {
+		return h.answerProbe(ctx, keep.TriggerOf(label), &written)
 	}
 	trigger, err := h.named(ctx, keep.TriggerOf(label))
 	if trigger == nil {
 		return nil, err
-	}
-	if writer.Probes() {
-		return h.answerProbe(ctx, trigger, &written)
 	}
 	if found, err := h.read(ctx, trigger); !found {
 		return nil, err
@@ -91,12 +104,19 @@ func (h *keepHandler) review(ctx context.Context, req admission.Request) ([]byte
 	if record == nil {
 		return nil, nil
 	}
+	if keep.AsksForForce(&written) { // the holder cannot know of it before this write. An applier deletes nothing for this error
+		return nil, errors.New("the new manifest has force on, so the applier may delete the object; get the edit into Git first")
+	}
 	return json.Marshal(keep.Restore(stored.Object, written.Object, record.Fields, writer.FieldManager))
 }
 
 // answerProbe returns the object with the answer, if the trigger can be read. It reads only metadata, from the API server's cache. A run
 // has a probe for each record in the status, so whole reads would cost by the square of their number.
-func (h *keepHandler) answerProbe(ctx context.Context, trigger v1alpha1.Trigger, written *unstructured.Unstructured) ([]byte, error) {
+func (h *keepHandler) answerProbe(ctx context.Context, uid types.UID, written *unstructured.Unstructured) ([]byte, error) {
+	trigger, err := h.named(ctx, uid, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}})
+	if trigger == nil { // the holder repeats a probe only after an error
+		return nil, cmp.Or(err, errors.New("the API server's cache does not have the trigger yet"))
+	}
 	head := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: trigger.GetNamespace(), Name: trigger.GetName(), UID: trigger.GetUID()}}
 	head.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindOf(trigger)))
 	if found, err := h.read(ctx, head, &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: "0"}}); !found {
@@ -116,12 +136,12 @@ func (h *keepHandler) read(ctx context.Context, o client.Object, options ...clie
 }
 
 // named returns a trigger that has only its kind, namespace, name and that uid. It returns nil if there is none.
-func (h *keepHandler) named(ctx context.Context, uid types.UID) (v1alpha1.Trigger, error) {
+func (h *keepHandler) named(ctx context.Context, uid types.UID, options ...client.ListOption) (v1alpha1.Trigger, error) {
 	h.mu.Lock()
 	named := h.known[uid]
 	h.mu.Unlock()
 	if named == nil {
-		all, err := h.listTriggers(ctx)
+		all, err := h.listTriggers(ctx, options...)
 		if all[uid] == nil {
 			return nil, err
 		}
@@ -134,12 +154,12 @@ func (h *keepHandler) named(ctx context.Context, uid types.UID) (v1alpha1.Trigge
 }
 
 // listTriggers returns the names of all triggers, for which a label has no room.
-func (h *keepHandler) listTriggers(ctx context.Context) (map[types.UID]v1alpha1.Trigger, error) {
+func (h *keepHandler) listTriggers(ctx context.Context, options ...client.ListOption) (map[types.UID]v1alpha1.Trigger, error) {
 	all := map[types.UID]v1alpha1.Trigger{}
-	for _, empty := range []v1alpha1.Trigger{&v1alpha1.FluxTrigger{}, &v1alpha1.ArgoCDTrigger{}} {
+	for _, empty := range emptyTriggers() {
 		var list metav1.PartialObjectMetadataList
 		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindOf(empty) + "List"))
-		if err := h.live.List(ctx, &list); err != nil {
+		if err := h.live.List(ctx, &list, options...); err != nil {
 			return nil, fmt.Errorf("list the triggers: %w", err)
 		}
 		for _, item := range list.Items {

@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -22,10 +26,12 @@ func TestWhichWritesTheWebhookChanges(t *testing.T) {
 	const (
 		argoCD                           = "system:serviceaccount:argocd:argocd-application-controller"
 		kept, answered, ignored, refused = "/replicas", "/metadata/labels/holdfast.dev~1kept", "", "refused"
+		fluxForce, argoCDForce           = `"kustomize.toolkit.fluxcd.io/force":"Enabled"`, `"argocd.argoproj.io/sync-options":"Force=true"`
 	)
 	type call struct {
 		keep.Writer
 		kind, uid, label, partOf string
+		storedMarks, marks       string // annotations of the stored object and of the written one
 		unreadable               bool
 	}
 	record := v1alpha1.EditedObject{UID: "web", Fields: []v1alpha1.UndoneField{{Path: []v1alpha1.FieldStep{{Key: "replicas"}}}}}
@@ -53,6 +59,10 @@ func TestWhichWritesTheWebhookChanges(t *testing.T) {
 		{"a label whose trigger is gone", func(c *call) { c.label = keep.Label("gone", record) }, ignored},
 		{"a Secret", func(c *call) { c.kind = "Secret" }, ignored},
 		{"a part of Flux", func(c *call) { c.partOf = "flux" }, ignored},
+		{"an object that Flux may force", func(c *call) { c.storedMarks = fluxForce }, ignored},
+		{"an object that Argo CD may force", func(c *call) { c.storedMarks = argoCDForce }, ignored},
+		{"a write that brings Flux's force", func(c *call) { c.marks = fluxForce }, refused},
+		{"a write that brings Argo CD's Force", func(c *call) { c.marks = argoCDForce }, refused},
 		{"a trigger that cannot be read", func(c *call) { c.unreadable = true }, refused},
 		{"a probe", func(c *call) { c.FieldManager, c.DryRun = keep.ProbeManager, true }, answered},
 		{"a probe whose trigger cannot be read", func(c *call) { c.FieldManager, c.DryRun, c.unreadable = keep.ProbeManager, true, true }, refused},
@@ -72,13 +82,13 @@ func TestWhichWritesTheWebhookChanges(t *testing.T) {
 					},
 				})
 			}
-			scaled := func(replicas int) []byte {
-				return fmt.Appendf(nil, `{"kind":%q,"replicas":%d,"metadata":{"uid":%q,"labels":{%q:%q,"app.kubernetes.io/part-of":%q}}}`,
-					c.kind, replicas, c.uid, v1alpha1.KeptLabel, c.label, c.partOf)
+			scaled := func(replicas int, marks string) []byte {
+				return fmt.Appendf(nil, `{"kind":%q,"replicas":%d,"metadata":{"uid":%q,"annotations":{%s},"labels":{%q:%q,"app.kubernetes.io/part-of":%q}}}`,
+					c.kind, replicas, c.uid, marks, v1alpha1.KeptLabel, c.label, c.partOf)
 			}
 			var req admission.Request
 			req.Kind.Kind, req.UserInfo.Username, req.DryRun = c.kind, c.User, &c.DryRun
-			req.OldObject.Raw, req.Object.Raw = scaled(5), scaled(2)
+			req.OldObject.Raw, req.Object.Raw = scaled(5, c.storedMarks), scaled(2, c.marks)
 			req.Options.Raw = fmt.Appendf(nil, `{"fieldManager":%q}`, c.FieldManager)
 
 			response := h.Handle(t.Context(), req)
@@ -91,6 +101,57 @@ func TestWhichWritesTheWebhookChanges(t *testing.T) {
 			}
 			if strings.Join(got, " ") != row.want {
 				t.Errorf("got %q, want %q: %v", got, row.want, response.Result)
+			}
+		})
+	}
+}
+
+func TestWhatTheFirstCallForATriggerAsksOfTheAPIServer(t *testing.T) {
+	const (
+		head              = `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":{"namespace":"team","name":"web","uid":"trigger"}}`
+		whole             = `{"apiVersion":"holdfast.dev/v1alpha1","kind":"FluxTrigger","metadata":{"uid":"trigger"}}`
+		list              = `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","items":[%s]}`
+		flux, argoCD, one = "fluxtriggers", "argocdtriggers", "namespaces/team/fluxtriggers/web"
+		fromCache         = "?resourceVersion=0"
+	)
+	for _, row := range []struct {
+		name, manager string
+		cached        string // the FluxTriggers in the API server's cache
+		requests      []string
+		allowed       bool
+	}{
+		{"a probe reads only from its cache", keep.ProbeManager, head, []string{flux + fromCache, argoCD + fromCache, one + fromCache}, true},
+		{"a probe fails if that cache lags", keep.ProbeManager, "", []string{flux + fromCache, argoCD + fromCache}, false},
+		{"an applier's write does not trust that cache", "helm-controller", "", []string{flux, argoCD, one}, true},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			requests := make(chan string, 100)
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				request := strings.TrimPrefix(r.URL.RequestURI(), "/apis/holdfast.dev/v1alpha1/")
+				requests <- request
+				w.Header().Set("Content-Type", "application/json")
+				fmt.Fprint(w, map[string]string{
+					flux: fmt.Sprintf(list, head), flux + fromCache: fmt.Sprintf(list, row.cached), argoCD + fromCache: fmt.Sprintf(list, ""),
+					argoCD: fmt.Sprintf(list, ""), one: whole, one + fromCache: head,
+				}[request])
+			}))
+			defer server.Close()
+			h, err := newKeepHandler(&rest.Config{Host: server.URL})
+			if err != nil {
+				t.Fatal(err)
+			}
+			var req admission.Request
+			req.UserInfo.Username, req.DryRun = "system:serviceaccount:team:flux", new(true)
+			req.Object.Raw = fmt.Appendf(nil, `{"kind":"Deployment","metadata":{"labels":{%q:"trigger.digest"}}}`, v1alpha1.KeptLabel)
+			req.OldObject, req.Options.Raw = req.Object, fmt.Appendf(nil, `{"fieldManager":%q}`, row.manager)
+
+			response := h.Handle(t.Context(), req)
+			var got []string
+			for len(requests) > 0 {
+				got = append(got, <-requests)
+			}
+			if !slices.Equal(got, row.requests) || response.Allowed != row.allowed {
+				t.Errorf("it asks for %q, and answers %+v", got, response.Result)
 			}
 		})
 	}

@@ -20,7 +20,8 @@ func (f Facts) keeping() Check {
 	for _, t := range f.Keeping {
 		if kept := t.Reported().Kept; kept != nil && len(kept.Failed) > 0 {
 			c.warn(remedy.Problemf("%s %s/%s: %s", v1alpha1.KindOf(t), t.GetNamespace(), t.GetName(), kept.Message).Mend(
-				"let the API server reach the injector, and the applier patch the object. Nothing is kept in kube-system, Holdfast, Flux, Argo CD or a spoke"))
+				"let the API server reach the injector, and the applier patch the object. Or get the edit into Git: nothing is kept with force, " +
+					"in a kind that the rules of the webhook " + keep.Webhook + " lack, or in kube-system, Holdfast, Flux, Argo CD or a spoke"))
 		}
 	}
 	return c

@@ -114,7 +114,7 @@ type Decision struct {
 //	an edit is to be taken back, and none is in hand                           ask; for a refusal, once in a quiet period
 //	a commit of edits needs no run                                             say so
 //	the tip is applied, and nothing else is due                                nothing
-//	the last apply of the tip failed                                           wait for the next try
+//	the last apply of the tip failed, and not for its kept fields              wait for the next try
 //	a commit has waited for MaxWait, or an edit is undone that the tip
 //	brings back and no user is saving edits, and                               (it is late)
 //	    a request has no answer yet                                            nothing
@@ -204,6 +204,9 @@ func (s Seen) nextTry() (at time.Time, wanted bool) {
 	if s.owesRun() {
 		return at, true
 	}
+	if s.fallsBack() {
+		return s.Operation.FinishedAt.Time, true
+	}
 	if op := s.failure(); op != nil {
 		if op.Retry.After == nil {
 			return at, false
@@ -227,6 +230,13 @@ func (s Seen) nextTry() (at time.Time, wanted bool) {
 	case v1alpha1.OutcomeStale, v1alpha1.OutcomeRequestFailed:
 	}
 	return s.Memory.failedAt.Add(Backoff(s.Memory.failures)), true
+}
+
+// fallsBack reports whether the run of the newest request has failed for its kept fields. The next run is another one, so it does
+// not wait for the applier's retry, which may never come.
+func (s Seen) fallsBack() bool {
+	op := s.Operation
+	return s.Protection != nil && s.Protection.FallsBack && s.asked() && op != nil && op.RequestID == s.Request.ID && op.FinishedAt != nil
 }
 
 // failure returns the last operation if it failed with the tip, and the applier's settings decide about the next try.

@@ -40,7 +40,7 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 	b := s.Branch
 	edits := b.Busy || b.Stuck || b.Review.Request != ""
 	specChanged := s.Due == v1alpha1.ApplySpecChanged
-	waits := b.Tip != "" && (s.SameAs != b.Tip && !s.asked() || specChanged)
+	waits := b.Tip != "" && (s.SameAs != b.Tip && !s.asked() || specChanged || s.fallsBack())
 	switch {
 	case !s.Held, d.Ask != nil:
 	case b.FetchErr != "" && edits:

@@ -29,6 +29,11 @@ func TestNoApplyUndoesAnEditInReview(t *testing.T) {
 	untouched := func(s *Seen) { s.SameAs = old }
 	drift := func(s *Seen) { s.Due = v1alpha1.ApplyDrift }
 	undo := func(s *Seen) { s.Branch.TakeBack = run.TakeBack{Cause: v1alpha1.EditUndone, At: noon} }
+	rejected := func(s *Seen) { // and the applier would not try again
+		s.Request.Commit, s.Handled.Outcome, s.Protection.FallsBack = tip, v1alpha1.OutcomeFailed, true
+		s.Operation = &v1alpha1.Operation{RequestID: s.Request.ID, Commit: tip, Phase: v1alpha1.OperationFailed, Retry: &v1alpha1.Retry{}}
+		s.Operation.FinishedAt = new(metav1.NewTime(noon))
+	}
 	pushing := func(s *Seen) {
 		s.Protection, s.Branch.Busy, s.Branch.Review.Request, s.Memory.pushingSince = nil, true, "", noon.Add(-time.Hour)
 	}
@@ -41,6 +46,8 @@ func TestNoApplyUndoesAnEditInReview(t *testing.T) {
 		{"one to the same object waits beyond maxWait", due(inReview("why")), false, true},
 		{"so does any, for an edit on its way to the request", due(inReview(""), pushing), false, false},
 		{"a mark that cannot be set is never given up", due(inReview(""), overdue, func(s *Seen) { s.NotSpared = true }), true, false},
+		{"a run that skips the object follows one that kept fields have failed", due(inReview(""), rejected), true, false},
+		{"if the object cannot be skipped, the wait is reported", due(inReview("why"), rejected), false, true},
 		{"Flux corrects the drift of other objects", due(inReview(""), applied, drift), true, false},
 		{"Argo CD corrects none", due(inReview(""), argoCD, applied, untouched, drift), false, false},
 		{"a push that touches the Application waits", due(inReview(""), argoCD), false, true},

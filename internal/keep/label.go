@@ -3,7 +3,6 @@ package keep
 import (
 	"crypto/sha256"
 	"fmt"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -73,20 +72,6 @@ func ValuesOf(release v1alpha1.EditedObject) v1alpha1.EditedObject {
 func KeepsValues(trigger v1alpha1.Trigger, live metav1.Object) bool {
 	record := Bound(trigger, live)
 	return record != nil && Label("", *record) == Label("", ValuesOf(*record))
-}
-
-// Excluded returns why no field of a live object is kept, or "". An applier must be able to repair the injector and itself.
-func Excluded(group, kind string, live metav1.Object) string {
-	partOf := live.GetLabels()["app.kubernetes.io/part-of"]
-	switch {
-	case group == "" && kind == "Secret":
-		return "the injector never sees a Secret"
-	case group == v1alpha1.GroupVersion.Group, slices.Contains([]string{"holdfast", "flux", "argocd"}, partOf):
-		return "it is a part of Holdfast, Flux or Argo CD"
-	case strings.Contains(live.GetAnnotations()["argocd.argoproj.io/sync-options"], "Force=true"):
-		return "Argo CD may delete it and create it again, because it has Force=true"
-	}
-	return ""
 }
 
 // Writer is who sends a write. The match conditions of the chart's webhook repeat the rules of its methods.

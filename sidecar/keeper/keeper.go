@@ -5,6 +5,7 @@
 package keeper
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"slices"
@@ -84,6 +85,8 @@ func (k *Keeper) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, 
 	return ctrl.Result{RequeueAfter: recheckEvery}, nil
 }
 
+// pass returns an error also if it has reported a failed probe that may succeed next time. The next pass then follows at once,
+// with a backoff, because helm-controller can undo an edit at any moment while its object has no label.
 func (k *Keeper) pass(ctx context.Context, cached v1alpha1.Trigger, access Access) error {
 	t := k.Appliers.Trigger()
 	if err := k.Live.Get(ctx, client.ObjectKeyFromObject(cached), t); err != nil || t.GetUID() != cached.GetUID() {
@@ -107,7 +110,7 @@ func (k *Keeper) pass(ctx context.Context, cached v1alpha1.Trigger, access Acces
 	if left := objects.leftovers(); left != "" {
 		k.warn(ctx, t, left)
 	}
-	return nil
+	return cmp.Or(objects.probeErrs...)
 }
 
 func hasNewFailure(before, after *v1alpha1.Kept) bool {

@@ -70,6 +70,7 @@ func TestAnObjectThatCannotBeKeptIsReportedOnceAndTriedAgain(t *testing.T) {
 	for name, fault := range map[string]func(*stage){
 		"no injector": func(s *stage) { s.noInjector = true },
 		"no right":    func(s *stage) { s.noRight = true },
+		"force":       func(s *stage) { s.forced = true },
 		"no grant":    func(s *stage) { s.refusal = notGranted },
 	} {
 		s := newStage(t)
@@ -80,11 +81,46 @@ func TestAnObjectThatCannotBeKeptIsReportedOnceAndTriedAgain(t *testing.T) {
 		if !keep.Settled(&s.trigger) || len(s.trigger.Status.Kept.Failed) != 1 || s.writes != 1 || len(s.events) != 1 {
 			t.Errorf("%s: %+v after %d writes, with %q", name, s.trigger.Status.Kept, s.writes, s.events)
 		}
-		s.noInjector, s.noRight, s.refusal = false, false, ""
+		s.noInjector, s.noRight, s.forced, s.refusal = false, false, false, ""
 		s.pass()
 		if s.protected("one") != "a" || len(s.trigger.Status.Kept.Failed) > 0 {
 			t.Errorf("%s, mended: %+v", name, s.trigger.Status.Kept)
 		}
+	}
+}
+
+func TestAProbeThatTimesOutIsRepeatedInTheSamePass(t *testing.T) {
+	s := newStage(t)
+	s.want("a")
+	s.timeouts = 1
+	s.pass()
+	if s.protected("one") != "a" || len(s.events) > 0 {
+		t.Errorf("%+v with %q", s.trigger.Status.Kept, s.events)
+	}
+}
+
+// controller-runtime repeats a pass with a backoff if it returns an error.
+func TestAPassWhoseProbesAllTimeOutIsReportedAndRepeatedSoon(t *testing.T) {
+	s := newStage(t)
+	s.want("a")
+	s.timeouts = tries
+	if _, err := s.reconcile(); err == nil || len(s.trigger.Status.Kept.Failed) != 1 || len(s.events) != 1 {
+		t.Errorf("error %v, %+v with %q", err, s.trigger.Status.Kept, s.events)
+	}
+	s.pass()
+	if s.protected("one") != "a" {
+		t.Errorf("%+v", s.trigger.Status.Kept)
+	}
+}
+
+func TestAnObjectLosesItsLabelOnceItsApplierMayForceIt(t *testing.T) {
+	s := newStage(t)
+	s.want("a")
+	s.pass()
+	s.forced = true
+	s.pass()
+	if s.labels["one"] != "" || !strings.Contains(strings.Join(s.events, ""), "may delete it") {
+		t.Errorf("%v with %q", s.labels, s.events)
 	}
 }
 

@@ -35,12 +35,15 @@ type objects struct {
 	trigger v1alpha1.Trigger
 	items   []keep.Item
 	live    []*reach.Object // by item; nil if it was not read
+
+	probeErrs []error // by item; nil unless its probe has failed with an error that may pass
 }
 
 // observe reads the objects of a trigger, and probes the webhook with those that need it.
 func observe(ctx context.Context, t v1alpha1.Trigger, access Access) *objects {
 	o := &objects{Access: access, trigger: t, items: keep.Items(t)}
 	o.live = make([]*reach.Object, len(o.items))
+	o.probeErrs = make([]error, len(o.items))
 	o.each(ctx, o.read)
 	o.each(ctx, o.probe)
 	return o
@@ -88,7 +91,9 @@ func (o *objects) read(ctx context.Context, i int) {
 	}
 	live := o.live[i].Live
 	item.Label = new(live.GetLabels()[v1alpha1.KeptLabel])
-	item.Failure = cmp.Or(o.Refusal, keep.Excluded(item.Object.Group, item.Object.Kind, live))
+	facts := keep.FactsOf(schema.GroupKind{Group: item.Object.Group, Kind: item.Object.Kind}, live)
+	facts.Forced = facts.Forced || o.live[i].Forced
+	item.Failure = cmp.Or(o.Refusal, facts.WhyUnsafe())
 }
 
 // probe sets the label in a dry run. Nothing else shows that the API server calls the webhook for an object.
@@ -103,12 +108,18 @@ func (o *objects) probe(ctx context.Context, i int) {
 	}
 	answer := found.Metadata()
 	patch := fmt.Appendf(nil, `{"metadata":{"labels":{%q:%q}}}`, v1alpha1.KeptLabel, keep.Label(o.trigger.GetUID(), item.Object))
-	err := found.Client.Patch(ctx, answer, client.RawPatch(types.MergePatchType, patch), client.DryRunAll, client.FieldOwner(manager))
+	err := try(ctx, func() error {
+		return found.Client.Patch(ctx, answer, client.RawPatch(types.MergePatchType, patch), client.DryRunAll, client.FieldOwner(manager))
+	})
+	if err != nil && !reach.IsDenial(err) && !apierrors.IsNotFound(err) {
+		o.probeErrs[i] = fmt.Errorf("probe the webhook %s: %w", keep.Webhook, err)
+	}
 	switch {
 	case err != nil:
 		item.Failure = "the test of holdfast-injector has failed: " + reasonOf(err)
 	case answer.Labels[v1alpha1.KeptLabel] != keep.ProbeAnswer:
-		item.Failure = "the webhook " + keep.Webhook + " of holdfast-injector does not serve it; run holdfast doctor"
+		item.Failure = "the webhook " + keep.Webhook + " of holdfast-injector does not serve it. " +
+			"It serves only kinds that are known to be safe to label; if this is one, run holdfast doctor"
 	}
 }
 

@@ -35,6 +35,8 @@ type stage struct {
 
 	noInjector, noRight, standby bool
 	refusal                      string
+	forced                       bool
+	timeouts                     int // how many of the next probes time out
 
 	reads, probes, writes int
 	lastWrite             int    // the holder is dead after so many writes; 0: it lives
@@ -89,10 +91,14 @@ func (s *stage) object(name string) *unstructured.Unstructured {
 	return o
 }
 
+func (s *stage) reconcile() (ctrl.Result, error) {
+	k := &Keeper{Appliers: s, Client: s.client(), Live: s.client(), Now: time.Now}
+	return k.Reconcile(s.t.Context(), ctrl.Request{})
+}
+
 func (s *stage) pass() ctrl.Result {
 	s.t.Helper()
-	k := &Keeper{Appliers: s, Client: s.client(), Live: s.client(), Now: time.Now}
-	result, err := k.Reconcile(s.t.Context(), ctrl.Request{})
+	result, err := s.reconcile()
 	if err != nil && s.lastWrite == 0 {
 		s.t.Fatal(err)
 	}
@@ -112,7 +118,7 @@ func (s *stage) Get(_ context.Context, o v1alpha1.EditedObject) (*reach.Object, 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reads++
-	return &reach.Object{Live: s.object(o.Name), Client: s.client()}, nil
+	return &reach.Object{Live: s.object(o.Name), Client: s.client(), Forced: s.forced}, nil
 }
 
 func (s *stage) write(change func()) error {
@@ -151,6 +157,10 @@ func (s *stage) patchObject(_ context.Context, _ client.WithWatch, o client.Obje
 		return s.write(func() { s.labels[o.GetName()] = o.GetLabels()[v1alpha1.KeptLabel] })
 	}
 	s.probes++
+	if s.timeouts > 0 {
+		s.timeouts--
+		return apierrors.NewInternalError(fmt.Errorf("failed calling webhook %q: %w", keep.Webhook, context.DeadlineExceeded))
+	}
 	if !s.noInjector {
 		o.SetLabels(map[string]string{v1alpha1.KeptLabel: keep.ProbeAnswer})
 	}

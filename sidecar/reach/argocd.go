@@ -98,7 +98,7 @@ func (a *application) Get(ctx context.Context, o v1alpha1.EditedObject) (*Object
 	if err != nil {
 		return nil, err
 	}
-	found := &Object{Live: live, Client: a.client, Manager: writers.ArgoCD, Method: a.method(live)}
+	found := &Object{Live: live, Client: a.client, Manager: writers.ArgoCD, Method: a.method(live), Forced: a.hasOption(argocd.Force)}
 	self := v1alpha1.NamespacedReference{Namespace: a.app.Namespace, Name: a.app.Name}
 	tracker := a.project.trackerOf(live, o.ObjectReference)
 	switch {

@@ -94,7 +94,7 @@ func (a *kustomization) Get(ctx context.Context, o v1alpha1.EditedObject) (*Obje
 	if err != nil {
 		return nil, err
 	}
-	found := &Object{Live: live, Client: c, Manager: writers.KustomizeController, Method: ServerSide}
+	found := &Object{Live: live, Client: c, Manager: writers.KustomizeController, Method: ServerSide, Forced: a.k.Spec.Force}
 	m := tracking.Of(live)
 	listed := slices.Contains(ownership.Applied(a.k), o.ObjectReference)
 	if m.Kustomization == a.name() {

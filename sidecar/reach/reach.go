@@ -78,6 +78,9 @@ type Object struct {
 	Manager string // the field manager of that controller
 	Method  Method
 
+	// Forced is true if the spec of the Kustomization or Application lets that controller delete an object that it cannot update.
+	Forced bool
+
 	// Unclaimed is true if the applier does not have the object either, as after kubectl create.
 	Unclaimed bool
 }

@@ -95,6 +95,8 @@ func describe(found *Object, err error) string {
 		return "leaked"
 	case found.Unclaimed:
 		return "unclaimed"
+	case found.Forced:
+		return "forced"
 	}
 	return strings.TrimSpace(fmt.Sprint(found.Method, " ", found.Client.(world).user))
 }
@@ -116,6 +118,7 @@ live:
 		{"a user's copy", "kustomize-controller", "kubectl-create", "unclaimed"},
 		{"a creation", fluxLabels, "", "unclaimed"},
 		{"that of another Kustomization", "io/name: apps", "io/name: other", "refused"},
+		{"a Kustomization with force", "spec: {", "spec: {force: true, ", "forced"},
 		{"another uid", "uid: u}", "uid: v}", "gone"},
 		{"a kind in lower case", "{kind: Secret", "{kind: secret", "gone"},
 		{"a cluster-scoped object with a namespace", "Secret", "Node", "gone"},
@@ -135,6 +138,7 @@ live:
 `, []row{
 		{"with the release's account", "", "", "ServerSide b:helm"},
 		{"or else with the Kustomization's", "serviceAccountName: helm", "", "ServerSide a:tenant"},
+		{"the force of the Kustomization does not reach it", "serviceAccountName: tenant", "force: true", "ServerSide b:helm"},
 		{"patched client-side", "Apply", "Update", "HelmClientSide b:helm"},
 		{"after kubectl replace", labels, "labels: {}", "ServerSide b:helm"},
 		{"that of another release", "io/name: shop", "io/name: other", "refused"},
@@ -157,6 +161,7 @@ live:
 `, []row{
 		{"a tracked object", "", "", "ClientSide"},
 		{"an option of the Application", "syncPolicy: {", "syncPolicy: {syncOptions: [ServerSideApply=true]", "ServerSide"},
+		{"an Application with Force", "syncPolicy: {", "syncPolicy: {syncOptions: [Force=true]", "forced"},
 		{"an option of the object", "annotations: {", "annotations: {argocd.argoproj.io/sync-options: ServerSideApply=true, ", "ServerSide"},
 		{"impersonation", "data: {}", `data: {application.sync.impersonation.enabled: "true"}`, "ClientSide system:serviceaccount:a:sync"},
 		{"a user's copy", "b/web", "b/original", "unclaimed"},

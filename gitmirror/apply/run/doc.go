@@ -7,6 +7,7 @@
 //	plan.go, proof.go   Must the applier run at all?
 //	takeback.go         Does an undo, a revert or a closed pull request need a run of its own?
 //	pending.go          Can the run keep the fields of an edit that the branch lacks?
+//	unsafe.go           Could kept fields do harm, such as hide a rotated password?
 //	protection.go       If it cannot, does it skip the object, or does a push wait, as for a pull request?
 //	release.go          Does it upgrade an edited HelmRelease, or skip it?
 //	helmfields.go       Must edited fields be kept against helm-controller?

@@ -33,6 +33,8 @@ func (p Plan) needsKeepingAgainstHelm(edit ledger.Undeployed, next nextRun) bool
 		return !p.pushHasReplacedValue(edit)
 	case release == releasePushed: // the upgrade must be able to set what the push says
 		return false
+	case p.upgradeFillsVariable(edit, next):
+		return false
 	case edit.TakenBack(): // holdfast undo has restored the object, and the release still has the values of the edit
 		return edit.Restored
 	}

@@ -10,8 +10,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// These are all reasons why a run cannot keep the fields of an edit that is in review or cannot be pushed. The run must then skip
-// the object. If that is impossible too, as for a deletion or after a push to the object, skipOrBlock makes it wait.
+// These are all reasons why a run cannot keep the fields of an edit that is in review or cannot be pushed, apart from those
+// of keepIfSafe. The run must then skip the object. If that is impossible too, as for a deletion or after a push to the object,
+// skipOrBlock makes it wait.
 var (
 	cannotKeepWithoutSetting  = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
 	cannotKeepUnknownFields   = SkipObject.because("gitmirror does not know all edited fields of the live object")
@@ -39,7 +40,7 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 	unwritten, errUnwritten := p.seen.Git.Pushed(p.unwritten(), id)
 	later, errLater := p.seen.Git.Pushed(p.seen.after(edit.Base), id)
 	setLater := object.ChangedPaths(later)
-	keep := KeepFields.because("the edit cannot be pushed")
+	const cause = "the edit cannot be pushed"
 	switch {
 	case errUnwritten != nil, errLater != nil:
 		return cannotKeepUnknownPushes
@@ -49,9 +50,9 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 		return Nothing.because("the applier does not know the new object")
 	case edit.Document == nil:
 		isSetLater := func(field v1alpha1.UndoneField) bool { return setLater.Overlaps(object.PathOf(field)) }
-		return keep.keeping(slices.DeleteFunc(slices.Clone(edit.Fields), isSetLater))
+		return p.keepIfSafe(edit, slices.DeleteFunc(slices.Clone(edit.Fields), isSetLater), cause)
 	case !slices.ContainsFunc(object.ChangedPaths(edit.Values), setLater.Overlaps):
-		return keep.keeping(edit.Fields)
+		return p.keepIfSafe(edit, edit.Fields, cause)
 	case edit.Document.Kind == "ConfigMap":
 		return cannotKeepValuesText
 	}
@@ -61,7 +62,7 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 // judgeInReview decides whether a run that keeps the fields of an edit in review leaves the edit live, and applies all pushes.
 func (p Plan) judgeInReview(edit ledger.Undeployed) Verdict {
 	pending := edit.Pending
-	keep := KeepFields.because("the edit is in review")
+	const cause = "the edit is in review"
 	switch {
 	case !p.seen.KeepsFields():
 		return cannotKeepWithoutSetting
@@ -72,7 +73,7 @@ func (p Plan) judgeInReview(edit ledger.Undeployed) Verdict {
 	case edit.Document != nil && len(pending.Fields) > 0 && p.hidesPushedValue(edit):
 		return cannotKeepHiddenPush
 	case edit.Document != nil:
-		return keep
+		return p.keepIfSafe(edit, pending.Fields, cause)
 	}
 	id := object.Referred(edit.ObjectReference)
 	fields := object.PathsOf(pending.Fields)
@@ -94,7 +95,7 @@ func (p Plan) judgeInReview(edit ledger.Undeployed) Verdict {
 			return cannotKeepHiddenPush
 		}
 	}
-	return keep
+	return p.keepIfSafe(edit, pending.Fields, cause)
 }
 
 // replacesObject reports whether a pushed change adds, removes or renames the whole object.

@@ -25,6 +25,8 @@ type Protection struct {
 	Review *pullrequest.Request
 	// ReviewsKept is true if kept fields protect all edits in review, so that no pull request is in the way of the run.
 	ReviewsKept bool
+	// FallsBack is true if the last run has failed for its kept fields, so that the next one must skip their object, or wait.
+	FallsBack bool
 
 	verdicts []Verdict                // SkipObject or BlockRun, for each object that kept fields do not protect
 	blamed   v1alpha1.ObjectReference // the object that the Obstacle names
@@ -76,13 +78,17 @@ func (p Plan) protect(orders Orders) *Protection {
 		return &Protection{Keep: orders.reliedOn, ReviewsKept: true}
 	}
 
-	protection := &Protection{Keep: orders.reliedOn, ReviewsKept: reviewsKept}
+	protection := &Protection{Keep: orders.reliedOn, ReviewsKept: reviewsKept, FallsBack: slices.ContainsFunc(p.seen.Edits, p.wasRejected)}
 	pushed, err := p.pushedAmong(unkept, pending.reviews.Arrivals)
 	for i := range unkept {
 		o := &unkept[i]
 		o.pushed = slices.Contains(pushed, o.id)
 		o.losesGenerated = slices.Contains(losing, o.id.Reference())
+		notKept := o.verdict
 		o.verdict = p.skipOrBlock(*o, len(unkept), err)
+		if o.verdict.Action == BlockRun && notKept.unsafe {
+			o.verdict.Cause += ", and " + notKept.Cause
+		}
 		o.verdict.edit.ObjectReference = o.id.Reference()
 		protection.verdicts = append(protection.verdicts, o.verdict)
 		if o.verdict.Action == SkipObject {

@@ -44,6 +44,8 @@ type Verdict struct {
 	Cause  string // words for the log and for status.obstacle; never empty
 
 	edit ledger.Undeployed
+	// unsafe is true if the Cause says what harm kept fields could do. The user needs that too if the run must wait.
+	unsafe bool
 	// kept are the fields for status.keep. Other actions than KeepFields can have some, because helm-controller writes objects
 	// between the runs too.
 	kept []v1alpha1.UndoneField

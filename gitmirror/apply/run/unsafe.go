@@ -1,0 +1,105 @@
+package run
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/keep"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
+)
+
+// internal/keep/safe.go says when kept fields could do harm. This file gathers the facts for it that only gitmirror has.
+
+// keepIfSafe returns a verdict that keeps fields of a pending edit for a cause, or SkipObject if they could do harm.
+func (p Plan) keepIfSafe(edit ledger.Undeployed, fields []v1alpha1.UndoneField, cause string) Verdict {
+	if len(fields) == 0 {
+		return KeepFields.because(cause)
+	}
+	manifest, err := p.seen.atTip(edit.InGit())
+	if err != nil && p.seen.substitution() != "" {
+		return cannotKeepUnknownPushes
+	}
+	facts := keep.Facts{
+		Forced:       edit.Document == nil && keep.AsksForForce(&unstructured.Unstructured{Object: manifest}),
+		WithVariable: p.withVariable(edit, fields, manifest),
+	}
+	if p.wasRejected(edit) {
+		pushed, _ := p.seen.Git.Pushed(p.unwritten(), object.Referred(edit.InGit())) // without them, the message names only the edit
+		facts.Rejected, facts.Pushed = object.PathsOf(fields), object.ChangedPaths(pushed)
+	}
+	why := facts.WhyUnsafe()
+	if why == "" {
+		return KeepFields.because(cause).keeping(fields)
+	}
+	verdict := SkipObject.because("its edited fields are not kept: " + why)
+	verdict.unsafe = true
+	return verdict
+}
+
+// substitution returns whether Flux fills variables in the manifests.
+func (s Seen) substitution() v1alpha1.Substitution {
+	if s.Status.Source == nil {
+		return ""
+	}
+	return s.Status.Source.Substitution
+}
+
+// withVariable returns those of the fields in which Flux fills a variable. For a Helm edit, it looks at the edited values instead.
+// manifest is the document of the edit at the tip, and may be nil.
+func (p Plan) withVariable(edit ledger.Undeployed, fields []v1alpha1.UndoneField, manifest map[string]any) (paths object.Paths) {
+	if postbuild.SubstitutionOf(p.seen.substitution(), manifest) == "" {
+		return nil
+	}
+	var texts []object.Change
+	for _, leaf := range object.LeavesOf(nil, manifest) {
+		texts = append(texts, object.Change{Path: leaf.Path, Value: leaf.Text})
+	}
+	edited := object.PathsOf(fields)
+	if edit.Document != nil {
+		texts = ledger.ValueChanges(texts...)
+		edited = object.ChangedPaths(slices.Concat(edit.Pending.Values, ledger.ValueChanges(edit.Values...)))
+	}
+	for _, text := range texts {
+		if edited.Overlaps(text.Path) && object.ContainsVariable(text.Value) {
+			paths = append(paths, text.Path)
+		}
+	}
+	return paths
+}
+
+// wasRejected reports whether the last run has kept fields of an edit's object, and has failed because the API server found
+// that object invalid. It reports false once another run may end otherwise: after a commit, an edit of the object or a new spec,
+// and for holdfast apply.
+func (p Plan) wasRejected(edit ledger.Undeployed) bool {
+	st := p.seen.Status
+	last := st.Operation
+	if last.InFlight() && len(st.History) > 0 { // the run without the kept fields must not get them back
+		last = &st.History[0]
+	}
+	switch {
+	case last == nil, last.Phase != v1alpha1.OperationFailed, last.FinishedAt == nil:
+		return false
+	case !slices.Contains(last.Keep, edit.ObjectReference), !keep.SaysInvalid(last.Message, edit.ObjectReference):
+		return false
+	case st.Due == v1alpha1.ApplySpecChanged, st.ClearanceRequest != nil, last.Commit != p.seen.Commits.To:
+		return false
+	}
+	return !slices.ContainsFunc(p.seen.Edits, func(other ledger.Undeployed) bool {
+		return other.UID == edit.UID && other.Since.After(last.FinishedAt.Time)
+	})
+}
+
+// upgradeFillsVariable reports whether the next run deploys the values of a committed Helm edit, and one of them has a variable.
+// The upgrade must be able to set the field then, because the variable may have a new value.
+func (p Plan) upgradeFillsVariable(edit ledger.Undeployed, next nextRun) bool {
+	skipped := next.request != nil && edit.IsIn(next.request.Spare)
+	if !isOnBranch(edit) || skipped || p.seen.substitution() == "" {
+		return false
+	}
+	manifest, _ := p.seen.atTip(edit.InGit())
+	return len(p.withVariable(edit, edit.Fields, manifest)) > 0
+}

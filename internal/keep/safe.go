@@ -1,0 +1,86 @@
+package keep
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// Facts are what one program knows about an object with edited fields. The holder and the injector see the live object, and
+// gitmirror sees Git and the last run. Each leaves the other facts empty.
+type Facts struct {
+	Kind   schema.GroupKind
+	PartOf string // the label app.kubernetes.io/part-of
+	Forced bool   // the applier deletes the object and creates it again if it cannot update it
+
+	// WithVariable are the edited fields or Helm values in which Flux fills a variable.
+	WithVariable object.Paths
+
+	// Rejected are the fields that a run has kept, if the API server has then found the object invalid. Pushed are the fields
+	// that this run had to change.
+	Rejected, Pushed object.Paths
+}
+
+// FactsOf returns the facts that a live object shows.
+func FactsOf(kind schema.GroupKind, live *unstructured.Unstructured) Facts {
+	return Facts{Kind: kind, PartOf: live.GetLabels()["app.kubernetes.io/part-of"], Forced: AsksForForce(live)}
+}
+
+// WhyUnsafe returns why kept fields could do harm, or "". A run must then skip the object, or wait.
+//
+// One more rule is in the chart, because the API server must know it: the webhook serves only kinds that are safe to label.
+// The holder's probe finds that out, so no other object gets the label.
+func (f Facts) WhyUnsafe() string {
+	switch {
+	case f.Kind == schema.GroupKind{Kind: "Secret"}:
+		return "the injector never sees a Secret"
+	case f.Kind.Group == v1alpha1.GroupVersion.Group, slices.Contains([]string{"holdfast", "flux", "argocd"}, f.PartOf):
+		return "it is a part of Holdfast, Flux or Argo CD" // an applier must be able to repair the injector and itself
+	case f.Forced: // a kept request above a pushed limit is enough to make a Deployment invalid
+		return "its applier has force on, and may delete it if a kept field does not fit a push"
+	case len(f.WithVariable) > 0: // a rotated password would not arrive, although the run succeeds
+		return fmt.Sprintf("%s has a variable, and a kept field would hide its new value", listed(f.WithVariable))
+	case len(f.Rejected) > 0 && len(f.Pushed) > 0:
+		return fmt.Sprintf("the API server rejects the object with the edited %s and the pushed %s", listed(f.Rejected), listed(f.Pushed))
+	case len(f.Rejected) > 0:
+		return "the API server rejects the object with the edited " + listed(f.Rejected)
+	}
+	return ""
+}
+
+// maxListed is how many fields a message names in one list.
+const maxListed = 4
+
+func listed(paths object.Paths) string {
+	names := slices.Compact(slices.Sorted(slices.Values(paths.Names())))
+	if len(names) > maxListed {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
+	}
+	return strings.Join(names, ", ")
+}
+
+// AsksForForce reports whether a manifest or a live object lets Flux or Argo CD delete the object and create it again.
+func AsksForForce(o *unstructured.Unstructured) bool {
+	const fluxForce = "kustomize.toolkit.fluxcd.io/force"
+	return strings.EqualFold(o.GetLabels()[fluxForce], "enabled") || strings.EqualFold(o.GetAnnotations()[fluxForce], "enabled") ||
+		argocd.HasOption(o, argocd.Force)
+}
+
+// SaysInvalid reports whether the message of a failed run says that the API server has found an object invalid. The appliers
+// report that only in words. Flux names the namespace, and Argo CD passes on the API server's text, which lacks it.
+func SaysInvalid(message string, o v1alpha1.ObjectReference) bool {
+	const fluxStep = " dry-run failed (Invalid)"
+	words := fmt.Sprintf("%s %q is invalid", schema.GroupKind{Group: o.Group, Kind: o.Kind}, o.Name)
+	if strings.Contains(message, fluxStep) {
+		words = path.Join(o.Kind, o.Namespace, o.Name) + fluxStep
+	}
+	return strings.Contains(" "+message, " "+words)
+}
