@@ -184,6 +184,33 @@ var _ = Describe("Kept fields", Label("badday"), func() {
 		Expect(s.field(ctx, keptStatePath)).To(Equal("5 DEBUG registry.example/web:2.0"))
 	})
 
+	It("make a push wait that they do not fit, and get no object deleted under force", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
+		s := newKeptSite(ctx, scene.Options{Name: "kept-invalid"}, "")
+		kubectl(ctx, cluster.Alice, "-n", s.Name, "patch", "deployment/web", "-p", `{"spec":{"minReadySeconds":100}}`)
+		Expect(s.Await(ctx, "the edit is listed", func(ctx context.Context) (bool, string, error) {
+			trigger, err := s.AnyTrigger(ctx)
+			listed := fmt.Sprint(trigger.Reported().Keep)
+			return strings.Contains(listed, "minReadySeconds"), listed, err
+		})).To(Succeed())
+		const state = "{.metadata.uid} {.spec.minReadySeconds}"
+		edited := s.field(ctx, state)
+
+		By("the API server wants a deadline above minReadySeconds")
+		web := strings.Replace(scene.Web(s.Name)["apps/web.yaml"], "spec:\n", "spec:\n  progressDeadlineSeconds: 50\n", 1)
+		push(ctx, s.Team, "Fail sooner", map[string]string{"apps/web.yaml": web})
+		Expect(s.Await(ctx, "the push waits", func(ctx context.Context) (bool, string, error) {
+			trigger, err := s.AnyTrigger(ctx)
+			obstacle := fmt.Sprint(trigger.Reported().Obstacle)
+			namesBoth := strings.Contains(obstacle, "spec.minReadySeconds") && strings.Contains(obstacle, "the pushed spec.progressDeadlineSeconds")
+			return namesBoth, obstacle + scene.Say(trigger), err
+		})).To(Succeed())
+
+		By("force takes the label away, and the push still waits")
+		patched(ctx, cluster.FluxNamespace, "kustomization", s.Name, `{"spec":{"force":true}}`)
+		Expect(s.AwaitEvent(ctx, v1alpha1.ReasonNotKept, "web")).To(ContainSubstring("has force on"))
+		Expect(s.field(ctx, state+keptLabelPath)).To(Equal(edited))
+	})
+
 	It("follow no forged record, and end with a release without a holder", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
 		s := newKeptSite(ctx, scene.Options{Name: "kept-forged"}, "")
 		Expect(world.StopHolder(false)).To(Succeed())
