@@ -30,6 +30,11 @@ func (p Plan) keepIfSafe(edit ledger.Undeployed, fields []v1alpha1.UndoneField, 
 	if p.wasRejected(edit) {
 		pushed, _ := p.seen.Git.Pushed(p.unwritten(), object.Referred(edit.InGit())) // without them, the message names only the edit
 		facts.Rejected, facts.Pushed = object.PathsOf(fields), object.ChangedPaths(pushed)
+		for _, other := range p.seen.Edits { // any edit of the object may be the cause
+			if other.UID == edit.UID && isPending(other) {
+				facts.Rejected = append(facts.Rejected, object.PathsOf(other.Fields)...)
+			}
+		}
 	}
 	why := facts.WhyUnsafe()
 	if why == "" {

@@ -94,7 +94,8 @@ func TestARunFallsBackIfTheAPIServerRejectsAnObjectWithKeptFields(t *testing.T) 
 	)
 	for _, row := range []struct{ says, before, message, after, want string }{
 		{"the push waits, and both fields are named", pushed, ofFlux, "", waits},
-		{"the same holds for an edit that cannot be pushed", "stuck web; push web a: z", ofFlux, "", waits},
+		{"the fields of all edits are named", "propose web b; propose web c; push web a: z", ofFlux, "", "the edited data.b, data.c and"},
+		{"the push waits for an edit that cannot be pushed", "stuck web; push web a: z", ofFlux, "", waits},
 		{"the message of a Kustomization with secrets is enough", pushed, withSecrets, "", waits},
 		{"the message of Argo CD is enough", pushed, ofArgoCD, "", waits},
 		{"an object that no push changes is skipped", "propose web b; push db", ofFlux, "", "skip"},
