@@ -74,7 +74,7 @@ func (o observed) edits() run.Seen {
 		Proven:     o.memory.proof,
 		Edits:      o.targets.edits,
 		TakeBacks:  o.targets.takeBacks,
-		Asked:      o.targets.deploys,
+		UserWaits:  o.targets.deploys,
 		Targets:    o.targets.all,
 		MustWait:   isPushing || o.branch.Suspended,
 		Overdue:    o.branch.Stuck,

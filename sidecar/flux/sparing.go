@@ -15,7 +15,7 @@ import (
 
 // A run spares an object by skipping it. SkipObject in gitmirror/apply/run/verdict.go lists the causes.
 // The holder records the objects, marks them, resumes the Kustomization, and
-// removes the marks before the verdict. gitmirror has judged only one commit, so the source stays still, as for a gated run.
+// removes the marks before it records the result. gitmirror has judged only one commit, so the source stays still, as for a gated run.
 // docs/adr/0016-sparing.md has the reasons.
 
 // sparing returns the record for the edited objects. Flux neither applies nor prunes those that it has never applied.
@@ -169,7 +169,7 @@ func (s State) unmarkFailed(why string) hold.Action {
 	return s.Await(op)
 }
 
-// skipped returns the end of the verdict's message. It is empty if op spares nothing.
+// skipped returns the end of the message with the operation's result. It is empty if op spares nothing.
 func (s State) skipped(op v1alpha1.Operation) string {
 	if op.Sparing == nil || len(op.Sparing.Objects) == 0 {
 		return ""

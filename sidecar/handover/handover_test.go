@@ -147,7 +147,7 @@ func TestFinishDeletes(t *testing.T) {
 	}{
 		{"a new object", func(*stage) {}, deleted, ""},
 		{"in a lent namespace", lentTo("a"), deleted, ""},
-		{"an old object in review", func(s *stage) { s.limits.LastRun, s.limits.Reviewed = later, true }, deleted, ""},
+		{"an old object in review", func(s *stage) { s.limits.LastRun, s.limits.UsesPullRequests = later, true }, deleted, ""},
 		{"no old object", func(s *stage) { s.limits.LastRun = later }, "", "older"},
 		{"not in another team's namespace", lentTo("c"), "", "not granted"},
 		{"no object of the applier", func(s *stage) { s.object.Unclaimed = false }, "", ""},

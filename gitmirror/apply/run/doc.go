@@ -1,7 +1,8 @@
 // Package run decides what a run does with each edit. A run is one apply of a Kustomization, or one sync of an Application.
 // gitmirror/apply decides when to ask for a run, and the holder performs it.
 //
-// Begin with verdict.go, where each edit gets an Action and a cause: why a run keeps, skips or deletes an object.
+// Begin with verdict.go, where each edit gets an Action and a cause: why a run keeps, skips or deletes an object. If a committed
+// edit has started no run at all, begin with isTipLive in plan.go.
 // These files have the details:
 //
 //	plan.go, proof.go   Must the applier run at all?

@@ -38,7 +38,7 @@ func (p Plan) Orders(ask *v1alpha1.ApplyRequest, clearance *v1alpha1.Clearance, 
 	orders := p.standing
 	switch {
 	case request != nil && !request.NoRun && st.AtRest != nil:
-		next := nextRun{request: request, skipped: request.Spare, onlyEdits: onlyEdits, handsOver: p.seen.RemovesOnTakeBack(), cleared: cleared}
+		next := nextRun{request: request, skipped: request.Spare, onlyEdits: onlyEdits, isNew: true, cleared: cleared}
 		verdicts := p.judgeAll(next)
 		request.HandOver = p.handedObjects(verdicts)
 		if len(request.HandOver) > 0 && slices.ContainsFunc(p.seen.Edits, revertNeedsHolder) {
@@ -53,7 +53,7 @@ func (p Plan) Orders(ask *v1alpha1.ApplyRequest, clearance *v1alpha1.Clearance, 
 	orders.Request = request
 	orders.Clearance = clearance.DeepCopy()
 	if cleared && clearance != st.Clearance {
-		verdicts := p.judgeAll(nextRun{skipped: clearance.Spare, handsOver: p.seen.RemovesOnTakeBack(), cleared: true})
+		verdicts := p.judgeAll(nextRun{skipped: clearance.Spare, isNew: true, cleared: true})
 		orders.Clearance.HandOver = cluster.HandOver(p.handedObjects(verdicts))
 	}
 	if p.seen.Blind || p.seen.Commits.To == "" { // the last list may have edits that gitmirror does not know yet

@@ -11,8 +11,8 @@ import (
 )
 
 // These are all reasons why a run cannot keep the fields of an edit that is in review or cannot be pushed, apart from those
-// of keepIfSafe. The run must then skip the object. If that is impossible too, as for a deletion or after a push to the object,
-// skipOrBlock makes it wait.
+// of keepIfSafe. SkipObject is only the next thing to try. If the run cannot skip the object either, skipOrBlock makes it wait.
+// That is always so for a deletion, and after a push to the object.
 var (
 	cannotKeepWithoutSetting  = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
 	cannotKeepUnknownFields   = SkipObject.because("gitmirror does not know all edited fields of the live object")

@@ -12,7 +12,8 @@ type Plan struct {
 	Proof Proof
 	// SameAs is the applied commit if the applier reads the same files at the tip, and else "".
 	SameAs string
-	// LiveSince is the commit of the last run if the tip needs no run, because only live edits have followed. Else it is "".
+	// LiveSince is the hash of the last run's commit if the tip needs no run, because only live edits have followed. Else it is "".
+	// gitmirror/apply then makes a request with noRun, and the edits get the state NotDeployed. See isTipLive.
 	LiveSince string
 	// TooManyUndeployed is true if the edits need a run, because a status cannot list more of them.
 	TooManyUndeployed bool
@@ -52,7 +53,11 @@ func Decide(s Seen) Plan {
 }
 
 // isTipLive reports whether the cluster has the tip without a run. Example: alice has scaled a Deployment, and her commit is the
-// only one since the last run.
+// only one since the last run. So her commit starts no run, and her edit waits for the next one. That run comes when:
+//   - a push follows, or an edit that needs a run to take effect, such as one that changes a generator's hash (proof.go);
+//   - an edit is taken back, or an apply has undone one (needsRun);
+//   - a user asks for it, or the status has no room for more edits (editsMayWait);
+//   - the holder reports in status.due that the applier would run alone: for a changed spec, a dependent or drift correction.
 func (p Plan) isTipLive() bool {
 	op := p.seen.Status.Operation
 	if op != nil && op.Phase != v1alpha1.OperationSucceeded && op.Retry == nil { // without Holdfast, the applier would try again
@@ -63,7 +68,7 @@ func (p Plan) isTipLive() bool {
 
 // editsMayWait reports whether committed edits may stay NotDeployed until something else causes a run.
 func (p Plan) editsMayWait() bool {
-	return p.seen.RunsOnlyIfNeeded() && !p.TooManyUndeployed && !p.seen.Asked
+	return p.seen.RunsOnlyIfNeeded() && !p.TooManyUndeployed && !p.seen.UserWaits
 }
 
 // Owed reports whether the newest request has left edits undeployed that need a run now. Example: a run has skipped an edited

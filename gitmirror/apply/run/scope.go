@@ -81,7 +81,7 @@ func (p Plan) objectsIfOnlyEdits(reason v1alpha1.ApplyReason, skipped []v1alpha1
 	commits := p.unwritten()
 	commits.WithEffects = true
 	reasonsOfEdits := []v1alpha1.ApplyReason{v1alpha1.ApplyPublish, v1alpha1.ApplyRefusal, v1alpha1.ApplyDependency}
-	hasOtherCause := !slices.Contains(reasonsOfEdits, reason) || p.seen.Status.Due == v1alpha1.ApplySpecChanged || p.seen.Asked
+	hasOtherCause := !slices.Contains(reasonsOfEdits, reason) || p.seen.Status.Due == v1alpha1.ApplySpecChanged || p.seen.UserWaits
 	if !p.seen.RunsOnlyIfNeeded() || hasOtherCause || !p.seen.Git.AreEdits(commits) {
 		return nil
 	}

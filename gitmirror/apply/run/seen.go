@@ -28,7 +28,7 @@ type Seen struct {
 	// These are of the GitTargets that bind the trigger.
 	Edits     []ledger.Undeployed // the edits that no run has dealt with
 	TakeBacks TakeBacks           // Decide adds those that follow from Edits and from merges
-	Asked     bool                // a user waits for a run, as after holdfast save --apply
+	UserWaits bool                // a user waits for a run, as after holdfast save --apply
 
 	// These are of all GitTargets whose edits a run could undo, also those of other teams.
 	Targets    []target.Report

@@ -17,12 +17,14 @@ const (
 	// KeepFields means that the run writes the object, and the injector keeps the edited fields. status.keep names them.
 	KeepFields Action = "KeepFields"
 	// SkipObject means that the run does not write the object. Only Flux can do that, and the API calls it sparing.
-	// status.operation.sparing names the objects, and gitmirror's log line "apply requested" has the causes. There are three:
-	//   - An edit is in review or cannot be pushed, and its fields cannot be kept. The top of pending.go lists why not.
-	//   - Only edits have changed the values of a HelmRelease, and an edit starts no upgrade. The run skips the ConfigMap with
-	//     these values, or the HelmRelease itself unless the injector keeps its spec.values.
-	//   - Only edits cause the run, so it leaves each other object alone that a person has changed, such as a patched Secret.
-	//     These objects get no verdict. The request says spareChanged, and the holder finds them by their field managers.
+	// status.operation.sparing names the objects, and gitmirror's log line "apply requested" has the causes. There are three,
+	// and one file decides each:
+	//   - pending.go: an edit is in review or cannot be pushed, and its fields cannot be kept. For example, the injector is down,
+	//     or kept fields could do harm because the applier has force on.
+	//   - release.go: only edits have changed the values of a HelmRelease, and an edit starts no upgrade. The run skips the
+	//     ConfigMap with these values, or the HelmRelease itself unless the injector keeps its spec.values.
+	//   - scope.go: only edits cause the run, so it leaves each other object alone that a person has changed, such as a patched
+	//     Secret. These objects get no verdict. The request says spareChanged, and the holder finds them by their field managers.
 	SkipObject Action = "SkipObject"
 	// BlockRun means that the run would undo the edit, and so must wait. status.obstacle has the cause, and
 	// skipOrBlock in protection.go has the cases.
@@ -65,15 +67,15 @@ type nextRun struct {
 	request   *v1alpha1.ApplyRequest     // the newest request; may be nil
 	skipped   []v1alpha1.ObjectReference // the objects that protection.go and release.go leave out
 	onlyEdits bool                       // only edits or their take-back cause the run, so it leaves other hot-fixes alone
-	handsOver bool                       // the run is new, and the trigger has onTakeBack: Remove
+	isNew     bool                       // gitmirror is about to ask for the run, or to let holdfast apply go on
 	cleared   bool                       // gitmirror lets holdfast apply or a hand-back go on
 }
 
 // judge returns what a run does with an edit. The first case that matches wins.
 //
 // The first two cases are for pending edits: they are live, and the branch lacks them. Such an edit gets the mildest action
-// that protects it: KeepFields, then SkipObject, then BlockRun. The last step concerns all edits of an object together, so
-// skipOrBlock in protection.go takes it.
+// that protects it: KeepFields, then SkipObject, then BlockRun. judge never returns BlockRun. skipOrBlock in protection.go turns
+// SkipObject into BlockRun if the object cannot be skipped, because that depends on all edits of the object together.
 func (p Plan) judge(edit ledger.Undeployed, next nextRun) Verdict {
 	switch {
 	case cannotBePushed(edit):
@@ -92,8 +94,10 @@ func (p Plan) judge(edit ledger.Undeployed, next nextRun) Verdict {
 	case edit.IsIn(next.skipped):
 		return SkipObject.because("the run skips the object for another edit")
 
-	case !next.handsOver:
+	case !p.seen.RemovesOnTakeBack():
 		return Nothing.because("a hand-over or a deletion needs onTakeBack: Remove")
+	case !next.isNew:
+		return Nothing.because("gitmirror asks for no new run")
 	case edit.UID == "":
 		return Nothing.because("gitmirror does not see the object")
 	case isOnBranch(edit):

@@ -200,7 +200,7 @@ func (w *world) run(failure string) {
 func (w *world) seen() run.Seen {
 	return run.Seen{
 		Settings: binding.Settings{OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields},
-		ArgoCD:   w.argoCD, Asked: w.asked,
+		ArgoCD:   w.argoCD, UserWaits: w.asked,
 		Status: &w.status, Git: w.git, Proven: w.proof, Commits: run.Range{To: w.tip, Listed: w.ledger.Listed()},
 		Edits: append(w.ledger.Undeployed(ledger.Copies(w.ledger.In(v1alpha1.EditRefused))), w.ledger.UnpushedAtRisk(w.tip)...),
 	}

@@ -62,7 +62,7 @@ func IsKubectl(manager string) bool { return strings.HasPrefix(manager, "kubectl
 var programNames = regexp.MustCompile(`(?i)controller|operator|autoscaler|^(kube-|cert-manager|vpa-)|^(manager|helm|k3s|kubelet|reloader)$`)
 
 // IsPerson guesses whether a field manager is a person's tool. For example, vpa-updater is not. An unknown name counts as a
-// person's, because consoles and scripts have all kinds of names.
+// person's, because consoles and scripts have all kinds of names. capture.IsPerson in gitmirror judges a username instead.
 //
 // The guess is for fields that are found on an object later: changes from before a hold, and hot-fixes that a run leaves alone.
 // A write that gitmirror watches is judged by its account instead, and is an edit unless it comes from Kubernetes, an applier,

@@ -20,8 +20,8 @@ type Limits struct {
 	// LastRun is when the last earlier run began that applied all its objects. It is zero if there was none.
 	LastRun time.Time
 
-	// Reviewed is true if a GitTarget of the trigger opens pull requests. A creation in review outlasts runs.
-	Reviewed bool
+	// UsesPullRequests is true if a GitTarget of the trigger opens pull requests. A creation in review outlasts runs.
+	UsesPullRequests bool
 }
 
 // Grants reports whether the team may mirror a namespace.
@@ -72,7 +72,7 @@ func (l Limits) WhyStays(o v1alpha1.EditedObject, live *unstructured.Unstructure
 		return "a label or an annotation forbids pruning"
 	case len(live.GetOwnerReferences()) > 0:
 		return "another object owns it"
-	case !l.Reviewed && live.GetCreationTimestamp().Unix() < l.LastRun.Unix():
+	case !l.UsesPullRequests && live.GetCreationTimestamp().Unix() < l.LastRun.Unix():
 		return "it is older than the last run"
 	}
 	return ""
