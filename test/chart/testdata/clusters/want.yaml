@@ -1384,12 +1384,28 @@ webhooks:
       matchExpressions:
         - {key: holdfast.dev/kept, operator: Exists}
         - {key: app.kubernetes.io/part-of, operator: NotIn, values: [holdfast, flux, argocd]}
+    # These kinds are safe to label, because no controller copies their labels into a pod template. Strimzi does so for a Kafka, and
+    # restarts its brokers. The holder labels no other kind, because its probe gets no answer.
+    # GKE Autopilot refuses a rule with a wildcard as its group and resource.
     rules:
-      - apiGroups: ["*"]
-        apiVersions: ["*"]
-        operations: [UPDATE]
-        resources: ["*"]
-        scope: "*"
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [""], resources: [configmaps, limitranges, namespaces, persistentvolumeclaims, pods, resourcequotas, serviceaccounts, services]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [apps], resources: [daemonsets, deployments, replicasets, statefulsets]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [autoscaling], resources: [horizontalpodautoscalers]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [batch], resources: [cronjobs, jobs]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [policy], resources: [poddisruptionbudgets]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [networking.k8s.io], resources: [ingressclasses, ingresses, networkpolicies]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [rbac.authorization.k8s.io], resources: [clusterrolebindings, clusterroles, rolebindings, roles]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [scheduling.k8s.io], resources: [priorityclasses]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [storage.k8s.io], resources: [storageclasses]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [buckets, gitrepositories, helmrepositories, ocirepositories]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [cert-manager.io], resources: [certificates, clusterissuers, issuers]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [route.openshift.io], resources: [routes]}
     matchConditions:
       - name: not-a-secret
         expression: request.kind.kind != 'Secret'
