@@ -11,7 +11,8 @@ const (
 	// ApplyManual: a user asked for it with the annotation holdfast.dev/requestedAt on the trigger.
 	ApplyManual ApplyReason = "Manual"
 
-	// ApplyRepair: an apply has undone a live edit that is in Git. This apply brings the edit back.
+	// ApplyRepair: an apply has undone a live edit that is in Git, or the cluster has gone back to an earlier state. This apply
+	// brings the edit back.
 	ApplyRepair ApplyReason = "Repair"
 
 	// ApplyRefusal: a live edit cannot be written to Git, and spec.onRefusal of its GitTarget is Reapply. Or a user has
@@ -47,7 +48,7 @@ func (r ApplyReason) ChangesLive() bool { return r == ApplyRepair || r == ApplyR
 func (r ApplyReason) Explained() string {
 	meaning := map[ApplyReason]string{
 		ApplyManual:        "a user asked for it",
-		ApplyRepair:        "it brings back an edit that an apply has undone",
+		ApplyRepair:        "it brings back an edit that an apply or a restore has undone",
 		ApplyRefusal:       "it takes back an edit that was refused, or that a user has undone or dropped",
 		ApplyForeignCommit: "a new commit was pushed by others",
 		ApplyPublish:       "gitmirror pushed live edits",
