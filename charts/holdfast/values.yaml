@@ -92,9 +92,12 @@ injector:
   port: 10250
   # -- Keep one replica running while nodes are drained.
   podDisruptionBudget: true
-  # -- Install the webhook that keeps edited fields for triggers with `pendingEdits: KeepFields`. Without it,
-  # runs skip edited objects, or wait.
+  # -- Install the webhook that keeps edited fields for triggers with `pendingEdits: KeepFields`. Without it, runs skip
+  # edited objects, or wait.
   keepFields: true
+  # -- Further kinds whose edited fields are kept, such as `{group: keda.sh, resource: scaledobjects}`. Such an object gets a
+  # label, so list no kind whose operator copies labels to pods.
+  keepResources: []
   # -- Deprecated. Evicts pods that should have a holder and have none, and gives the injector the right to evict pods.
   restartMissing: false
   # -- Additional flags, as `--name=value`.

@@ -19,7 +19,8 @@ import (
 )
 
 // Finish performs the step Sweep of an operation. It deletes the objects whose creation is taken back, and forces the upgrades that
-// the run has not caused. Call it only if the run has applied its objects. token is the operation's, so a second call forces no second upgrade.
+// the run has not caused. Call it only if the run has applied its objects. token is the operation's, so a second call forces
+// no second upgrade.
 //
 // After an error, call it again or give up: the messages also name the objects that failed.
 func (r Run) Finish(ctx context.Context, record v1alpha1.HandOver, token string) (messages []string, _ error) {

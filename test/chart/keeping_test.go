@@ -11,7 +11,8 @@ import (
 // The holder labels no object for which the webhook does not answer its probe.
 func TestTheWebhookForEditedFieldsServesOnlyKindsThatAreSafeToLabel(t *testing.T) {
 	var configuration admissionv1.MutatingWebhookConfiguration
-	rendered := find(t, mustRender(t, nil, install), "MutatingWebhookConfiguration", "holdfast-injector")
+	further := values{"injector": map[string]any{"keepResources": []any{map[string]any{"group": "keda.sh", "resource": "scaledobjects"}}}}
+	rendered := find(t, mustRender(t, further, install), "MutatingWebhookConfiguration", "holdfast-injector")
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(rendered.Object, &configuration); err != nil {
 		t.Fatal(err)
 	}
@@ -26,6 +27,7 @@ func TestTheWebhookForEditedFieldsServesOnlyKindsThatAreSafeToLabel(t *testing.T
 		{"apps", "deployments", true},
 		{"helm.toolkit.fluxcd.io", "helmreleases", true},
 		{"argoproj.io", "applications", true},
+		{"keda.sh", "scaledobjects", true},
 		{"", "secrets", false},
 		{"kafka.strimzi.io", "kafkas", false},
 	} {

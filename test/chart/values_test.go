@@ -121,6 +121,7 @@ var others = map[string]any{
 	"uninstall.resources":                     map[string]any{"limits": map[string]any{"memory": "777Mi"}},
 	"injector.affinity":                       map[string]any{"podAffinity": map[string]any{}},
 	"gitmirror.affinity":                      map[string]any{"podAffinity": map[string]any{}},
+	"injector.keepResources":                  []any{map[string]any{"group": "keda.sh", "resource": "scaledobjects"}},
 	"injector.topologySpreadConstraints":      []any{},
 }
 

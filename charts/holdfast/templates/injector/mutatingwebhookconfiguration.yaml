@@ -88,6 +88,9 @@ webhooks:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [route.openshift.io], resources: [routes]}
+      {{- range .Values.injector.keepResources }}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [{{ .group | quote }}], resources: [{{ .resource | quote }}]}
+      {{- end }}
     matchConditions:
       - name: not-a-secret
         expression: request.kind.kind != 'Secret'
