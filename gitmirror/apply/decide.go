@@ -90,7 +90,7 @@ type Seen struct {
 	LiveSince string // the commit of the last run, if the cluster has the tip already
 	Owed      bool   // the newest request has left edits undeployed that need a run now
 
-	Protection      *run.Protection // nil unless edits are in hand or in review, and none of them can be pushed
+	Protection      *run.Protection // nil unless an edit is in review or cannot be pushed
 	NotSpared       bool            // the holder could not spare the objects of the newest answered request
 	ManualNotSpared bool            // the same for a user's request
 }

@@ -36,8 +36,8 @@ func FactsOf(kind schema.GroupKind, live *unstructured.Unstructured) Facts {
 
 // WhyUnsafe returns why kept fields could do harm, or "". A run must then skip the object, or wait.
 //
-// One more rule is in the chart, because the API server must know it: the webhook serves only kinds that are safe to label.
-// The holder's probe finds that out, so no other object gets the label.
+// One more rule is in charts/holdfast/templates/injector/mutatingwebhookconfiguration.yaml, because the API server must know it:
+// the webhook serves only kinds that are safe to label. The holder's probe finds that out, so no other object gets the label.
 func (f Facts) WhyUnsafe() string {
 	switch {
 	case f.Kind == schema.GroupKind{Kind: "Secret"}:

@@ -13,7 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-// A run spares an object by skipping it. SkipObject in gitmirror/apply/run/verdict.go lists the causes.
+// A run spares an object by skipping it. gitmirror/apply/run/skip.go lists the causes.
 // The holder records the objects, marks them, resumes the Kustomization, and
 // removes the marks before it records the result. gitmirror has judged only one commit, so the source stays still, as for a gated run.
 // docs/adr/0016-sparing.md has the reasons.

@@ -9,7 +9,8 @@
 //	takeback.go         Does an undo, a revert or a closed pull request need a run of its own?
 //	pending.go          Can the run keep the fields of an edit that the branch lacks?
 //	unsafe.go           Could kept fields do harm, such as hide a rotated password?
-//	protection.go       If it cannot, does it skip the object, or does a push wait, as for a pull request?
+//	skip.go             Why does a run skip an object?
+//	protection.go       When is skipping impossible too, so that a push waits, as for a pull request?
 //	release.go          Does it upgrade an edited HelmRelease, or skip it?
 //	helmfields.go       Must edited fields be kept against helm-controller?
 //	scope.go            Does it write all objects, or leave other hot-fixes alone?

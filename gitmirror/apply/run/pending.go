@@ -10,21 +10,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// These are all reasons why a run cannot keep the fields of an edit that is in review or cannot be pushed, apart from those
-// of keepIfSafe. SkipObject is only the next thing to try. If the run cannot skip the object either, skipOrBlock makes it wait.
-// That is always so for a deletion, and after a push to the object.
-var (
-	cannotKeepWithoutSetting  = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
-	cannotKeepUnknownFields   = SkipObject.because("gitmirror does not know all edited fields of the live object")
-	cannotKeepUnknownPushes   = SkipObject.because("gitmirror cannot tell what the pushes change")
-	cannotKeepDeletion        = SkipObject.because("a deletion has no fields to keep")
-	cannotKeepReplaced        = SkipObject.because("a push adds, removes or renames the object")
-	cannotKeepHiddenPush      = SkipObject.because("a kept field would hide a push to a part of it")
-	cannotKeepValuesText      = SkipObject.because("a later push has changed the text that has all Helm values")
-	cannotKeepSoMany          = SkipObject.because("status.keep has no room for the edited fields")
-	cannotKeepWithoutInjector = SkipObject.because("the injector does not keep the edited fields; see status.kept")
-)
-
 // judgeUnpushed decides whether a run can keep the fields of an edit that gitmirror cannot push. If another Git user has set one
 // of the fields since, that commit wins, and the field is not kept.
 func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {

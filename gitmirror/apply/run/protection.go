@@ -111,8 +111,10 @@ func (p Plan) protect(orders Orders) *Protection {
 // skipOrBlock decides whether a run can skip an object whose fields it cannot keep. count is the number of such objects, and
 // gitErr says why it is not known which of them the pushes change.
 //
-// An object arrives here if pending.go says that its fields cannot be kept, or if it loses a generated object. So a new reason to
-// wait for an edit that is kept today needs a case in both files. A push also waits if protect returns nil during a review, or while
+// An object arrives here if one of its edits has the verdict SkipObject or none at all, or if it loses a generated object. So a new
+// reason to wait for an edit that is kept today needs a case in pending.go too.
+//
+// A push also waits if protect returns nil during a review, or while
 // the holder cannot label a skipped object or suspend the source.
 func (p Plan) skipOrBlock(o unkeptObject, count int, gitErr error) Verdict {
 	block := func(format string, args ...any) Verdict { return BlockRun.because(fmt.Sprintf(format, args...)) }
@@ -195,31 +197,6 @@ func (p Plan) pushedAmong(objects []unkeptObject, merges []pullrequest.Arrival) 
 	comparison.From = op.Commit
 	reverted, err := p.seen.Git.Changed(comparison)
 	return append(changed, reverted...), err
-}
-
-// skippedForPendingEdits returns the objects that a new request must skip for the Protection.
-func (p Plan) skippedForPendingEdits() []v1alpha1.ObjectReference {
-	if p.Protection == nil {
-		return nil
-	}
-	hasReview := p.seen.HasReview || p.Protection.Review != nil
-	reviewNeedsSkip := hasReview && !p.Protection.ReviewsKept
-	switch {
-	case reviewNeedsSkip && p.seen.ArgoCD:
-		// Such a request is only made for a commit that needs no sync. If it needs one after all, this entry makes the holder refuse.
-		return []v1alpha1.ObjectReference{p.Protection.blamed}
-	case !reviewNeedsSkip && p.SkipFailed() && p.seen.Overdue: // after spec.maxWait, the push goes before the edits
-		return nil
-	}
-	return p.Protection.Skip
-}
-
-// SkipFailed reports whether the holder could not skip the objects of the newest request. If the injector has failed that request
-// instead, it reports false, because the next request may still skip the objects.
-func (p Plan) SkipFailed() bool {
-	request := p.seen.Status.Request
-	injectorFailed := request != nil && slices.ContainsFunc(request.Keep, p.seen.keepFailed)
-	return p.seen.answer().NotSpared && !injectorFailed
 }
 
 // pendingEdits are the pending edits of several GitTargets.

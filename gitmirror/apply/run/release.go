@@ -138,33 +138,6 @@ func (p Plan) isPushed(id object.Identity) bool {
 	})
 }
 
-// deferredReleases returns the HelmReleases and their ConfigMaps that a run skips, sorted. A release whose chart follows each
-// commit is upgraded anyway.
-func (p Plan) deferredReleases() (objects []v1alpha1.ObjectReference) {
-	for name, state := range p.releases {
-		if state != releaseDeferred {
-			continue
-		}
-		if spec, err := p.specOf(target.HelmRelease(name)); err == nil && spec.Chart.Spec.ReconcileStrategy != "Revision" {
-			objects = union(objects, p.documentsOf(name)...)
-		}
-	}
-	slices.SortFunc(objects, byName)
-	return objects
-}
-
-// withDeferredReleases adds deferredReleases to the objects that a run skips, if the holder can skip them all. A Repair skips no
-// release, because the ledger may not know yet which release has lost an edit.
-func (p Plan) withDeferredReleases(skipped []v1alpha1.ObjectReference, reason v1alpha1.ApplyReason) []v1alpha1.ObjectReference {
-	st := p.seen.Status
-	canSkip := st.Source != nil && st.Source.Spares && !p.SkipFailed()
-	all := union(skipped, p.deferredReleases()...)
-	if !canSkip || st.Due == v1alpha1.ApplySpecChanged || reason == v1alpha1.ApplyRepair || len(all) > v1alpha1.MaxObjects {
-		return skipped
-	}
-	return all
-}
-
 func byName(a, b v1alpha1.ObjectReference) int {
 	return cmp.Compare(object.Referred(a).String(), object.Referred(b).String())
 }

@@ -2,10 +2,8 @@ package run
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 )
 
 // scope says which objects a run writes. Its first four fields become the fields of an ApplyRequest that have their names.
@@ -73,39 +71,6 @@ func (p Plan) selectiveSync(ask *v1alpha1.ApplyRequest) (s scope) {
 		return s
 	}
 	return scope{sameAs: s.sameAs, editedSince: applied, objects: objects, allIfOutOfSync: p.seen.Git.HasOpenRange(ask.Commit), onlyEdits: true}
-}
-
-// objectsIfOnlyEdits returns the objects that a run must write, if only edits or their take-back cause it. It returns nil if the
-// applier would run without Holdfast too, or if the trigger lacks onEdit: RunIfNeeded.
-func (p Plan) objectsIfOnlyEdits(reason v1alpha1.ApplyReason, skipped []v1alpha1.ObjectReference) []v1alpha1.ObjectReference {
-	commits := p.unwritten()
-	commits.WithEffects = true
-	reasonsOfEdits := []v1alpha1.ApplyReason{v1alpha1.ApplyPublish, v1alpha1.ApplyRefusal, v1alpha1.ApplyDependency}
-	hasOtherCause := !slices.Contains(reasonsOfEdits, reason) || p.seen.Status.Due == v1alpha1.ApplySpecChanged || p.seen.UserWaits
-	if !p.seen.RunsOnlyIfNeeded() || hasOtherCause || !p.seen.Git.AreEdits(commits) {
-		return nil
-	}
-	differing, err := p.seen.Git.Differing(commits.From, commits.To)
-	objects := union(nil, p.refusalsToEnd...)
-	for _, id := range differing {
-		if strings.Contains(id.Namespace+id.Name, "${") { // only Flux knows the name of the live object
-			return nil
-		}
-		objects = union(objects, id.Reference())
-	}
-	for _, edit := range p.seen.Edits {
-		switch {
-		case !isUnapplied(edit), edit.IsIn(skipped):
-		case edit.HelmRelease != nil:
-			objects = union(objects, edit.InGit(), target.HelmRelease(*edit.HelmRelease).Reference())
-		default:
-			objects = union(objects, edit.ObjectReference)
-		}
-	}
-	if err != nil || !fitsRequest(objects) {
-		return nil
-	}
-	return objects
 }
 
 // fitsRequest reports whether request.objects can have this list. A closed pull request may name a values file, which is no object.

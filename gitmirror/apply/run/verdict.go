@@ -17,14 +17,8 @@ const (
 	// KeepFields means that the run writes the object, and the injector keeps the edited fields. status.keep names them.
 	KeepFields Action = "KeepFields"
 	// SkipObject means that the run does not write the object. Only Flux can do that, and the API calls it sparing.
-	// status.operation.sparing names the objects, and gitmirror's log line "apply requested" has the causes. There are three,
-	// and one file decides each:
-	//   - pending.go: an edit is in review or cannot be pushed, and its fields cannot be kept. For example, the injector is down,
-	//     or kept fields could do harm because the applier has force on.
-	//   - release.go: only edits have changed the values of a HelmRelease, and an edit starts no upgrade. The run skips the
-	//     ConfigMap with these values, or the HelmRelease itself unless the injector keeps its spec.values.
-	//   - scope.go: only edits cause the run, so it leaves each other object alone that a person has changed, such as a patched
-	//     Secret. These objects get no verdict. The request says spareChanged, and the holder finds them by their field managers.
+	// status.operation.sparing names the objects, and gitmirror's log line "apply requested" has the causes.
+	// skip.go lists all causes, and has the function for each.
 	SkipObject Action = "SkipObject"
 	// BlockRun means that the run would undo the edit, and so must wait. status.obstacle has the cause, and
 	// skipOrBlock in protection.go has the cases.
@@ -65,7 +59,7 @@ func (v Verdict) keeping(fields []v1alpha1.UndoneField) Verdict {
 // nextRun is the run for which the edits are judged.
 type nextRun struct {
 	request   *v1alpha1.ApplyRequest     // the newest request; may be nil
-	skipped   []v1alpha1.ObjectReference // the objects that protection.go and release.go leave out
+	skipped   []v1alpha1.ObjectReference // the objects that skip.go leaves out
 	onlyEdits bool                       // only edits or their take-back cause the run, so it leaves other hot-fixes alone
 	isNew     bool                       // gitmirror is about to ask for the run, or to let holdfast apply go on
 	cleared   bool                       // gitmirror lets holdfast apply or a hand-back go on
