@@ -54,10 +54,11 @@ func Decide(s Seen) Plan {
 
 // isTipLive reports whether the cluster has the tip without a run. Example: alice has scaled a Deployment, and her commit is the
 // only one since the last run. So her commit starts no run, and her edit waits for the next one. That run comes when:
-//   - a push follows that the applier does not skip (needsNoRun in gitmirror/apply/live.go has the last word on that);
+//   - a push follows that the applier does not skip, or the applier is created anew (needsNoRun in gitmirror/apply/live.go);
+//   - the last run has failed, and the applier would try again;
 //   - an edit follows that needs a run to take effect, such as one that changes a generator's hash (proof.go);
 //   - an edit is taken back, or an apply has undone one (needsRun);
-//   - the applier is created anew, a user asks for a run, or the status has no room for more edits (editsMayWait);
+//   - a user asks for a run, or the status has no room for more edits (editsMayWait);
 //   - the holder reports in status.due that the applier would run alone: for a changed spec, a dependent or drift correction.
 func (p Plan) isTipLive() bool {
 	op := p.seen.Status.Operation

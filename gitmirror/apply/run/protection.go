@@ -114,8 +114,8 @@ func (p Plan) protect(orders Orders) *Protection {
 // An object arrives here if one of its edits has the verdict SkipObject or none at all, or if it loses a generated object. So a new
 // reason to wait for an edit that is kept today needs a case in pending.go too.
 //
-// A push also waits if protect returns nil during a review, or while
-// the holder cannot label a skipped object or suspend the source.
+// gitmirror/apply holds the request back: undoesReview does so for an edit in review, and Decide for one that cannot be pushed.
+// They also do so if protect returns nil, or while the holder cannot label a skipped object or suspend the source.
 func (p Plan) skipOrBlock(o unkeptObject, count int, gitErr error) Verdict {
 	block := func(format string, args ...any) Verdict { return BlockRun.because(fmt.Sprintf(format, args...)) }
 	canSkip := p.seen.Status.Source.Spares

@@ -35,7 +35,7 @@ func (p Plan) scopeOf(ask *v1alpha1.ApplyRequest, skipped []v1alpha1.ObjectRefer
 	if s.sameAs == "" {
 		s.editedSince = p.LiveSince
 	}
-	objects := p.objectsIfOnlyEdits(ask.Reason, skipped)
+	objects := p.objectsToWriteIfOnlyEdits(ask.Reason, skipped)
 	s.onlyEdits = len(objects) > 0
 	switch {
 	case !p.seen.ArgoCD:

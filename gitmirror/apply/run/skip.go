@@ -13,14 +13,15 @@ import (
 //  1. skippedForPendingEdits: an edit is in review or cannot be pushed, and its fields cannot be kept.
 //  2. withDeferredReleases: only edits have changed the values of a HelmRelease, and an edit starts no upgrade. The run skips the
 //     ConfigMap with these values, or the HelmRelease itself unless the injector keeps its spec.values.
-//  3. objectsIfOnlyEdits: only edits cause the run, so it skips each other object that a person has changed, such as a patched
-//     Secret. These objects get no verdict. The request says spareChanged, and the holder finds them by their field managers.
+//  3. objectsToWriteIfOnlyEdits: only edits cause the run, so it skips each other object that a person has changed, such as
+//     a patched Secret. These objects get no verdict. The request says spareChanged, and the holder finds them by their field
+//     managers.
 
 // These are the reasons why the fields of an edit cannot be kept. The only other reason is that kept fields could do harm, which
 // WhyUnsafe in internal/keep/safe.go decides.
 //
-// SkipObject is only the next thing to try. If the edit is a deletion, or a push changes the same object, skipping is impossible
-// too, and skipOrBlock makes the run wait.
+// SkipObject is only the next thing to try. If skipping is impossible too, for example because a push changes the same object,
+// skipOrBlock makes the run wait.
 var (
 	cannotKeepWithoutSetting  = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
 	cannotKeepUnknownFields   = SkipObject.because("gitmirror does not know all edited fields of the live object")
@@ -85,9 +86,9 @@ func (p Plan) deferredReleases() (objects []v1alpha1.ObjectReference) {
 	return objects
 }
 
-// objectsIfOnlyEdits returns the objects that a run must write, if only edits or their take-back cause it. It returns nil if the
-// applier would run without Holdfast too, or if the trigger lacks onEdit: RunIfNeeded.
-func (p Plan) objectsIfOnlyEdits(reason v1alpha1.ApplyReason, skipped []v1alpha1.ObjectReference) []v1alpha1.ObjectReference {
+// objectsToWriteIfOnlyEdits returns the objects that a run must write, if only edits or their take-back cause it. It returns nil
+// if the applier would run without Holdfast too, or if the trigger lacks onEdit: RunIfNeeded.
+func (p Plan) objectsToWriteIfOnlyEdits(reason v1alpha1.ApplyReason, skipped []v1alpha1.ObjectReference) []v1alpha1.ObjectReference {
 	commits := p.unwritten()
 	commits.WithEffects = true
 	reasonsOfEdits := []v1alpha1.ApplyReason{v1alpha1.ApplyPublish, v1alpha1.ApplyRefusal, v1alpha1.ApplyDependency}
