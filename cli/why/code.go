@@ -67,6 +67,7 @@ var remedies = map[Code]string{
 	Code(capture.WrittenByOperator): "change the operator's own settings, or add the object to Git yourself",
 	Code(capture.NotAnEditor):       "if these writes are edits, add the account to spec.editors.serviceAccounts of the GitTarget",
 	Code(capture.EditorUnproven):    "add the object to Git yourself; later edits by editors are then committed",
+	Code(capture.Rewound):           "wait for the apply that repairs it, and make each edit again that Git lacks",
 	Code(capture.SeenBefore):        "make the edit again",
 
 	Code(writeback.Secret):     "edit the file with sops, or change the Secret at its source",
