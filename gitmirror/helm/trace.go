@@ -206,7 +206,7 @@ func editOf(before *unstructured.Unstructured, q target.ValuesSearch, manager st
 			misfit = writeback.NoPlace.In("", "newer values have removed the place of %s; change the values in Git", c.Path)
 		}
 	}
-	return search.Edit{Before: before.Object, After: after.Object, Manager: manager, Unwritten: q.Unwritten}, misfit
+	return search.Edit{Before: before.Object, After: after.Object, Manager: manager, Unwritten: q.Unwritten, Found: q.Found}, misfit
 }
 
 // beforeNow returns the object that the cluster has now, without the edit.

@@ -43,6 +43,7 @@ type site struct {
 	files              rendertest.Files // further ones in Git
 	source, version    string           // status.helmChart, and the chart's version in status.history
 	newest             string           // further fields of that entry
+	editIsFound        bool             // a comparison has found the edit, and has taken the old values from the render
 	valuesFrom         string           // its entries, in place of the one for configMap
 	objects            []string         // further ones in the cluster
 	conditions         string           // in place of Ready
@@ -141,6 +142,7 @@ func editOfThing(t *testing.T, before, after string) target.ValuesSearch {
 func (s site) commit(t *testing.T, before, after string) string {
 	t.Helper()
 	q := editOfThing(t, before, after)
+	q.Found = s.editIsFound
 	intent := q.Intent
 	var err error
 	intent.Values, err = s.releases(t).Trace(t.Context(), q)

@@ -134,3 +134,22 @@ func TestAFieldOfASecretCountsOnlyIfTheEditCanTouchIt(t *testing.T) {
 		{"a preset does not replace a value of the Secret", with(preset, ""), "size: 1, limits: {cpu: 2m}", "size: 1, limits: {cpu: 2m, memory: 1Gi}", refused},
 	})
 }
+
+// A Secret has set url to app:hunter2@db, and alice has changed the host while gitmirror did not run.
+func TestAFoundEditCommitsNoTextThatASecretMayHaveSet(t *testing.T) {
+	found := site{
+		template: sized + ", url: {{ .Values.url }}, image: {{ .Values.image }}, resources: {{ toJson .Values.resources }}",
+		defaults: "url: none, image: web, resources: {memory: 1Gi}", own: "size: 1", valuesFrom: withSecret, editIsFound: true,
+	}
+	withoutSecret := found
+	withoutSecret.valuesFrom = ""
+	const before = "size: 1, url: none, image: web, resources: {memory: 1Gi}"
+	with := func(old, edited string) string { return strings.Replace(before, old, edited, 1) }
+	commitEach(t, []editRow{
+		{"a text is refused", found, before, with("none", "'app:hunter2@db2'"), "from a Secret"},
+		{"a text is written if the release has no Secret", withoutSecret, before, with("none", "db2"), "url: db2"},
+		{"a number is written", found, before, with("size: 1", "size: 2"), "size: 2"},
+		{"an image is written", found, before, with("web", "shop"), "image: shop"},
+		{"a limit is written", found, before, with("1Gi", "2Gi"), "memory: 2Gi"},
+	})
+}

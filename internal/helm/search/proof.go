@@ -69,6 +69,11 @@ func newGoal(release Release, edit Edit) (*goal, error) {
 	if err := g.checkEdited(changes); err != nil {
 		return nil, err
 	}
+	if edit.Found && release.HasUnreadValues {
+		if err := checkFound(changes); err != nil {
+			return nil, err
+		}
+	}
 	final := object.MapOf(object.Copy(g.base))
 	for _, c := range changes {
 		if err := object.Make(final, c); err != nil {

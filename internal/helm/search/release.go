@@ -50,6 +50,9 @@ type Edit struct {
 	Manager string
 	// Unwritten names fields that do not count as Manager's, because it has got them from an editor and not from the chart.
 	Unwritten object.FieldNames
+
+	// Found is true if gitmirror has not seen the edit happen. The edited fields of Before then come from the render.
+	Found bool
 }
 
 // Answer says how the values give an edit.

@@ -23,6 +23,23 @@ func (g *goal) checkEdited(changes []object.Change) error {
 	return nil
 }
 
+// checkFound returns a Refusal if a found edit has a text that may be an unread value, or contain one. Example: a Secret sets a URL
+// with a password, and alice changes its host. Without the earlier live value, the password looks like a part of her edit.
+// Images and the quantities of resources are no passwords.
+func checkFound(changes []object.Change) (refusal error) {
+	for _, c := range changes {
+		object.MapLeaves(c.Path, c.Value, func(leaf object.Leaf, value any) any {
+			_, isText := value.(string)
+			isPlain := slices.Contains(leaf.Path, object.Step{Key: "image"}) || slices.Contains(leaf.Path, object.Step{Key: "resources"})
+			if isText && !isPlain {
+				refusal = &Refusal{Code: Differs, Field: c.Path}
+			}
+			return value
+		})
+	}
+	return refusal
+}
+
 // checkWritten returns a Refusal if the writes of an attempt may replace an unread value, or bring one into Git.
 func (g *goal) checkWritten(a attempt, writes []Write) error {
 	if len(g.differing) == 0 {
