@@ -113,6 +113,7 @@ func Consider(s Seen) (Candidate, Skip) {
 	case s.New == nil:
 		in := writeback.Intent{Object: IdentityOf(obj), Resource: s.Resource, Whole: withoutAutoscaled(object.SanitizeDeleted(obj.Object), obj), Gone: true}
 		in.OfChart = s.Charts && TrackedBy(obj, s.Applier.NamespacedReference)
+		in.Unapplied = !placed(obj)
 		return Candidate{Key: fact.DeletionOf(obj.GetUID()), live: obj, replayed: s.Replayed, intent: in}, ""
 	case obj.GetDeletionTimestamp() != nil:
 		return Candidate{}, BeingDeleted

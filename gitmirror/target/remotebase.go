@@ -51,7 +51,8 @@ func (q EditSearch) Uncompared(folders []*render.Snapshot, now time.Time) []Noti
 		"%s. So gitmirror cannot find edits that its objects got while gitmirror did not run, and the next apply may undo them", folder.HostFailure())}
 	for id, live := range q.Live.Objects {
 		o := folder.Find(id)
-		if (o == nil || o.Problem != nil) && capture.WrittenAt(live, now).After(q.Spec.AppliedAt) {
+		lacksDocument := o == nil && !q.Spec.WritesValuesOf(live) || o != nil && o.Problem != nil // a chart is compared without the base
+		if lacksDocument && capture.WrittenAt(live, now).After(q.Spec.AppliedAt) {
 			notices = append(notices, notice(id, v1alpha1.ReasonEditRefused,
 				"%s may have an edit from while gitmirror did not run. That is not committed, because %s; to keep it, add a patch in Git", id, folder.HostFailure()))
 		}

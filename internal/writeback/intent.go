@@ -21,6 +21,9 @@ type Intent struct {
 	Others   []string        `json:"Others,omitempty"`   // folders whose documents others write
 	Withheld bool            `json:"Withheld,omitempty"` // the object had a secret that may be forgotten now, so it gets no new file
 	Values   *Values         `json:"-"`                  // what gives the edit, if Helm makes the object; else nil
+
+	// Unapplied is true if the deleted object had no mark of Flux or Argo CD. So a remote base that cannot be read does not have it.
+	Unapplied bool `json:"Unapplied,omitempty"`
 }
 
 // Touches reports whether i and another intent about the same object change the same fields. One without changes is about all of it.

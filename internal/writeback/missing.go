@@ -25,6 +25,8 @@ func (p *plan) jobForMissing(in *Intent) (*job, error) {
 		return nil, Variable.In(guessed[0].File, "%s may name it by a variable; change it there", guessed[0].File)
 	case in.Gone && in.OfChart: // Argo CD leaves no mark of Helm
 		return nil, p.omitted(render.BuildFailed, render.Chart, render.Remote)
+	case in.Gone && in.Unapplied:
+		return nil, p.omitted(render.BuildFailed)
 	case in.Gone:
 		return nil, p.omitted(render.BuildFailed, render.Remote)
 	}

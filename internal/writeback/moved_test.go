@@ -179,6 +179,10 @@ func TestNoEditIsLostWithoutARemoteBase(t *testing.T) {
 	}
 
 	before := rendertest.Files{"web.yaml": web, "kustomization.yaml": withBase}
+	handMade := Intent{Object: settings, Resource: "configmaps", Whole: whole, Gone: true, Unapplied: true}
+	if result, err := planner.Plan(".", Reading{}, before.In("."), nil, []Intent{handMade}); err != nil || len(result.Refused) > 0 {
+		t.Errorf("the deletion of an object that no applier has placed: %v, %v", result.Refused, err)
+	}
 	after := rendertest.Files{"web.yaml": web, "kustomization.yaml": withBase + "patches: [{patch: '{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: b}}'}]"}
 	commit := Reversal{Before: before.In("."), After: after.In("."), Edited: []object.Identity{settings}}
 	if _, err := planner.Transitions(".", Reading{}, commit); err == nil {
