@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -59,5 +60,30 @@ func TestAWatchThatGoesOnAfterAFailureIsBehindOnlyIfItHasMissedAChange(t *testin
 		if s.report("watch", nil); s.status().Behind != missed {
 			t.Errorf("missed a change: %t, and the stream is %+v", missed, s.status())
 		}
+	}
+}
+
+// The API server accepts a watch from a version that it has not reached, and then sends nothing. So only the list can tell.
+func TestAWatchThatGoesOnAfterARestoreStartsOver(t *testing.T) {
+	server, client := newAPI(t, false)
+	server.put("a", "of the backup")
+	resource := client.Resource(configMaps.Resource).Namespace(configMaps.Namespace)
+	listed, err := resource.List(t.Context(), metav1.ListOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const beforeRestore = "1000"
+	listed.Items[0].SetResourceVersion(beforeRestore)
+	s := newStream(t.Context(), configMaps, func(Scope) {})
+	if err := s.Replace([]any{&listed.Items[0]}, beforeRestore); err != nil {
+		t.Fatal(err)
+	}
+	s.report("watch", errors.New("connection refused"))
+	w, err := s.watch(t.Context(), resource, metav1.ListOptions{ResourceVersion: beforeRestore})
+	if err == nil {
+		w.Stop()
+	}
+	if !apierrors.IsResourceExpired(err) {
+		t.Errorf("the watch has returned %v, so the reflector does not list again", err)
 	}
 }

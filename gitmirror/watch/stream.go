@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -78,11 +79,27 @@ func (s *stream) watch(ctx context.Context, resource dynamic.ResourceInterface, 
 		if err != nil {
 			return nil, err
 		}
-		s.mu.Lock()
-		s.backlog = backlogOf(s.states.known, list.Items)
-		s.mu.Unlock()
+		if err := s.resumeAfter(list); err != nil {
+			return nil, err
+		}
 	}
 	return resource.Watch(ctx, o)
+}
+
+// resumeAfter notes which changes of a list the next watch has to bring. If the cluster has gone back to an earlier state, no watch
+// would bring them. It then returns an error that makes the reflector list again.
+func (s *stream) resumeAfter(list *unstructured.UnstructuredList) error {
+	var objects []*unstructured.Unstructured
+	for i := range list.Items {
+		objects = append(objects, &list.Items[i])
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.states.isRewound(objects, list.GetResourceVersion()) {
+		return apierrors.NewResourceExpired("the cluster has gone back to an earlier state")
+	}
+	s.backlog = backlogOf(s.states.known, list.Items)
+	return nil
 }
 
 // report records the result of a request. Only a successful watch clears an error, because the account may list and not
