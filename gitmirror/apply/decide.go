@@ -76,6 +76,7 @@ type Seen struct {
 	Hurry       bool                     // a user waits for the apply of the tip
 	Saving      bool                     // a user is saving edits, and decides when their commit is complete
 	RepairSince time.Time                // since when an edit is undone that the tip has; zero if there is none
+	RewoundAt   time.Time                // when the cluster last went back to an earlier state; may be zero
 	NewID       string                   // the id for a new request
 	Due         v1alpha1.ApplyReason     // why the applier would run alone, as the holder says
 	SameAs      string                   // the applied commit, if the applier provably reads the same at the tip
@@ -147,9 +148,6 @@ func Decide(s Seen) Decision {
 		if wait := s.Memory.takenBackAt.Add(s.QuietPeriod).Sub(s.Now); wait > 0 && !s.Hurry && s.Branch.TakeBack.Cause == v1alpha1.EditRefused {
 			return Decision{Wait: wait}
 		}
-		if s.Branch.TakeBack.Cause == v1alpha1.EditOvertaken { // the cluster has gone back to an earlier state, so any object may differ
-			return s.ask(v1alpha1.ApplyRepair)
-		}
 		return s.ask(v1alpha1.ApplyRefusal)
 	}
 	if s.needsNoRun() && s.Memory.touchedAt.After(s.Memory.askedAt) {
@@ -201,7 +199,7 @@ func (s Seen) owesTakeBack() bool { return s.Branch.TakeBack.At.After(s.Memory.t
 
 // nextTry reports whether the tip needs an apply, and the earliest time for it.
 func (s Seen) nextTry() (at time.Time, wanted bool) {
-	if s.owesRun() {
+	if s.owesRun() || s.RewoundAt.After(s.Memory.askedAt) {
 		return at, true
 	}
 	if s.fallsBack() {

@@ -90,6 +90,9 @@ func (m Memory) Saw(st v1alpha1.TriggerStatus, tip string, lease *Lease, now tim
 	return m
 }
 
+// AppliedSince reports whether an operation has applied a request that was made at that time or later.
+func (m Memory) AppliedSince(at time.Time) bool { return !m.appliedAt.Before(at) }
+
 // Holder decides whether a holder is running. Call Saw first.
 func (m Memory) Holder(st v1alpha1.TriggerStatus, lease *Lease, now time.Time) HolderClaim {
 	if lease == nil {

@@ -53,9 +53,9 @@ func (r *RequestReconciler) observe(ctx context.Context, t v1alpha1.Trigger) (ob
 	case !branch.Blind && !branch.Busy && wasRun(st, branch.Tip):
 		memory.repairOwed = false
 	}
-	if memory.repairOwed {
+	if memory.repairOwed || !memory.AppliedSince(targets.rewoundAt) {
 		targets.repairPending = true
-		targets.repairSince = cmp.Or(targets.repairSince, branch.MovedAt)
+		targets.repairSince = cmp.Or(targets.repairSince, targets.rewoundAt, branch.MovedAt)
 	}
 	holder := memory.Holder(*st, lease, now)
 	return observed{now: now, trigger: t, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory}, nil
@@ -75,6 +75,7 @@ func (o observed) edits() run.Seen {
 		Edits:      o.targets.edits,
 		TakeBacks:  o.targets.takeBacks,
 		UserWaits:  o.targets.deploys,
+		Rewound:    !o.memory.AppliedSince(o.targets.rewoundAt),
 		Targets:    o.targets.all,
 		MustWait:   isPushing || o.branch.Suspended,
 		Overdue:    o.branch.Stuck,
@@ -109,6 +110,7 @@ func (o observed) timing(plan run.Plan, newID string) apply.Seen {
 		Handled:         st.LastHandledRequest,
 		Memory:          o.memory.Memory,
 		RepairSince:     o.targets.repairSince,
+		RewoundAt:       o.targets.rewoundAt,
 		Hurry:           o.targets.hurry || bringsValues(st, o.targets, branch.Tip),
 		Parent:          o.parent,
 		Saving:          o.targets.saving,

@@ -46,6 +46,7 @@ type targets struct {
 
 	repairPending bool      // an apply has undone an edit that is in Git, or will be soon
 	repairSince   time.Time // since when an edit is undone that the newest commit has; zero if there is none
+	rewoundAt     time.Time // when the cluster last went back to an earlier state, as after a restore of etcd; may be zero
 }
 
 // targets returns the GitTargets whose edits an apply of the trigger could undo.
@@ -113,8 +114,8 @@ func (of *targets) addBound(t v1alpha1.Trigger, target *v1alpha1.GitTarget, stat
 	of.edits = append(of.edits, state.Undeployed...)
 	of.takeBacks = append(of.takeBacks, run.TakeBacksOfRecords(state.Unwanted, target.Spec.OnRefusal, last)...)
 	of.takeBacks = append(of.takeBacks, run.TakeBackOfReviews(state.Proposal, last))
-	if !state.RewoundAt.IsZero() {
-		of.takeBacks = append(of.takeBacks, run.TakeBack{Cause: v1alpha1.EditOvertaken, At: state.RewoundAt})
+	if state.RewoundAt.After(of.rewoundAt) {
+		of.rewoundAt = state.RewoundAt
 	}
 }
 

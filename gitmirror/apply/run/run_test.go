@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
@@ -165,6 +167,26 @@ func TestArgoCDIsToldOfARevertedAdditionBeforeTheLedgerKnows(t *testing.T) {
 			t.Errorf("%s: remove is %t", push, got)
 		}
 	}
+}
+
+func TestTheRepairOfARestoredClusterSyncsAllObjects(t *testing.T) {
+	w := newWorld(t)
+	w.argoCD = true
+	w.play("edit web")
+	for _, rewound := range []bool{false, true} {
+		seen := w.seen()
+		seen.Git, seen.Rewound = onlyWebEdited{seen.Git}, rewound
+		if request := w.request(run.Decide(seen), v1alpha1.ApplyRepair); (len(request.Objects) == 0) != rewound {
+			t.Errorf("restored: %t, and the request names %v", rewound, request.Objects)
+		}
+	}
+}
+
+// onlyWebEdited says that this gitmirror has made all commits since the last sync, for edits of the ConfigMap web.
+type onlyWebEdited struct{ run.Git }
+
+func (onlyWebEdited) Edited([]types.NamespacedName, string, string) ([]object.Identity, bool) {
+	return []object.Identity{{Kind: "ConfigMap", Namespace: "shop", Name: "web"}}, true
 }
 
 func TestARunTakesNoNewerCommitThatCouldRevertACreationOrValues(t *testing.T) {

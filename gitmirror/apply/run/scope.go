@@ -21,6 +21,9 @@ type scope struct {
 
 // scopeOf returns the scope of a new run that skips some objects.
 func (p Plan) scopeOf(ask *v1alpha1.ApplyRequest, skipped []v1alpha1.ObjectReference) scope {
+	if p.seen.Rewound { // any object may differ from Git
+		return scope{}
+	}
 	s := scope{sameAs: ask.SameAs}
 	correctsDrift := p.LiveSince != "" && ask.Reason == v1alpha1.ApplyDrift
 	if p.seen.ArgoCD && !correctsDrift {

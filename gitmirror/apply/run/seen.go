@@ -29,6 +29,7 @@ type Seen struct {
 	Edits     []ledger.Undeployed // the edits that no run has dealt with
 	TakeBacks TakeBacks           // Decide adds those that follow from Edits and from merges
 	UserWaits bool                // a user waits for a run, as after holdfast save --apply
+	Rewound   bool                // the cluster has gone back to an earlier state, and no run has repaired that
 
 	// These are of all GitTargets whose edits a run could undo, also those of other teams.
 	Targets    []target.Report

@@ -1,0 +1,30 @@
+package controller
+
+import (
+	"testing"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+func TestARestoredClusterGetsOneRepair(t *testing.T) {
+	a := ask(t)
+	a.pass()
+	a.answer(v1alpha1.OutcomeSucceeded)
+	a.pass()
+
+	a.clock.SetTime(noon.Add(time.Hour))
+	state := a.mirror.states["web"]
+	state.RewoundAt = noon.Add(time.Minute)
+	a.mirror.states["web"] = state
+	trigger, _ := a.pass()
+	repair := trigger.Status.Request
+	if repair.Reason != v1alpha1.ApplyRepair || !trigger.Status.RepairPending {
+		t.Fatalf("after the restore: %+v", trigger.Status)
+	}
+
+	a.answer(v1alpha1.OutcomeSucceeded)
+	if trigger, _ = a.pass(); trigger.Status.Request.ID != repair.ID || trigger.Status.RepairPending {
+		t.Errorf("after the repair: %+v", trigger.Status)
+	}
+}
