@@ -68,7 +68,7 @@ func TestSelfHealIsRecordedOnlyIfAComparisonOfTheRequestedCommitShowsDrift(t *te
 	findsPush := func(s *Seen) {
 		s.Application.Status.Sync.Revision, s.Application.Status.ReconciledAt = "3333", metav1.NewTime(now.Add(time.Second))
 	}
-	fails := func(s *Seen) { findsPush(s); s.Application.Status.Sync = argocd.SyncStatus{Status: "Unknown"} }
+	fails := func(s *Seen) { s.Application.Status.Sync = argocd.SyncStatus{Status: "Unknown"} } // reconciledAt stays for an invalid spec
 	for _, row := range []struct {
 		rule     string
 		seen     Seen

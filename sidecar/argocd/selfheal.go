@@ -12,17 +12,19 @@ import (
 // still compares with the commit before hers, and so calls the Deployment OutOfSync. A refresh ends that, without a sync.
 func (s State) confirmDrift(ask *hold.Ask) (act hold.Action, confirmed bool) {
 	_, refreshing := s.Seen.Application.Annotations[refreshAnnotation]
-	compared := s.comparedCommit() == ask.Commit && s.Seen.Application.Status.Sync.Status.Known()
+	compared := s.comparedCommit() == ask.Commit
 	act = hold.Action{Reason: v1alpha1.ReasonProgressing, Report: s.Report()}
 	act.Report.Progress = awaitingComparison
 	switch {
 	case refreshing:
 		return act, false
+	case !s.Seen.Application.Status.Sync.Status.Known(): // the operation reports why Argo CD cannot compare
+		return hold.Action{}, true
 	case compared && s.driftHasEnded():
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, driftEnded), false
 	case compared:
 		return hold.Action{}, true
-	case s.comparedWhileWaiting(): // the branch has moved on, or the comparison has failed; the operation reports which
+	case s.comparedWhileWaiting(): // the branch has moved on, and the operation deals with that
 		return hold.Action{}, true
 	}
 	act.Verb = Wake
