@@ -3,6 +3,7 @@
 package modules
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -68,4 +69,17 @@ func versionsIn(t *testing.T, module string) map[string]string {
 		}
 	}
 	return versions
+}
+
+// The go command refuses to install a program by its version if the module has a replace.
+func TestREADMESaysHowToInstallTheCommandWhileTheModuleHasAReplace(t *testing.T) {
+	module, errModule := os.ReadFile("../../go.mod")
+	readme, errReadme := os.ReadFile("../../README.md")
+	if err := errors.Join(errModule, errReadme); err != nil {
+		t.Fatal(err)
+	}
+	hasReplace := strings.Contains(string(module), "\nreplace ")
+	if warns := strings.Contains(string(readme), "`go install` with `@VERSION` fails"); warns != hasReplace {
+		t.Errorf("go.mod has a replace: %t; README warns of it: %t", hasReplace, warns)
+	}
 }
