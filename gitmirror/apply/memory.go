@@ -24,6 +24,7 @@ type Memory struct {
 	touchedAt    time.Time // when a commit last changed what the applier reads
 	publishedAt  time.Time // the same for a commit that is not known to be a push; zero once it is applied
 	askedAt      time.Time // of the newest request
+	askedID      string    // of that request
 	askedLate    bool      // that request came after MaxWait, or was a Repair
 	appliedAt    time.Time // of the newest request that an operation has applied
 	pushingSince time.Time // since when a late apply waits for a push; zero if none does
@@ -69,6 +70,9 @@ func (m Memory) Saw(st v1alpha1.TriggerStatus, tip string, lease *Lease, now tim
 		m.first = tip
 	}
 	m = m.answered(st.Request, st.LastHandledRequest, now)
+	if answer := st.LastHandledRequest; answer != nil && answer.ID == m.askedID && answer.Outcome == v1alpha1.OutcomeSucceeded {
+		m.appliedAt = m.askedAt // also if gitmirror has taken the request back just as its run began
+	}
 	switch {
 	case tip == "", Settled(st, tip) && st.Due == "":
 		m.behindSince = time.Time{}
@@ -108,9 +112,6 @@ func (m Memory) answered(request *v1alpha1.ApplyRequest, handled *v1alpha1.Handl
 		return m
 	}
 	m.handled, m.before = handled.ID, m.covered
-	if handled.Outcome == v1alpha1.OutcomeSucceeded {
-		m.appliedAt = m.askedAt
-	}
 	if Applied(handled.Outcome) && !m.publishedAt.After(m.askedAt) {
 		m.publishedAt = time.Time{}
 	}
@@ -137,6 +138,7 @@ func (m Memory) Did(s Seen, d Decision) Memory {
 	case d.Ask != nil:
 		next, _ := s.nextTry()
 		m.covered, m.askedAt = covered{s.Branch.ForeignMoves, s.Branch.TakeBack.At}, s.Now
+		m.askedID = d.Ask.ID
 		m.askedLate = s.late(next) >= 0 && d.Ask.Reason != v1alpha1.ApplyDrift
 	}
 	return m

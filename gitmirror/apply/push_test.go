@@ -109,3 +109,16 @@ func TestAPushIsFetchedAheadUnlessItWaitsOnlyBriefly(t *testing.T) {
 		}
 	}
 }
+
+// gitmirror may take a request back while the holder starts its run. The next push must still be skipped if it changes other folders.
+func TestARequestThatWasTakenBackCountsIfItWasApplied(t *testing.T) {
+	s := due()
+	memory := s.Memory.Did(s, Decide(s))
+	memory = memory.Did(s, Decision{TakeBack: true})
+	for outcome, want := range map[v1alpha1.RequestOutcome]bool{v1alpha1.OutcomeSucceeded: true, v1alpha1.OutcomeRejected: false} {
+		answered := v1alpha1.TriggerStatus{LastHandledRequest: &v1alpha1.HandledRequest{ID: s.NewID, Outcome: outcome}}
+		if got := memory.Saw(answered, tip, nil, noon.Add(time.Second)).AppliedSince(noon); got != want {
+			t.Errorf("after the answer %s, it counts as applied: %t", outcome, got)
+		}
+	}
+}
