@@ -31,14 +31,20 @@ type slowChain struct {
 func newSlowChain(ctx context.Context, name string) *slowChain {
 	GinkgoHelper()
 	c := &slowChain{Fleet: newFleet(ctx, name, 4, 3), checkingSince: map[string]time.Time{}}
+	manifests := map[string]string{}
 	for _, child := range c.Children[:3] {
 		claim := strings.Replace(scene.Claim, "name: data", "name: data\n  namespace: "+child, 1)
 		Expect(world.Apply(ctx, claim)).To(Succeed())
 		c.setClaim(ctx, child, corev1.ClaimBound)
-		patched(ctx, c.Name, "kustomization", child,
-			fmt.Sprintf(`{"spec":{"timeout":"2m","healthChecks":[{"apiVersion":"v1","kind":"PersistentVolumeClaim","name":"data","namespace":%q}]}}`, child))
+		file := "cluster/" + child + ".yaml"
+		manifest, err := world.Git.ReadFile(ctx, c.Name, "main", file)
+		Expect(err).NotTo(HaveOccurred())
+		manifests[file] = manifest + "  timeout: 2m\n  healthChecks: [{apiVersion: v1, kind: PersistentVolumeClaim, name: data, namespace: " + child + "}]\n"
 	}
+	push(ctx, c.Team, "Wait for the claims", manifests)
 	by(ctx, c.Team, "gitrepository", `{"spec":{"interval":"10m"}}`)
+	Eventually(fieldOf, time.Minute, time.Second).
+		WithArguments(ctx, c.Name, "kustomizations", "{.items[*].spec.healthChecks[*].name}").Should(Equal("data data data"))
 	return c
 }
 
@@ -82,7 +88,9 @@ func (c *slowChain) deployLast(ctx context.Context) time.Duration {
 		c.tick(ctx)
 		return levelIn(ctx, c.Children[2])
 	}, 4*time.Minute, 500*time.Millisecond).Should(Equal("debug"))
-	return time.Since(began).Round(time.Second)
+	took := time.Since(began).Round(time.Second)
+	Expect(took).To(BeNumerically(">=", 2*healthCheckTakes), "both dependencies must have waited for their claims")
+	return took
 }
 
 var _ = Describe("A chain of dependsOn that is slower than a round", Label("flux", "rounds", "soak"), func() {
