@@ -76,6 +76,8 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 	It("keeps the edits that Argo CD had left alone before the hold", Label("soak"), storyBound, func(ctx SpecContext) {
 		t, a := team(ctx, scene.Options{Name: "argo-drift", ArgoCD: true, NoHold: true}), application{"argo-drift"}
 		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"selfHeal":false}}}}`) // the default of Argo CD
+		a.refresh(ctx)
+		Eventually(a.field, time.Minute).WithArguments(ctx, "{.operation}").Should(BeEmpty(), "a self-heal from before the patch would undo the edit")
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=5")
 		Expect(t.Furnish(ctx)).To(Succeed())
 		Expect(t.AwaitHeld(ctx)).To(Succeed())
