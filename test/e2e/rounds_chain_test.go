@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
@@ -97,12 +98,15 @@ var _ = Describe("A chain of dependsOn that is slower than a round", Label("flux
 	It("gets a push among a bot's commits, as its twin does without Holdfast", SpecTimeout(12*time.Minute), func(ctx SpecContext) {
 		twin := newSlowChain(ctx, "slow-twin")
 		Eventually(twin.Revisions, 2*time.Minute, time.Second).WithContext(ctx).Should(HaveEach(HaveSuffix(head(ctx, twin.Team))))
-		AddReportEntry("without Holdfast", twin.deployLast(ctx))
+		alone := twin.deployLast(ctx)
+		AddReportEntry("without Holdfast", alone)
 
 		held := newSlowChain(ctx, "slow-held")
 		held.Prompt = true
 		holdQuickly(ctx, held.Fleet, held.Children...)
-		AddReportEntry("held", held.deployLast(ctx))
+		took := held.deployLast(ctx)
+		AddReportEntry("held", took)
+		Expect(took).To(BeNumerically("<", alone+2*round.Bound), "the chain may start over, but not again and again")
 		Expect(warnings(ctx, held.Name)).To(BeEmpty())
 	})
 })
