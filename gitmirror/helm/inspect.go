@@ -63,7 +63,7 @@ type comparison struct {
 	open     []*unstructured.Unstructured
 	refusals map[*unstructured.Unstructured]*search.Refusal // from the first render that has the object, or else the first of all
 
-	hasUnreadValues bool // as in search.Release
+	hasUnreadValues bool // the release has values that gitmirror cannot read, such as those of a Secret
 }
 
 func newComparison(release editable.Release) *comparison {
