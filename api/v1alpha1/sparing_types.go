@@ -34,14 +34,15 @@ const (
 	// ReasonNotRequested means that the source has had a new commit for longer than maxWait, and gitmirror has not asked for it.
 	ReasonNotRequested Reason = "NotRequested"
 
-	// ReasonGitmirrorAbsent means that no gitmirror renews its Lease. No edit is committed, and only a person's request is applied.
+	// ReasonGitmirrorAbsent means that no gitmirror renews its Lease. No edit is committed. Without spec.deadline, only
+	// a person's request is applied.
 	ReasonGitmirrorAbsent Reason = "GitmirrorAbsent"
 )
 
 // ReasonSignatureNotAccepted on a GitTarget means that nothing is pushed, because the applier would reject gitmirror's signature.
 const ReasonSignatureNotAccepted Reason = "SignatureNotAccepted"
 
-// Obstacle says why gitmirror does not ask for the apply of pushes.
+// Obstacle says why pushes are not applied.
 type Obstacle struct {
 	// Reason becomes the reason of the trigger's condition Ready.
 	// +kubebuilder:validation:MaxLength=64

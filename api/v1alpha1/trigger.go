@@ -38,6 +38,14 @@ type TriggerSpec struct {
 	// +optional
 	MaxWait *metav1.Duration `json:"maxWait,omitempty"`
 
+	// Deadline is how long a push may wait while gitmirror does not run. After that, the holder applies it by itself. While gitmirror
+	// runs and asks for nothing, the holder does so a minute after maxWait. The same goes for a changed spec and for a retry. The
+	// holder waits longer only for a pause, a sync window, a gate, an open pull request, or a live edit that it names.
+	// Default: none, so that pushes wait for gitmirror. holdfast adopt sets 2m. Minimum: 1s. Maximum: 24h.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s') && duration(self) <= duration('24h')",message="deadline must be between 1s and 24h"
+	// +optional
+	Deadline *metav1.Duration `json:"deadline,omitempty"`
+
 	// DriftCorrection set to Enabled corrects drift when the applier would do so alone: at the interval of a Kustomization,
 	// or when an Application with selfHeal is OutOfSync. It waits until all edits are in Git. Default: Disabled.
 	// +optional

@@ -139,7 +139,7 @@ type ApplyRequest struct {
 }
 
 // OperationOrigin says where an operation comes from.
-// +kubebuilder:validation:Enum=Request;Manual;External;Deletion
+// +kubebuilder:validation:Enum=Request;Manual;Deadline;External;Deletion
 type OperationOrigin string
 
 // Origins of an operation.
@@ -149,6 +149,9 @@ const (
 
 	// OriginManual: a user asked for it, by annotation.
 	OriginManual OperationOrigin = "Manual"
+
+	// OriginDeadline: gitmirror did not ask in time, so the holder began the operation by itself.
+	OriginDeadline OperationOrigin = "Deadline"
 
 	// OriginExternal: a user or another program resumed the Kustomization, without asking the holder.
 	OriginExternal OperationOrigin = "External"
@@ -588,6 +591,10 @@ type TriggerStatus struct {
 	// Due is why the applier would run now if it were alone, without a new commit. gitmirror asks for that at a safe moment.
 	// +optional
 	Due ApplyReason `json:"due,omitempty"`
+
+	// Deadline is there while an apply is due that gitmirror has not asked for. Absent without spec.deadline.
+	// +optional
+	Deadline *Deadline `json:"deadline,omitempty"`
 
 	// ClearanceRequest is there while a user's request or a hand-back waits.
 	// +optional

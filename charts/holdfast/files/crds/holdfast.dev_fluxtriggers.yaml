@@ -94,6 +94,16 @@ spec:
             description: FluxTriggerSpec says which Kustomization to hold, and when
               to apply.
             properties:
+              deadline:
+                description: |-
+                  Deadline is how long a push may wait while gitmirror does not run. After that, the holder applies it by itself. While gitmirror
+                  runs and asks for nothing, the holder does so a minute after maxWait. The same goes for a changed spec and for a retry. The
+                  holder waits longer only for a pause, a sync window, a gate, an open pull request, or a live edit that it names.
+                  Default: none, so that pushes wait for gitmirror. holdfast adopt sets 2m. Minimum: 1s. Maximum: 24h.
+                type: string
+                x-kubernetes-validations:
+                - message: deadline must be between 1s and 24h
+                  rule: duration(self) >= duration('1s') && duration(self) <= duration('24h')
               driftCorrection:
                 description: |-
                   DriftCorrection set to Enabled corrects drift when the applier would do so alone: at the interval of a Kustomization,
@@ -572,6 +582,65 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              deadline:
+                description: Deadline is there while an apply is due that gitmirror
+                  has not asked for. Absent without spec.deadline.
+                properties:
+                  cause:
+                    description: Cause says why gitmirror has not asked. It is set
+                      together with requestID.
+                    maxLength: 1024
+                    type: string
+                  obstacle:
+                    description: Obstacle says why nothing was applied when the deadline
+                      passed last time. The holder tries again at the next deadline.
+                    properties:
+                      message:
+                        description: Message for the user.
+                        maxLength: 1024
+                        type: string
+                      reason:
+                        description: Reason becomes the reason of the trigger's condition
+                          Ready.
+                        maxLength: 64
+                        pattern: ^[A-Za-z]+$
+                        type: string
+                      reviewBranch:
+                        description: ReviewBranch is the branch of the pull request
+                          for which the apply waits. Optional.
+                        maxLength: 300
+                        type: string
+                    required:
+                    - message
+                    - reason
+                    type: object
+                  reason:
+                    description: Reason says why the applier would run now if it were
+                      not held.
+                    enum:
+                    - Manual
+                    - Repair
+                    - Refusal
+                    - ForeignCommit
+                    - Publish
+                    - CatchUp
+                    - SpecChanged
+                    - Dependency
+                    - Drift
+                    type: string
+                  requestID:
+                    description: RequestID is set once the deadline has passed. The
+                      holder's own operation has this id.
+                    maxLength: 64
+                    type: string
+                  since:
+                    description: Since is when the clock started, UTC.
+                    format: date-time
+                    type: string
+                required:
+                - reason
+                - since
+                type: object
               due:
                 description: Due is why the applier would run now if it were alone,
                   without a new commit. gitmirror asks for that at a safe moment.
@@ -1085,6 +1154,7 @@ spec:
                       enum:
                       - Request
                       - Manual
+                      - Deadline
                       - External
                       - Deletion
                       type: string
@@ -1927,6 +1997,7 @@ spec:
                     enum:
                     - Request
                     - Manual
+                    - Deadline
                     - External
                     - Deletion
                     type: string
