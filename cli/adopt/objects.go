@@ -24,6 +24,9 @@ const everywhere = "*"
 // pushDelay lets pushes that follow each other closely share one apply.
 const pushDelay = time.Second
 
+// deadline outlasts a restart or an upgrade of gitmirror, so that it still asks for the pushes of that time.
+const deadline = 2 * time.Minute
+
 // historyLimit is as many runs as a Kustomization keeps in its own status.
 const historyLimit = 5
 
@@ -41,7 +44,7 @@ func (a *Adoption) trigger() v1alpha1.Trigger {
 	common := v1alpha1.TriggerSpec{
 		DriftCorrection: v1alpha1.DriftCorrectionEnabled, PushDelay: &metav1.Duration{Duration: pushDelay},
 		OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields,
-		HistoryLimit: historyLimit,
+		HistoryLimit: historyLimit, Deadline: &metav1.Duration{Duration: deadline},
 	}
 	ref := a.applier.NamespacedReference
 	var selfManaged v1alpha1.SelfManaged

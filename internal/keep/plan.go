@@ -30,9 +30,17 @@ func Settled(t v1alpha1.Trigger) bool {
 	return kept.ID == wanted.ID && len(unprobed) == 0
 }
 
+// ObjectsOf returns the names of the objects in a list, which may be nil.
+func ObjectsOf(list *v1alpha1.Keep) (objects []v1alpha1.ObjectReference) {
+	for _, o := range ptr.Deref(list, v1alpha1.Keep{}).Objects {
+		objects = append(objects, o.ObjectReference)
+	}
+	return objects
+}
+
 func keptOf(t v1alpha1.Trigger) v1alpha1.Kept { return ptr.Deref(t.Reported().Kept, v1alpha1.Kept{}) }
 
-// asks returns the ids of the request and the clearance if they depend on kept fields, and their objects that await a probe.
+// asks returns the ids of the request, the clearance and the holder's own request if they depend on kept fields, and their objects that await a probe.
 func asks(t v1alpha1.Trigger) (ids []string, unprobed []v1alpha1.ObjectReference) {
 	add := func(id string, objects []v1alpha1.ObjectReference) {
 		if len(objects) > 0 {
@@ -47,6 +55,9 @@ func asks(t v1alpha1.Trigger) (ids []string, unprobed []v1alpha1.ObjectReference
 	}
 	if clearance := t.Reported().Clearance; clearance != nil {
 		add(clearance.Token, clearance.Keep)
+	}
+	if deadline := t.Reported().Deadline; deadline != nil && deadline.RequestID != "" {
+		add(deadline.RequestID, ObjectsOf(Wanted(t)))
 	}
 	return ids, unprobed
 }

@@ -14,14 +14,18 @@ func Inventory(k *kustomizev1.Kustomization) []v1alpha1.InventoryObject {
 	}
 	objects := make([]v1alpha1.InventoryObject, 0, len(k.Status.Inventory.Entries))
 	for _, entry := range k.Status.Inventory.Entries {
-		id, err := object.ParseObjMetadata(entry.ID)
-		if err != nil {
-			continue
+		if o, ok := InventoryEntry(entry.ID, entry.Version); ok {
+			objects = append(objects, o)
 		}
-		ref := v1alpha1.ObjectReference{Namespace: id.Namespace, Name: id.Name, Group: id.GroupKind.Group, Kind: id.GroupKind.Kind}
-		objects = append(objects, v1alpha1.InventoryObject{ObjectReference: ref, Version: entry.Version})
 	}
 	return objects
+}
+
+// InventoryEntry returns the object that an entry in the inventory of a Kustomization or a HelmRelease names, and whether it is valid.
+func InventoryEntry(entryID, version string) (v1alpha1.InventoryObject, bool) {
+	id, err := object.ParseObjMetadata(entryID)
+	ref := v1alpha1.ObjectReference{Namespace: id.Namespace, Name: id.Name, Group: id.GroupKind.Group, Kind: id.GroupKind.Kind}
+	return v1alpha1.InventoryObject{ObjectReference: ref, Version: version}, err == nil
 }
 
 // Applied is Inventory without the versions.

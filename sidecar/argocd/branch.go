@@ -20,6 +20,7 @@ func (s State) isOfBranch(op v1alpha1.Operation) bool {
 // because steady pushes would otherwise prevent every sync.
 func (s State) takeTip(op v1alpha1.Operation, tip string) hold.Action {
 	switch {
+	case op.Origin == v1alpha1.OriginDeadline: // it is for the newest commit, whichever that is
 	case len(op.Keep) > 0 && op.Origin == v1alpha1.OriginManual:
 		message := "gitmirror has not checked whether " + tip + " changes the kept fields; ask again"
 		return s.Withdraw(op, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, Message: message})

@@ -109,8 +109,13 @@ func (s State) recordOther() hold.Action {
 func (s State) serve() hold.Action {
 	ask, act := s.NextAsk()
 	switch {
+	case ask == nil && act.Reason == v1alpha1.ReasonSourceMismatch:
+		return s.refuse(*s.Unfit)
 	case ask == nil:
 		return act
+	case ask.Origin == v1alpha1.OriginDeadline && s.lacksValuesOf(s.Applier.Tip):
+		return s.awaitParent()
+	case ask.Origin == v1alpha1.OriginDeadline:
 	case s.Due() == v1alpha1.ApplySpecChanged:
 	case ask.Reason == v1alpha1.ApplyDrift && (s.IsRollback(s.Last()) || s.chartsRolledBack()): // asked for while the rollback ran
 		return s.Answer(ask, v1alpha1.OutcomeCurrent, "a rollback is no drift, and stays until the next commit")
@@ -137,6 +142,9 @@ func (s State) serve() hold.Action {
 	if act, waits := s.AwaitKept(ask); waits {
 		return act
 	}
+	if act, waits := s.AwaitEdits(ask); waits {
+		return act
+	}
 	op := s.OperationFor(ask, ask.Commit)
 	if ask.Tip && len(ask.Keep) > 0 {
 		op.Commit = ask.Judged
@@ -161,7 +169,7 @@ func (s State) serve() hold.Action {
 			return act
 		}
 	}
-	return hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true}
+	return hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Event: s.WarnOfBlindApply(), Again: true}
 }
 
 // synced reports whether the Application has what the commit says, because the folder has not changed since the last sync. Another sync

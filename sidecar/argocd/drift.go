@@ -91,12 +91,6 @@ func rendersAlike(a *argocd.Application) bool {
 	return !slices.Contains(types, "Helm") && !slices.Contains(types, "Plugin")
 }
 
-// noDrift are the members of a field set that say nothing about drift.
-var noDrift = []string{
-	managed.Self, "f:status", "f:finalizers", "f:ownerReferences",
-	"f:kubectl.kubernetes.io/restartedAt", "f:kubectl.kubernetes.io/last-applied-configuration",
-}
-
 // ChangedOtherwise reports whether the managed fields of an object show a write after Argo CD's that is no edit in Git. Of a Secret,
 // only the data counts. The removal of a field leaves no such trace.
 func ChangedOtherwise(object v1alpha1.ObjectReference, entries []metav1.ManagedFieldsEntry, edits []v1alpha1.UndeployedObject) bool {
@@ -117,7 +111,7 @@ func ChangedOtherwise(object v1alpha1.ObjectReference, entries []metav1.ManagedF
 		if object.Kind == "Secret" {
 			delete(set, "f:metadata")
 		}
-		return hasOtherField(set, edited)
+		return hold.HasOtherField(set, edited)
 	})
 }
 
@@ -133,34 +127,4 @@ func mayBeDrift(e metav1.ManagedFieldsEntry, all []metav1.ManagedFieldsEntry) bo
 	return !slices.ContainsFunc(all, func(sync metav1.ManagedFieldsEntry) bool {
 		return sync.Manager == writers.ArgoCD && e.Time.Before(sync.Time)
 	})
-}
-
-// hasOtherField reports whether set has a field outside the edited ones, whose paths begin at set.
-func hasOtherField(set managed.Set, edited []v1alpha1.UndoneField) bool {
-	if slices.ContainsFunc(edited, func(f v1alpha1.UndoneField) bool { return len(f.Path) == 0 }) {
-		return false
-	}
-	for member := range set {
-		var further []v1alpha1.UndoneField
-		for _, f := range edited {
-			if leadsTo(f.Path[0], member) {
-				further = append(further, v1alpha1.UndoneField{Path: f.Path[1:]})
-			}
-		}
-		switch below := set.Below(member); {
-		case slices.Contains(noDrift, member):
-		case len(below) == 0 && len(further) == 0, hasOtherField(below, further):
-			return true
-		}
-	}
-	return false
-}
-
-// leadsTo reports whether a step may lead to a member. Some lists, such as ports, do not have the name among their keys.
-func leadsTo(step v1alpha1.FieldStep, member string) bool {
-	if step.Key != "" {
-		return member == "f:"+step.Key
-	}
-	name, named := managed.KeysOf(member)["name"]
-	return !named || name == step.Name
 }

@@ -138,7 +138,7 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 	case op.SpecDigest != s.Applier.SpecDigest:
 		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, Message: "the spec of the Application changed after the operation was recorded"}
 	}
-	return s.TakenBack(op)
+	return cmp.Or(s.TakenBack(op), s.overdueObstacle(op))
 }
 
 // judge returns the verdict on a sync that has ended. It enters the commit if the request was for the newest one.

@@ -136,7 +136,8 @@ func (s State) withoutParentsValues(a *argocd.Application) *argocd.Application {
 	return &argocd.Application{Spec: spec}
 }
 
-// Argo CD reports no commit for an Application that has only charts. Its commits are those that gitmirror has asked for.
+// Argo CD reports no commit for an Application that has only charts. Its commits are those that gitmirror has asked for, or without
+// gitmirror those of its parent.
 
 // hasOnlyCharts reports whether no source of the Application is in Git.
 func (s State) hasOnlyCharts() bool { return s.Seen.Application.GitSource() == nil }
@@ -156,6 +157,8 @@ func (s *State) observeCommits() {
 		to.Applied = s.Parent.Commit
 	}
 	switch op := st.Operation; {
+	case !op.InFlight() && s.hasValuesUnasked():
+		to.Tip = s.Parent.Commit
 	case op.InFlight(), op != nil && st.Request == nil, op != nil && st.Request.RequestedAt.Before(&op.RequestedAt):
 		to.Tip = op.Commit
 	case st.Request != nil:

@@ -18,7 +18,8 @@ func (s State) checkComparison(op v1alpha1.Operation) (act hold.Action, passed b
 	a := s.Seen.Application
 	tip := s.comparedCommit()
 	atTip := tip != "" && tip == op.Commit
-	needsTip := s.Gated() || a.RefusesEmpty() || op.Reason == v1alpha1.ApplyDrift || op.Reason == v1alpha1.ApplySpecChanged || s.lacksRevisions(op)
+	needsTip := s.Gated() || a.RefusesEmpty() || op.Reason == v1alpha1.ApplyDrift || op.Reason == v1alpha1.ApplySpecChanged || s.lacksRevisions(op) ||
+		op.Origin == v1alpha1.OriginDeadline
 	_, refreshing := a.Annotations[refreshAnnotation]
 	op.Message = awaitingComparison
 	switch {

@@ -49,6 +49,9 @@ type Seen struct {
 	// Unchanged are the DriftCandidates whose live state only Argo CD and committed edits have changed.
 	Unchanged []v1alpha1.ObjectReference
 
+	// Look has the live objects, if the deadline has passed.
+	Look hold.Look
+
 	// HandBackWithin is how long a hand-back may take. 0: ten minutes.
 	HandBackWithin time.Duration
 }
@@ -130,7 +133,7 @@ func Observe(seen Seen) State {
 	s := State{Seen: seen, State: hold.State{
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin), Lease: seen.Lease,
 		Trigger: hold.TriggerOf(t, t.ObjectMeta),
-		Binding: seen.Binding, Gate: seen.Gate, GitmirrorAbsent: seen.GitmirrorAbsent, GitmirrorSilence: seen.GitmirrorSilence,
+		Binding: seen.Binding, Gate: seen.Gate, GitmirrorAbsent: seen.GitmirrorAbsent, GitmirrorSilence: seen.GitmirrorSilence, Look: seen.Look,
 		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
 		Applier: hold.Applier{Name: "Application " + ref.Namespace + "/" + ref.Name, Rest: v1alpha1.ReasonAutomatedSyncOff, Halted: "without automated sync"},
 	}}

@@ -1,6 +1,7 @@
 package argocd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -30,7 +31,7 @@ func NeedsProject(seen Seen) bool {
 	case s.InFlight():
 		return s.Run == Recorded && !s.Passed(*s.Trigger.Status.Operation)
 	}
-	return s.Pending() != nil || s.wasBlocked()
+	return s.Pending() != nil || s.wasBlocked() || s.IsOverdue()
 }
 
 // wasBlocked reports whether the trigger's status says that a window blocks syncs.
@@ -43,7 +44,7 @@ func (s State) wasBlocked() bool {
 func (s State) postpone(ask *hold.Ask) hold.Action {
 	act := s.Answer(ask, v1alpha1.OutcomeRequestFailed, s.Applier.Blocked)
 	act.Reason = v1alpha1.ReasonBlockedByWindow
-	act.Event = &hold.Event{Reason: v1alpha1.ReasonBlockedByWindow, Message: fmt.Sprintf("%s, commit %s: %s", s.Applier.Name, ask.Commit, s.Applier.Blocked)}
+	act.Event = &hold.Event{Reason: v1alpha1.ReasonBlockedByWindow, Message: fmt.Sprintf("%s, commit %s: %s", s.Applier.Name, cmp.Or(ask.Commit, s.Applier.Tip), s.Applier.Blocked)}
 	return act
 }
 

@@ -6,7 +6,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -21,13 +20,9 @@ func (r *Reconciler) unchanged(ctx context.Context, s argocd.Seen) ([]v1alpha1.O
 	if s.Trigger == nil || !binding.SettingsOf(s.Trigger).RunsOnlyIfNeeded() {
 		return nil, nil
 	}
-	targets, err := r.candidates(ctx, s.Trigger)
+	edits, err := r.undeployed(ctx, s.Trigger)
 	if err != nil {
 		return nil, err
-	}
-	var edits []v1alpha1.UndeployedObject
-	for _, c := range targets {
-		edits = append(edits, c.Target.Status.Undeployed...)
 	}
 	objects := argocd.DriftCandidates(s, edits)
 	if !s.HandsOver {
@@ -36,21 +31,11 @@ func (r *Reconciler) unchanged(ctx context.Context, s argocd.Seen) ([]v1alpha1.O
 	ctx, cancel := context.WithTimeout(ctx, marksWithin)
 	defer cancel()
 	return slices.DeleteFunc(objects, func(o v1alpha1.ObjectReference) bool {
-		entries, err := r.managedFields(ctx, o)
+		live := &metav1.PartialObjectMetadata{}
+		err := r.readLive(ctx, o, live)
 		if client.IgnoreNotFound(err) != nil {
 			log.FromContext(ctx).Error(err, "cannot find out whether an object has drifted", "kind", o.Kind, "name", o.Name)
 		}
-		return apierrors.IsNotFound(err) || argocd.ChangedOtherwise(o, entries, edits)
+		return apierrors.IsNotFound(err) || argocd.ChangedOtherwise(o, live.ManagedFields, edits)
 	}), nil
-}
-
-func (r *Reconciler) managedFields(ctx context.Context, o v1alpha1.ObjectReference) ([]metav1.ManagedFieldsEntry, error) {
-	mapping, err := r.Client.RESTMapper().RESTMapping(schema.GroupKind{Group: o.Group, Kind: o.Kind})
-	if err != nil {
-		return nil, err
-	}
-	live := &metav1.PartialObjectMetadata{}
-	live.SetGroupVersionKind(mapping.GroupVersionKind)
-	err = r.Live.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Name}, live)
-	return live.ManagedFields, err
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/leader"
 	"github.com/holdfast-gitops/holdfast/sidecar/perform"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
+	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
 // Flux drives FluxTriggers, beside a kustomize-controller. All fields but Accounts, Notify and Changes are required.
@@ -128,6 +129,9 @@ func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.Namespa
 	}
 	if err == nil && live {
 		f.readChanged(ctx, r, &s)
+	}
+	if err == nil && live && s.Turn.May(round.Start) && s.Kustomization != nil && flux.Observe(s).IsOverdue() {
+		s.Look = r.look(ctx, s.Trigger, func(ctx context.Context) ([]hold.LiveObject, error) { return f.liveObjects(ctx, s.Kustomization) })
 	}
 	return fluxSeen{s, f, r.Client}, err
 }

@@ -78,6 +78,8 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 	for _, o := range answers {
 		m.requests.WithLabelValues(string(o))
 	}
+	// An alert on the increase of a series misses its first count, unless the series starts at 0.
+	m.operations.WithLabelValues(string(v1alpha1.OperationSucceeded), string(v1alpha1.ReasonApplied), string(v1alpha1.OriginDeadline))
 	held := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "holdfast_holder_held",
 		Help: "Triggers that hold their applier.",

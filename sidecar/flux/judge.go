@@ -48,9 +48,10 @@ func (s State) finish(op v1alpha1.Operation) hold.Action {
 	return act
 }
 
-// isDeferred reports whether Flux applied nothing for gitmirror's request, because a dependency was not ready.
+// isDeferred reports whether Flux applied nothing for gitmirror's request or at the deadline, because a dependency was not ready.
 func (s State) isDeferred(op v1alpha1.Operation) bool {
-	return s.Run != Gone && op.Origin == v1alpha1.OriginRequest && op.Abandoned == "" && op.By == "" &&
+	isAskedAgain := op.Origin == v1alpha1.OriginRequest || op.Origin == v1alpha1.OriginDeadline
+	return s.Run != Gone && isAskedAgain && op.Abandoned == "" && op.By == "" &&
 		awaitsDependency(s.Seen.Kustomization) && !historyMoved(op.Before, s.Applier.Baseline)
 }
 

@@ -65,17 +65,21 @@ func NewlyBehind(seen Seen) bool {
 	return seen.Trigger != nil && seen.Trigger.Status.BehindSince == nil && Observe(seen).Behind(&seen.Trigger.Status)
 }
 
-// onlyFallsBehind reports whether next only adds behindSince. A gate needs that field at once, to keep an earlier policy.
+// onlyFallsBehind reports whether next only adds behindSince and the deadline's clock. A gate needs behindSince at once, to keep an earlier policy.
 func (s State) onlyFallsBehind(next v1alpha1.TriggerStatus) bool {
 	if s.Gated() || next.BehindSince == nil {
 		return false
 	}
-	next.BehindSince = nil
+	next.BehindSince, next.Deadline = nil, nil
 	return equality.Semantic.DeepEqual(hold.Own(s.Trigger.Status), hold.Own(next))
 }
 
-// differsOnlyInProgress reports whether two statuses are equal, apart from the operation, the conditions and behindSince.
+// differsOnlyInProgress reports whether two statuses are equal, apart from the operation, the conditions, behindSince and a deadline
+// that has not passed.
 func differsOnlyInProgress(was, is v1alpha1.TriggerStatus) bool {
 	is.Operation, is.Conditions, is.BehindSince = was.Operation, was.Conditions, was.BehindSince
+	if is.Deadline == nil || is.Deadline.RequestID == "" {
+		is.Deadline = was.Deadline
+	}
 	return equality.Semantic.DeepEqual(hold.Own(was), hold.Own(is))
 }

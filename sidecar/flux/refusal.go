@@ -68,7 +68,9 @@ func RefuseSource(name string, k *kustomizev1.Kustomization, copied *artifact.Co
 		return hold.Refuse(v1alpha1.ReasonApplierNotFound,
 			"spec.sourceRef of %s names GitRepository %s, which does not exist; create it or correct the reference", name, repository)
 	case !followsBranch(g):
-		return unsupported("spec.ref of GitRepository %s/%s names a commit, semver, tag or another ref that is no branch; set ref.branch, or ref.name to refs/heads/BRANCH", g.Namespace, g.Name)
+		pinned := unsupported("spec.ref of GitRepository %s/%s names a commit, semver, tag or another ref that is no branch; set ref.branch, or ref.name to refs/heads/BRANCH", g.Namespace, g.Name)
+		pinned.Deploys = true
+		return pinned
 	case len(publicURL(g)) > maxURL:
 		return unsupported("spec.url of GitRepository %s/%s is longer than %d bytes; shorten it", g.Namespace, g.Name, maxURL)
 	}

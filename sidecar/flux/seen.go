@@ -60,6 +60,9 @@ type Seen struct {
 	ChangedErr    error
 	ChangedErrFor time.Duration
 
+	// Look has the live objects, if the deadline has passed.
+	Look hold.Look
+
 	// Frozen is the GitRepository that the operation in flight must freeze, or has frozen. Nil: there is none.
 	Frozen *sourcev1.GitRepository
 

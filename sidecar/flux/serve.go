@@ -51,6 +51,9 @@ func (s State) serve() hold.Action {
 	if !s.Seen.Turn.May(round.Start) {
 		return s.awaitTurn()
 	}
+	if act, waits := s.AwaitEdits(ask); waits {
+		return act
+	}
 	op := s.OperationFor(ask, commit)
 	op.Message = "recorded; to be resumed"
 	op.SourceRef = s.repository().String()
@@ -64,7 +67,11 @@ func (s State) serve() hold.Action {
 	if s.Seen.ChangedErr != nil {
 		return s.retryChangedOrRecord(ask, op)
 	}
-	return s.record(ask, op)
+	act = s.record(ask, op)
+	if act.Event == nil && act.Report != nil && act.Report.Operation.InFlight() {
+		act.Event = s.WarnOfBlindApply()
+	}
+	return act
 }
 
 // nextAsk returns what needs a run. Flux alone runs for each push, and so does a held Kustomization unless its trigger

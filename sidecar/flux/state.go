@@ -44,7 +44,7 @@ func Observe(seen Seen) State {
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin),
 		Trigger: hold.TriggerOf(t, t.ObjectMeta),
 		Binding: seen.Binding, Gate: seen.Gate, BehindFor: seen.BehindFor,
-		GitmirrorAbsent: seen.GitmirrorAbsent, GitmirrorSilence: seen.GitmirrorSilence,
+		GitmirrorAbsent: seen.GitmirrorAbsent, GitmirrorSilence: seen.GitmirrorSilence, Look: seen.Look,
 		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
 		Applier: hold.Applier{
 			Name: "Kustomization " + ref.Namespace + "/" + ref.Name, Tip: artifactRevision(g), Rest: v1alpha1.ReasonSuspended, Halted: "suspended",

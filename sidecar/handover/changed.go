@@ -34,23 +34,32 @@ type collection struct {
 // cannot apply that either. If a read fails, it returns the error beside the objects of the other kinds and namespaces.
 func Changed(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization) ([]v1alpha1.InventoryObject, error) {
 	inventory := ownership.Inventory(k)
+	entries, err := managedFieldsOf(ctx, c, k, inventory)
+	return slices.DeleteFunc(inventory, func(o v1alpha1.InventoryObject) bool {
+		return !transfer.ChangedByPerson(entries[o], writers.KustomizeController)
+	}), err
+}
+
+// managedFieldsOf returns the entries of objects that k deploys. If a read fails, it returns the error beside the other objects.
+func managedFieldsOf(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization, objects []v1alpha1.InventoryObject,
+) (map[v1alpha1.InventoryObject][]metav1.ManagedFieldsEntry, error) {
 	collections := map[collection][]v1alpha1.InventoryObject{}
-	for _, o := range inventory {
+	for _, o := range objects {
 		in := collection{schema.GroupVersionKind{Group: o.Group, Version: o.Version, Kind: o.Kind}, o.Namespace}
 		collections[in] = append(collections[in], o)
 	}
 	var mu sync.Mutex
-	changed := map[v1alpha1.InventoryObject]bool{}
+	all := map[v1alpha1.InventoryObject][]metav1.ManagedFieldsEntry{}
 	_, err := each(slices.Collect(maps.Keys(collections)), func(in collection) (string, error) {
 		entries, err := in.managedFields(ctx, c, k, collections[in])
 		mu.Lock()
 		defer mu.Unlock()
 		for _, o := range collections[in] {
-			changed[o] = transfer.ChangedByPerson(entries[o.Name], writers.KustomizeController)
+			all[o] = entries[o.Name]
 		}
 		return "", err
 	})
-	return slices.DeleteFunc(inventory, func(o v1alpha1.InventoryObject) bool { return !changed[o] }), err
+	return all, err
 }
 
 // managedFields returns the entries of objects, by name. It reads those singly that the list lacks, because kubectl replace drops

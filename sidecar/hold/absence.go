@@ -2,6 +2,7 @@ package hold
 
 import (
 	"fmt"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -14,8 +15,8 @@ func (s State) withAbsence(ready, configured, held claim) claim {
 	if !s.GitmirrorAbsent || configured.status != metav1.ConditionTrue || held.status != metav1.ConditionTrue {
 		return ready
 	}
-	message := "gitmirror does not renew its Lease, so no edit reaches Git and no push is applied. " + s.deployMeanwhile()
-	if ready.status != metav1.ConditionTrue {
+	message := "gitmirror does not renew its Lease, so no edit reaches Git" + s.deployMeanwhile()
+	if ready.reason != v1alpha1.ReasonSucceeded {
 		message += ". Also: " + ready.message
 	}
 	if held.reason == s.Applier.Rest && !s.Trigger.appliedByFlux() {
@@ -24,20 +25,22 @@ func (s State) withAbsence(ready, configured, held claim) claim {
 	return claim{ready.status, v1alpha1.ReasonGitmirrorAbsent, message}
 }
 
-// deployMeanwhile names the command that applies a commit without gitmirror.
+// deployMeanwhile returns the end of that message: whether pushes are applied, and the command that applies one without gitmirror.
 func (s State) deployMeanwhile() string {
-	name := s.Trigger.Namespace + "/" + s.Trigger.Name
 	var obstacle string
 	switch {
 	case s.Binding.InReview != "":
 		obstacle = "An apply would undo edits that are in review"
 	case s.sourceEnforces() && s.Gate.Sources[0].Spec.Source.SignedCommitsRequired:
 		obstacle = "The gate needs gitmirror to verify signatures"
+	case s.Trigger.Deadline > 0:
+		return fmt.Sprintf(". The holder applies each push by itself, after %s", s.Trigger.Deadline)
 	default:
-		return fmt.Sprintf("To deploy meanwhile, run holdfast apply %s, which may undo edits that Git lacks", name)
+		return fmt.Sprintf(" and no push is applied. To deploy meanwhile, which may undo edits that Git lacks, run holdfast apply %s/%s, or: %s",
+			s.Trigger.Namespace, s.Trigger.Name, s.Trigger.ApplyCommand())
 	}
-	return fmt.Sprintf("%s. To deploy meanwhile, run holdfast release %s, which ends the hold and any gate, and may undo edits that Git lacks",
-		obstacle, name)
+	return fmt.Sprintf(" and no push is applied. %[1]s. To deploy meanwhile, end the hold and any gate, which may undo edits that Git lacks: "+
+		"run holdfast release %[2]s/%[3]s, or: kubectl -n %[2]s delete %[4]s.holdfast.dev %[3]s", obstacle, s.Trigger.Namespace, s.Trigger.Name, strings.ToLower(s.Trigger.Kind))
 }
 
 // appliedByFlux reports whether a Kustomization or a HelmRelease has applied the trigger, and so may wait until it is Ready.

@@ -2,7 +2,6 @@ package hold
 
 import (
 	"fmt"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -24,6 +23,9 @@ func (s State) configured(r Report) claim {
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonForbidden, r.Forbidden}
 	case s.unreferenced():
 		return claim{metav1.ConditionUnknown, v1alpha1.ReasonNotReferenced, s.Binding.Message}
+	case refusal == nil && s.Unfit != nil:
+		message := fmt.Sprintf("%s. Until then, no edit reaches Git, and the holder applies each push after %s", s.Unfit.Message, s.allowance())
+		return claim{metav1.ConditionFalse, s.Unfit.Reason, message}
 	case refusal == nil:
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonSucceeded, s.Binding.Message}
 	case refusal.Passing:
@@ -123,8 +125,7 @@ func (s State) ready(r Report, configured, held claim) claim {
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, sentence(*last)}
 	case due == v1alpha1.ApplySpecChanged:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSpecNotApplied, fmt.Sprintf(
-			"the spec or an input of %s changed, and is applied at the next quiet moment. To apply it now: kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s=\"$(date)\"",
-			s.Applier.Name, s.Trigger.Namespace, strings.ToLower(s.Trigger.Kind), s.Trigger.Name, v1alpha1.RequestedAtAnnotation)}
+			"the spec or an input of %s changed, and is applied at the next quiet moment. To apply it now: %s", s.Applier.Name, s.Trigger.ApplyCommand())}
 	}
 	return claim{metav1.ConditionTrue, v1alpha1.ReasonSucceeded, s.Applier.Name + " is held"}
 }

@@ -61,10 +61,12 @@ func (s State) answerNoRun(ask *Ask) Action {
 }
 
 // coversTip reports whether the source has the commit of a request, or one from before it. A request that needs no run causes no
-// fetch, so the source may stay at the commit of an earlier edit.
+// fetch, so the source may stay at the commit of an earlier edit. The times are not exact, so without gitmirror the deadline decides,
+// after a fetch.
 func (s State) coversTip(request *v1alpha1.ApplyRequest) bool {
 	at := s.Applier.TipAt
-	older := s.Trigger.RunsIfNeeded && !at.IsZero() && !at.After(request.RequestedAt.Time)
+	needsFetch := s.GitmirrorAbsent && s.Trigger.Deadline > 0
+	older := s.Trigger.RunsIfNeeded && !needsFetch && !at.IsZero() && !at.After(request.RequestedAt.Time)
 	return older || IsAt(s.Applier.Tip, request.Commit)
 }
 

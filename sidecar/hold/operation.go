@@ -82,8 +82,14 @@ func (s State) Await(op v1alpha1.Operation) Action {
 
 // RecordVerdict ends an operation with a verdict. The verdict, the history and the answer are written together.
 func (s State) RecordVerdict(op v1alpha1.Operation, v Verdict) Action {
+	if clock := s.Trigger.Status.Deadline; clock != nil && op.Origin == v1alpha1.OriginDeadline {
+		v.Message += "; the holder began this by itself, because " + clock.Cause
+	}
 	if v.Phase == v1alpha1.OperationSucceeded && len(op.Keep) > 0 {
 		v.Message += "; kept the edited fields of " + names(op.Keep)
+		if op.Origin == v1alpha1.OriginDeadline {
+			v.Message += ", also if the commit sets them"
+		}
 	}
 	if op.By != "" {
 		v.Message += "; resumed by " + op.By
@@ -128,7 +134,7 @@ func (s State) repeat(op v1alpha1.Operation) bool {
 // BoundTip returns the revision that the source has now. It is empty if no GitTarget makes the trigger act, because then the
 // source may belong to another branch.
 func (s State) BoundTip() string {
-	if !s.Binding.Bound {
+	if !s.Binding.Bound && !s.deploysUnfit() {
 		return ""
 	}
 	return s.Applier.Tip
@@ -162,7 +168,7 @@ func SparedBy(op v1alpha1.Operation) []v1alpha1.InventoryObject {
 
 // TakesNewer reports whether a newer commit than that of op would serve its request too.
 func (s State) TakesNewer(op v1alpha1.Operation) bool {
-	if op.Origin == v1alpha1.OriginManual {
+	if op.Origin == v1alpha1.OriginManual || op.Origin == v1alpha1.OriginDeadline {
 		return true
 	}
 	req := s.Trigger.Status.Request
@@ -209,6 +215,8 @@ func (s State) tellVerdict(op v1alpha1.Operation, v Verdict) *Event {
 		return Warn(v.Reason, "%s", v.Message)
 	case op.Reason == v1alpha1.ApplyDrift && changesNothing(op, h):
 		return nil // it comes at each interval, and Flux has an Event of its own if it changed an object
+	case v.Phase == v1alpha1.OperationSucceeded && op.Origin == v1alpha1.OriginDeadline && op.StartedAt != nil:
+		return Warn(v1alpha1.ReasonAppliedWithoutGitmirror, "%s: %s", s.Applier.Name, v.Message)
 	case v.Phase == v1alpha1.OperationSucceeded:
 		return &Event{Reason: v1alpha1.ReasonApplied, Message: fmt.Sprintf("%s: %s (%s)", s.Applier.Name, v.Message, why)}
 	case len(h) > 0 && h[0].Phase == v1alpha1.OperationFailed && h[0].Origin != v1alpha1.OriginExternal && h[0].RequestID != op.RequestID && op.Abandoned == "":

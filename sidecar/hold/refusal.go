@@ -16,6 +16,10 @@ type Refusal struct {
 	Reason  v1alpha1.Reason
 	Passing bool // it may pass without a user
 	Message string
+
+	// Deploys is true if the applier would still apply commits, and only gitmirror cannot work for it. Example: its source follows
+	// another branch now. A hold that has begun then goes on, and the deadline applies the pushes.
+	Deploys bool
 }
 
 // Refuse returns a refusal that only a user can end.
@@ -51,14 +55,14 @@ func RefuseBinding(v binding.Verdict) *Refusal {
 	case v.Bound:
 		return nil
 	case v.Reason == v1alpha1.ReasonSourceMismatch:
-		return &Refusal{Reason: v1alpha1.ReasonSourceMismatch, Message: v.Message}
+		return &Refusal{Reason: v1alpha1.ReasonSourceMismatch, Message: v.Message, Deploys: true}
 	}
-	return &Refusal{Reason: v1alpha1.ReasonNotBound, Message: v.Message, Passing: !v.Refused}
+	return &Refusal{Reason: v1alpha1.ReasonNotBound, Message: v.Message, Passing: !v.Refused, Deploys: true}
 }
 
 // Refusal returns why the trigger may not hold the applier now, or nil.
 func (s State) Refusal() *Refusal {
-	if s.Unfit != nil {
+	if s.Unfit != nil && !s.deploysUnfit() {
 		return s.Unfit
 	}
 	if by := s.Applier.Holder; by != "" && !strings.HasPrefix(by, s.ClusterUID+"/") {
@@ -69,6 +73,16 @@ func (s State) Refusal() *Refusal {
 		return Refuse(v1alpha1.ReasonHeldByAnotherTrigger, "only one trigger can hold an applier, and %s holds %s or is older; delete one of the two triggers", first.Trigger, s.Applier.Name)
 	}
 	return nil
+}
+
+// deploysUnfit reports whether the hold goes on although the trigger is Unfit, so that the deadline can apply pushes. Unfit names only
+// the first problem, so this also tests that no other client decides whether the applier runs.
+func (s State) deploysUnfit() bool {
+	if s.Unfit == nil || !s.Unfit.Deploys || s.Trigger.Deadline == 0 || s.Leaving() {
+		return false
+	}
+	isHalted := s.Applier.Suspend || s.InFlight()
+	return s.WasHeld() && s.HeldByThis() && isHalted && s.Applier.Manager == ""
 }
 
 // ReportRefusal says why nothing is held, and answers the request that waits.

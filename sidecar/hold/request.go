@@ -10,7 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// Ask is what gitmirror or a user wants to have applied.
+// Ask is what gitmirror, a user or the deadline wants to have applied.
 type Ask struct {
 	v1alpha1.ApplyRequest // if Tip is set, its Commit is empty
 
@@ -36,9 +36,12 @@ func (s State) Pending() *v1alpha1.ApplyRequest {
 }
 
 // next returns what to apply next, or nil and how to wait. A user's annotation is before gitmirror's request, which waits while
-// the gitmirror that made it is silent.
+// the gitmirror that made it is silent. The holder's own request comes last.
 func (s State) next() (*Ask, Action) {
 	act := Action{Reason: v1alpha1.ReasonSuspended, Report: s.Report()}
+	if s.Unfit != nil { // gitmirror's request may be for another branch
+		act = s.ReportRefusal(*s.Unfit)
+	}
 	st := s.Trigger.Status
 	if id := s.unansweredManual(); id != "" {
 		var token string
@@ -56,10 +59,10 @@ func (s State) next() (*Ask, Action) {
 			return ask, Action{}
 		}
 	}
-	if req := s.Pending(); req != nil && !s.GitmirrorSilence.Orphans(*req) {
+	if req := s.Pending(); req != nil && s.Unfit == nil && !s.GitmirrorSilence.Orphans(*req) {
 		return &Ask{ApplyRequest: *req, Origin: v1alpha1.OriginRequest}, Action{}
 	}
-	return nil, act
+	return s.overdueAsk(), act
 }
 
 // unansweredManual returns the id of a user's request that has no answer, or "".
@@ -142,6 +145,9 @@ func (s State) isCurrent(commit string) bool {
 	}
 	last := r.lastFinished()
 	byHolder := last != nil && (last.Origin == v1alpha1.OriginRequest || last.Origin == v1alpha1.OriginManual)
+	if last != nil && last.Origin == v1alpha1.OriginDeadline {
+		byHolder = len(last.Keep) == 0 // a kept field may have hidden a part of the commit
+	}
 	return byHolder && last.Phase == v1alpha1.OperationSucceeded && s.OnApplier(last) && last.SpecDigest == s.Applier.SpecDigest &&
 		IsAt(last.AppliedRevision, commit) && s.Applier.Applied == last.AppliedRevision && s.Applier.Ready
 }
@@ -176,5 +182,8 @@ func (s State) AnswerWith(ask *Ask, answer v1alpha1.HandledRequest) Action {
 	}
 	answer.ID = ask.ID
 	r.handle(ask.Origin, answer)
+	if ask.Origin == v1alpha1.OriginDeadline {
+		act.Event = s.tellObstacle(r.Deadline)
+	}
 	return act
 }

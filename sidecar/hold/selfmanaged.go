@@ -63,6 +63,8 @@ func (s State) RefuseSelfManaged(part string, setting v1alpha1.SelfManaged, held
 	if held { // it does not apply the commit that moves it
 		advice = "set spec.selfManaged to Allow, at least until a commit that moves it is applied"
 	}
-	return Refuse(v1alpha1.ReasonSelfManaged,
+	refusal := Refuse(v1alpha1.ReasonSelfManaged,
 		"%s manages %s, which Holdfast, Flux or Argo CD needs to apply anything. If a commit broke it, no other commit could repair it; %s", s.Applier.Name, part, advice)
+	refusal.Deploys = true
+	return refusal
 }

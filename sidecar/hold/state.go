@@ -1,6 +1,8 @@
 package hold
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -40,6 +42,9 @@ type State struct {
 
 	// GitmirrorSilence is a gap in those renewals, which may be too short for an absence.
 	GitmirrorSilence presence.Silence
+
+	// Look has the live objects, if the next operation may be one at the deadline.
+	Look Look
 }
 
 // Trigger is a trigger of any kind.
@@ -51,6 +56,7 @@ type Trigger struct {
 
 	CorrectsDrift bool          // spec.driftCorrection
 	Patience      time.Duration // how long a commit may wait for gitmirror's request; 0: unknown
+	Deadline      time.Duration // spec.deadline; 0: pushes wait for gitmirror
 	ThinsHistory  bool          // it has spec.pushDelay or spec.onPush
 	HistoryLimit  int           // spec.historyLimit; 0: MaxHistory
 	RunsIfNeeded  bool          // spec.onEdit
@@ -66,12 +72,19 @@ func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
 		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection == v1alpha1.DriftCorrectionEnabled, Patience: patienceOf(spec),
 		ThinsHistory: spec.PushDelay != nil || hasOnPush,
 		HistoryLimit: int(spec.HistoryLimit),
+		Deadline:     cmp.Or(spec.Deadline, &metav1.Duration{}).Duration,
 		RunsIfNeeded: binding.SettingsOf(t).RunsOnlyIfNeeded(),
 	}
 }
 
 // String returns the trigger for messages.
 func (t Trigger) String() string { return t.Kind + " " + t.Namespace + "/" + t.Name }
+
+// ApplyCommand returns the kubectl command with which a user asks for an apply of the newest commit.
+func (t Trigger) ApplyCommand() string {
+	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s="$(date)"`,
+		t.Namespace, strings.ToLower(t.Kind), t.Name, v1alpha1.RequestedAtAnnotation)
+}
 
 // Hold says how far the hold of a trigger on its applier is.
 type Hold int

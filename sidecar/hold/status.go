@@ -18,6 +18,7 @@ type Report struct {
 	Answer       *v1alpha1.HandledRequest // to gitmirror's newest request that has one
 	ManualAnswer *v1alpha1.HandledRequest // to a user's
 	Plan         *v1alpha1.Plan           // the newest one of the gate
+	Deadline     *v1alpha1.Deadline       // as it was, or nil if its clock starts over
 	Progress     string                   // what the holder waits for, if the State does not say it
 	Forbidden    string                   // which permission the holder lacks
 }
@@ -28,7 +29,7 @@ func (s State) Report() *Report { return s.ReportOn(s.Trigger.Status.Operation) 
 // ReportOn returns the report with op as the newest operation. Nil: there is none.
 func (s State) ReportOn(op *v1alpha1.Operation) *Report {
 	st := s.Trigger.Status
-	r := &Report{Operation: op, History: slices.Clone(st.History), Answer: st.LastHandledRequest, ManualAnswer: st.LastHandledManual}
+	r := &Report{Operation: op, History: slices.Clone(st.History), Answer: st.LastHandledRequest, ManualAnswer: st.LastHandledManual, Deadline: st.Deadline}
 	if st.Gate != nil {
 		r.Plan = st.Gate.Plan.DeepCopy()
 	}
@@ -43,9 +44,11 @@ func (r *Report) handle(origin v1alpha1.OperationOrigin, answer v1alpha1.Handled
 	}
 	switch origin {
 	case v1alpha1.OriginRequest:
-		r.Answer = &answer
+		r.Answer, r.Deadline = &answer, nil
 	case v1alpha1.OriginManual:
 		r.ManualAnswer = &answer
+	case v1alpha1.OriginDeadline:
+		r.restartDeadline(answer)
 	case v1alpha1.OriginExternal, v1alpha1.OriginDeletion:
 	}
 }
@@ -143,8 +146,13 @@ func (s State) Write(a Action) Action {
 		a.RecheckWithin(wait)
 	}
 
+	var untilDeadline time.Duration
+	st.Deadline, untilDeadline = s.deadline(r)
+	a.RecheckWithin(untilDeadline)
+
+	ready := s.withDeadline(s.ready(r, configured, held), r, st.Deadline)
 	conditions := map[v1alpha1.ConditionType]claim{
-		v1alpha1.ConditionReady:       s.withAbsence(s.ready(r, configured, held), configured, held),
+		v1alpha1.ConditionReady:       s.withAbsence(ready, configured, held),
 		v1alpha1.ConditionReconciling: {metav1.ConditionTrue, v1alpha1.ReasonProgressing, s.progress(r, configured, held)},
 		v1alpha1.ConditionStalled:     {metav1.ConditionTrue, configured.reason, configured.message},
 		v1alpha1.ConditionConfigured:  configured,
@@ -220,20 +228,27 @@ func (s State) remember(st *v1alpha1.TriggerStatus, r Report, held claim) {
 
 // Behind reports whether the source has a commit that is not applied. st has the source and the newest answer.
 func (s State) Behind(st *v1alpha1.TriggerStatus) bool {
+	return (st.Source != nil || s.deploysUnfit()) && s.lacksTip(st.LastHandledRequest, st.Operation)
+}
+
+// lacksTip reports whether the source's commit is neither applied nor known to need no apply. answer and op are the newest ones, or nil.
+func (s State) lacksTip(answer *v1alpha1.HandledRequest, op *v1alpha1.Operation) bool {
 	tip := s.Applier.Tip
-	return st.Source != nil && s.Applier.UID != "" && tip != "" && tip != s.Applier.Applied && !s.answeredCurrent(tip, st)
+	return s.Applier.UID != "" && tip != "" && tip != s.Applier.Applied && !s.answeredCurrent(tip, answer, op)
 }
 
 // answeredCurrent reports whether a request for tip has left nothing to apply, although another commit was applied last.
-func (s State) answeredCurrent(tip string, st *v1alpha1.TriggerStatus) bool {
-	ask, answer := s.Trigger.Status.Request, st.LastHandledRequest
+func (s State) answeredCurrent(tip string, answer *v1alpha1.HandledRequest, op *v1alpha1.Operation) bool {
+	ask := s.Trigger.Status.Request
 	if ask == nil || answer == nil || answer.ID != ask.ID {
 		return false
+	}
+	if op != nil && op.Origin == v1alpha1.OriginDeadline && op.Phase.Final() && ask.RequestedAt.Before(&op.RequestedAt) {
+		return false // the answer was about what the applier had before that operation
 	}
 	if answer.Outcome == v1alpha1.OutcomeSucceeded {
 		return ask.Reason == v1alpha1.ApplyDependency && IsAt(tip, ask.Commit)
 	}
-	op := st.Operation
 	followsFailedPush := ask.NoRun && op != nil && op.Phase == v1alpha1.OperationFailed && !IsAt(s.Applier.Applied, ask.EditedSince)
 	return answer.Outcome == v1alpha1.OutcomeCurrent && s.coversTip(ask) && !followsFailedPush
 }

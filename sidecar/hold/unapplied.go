@@ -31,7 +31,8 @@ func (s State) unapplied(r Report, held claim) *claim {
 		return &claim{metav1.ConditionFalse, v1alpha1.ReasonApplyRequestFailed, "the last apply could not start: " + r.Answer.Message}
 	case behind && left <= 0:
 		return &claim{metav1.ConditionFalse, v1alpha1.ReasonNotRequested, fmt.Sprintf(
-			"commit %s is not applied, because gitmirror has not asked for it; see whether gitmirror runs, and the status of the trigger's GitTargets", CommitOf(s.Applier.Tip))}
+			"commit %s is not applied, because gitmirror has not asked for it; see whether gitmirror runs, and the status of the trigger's GitTargets. To apply it now: %s",
+			CommitOf(s.Applier.Tip), s.Trigger.ApplyCommand())}
 	}
 	return nil
 }

@@ -115,6 +115,8 @@ func because(op v1alpha1.Operation) string {
 		return "because the applier is being deleted"
 	case v1alpha1.OriginManual:
 		return "because a user asked for it"
+	case v1alpha1.OriginDeadline:
+		return "without gitmirror, because the deadline had passed"
 	}
 	return purpose(op.Reason)
 }

@@ -55,6 +55,11 @@ func (s Silence) Orphans(request v1alpha1.ApplyRequest) bool {
 	return request.RequestedAt.Time.Before(s.began)
 }
 
+// Includes reports whether a time is after the last renewal. gitmirror may not have seen what happened then.
+func (s Silence) Includes(at time.Time) bool {
+	return !s.began.IsZero() && at.After(s.began.Add(-renewsWithin))
+}
+
 // Equal reports whether s and o began at the same time.
 func (s Silence) Equal(o Silence) bool { return s.began.Equal(o.began) }
 

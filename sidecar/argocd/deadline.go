@@ -1,0 +1,71 @@
+package argocd
+
+import (
+	"encoding/json"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+)
+
+// EditCandidates returns the objects whose live edits a sync at the deadline could undo. A sync leaves the others as they are,
+// because they agree with Git.
+func EditCandidates(a *argocd.Application) (objects []v1alpha1.ObjectReference) {
+	for _, r := range a.Status.Resources {
+		o := v1alpha1.ObjectReference(r.Resource)
+		if r.Status != "" && r.Status != argocd.Synced && hold.MayHaveEdits(o) {
+			objects = append(objects, o)
+		}
+	}
+	return objects
+}
+
+// LiveObjectOf returns what the holder needs of a live object to find edits in it.
+func LiveObjectOf(o v1alpha1.ObjectReference, live *unstructured.Unstructured) hold.LiveObject {
+	var synced struct {
+		Spec struct {
+			Replicas *int64 `json:"replicas"`
+		} `json:"spec"`
+	}
+	found := hold.LiveObject{ObjectReference: o, Entries: live.GetManagedFields()}
+	if json.Unmarshal([]byte(live.GetAnnotations()[corev1.LastAppliedConfigAnnotation]), &synced) == nil && synced.Spec.Replicas != nil {
+		replicas, _, _ := unstructured.NestedInt64(live.Object, "spec", "replicas")
+		found.HasAppliedScale = replicas == *synced.Spec.Replicas
+	}
+	return found
+}
+
+// lacksValuesOf reports whether the Application is a child, and its parent has not brought the inline values of a commit yet. A sync
+// at the deadline waits for them, because nothing would start another sync when they arrive.
+func (s State) lacksValuesOf(commit string) bool {
+	return s.Parent != nil && commit != "" && s.Parent.Commit != commit
+}
+
+// awaitParent waits until the parent has synced the manifest of its child. The parent has a deadline of its own.
+func (s State) awaitParent() hold.Action {
+	act := hold.Action{Reason: v1alpha1.ReasonProgressing, Report: s.Report()}
+	act.Report.Progress = "waiting until Application " + s.Seen.Trigger.Spec.ParentRef.String() + " has synced the manifest of this Application"
+	return act
+}
+
+// overdueObstacle returns the answer to the holder's own request if Argo CD's comparison shows that op must not start, or nil.
+func (s State) overdueObstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
+	switch {
+	case op.Origin != v1alpha1.OriginDeadline:
+		return nil
+	case !s.StillOwes():
+		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeCurrent, Message: "the newest commit needs no sync"}
+	case s.lacksValuesOf(op.Commit):
+		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeStale, Message: "the parent has not synced commit " + op.Commit}
+	}
+	return nil
+}
+
+// hasValuesUnasked reports whether the parent may have brought new inline values while no gitmirror runs. For an Application that has
+// only charts, that is the only sign of a push.
+func (s State) hasValuesUnasked() bool {
+	return s.Trigger.Deadline > 0 && s.GitmirrorAbsent && s.Seen.Application.Status.Sync.Status == argocd.OutOfSync
+}

@@ -1,0 +1,78 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/sidecar/argocd"
+	"github.com/holdfast-gitops/holdfast/sidecar/handover"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
+)
+
+// errOutOfReach means that the holder will never be able to read the objects of an applier.
+var errOutOfReach = errors.New("it lacks the applier's credential for the cluster of the objects")
+
+// look reads what hold.Look has, before an apply at the deadline. read returns the live objects.
+func (r *Reconciler) look(ctx context.Context, t v1alpha1.Trigger, read func(context.Context) ([]hold.LiveObject, error)) hold.Look {
+	ctx, cancel := context.WithTimeout(ctx, marksWithin)
+	defer cancel()
+	undeployed, listErr := r.undeployed(ctx, t)
+	objects, readErr := read(ctx)
+	return hold.Look{Objects: objects, Undeployed: undeployed, Err: errors.Join(listErr, readErr)}
+}
+
+// undeployed returns status.undeployed of the GitTargets that name the trigger.
+func (r *Reconciler) undeployed(ctx context.Context, t v1alpha1.Trigger) (edits []v1alpha1.UndeployedObject, err error) {
+	targets, err := r.candidates(ctx, t)
+	for _, c := range targets {
+		edits = append(edits, c.Target.Status.Undeployed...)
+	}
+	return edits, err
+}
+
+// liveObjects reads the objects of a Kustomization and of its Helm releases, with the rights that Flux uses for it.
+func (f *Flux) liveObjects(ctx context.Context, k *kustomizev1.Kustomization) ([]hold.LiveObject, error) {
+	if f.Accounts == nil || !f.Accounts.Knows(k) {
+		return nil, errOutOfReach
+	}
+	c, err := f.Accounts.ClientFor(ctx, k)
+	if err != nil {
+		return nil, fmt.Errorf("connect as Flux does: %w", err)
+	}
+	return handover.LiveObjects(ctx, c, k)
+}
+
+// liveObjectsOf reads the objects that a sync of an Application would change.
+func (r *Reconciler) liveObjectsOf(ctx context.Context, s argocd.Seen) ([]hold.LiveObject, error) {
+	if !s.HandsOver {
+		return nil, errOutOfReach
+	}
+	var objects []hold.LiveObject
+	var errs []error
+	for _, o := range argocd.EditCandidates(s.Application) {
+		live := &unstructured.Unstructured{}
+		if err := r.readLive(ctx, o, live); err != nil {
+			errs = append(errs, client.IgnoreNotFound(err))
+			continue
+		}
+		objects = append(objects, argocd.LiveObjectOf(o, live))
+	}
+	return objects, errors.Join(errs...)
+}
+
+// readLive reads an object of an Application from the API server, in the preferred version of its kind.
+func (r *Reconciler) readLive(ctx context.Context, o v1alpha1.ObjectReference, into client.Object) error {
+	mapping, err := r.Client.RESTMapper().RESTMapping(schema.GroupKind{Group: o.Group, Kind: o.Kind})
+	if err != nil {
+		return err
+	}
+	into.GetObjectKind().SetGroupVersionKind(mapping.GroupVersionKind)
+	return r.Live.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Name}, into)
+}

@@ -1,0 +1,193 @@
+package hold
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
+)
+
+// Only gitmirror knows the edits. So before an apply at the deadline, the holder looks for their traces in the managed fields of the
+// live objects. The removal of a field or of an object leaves no trace there, so the apply can undo it, as without Holdfast.
+
+const (
+	// lookAgainEvery and lookAgainFor say how the holder retries if it cannot read the objects. After that, the apply goes on.
+	lookAgainEvery = time.Second
+	lookAgainFor   = 30 * time.Second
+
+	// maxNamedEdits is how many edited objects a message names.
+	maxNamedEdits = 5
+)
+
+// Look is what the holder has read for an apply at the deadline. It is empty at all other times.
+type Look struct {
+	Objects    []LiveObject
+	Undeployed []v1alpha1.UndeployedObject // of the trigger's GitTargets
+	Err        error                       // why Objects may lack some; nil if it is whole
+}
+
+// LiveObject is an object that the apply may write.
+type LiveObject struct {
+	v1alpha1.ObjectReference
+	Entries []metav1.ManagedFieldsEntry
+
+	// HasAppliedScale is true if spec.replicas is what Argo CD synced last. Without server-side apply, the entries do not show that.
+	HasAppliedScale bool
+}
+
+// MayHaveEdits reports whether a change of the object would be an edit. Secrets and Holdfast's own objects are never committed.
+func MayHaveEdits(o v1alpha1.ObjectReference) bool {
+	isSecret := o.Group == "" && o.Kind == "Secret"
+	return !isSecret && o.Group != v1alpha1.GroupVersion.Group
+}
+
+// AwaitEdits reports whether the holder's own request must not get an operation now, and returns what to do instead.
+func (s State) AwaitEdits(ask *Ask) (act Action, waits bool) {
+	if ask.Origin != v1alpha1.OriginDeadline {
+		return Action{}, false
+	}
+	if edited := s.unrecordedEdits(); len(edited) > 0 {
+		named := names(edited[:min(len(edited), maxNamedEdits)])
+		if more := len(edited) - maxNamedEdits; more > 0 {
+			named += fmt.Sprintf(" and %d more objects", more)
+		}
+		message := fmt.Sprintf("the deploy waits, because it could undo live edits of %s, which gitmirror has not put into Git. To deploy anyway, run: %s",
+			named, s.Trigger.ApplyCommand())
+		return s.AnswerWith(ask, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, NotSpared: true, Message: message}), true
+	}
+	clock, _ := s.deadline(*s.Report())
+	if s.Look.Err != nil && s.Since(clock.Since) < s.allowance()+lookAgainFor {
+		act = Action{Reason: v1alpha1.ReasonProgressing, Report: s.Report(), Recheck: lookAgainEvery}
+		act.Report.Progress = "the holder cannot read the live objects to look for edits, and tries again"
+		return act, true
+	}
+	return Action{}, false
+}
+
+// WarnOfBlindApply returns the Event for an apply at the deadline before which the holder could not read all objects, or nil.
+func (s State) WarnOfBlindApply() *Event {
+	if s.Look.Err == nil {
+		return nil
+	}
+	return Warn(v1alpha1.ReasonNotSpared, "%s: the holder cannot look for live edits, so the apply without gitmirror may undo some: %v", s.Applier.Name, s.Look.Err)
+}
+
+// unrecordedEdits returns the objects in which a person has written a field that the apply could undo for good.
+func (s State) unrecordedEdits() (edited []v1alpha1.ObjectReference) {
+	for _, live := range s.Look.Objects {
+		if s.hasUnrecordedEdit(live) {
+			edited = append(edited, live.ObjectReference)
+		}
+	}
+	return edited
+}
+
+// hasUnrecordedEdit reports whether a person's tool has written a field since the last run, which is neither kept nor in Git.
+//
+// gitmirror's list of undeployed edits counts only for writes that it has seen. Example: alice scales to 3, and gitmirror commits
+// that and stops. Then bob scales to 5. The list still has the field, and Git lacks his value.
+func (s State) hasUnrecordedEdit(live LiveObject) bool {
+	applied, lastRun := appliedFields(live.Entries), s.lastRunOn(live.ObjectReference)
+	for _, entry := range live.Entries {
+		written := fieldsOf(entry)
+		isScale := entry.Time == nil // the API server notes no time for the subresource scale
+		switch {
+		case !writers.IsPerson(entry.Manager), entry.Subresource == "status":
+			continue
+		case isScale && live.HasAppliedScale, !isScale && entry.Time.Time.Before(lastRun):
+			continue
+		}
+		safe := s.keptFields(live.ObjectReference)
+		if !s.GitmirrorSilence.Includes(writtenBy(entry, live.Entries)) {
+			safe = append(safe, s.undeployedFields(live.ObjectReference)...)
+		}
+		own, _ := written.Without(applied)
+		if HasOtherField(own, safe) {
+			return true
+		}
+	}
+	return false
+}
+
+// writtenBy returns the latest time at which an entry can have been written. A controller answers a scale with a write of the status.
+func writtenBy(entry metav1.ManagedFieldsEntry, all []metav1.ManagedFieldsEntry) (latest time.Time) {
+	if entry.Time != nil {
+		return entry.Time.Time
+	}
+	for _, other := range all {
+		if other.Subresource == "status" && other.Time != nil && other.Time.After(latest) {
+			latest = other.Time.Time
+		}
+	}
+	return latest
+}
+
+// fieldsOf returns the fields of an entry, or nil if they cannot be read.
+func fieldsOf(entry metav1.ManagedFieldsEntry) (set managed.Set) {
+	if entry.FieldsV1 == nil || json.Unmarshal(entry.FieldsV1.GetRawBytes(), &set) != nil {
+		return nil
+	}
+	return set
+}
+
+// appliedFields returns the fields that Flux or Argo CD owns. A person who shares such a field has written the value from Git.
+func appliedFields(entries []metav1.ManagedFieldsEntry) (applied managed.Set) {
+	for _, entry := range entries {
+		if writers.Deploys(entry.Manager) {
+			applied = applied.Union(fieldsOf(entry))
+		}
+	}
+	return applied
+}
+
+// lastRunOn returns when the last run began that did not skip the object. It is zero if all known runs have skipped it.
+func (s State) lastRunOn(o v1alpha1.ObjectReference) time.Time {
+	operations := s.Trigger.Status.History
+	if newest := s.Trigger.Status.Operation; newest != nil { // the history lacks a run that has changed nothing
+		operations = slices.Concat([]v1alpha1.Operation{*newest}, operations)
+	}
+	at := s.Applier.RanAt.Time
+	for _, op := range operations {
+		if op.StartedAt == nil || len(op.Objects) > 0 {
+			continue
+		}
+		if !slices.ContainsFunc(SparedBy(op), func(spared v1alpha1.InventoryObject) bool { return spared.ObjectReference == o }) {
+			return op.RequestedAt.Time
+		}
+		at = time.Time{}
+	}
+	return at
+}
+
+func (s State) keptFields(o v1alpha1.ObjectReference) (fields []v1alpha1.UndoneField) {
+	if s.Trigger.Status.Keep == nil {
+		return nil
+	}
+	for _, kept := range s.Trigger.Status.Keep.Objects {
+		if kept.ObjectReference == o {
+			fields = append(fields, kept.Fields...)
+		}
+	}
+	return fields
+}
+
+// undeployedFields returns the fields of the edits that gitmirror has committed, refused or taken back. Of an object that an edit has
+// created, it returns the empty path, which stands for all fields.
+func (s State) undeployedFields(o v1alpha1.ObjectReference) (fields []v1alpha1.UndoneField) {
+	for _, edit := range s.Look.Undeployed {
+		if edit.ObjectReference != o {
+			continue
+		}
+		fields = append(fields, edit.Fields...)
+		if edit.Created {
+			fields = append(fields, v1alpha1.UndoneField{})
+		}
+	}
+	return fields
+}
