@@ -17,6 +17,8 @@ spec:
   quietPeriod: 30s
   # How long to wait after a push by others. A live edit still starts the whole quietPeriod. Default: quietPeriod.
   pushDelay: 1s
+  # How long a push waits while gitmirror is down. Then the holder applies it by itself. Default: it waits for gitmirror.
+  deadline: 2m
   # How many operations the status keeps. A short history makes pushes cheaper. Default: 20.
   historyLimit: 5
   # RunIfNeeded starts no run for a commit of edits, which are live already. Default: Run.

@@ -193,11 +193,11 @@ func TestEventsAndLogsHaveNoCredentials(t *testing.T) {
 	}
 }
 
-// told finds the reasons of Events in the source of the cores. One Event takes its reason from a refusal instead.
+// told finds the reasons of Events in the source of the cores. Two Events take their reason from a refusal or an obstacle instead.
 var told = regexp.MustCompile(`(?:Event\{[^}]*?Reason:\s+|Warn\()v1alpha1\.Reason(\w+)`)
 
 func TestTheDocumentationListsExactlyTheReasonsOfEvents(t *testing.T) {
-	said := map[string]bool{string(v1alpha1.ReasonSuspendOwnedElsewhere): true}
+	said := map[string]bool{string(v1alpha1.ReasonSuspendOwnedElsewhere): true, string(v1alpha1.ReasonWaitingForEdits): true}
 	cores, _ := filepath.Glob("../*/*.go")
 	for _, f := range cores {
 		source, err := os.ReadFile(f)

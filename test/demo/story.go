@@ -95,7 +95,7 @@ func (s *story) furnish() error {
 		files := scene.Web("team-a")
 		files["apps/data.yaml"] = scene.Claim
 		s.team, err = scene.New(s.ctx, s.world, scene.Options{
-			Files: files,
+			Files: files, Deadline: 2 * time.Minute,
 			Name:  "team-a", Quiet: quiet, Prompt: true, Gentle: true, Drift: v1alpha1.DriftCorrectionEnabled, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
 			Editors: &v1alpha1.Editors{ServiceAccounts: []string{"argocd/argocd-server", "team-a/deployer"}},
 		})
@@ -125,7 +125,11 @@ func (s *story) begin() error {
 		if err != nil {
 			return err
 		}
-		receiver, err := s.world.StartGitmirrorWithNotices(s.ctx, args...)
+		lease, err := s.world.PrepareLease(s.ctx)
+		if err != nil {
+			return err
+		}
+		receiver, err := s.world.StartGitmirrorWithNotices(s.ctx, append(args, lease...)...)
 		if err != nil {
 			return err
 		}

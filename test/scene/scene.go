@@ -44,6 +44,9 @@ type Options struct {
 	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
 	Spoke   *Spoke                   // nil: the team's objects are in the cluster of Holdfast
 
+	// Deadline is that of the trigger. 0: it has none.
+	Deadline time.Duration
+
 	// Sources is the field source or sources of the Application, in which "GIT," stands for the team's repository and branch.
 	// "": it applies Path.
 	Sources string
@@ -180,6 +183,9 @@ func (t *Team) Holdfast() []client.Object {
 	if t.Prompt {
 		common.PushDelay, onPush = &metav1.Duration{Duration: PushDelay}, v1alpha1.OnPushRunIfTouched
 		common.HistoryLimit = HistoryLimit
+	}
+	if t.Deadline != 0 {
+		common.Deadline = &metav1.Duration{Duration: t.Deadline}
 	}
 	if t.Gentle {
 		common.OnEdit = v1alpha1.OnEditRunIfNeeded

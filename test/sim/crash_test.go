@@ -38,12 +38,15 @@ var stories = []story{
 	{"removes what is taken back", false, []string{"a request to apply", "edits are taken back", "a push, and a request"}},
 	{"removes it while it spares and freezes", true, []string{"a request to apply", "edits cannot be pushed", "edits are taken back", "a push, and a request"}},
 	{"hands back during a hand-over", false, []string{"a request to apply", "edits are taken back", "a push, and a request", "the trigger is deleted at a hand-over"}},
+	{"applies a push at the deadline", false, []string{"a request to apply", mirrorFallsSilent.what, "a push", "flux reconcile source"}},
+	{"applies a changed spec at the deadline, and freezes the source", true, []string{"a request to apply", mirrorFallsSilent.what, "kubectl edit writes the path in another way"}},
 	{"follows an apply past a kustomize-controller that is killed", false, []string{"a request to apply", "a push, and a request", "kustomize-controller is killed"}},
 }
 
 // situations are deeds that no seed picks by chance.
 var situations = map[string]deed{
 	"edits cannot be pushed":                 stuckEdits,
+	mirrorFallsSilent.what:                   mirrorFallsSilent,
 	"edits are taken back":                   takenBack,
 	"the trigger is deleted at a hand-over":  when(isGiven, "the trigger is deleted"),
 	"the trigger is deleted at a mark":       when(oneIsMarked, "the trigger is deleted"),
@@ -62,9 +65,12 @@ func (s story) plan(fates map[int]fate) plan {
 	return p
 }
 
-// prologue returns how many effects come before the edits of a story. Other stories have their crash points.
+// prologue returns how many effects come before the edits of a story, or before gitmirror falls silent.
+// Other stories have their crash points.
 func (s story) prologue() int {
-	i := slices.IndexFunc(s.deeds, func(what string) bool { return what == stuckEdits.what || what == takenBack.what })
+	i := slices.IndexFunc(s.deeds, func(what string) bool {
+		return what == stuckEdits.what || what == takenBack.what || what == mirrorFallsSilent.what
+	})
 	if i < 0 {
 		return 0
 	}

@@ -26,6 +26,7 @@ type mirror struct {
 	trigger types.NamespacedName
 	ofChain bool // it accepts newer commits, and asks for what the holder says is due
 	follows bool // it asks for each push
+	silent  bool // it does nothing at all
 	asked   int
 	wants   bool      // there was a push or an edit since its last request
 	again   time.Time // when it asks again for what did not come off; zero: it does not
@@ -37,6 +38,9 @@ type mirror struct {
 
 // step returns what gitmirror can do now, or nil.
 func (m *mirror) step() func() {
+	if m.silent {
+		return nil
+	}
 	f := m.w.triggerNamed(m.trigger)
 	if f != nil {
 		seen := apply.Seen{Now: m.w.now, NewID: f.ResourceVersion}

@@ -136,6 +136,7 @@ func (s *scheduler) peace() {
 			w.promises.roundsSettled()
 			w.promises.marksSettled()
 			w.promises.handOverSettled()
+			w.promises.deadlineSettled()
 			return
 		}
 	}
