@@ -52,8 +52,11 @@ type Verdict struct {
 	// Message names each GitTarget that names the trigger, and what is wrong with it.
 	Message string
 
-	// InReview names the open pull requests of those GitTargets. It is empty unless Bound.
+	// InReview names the open pull requests of those GitTargets.
 	InReview string
+
+	// Suspended reports whether a user has suspended one of those GitTargets.
+	Suspended bool
 }
 
 // Judge returns the verdict for trigger, whose applier applies source. A nil source is not known yet.
@@ -68,11 +71,12 @@ type Verdict struct {
 // has held before, because an older gitmirror may have accepted the credentials without recording it.
 func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Verdict {
 	var bound, unknown, wrong, requests []string
-	mismatch, branch := true, ""
+	mismatch, branch, suspended := true, "", false
 	for _, c := range candidates {
 		if !Names(&c.Target, trigger) || !c.Target.DeletionTimestamp.IsZero() {
 			continue
 		}
+		suspended = suspended || c.Target.Spec.Suspend
 		for _, request := range c.Target.Status.OpenPullRequests() {
 			requests = append(requests, request.String())
 		}
@@ -90,24 +94,22 @@ func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Ver
 	slices.Sort(requests)
 	all := slices.Concat(unknown, wrong)
 	slices.Sort(all)
+	v := Verdict{Message: strings.Join(all, "; "), InReview: strings.Join(requests, ", "), Suspended: suspended}
 	switch {
 	case len(bound) > 0:
-		m := "used by GitTarget " + strings.Join(bound, ", ")
-		if len(all) > 0 {
-			m += "; " + strings.Join(all, "; ")
-		}
-		return Verdict{Bound: true, Branch: branch, Reason: v1alpha1.ReasonSucceeded, Message: m, InReview: strings.Join(requests, ", ")}
+		v.Bound, v.Branch, v.Reason = true, branch, v1alpha1.ReasonSucceeded
+		v.Message = strings.Join(slices.Concat([]string{"used by GitTarget " + strings.Join(bound, ", ")}, all), "; ")
 	case len(unknown) > 0:
-		return Verdict{Reason: v1alpha1.ReasonNotBound, Message: strings.Join(all, "; ")}
+		v.Reason = v1alpha1.ReasonNotBound
 	case len(wrong) > 0 && mismatch:
-		return Verdict{Reason: v1alpha1.ReasonSourceMismatch, Refused: true, Message: strings.Join(all, "; ")}
+		v.Reason, v.Refused = v1alpha1.ReasonSourceMismatch, true
 	case len(wrong) > 0:
-		return Verdict{Reason: v1alpha1.ReasonNotBound, Refused: true, Message: strings.Join(all, "; ")}
+		v.Reason, v.Refused = v1alpha1.ReasonNotBound, true
+	default:
+		v.Reason = v1alpha1.ReasonNotReferenced
+		v.Message = "no GitTarget in this namespace names this trigger in spec.applyTriggerRef, so it holds nothing"
 	}
-	return Verdict{
-		Reason:  v1alpha1.ReasonNotReferenced,
-		Message: "no GitTarget in this namespace names this trigger in spec.applyTriggerRef, so it holds nothing",
-	}
+	return v
 }
 
 // Names reports whether the GitTarget names this trigger.

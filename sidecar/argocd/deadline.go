@@ -64,8 +64,23 @@ func (s State) overdueObstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 	return nil
 }
 
-// hasValuesUnasked reports whether the parent may have brought new inline values while no gitmirror runs. For an Application that has
-// only charts, that is the only sign of a push.
-func (s State) hasValuesUnasked() bool {
-	return s.Trigger.Deadline > 0 && s.GitmirrorAbsent && s.Seen.Application.Status.Sync.Status == argocd.OutOfSync
+// followsParent reports whether an Application that has only charts takes its commits from its parent, because gitmirror cannot ask
+// for them. New inline values make it OutOfSync, and that is the only sign of a push.
+func (s State) followsParent() bool {
+	cannotAsk := s.GitmirrorAbsent || !s.Binding.Bound || s.GitmirrorReports(v1alpha1.ReasonEditsUnseen, v1alpha1.ReasonFetchFailed)
+	return s.Trigger.Deadline > 0 && cannotAsk && s.Seen.Application.Status.Sync.Status == argocd.OutOfSync
+}
+
+// leavesTipToGitmirror reports whether the deadline's clock must not run yet. A gitmirror that works waits for a child's parent too,
+// and needs its time after that. And if automated sync was off before the hold, a user may have left the commit unsynced on purpose.
+func (s State) leavesTipToGitmirror() bool {
+	awaitsParent := !s.GitmirrorAbsent && s.lacksValuesOf(s.Applier.Tip)
+	return awaitsParent || s.begins() && s.Trigger.Status.LastHandledRequest == nil
+}
+
+// windowBlocksDeadline reports whether only a sync window keeps the holder from syncing by itself.
+func (s State) windowBlocksDeadline() bool {
+	blocked := s.Applier.Blocked != ""
+	s.Applier.Blocked = ""
+	return blocked && s.IsOverdue()
 }

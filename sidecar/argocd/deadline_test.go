@@ -45,7 +45,7 @@ func TestWhatTheHolderSyncsAtTheDeadline(t *testing.T) {
 	// The holder has synced commit, and Argo CD has found other at the tip.
 	pushed := func(changes ...change) Seen {
 		synced := func(s *Seen) {
-			s.Trigger.Status.Request = nil
+			s.Trigger.Status.Request, s.Trigger.Status.LastHandledRequest = nil, &v1alpha1.HandledRequest{ID: "r0"}
 			s.Trigger.Status.History = []v1alpha1.Operation{*s.Trigger.Status.Operation}
 		}
 		return seen(append([]change{withoutGitmirror, unchanged, synced, compared(other, differs)}, changes...)...)
@@ -71,6 +71,8 @@ func TestWhatTheHolderSyncsAtTheDeadline(t *testing.T) {
 		{"a newer commit that the refresh finds is synced in its place", pushed(), third, third},
 		{"a commit that needs no sync is not, if the refresh finds that one", pushed(needsNoSync(third)), third, ""},
 		{"a push that changes no object runs no hook", pushed(func(s *Seen) { s.Application.Status.Sync.Status = argocd.Synced }), other, ""},
+		{"a comparison that has failed is no push", pushed(compared("main")), "", ""},
+		{"an Application without automated sync stays unsynced when its hold begins", seen(withoutGitmirror, held, compared(other, differs)), other, ""},
 		{"a sync window stops it", pushed(windows(t, freeze)), other, ""},
 		{"a user's rollback stays", pushed(rolledBack), other, ""},
 		{"the next push ends that rollback", pushed(rolledBack, compared(third, differs)), third, third},
@@ -84,9 +86,30 @@ func TestWhatTheHolderSyncsAtTheDeadline(t *testing.T) {
 	}
 }
 
+func TestAWindowThatStopsTheDeadlineIsReported(t *testing.T) {
+	s := seen(withoutGitmirror, unchanged, compared(other), func(s *Seen) { s.Trigger.Status.Request = nil }, step, later(2*time.Minute))
+	if !NeedsProject(s) {
+		t.Fatal("the holder does not read the project")
+	}
+	windows(t, freeze)(&s)
+	step(&s)
+	if !Observe(s).wasBlocked() {
+		t.Errorf("the conditions are %+v", s.Trigger.Status.Conditions)
+	}
+}
+
+func TestAGitmirrorThatRunsGetsItsTimeAfterTheParentHasSynced(t *testing.T) {
+	runs := func(s *Seen) { s.GitmirrorAbsent, s.Trigger.Status.Request = false, nil }
+	s := seen(withoutGitmirror, unchanged, runs, compared(other), parentFinds(commit, argocd.Synced), step,
+		later(time.Hour), parentFinds(other, argocd.Synced), step)
+	if clock := s.Trigger.Status.Deadline; clock == nil || clock.RequestID != "" {
+		t.Errorf("the deadline is %+v", clock)
+	}
+}
+
 func TestAChildWithOnlyChartsIsDueWhenItsParentBringsValuesWithoutGitmirror(t *testing.T) {
 	for code, due := range map[argocd.SyncCode]bool{argocd.OutOfSync: true, argocd.Synced: false} {
-		s := child(withoutGitmirror, step, step, hasValues("a: 2"), parentFinds(other, argocd.Synced))
+		s := child(withoutGitmirror, annotated(v1alpha1.AutomatedSyncAnnotation, "null"), step, step, hasValues("a: 2"), parentFinds(other, argocd.Synced))
 		s.Application.Status.Sync.Status = code
 		if got := Decide(s).Status.Deadline; (got != nil) != due {
 			t.Errorf("a child that is %s has the deadline %+v", code, got)

@@ -16,7 +16,7 @@ func Decide(seen Seen) hold.Action {
 	}
 	s := Observe(seen)
 	act := s.decide()
-	if act.Reason != v1alpha1.ReasonBlockedByWindow && !s.wasBlocked() {
+	if act.Reason != v1alpha1.ReasonBlockedByWindow && !s.wasBlocked() && !s.windowBlocksDeadline() {
 		s.Applier.Blocked = "" // no commit waits for the window
 	}
 	if s.Applier.Blocked != "" {
@@ -169,7 +169,7 @@ func (s State) serve() hold.Action {
 			return act
 		}
 	}
-	return hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Event: s.WarnOfBlindApply(), Again: true}
+	return s.WarnIfBlind(hold.Action{Verb: Wake, Reason: v1alpha1.ReasonApplying, Report: s.ReportOn(&op), Again: true})
 }
 
 // synced reports whether the Application has what the commit says, because the folder has not changed since the last sync. Another sync

@@ -157,7 +157,7 @@ func (s *State) observeCommits() {
 		to.Applied = s.Parent.Commit
 	}
 	switch op := st.Operation; {
-	case !op.InFlight() && s.hasValuesUnasked():
+	case !op.InFlight() && s.followsParent():
 		to.Tip = s.Parent.Commit
 	case op.InFlight(), op != nil && st.Request == nil, op != nil && st.Request.RequestedAt.Before(&op.RequestedAt):
 		to.Tip = op.Commit

@@ -192,6 +192,7 @@ func (s *State) observe(a *argocd.Application) {
 	s.observeSync(a)
 	s.observeCharts(a)
 	to.Hold, to.DriftAfter = s.holdOf(a), s.healAfter(a)
+	to.NeedsGitmirror = s.leavesTipToGitmirror()
 }
 
 // observeSync adds what the newest sync waits for, or how it ended. Automated sync does not try a failed commit again.

@@ -1,7 +1,6 @@
 package argocd
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -44,7 +43,7 @@ func (s State) wasBlocked() bool {
 func (s State) postpone(ask *hold.Ask) hold.Action {
 	act := s.Answer(ask, v1alpha1.OutcomeRequestFailed, s.Applier.Blocked)
 	act.Reason = v1alpha1.ReasonBlockedByWindow
-	act.Event = &hold.Event{Reason: v1alpha1.ReasonBlockedByWindow, Message: fmt.Sprintf("%s, commit %s: %s", s.Applier.Name, cmp.Or(ask.Commit, s.Applier.Tip), s.Applier.Blocked)}
+	act.Event = &hold.Event{Reason: v1alpha1.ReasonBlockedByWindow, Message: fmt.Sprintf("%s, commit %s: %s", s.Applier.Name, ask.Commit, s.Applier.Blocked)}
 	return act
 }
 

@@ -1,9 +1,11 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -16,6 +18,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
+// lookAgainFor is how long the holder retries if it cannot read the objects. After that, the apply goes on with a warning.
+const lookAgainFor = 30 * time.Second
+
 // errOutOfReach means that the holder will never be able to read the objects of an applier.
 var errOutOfReach = errors.New("it lacks the applier's credential for the cluster of the objects")
 
@@ -25,7 +30,12 @@ func (r *Reconciler) look(ctx context.Context, t v1alpha1.Trigger, read func(con
 	defer cancel()
 	undeployed, listErr := r.undeployed(ctx, t)
 	objects, readErr := read(ctx)
-	return hold.Look{Objects: objects, Undeployed: undeployed, Err: errors.Join(listErr, readErr)}
+	look := hold.Look{Objects: objects, Undeployed: undeployed, Err: errors.Join(listErr, readErr)}
+	if look.Err != nil && !errors.Is(look.Err, errOutOfReach) {
+		attempt := cmp.Or(t.Reported().Deadline, &v1alpha1.Deadline{}).Since.String()
+		look.Retries = r.memory.unread.elapsed(client.ObjectKeyFromObject(t), attempt, r.Now()) < lookAgainFor
+	}
+	return look
 }
 
 // undeployed returns status.undeployed of the GitTargets that name the trigger.

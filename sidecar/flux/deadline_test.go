@@ -104,9 +104,10 @@ func TestWhenTheHolderAppliesByItself(t *testing.T) {
 		{"a paused trigger applies nothing", all(push, absent, func(s *Seen) { s.Trigger.Spec.Suspend = true }), never},
 		{"a suspended source is a pause too", all(newPath, absent, func(s *Seen) { s.GitRepository.Spec.Suspend = true }), never},
 		{"an open pull request stops the clock", all(push, absent, func(s *Seen) { s.Binding.InReview = "#7" }), never},
-		{"a suspended GitTarget stops the clock", all(push, obstructed(v1alpha1.ReasonTargetSuspended)), never},
-		{"the obstacle of a gitmirror that has ended does not", all(push, obstructed(v1alpha1.ReasonTargetSuspended), absent), 2},
-		{"a gitmirror that sees no edits does not", all(push, obstructed(v1alpha1.ReasonEditsUnseen)), 6},
+		{"a suspended GitTarget stops the clock", all(failed(inTenMinutes), func(s *Seen) { s.Binding.Suspended = true }), never},
+		{"a review that gitmirror reports stops the clock", all(push, obstructed(v1alpha1.ReasonWaitingForReview)), never},
+		{"the obstacle of a gitmirror that has ended stops nothing", all(push, obstructed(v1alpha1.ReasonWaitingForReview), absent), 2},
+		{"a gitmirror that sees no edits stops nothing", all(push, obstructed(v1alpha1.ReasonEditsUnseen)), 6},
 
 		{"a branch that no GitTarget writes is applied", all(push, verdict(v1alpha1.ReasonSourceMismatch)), 6},
 		{"a missing GitProvider stops no push", all(push, verdict(v1alpha1.ReasonNotBound)), 6},
@@ -181,6 +182,10 @@ func TestWhichLiveChangesStopAnApplyAtTheDeadline(t *testing.T) {
 		{"not an edit that is in Git", all(wrote("kubectl-set", image, beforeStop), committed("image")), false},
 		{"a write to another field than that edit has", all(wrote("kubectl-set", image, beforeStop), committed("replicas")), true},
 		{"a second edit of a committed field, after gitmirror has stopped", all(wrote("kubectl-set", image, afterStop), committed("image")), true},
+		{"a second edit of a committed field, while gitmirror sees no edits", all(wrote("kubectl-set", image, beforeStop), committed("image"),
+			obstructed(v1alpha1.ReasonEditsUnseen), func(s *Seen) { s.GitmirrorAbsent = false }), true},
+		{"a second edit of a committed field, after the branch was renamed", all(later(-time.Hour), verdict(v1alpha1.ReasonSourceMismatch), decided,
+			later(time.Hour), wrote("kubectl-set", image, beforeStop), committed("image")), true},
 		{"not a field that is kept, whatever its value", all(wrote("kubectl-set", image, afterStop), kept), false},
 		{"a scale, although it has no time", scaled(beforeRun), true},
 		{"not a scale that is in Git", all(scaled(beforeStop), committed("replicas")), false},
@@ -213,23 +218,26 @@ func TestAWaitForEditsHasOneEvent(t *testing.T) {
 
 func TestObjectsThatCannotBeReadDelayTheApplyOnlyBriefly(t *testing.T) {
 	s := seen(withDeadline, absent, hasArtifact(c2), decided, later(2*time.Minute))
-	s.Look.Err = errors.New("the API server is slow")
+	s.Look.Err, s.Look.Retries = errors.New("the API server is slow"), true
 	if act := settle(&s); s.Trigger.Status.Operation.InFlight() || act.Recheck == 0 {
 		t.Fatalf("the holder does not try again: %s", brief(act))
 	}
-	later(time.Minute)(&s)
+	s.Look.Retries = false
 	if act := settle(&s); !s.Trigger.Status.Operation.InFlight() || act.Event == nil || !strings.Contains(act.Event.Message, "may undo") {
 		t.Errorf("the holder does not go on with a warning: %s", brief(act))
 	}
 }
 
-func TestAGitmirrorThatIsBackCausesASecondRunOnlyAfterKeptFields(t *testing.T) {
-	for keep, runs := range map[int]bool{0: false, 1: true} {
-		s := seen(withDeadline, request("r1", c1), op(func(o *v1alpha1.Operation) {
-			o.Origin, o.Keep = v1alpha1.OriginDeadline, make([]v1alpha1.ObjectReference, keep)
+func TestOnlyKeptFieldsMakeAnotherRunDueAfterAnApplyAtTheDeadline(t *testing.T) {
+	correctsDrift := func(s *Seen) {
+		s.Trigger.Spec.DriftCorrection, s.Kustomization.Spec.Interval.Duration = v1alpha1.DriftCorrectionEnabled, 24*time.Hour
+	}
+	for kept, want := range map[int]v1alpha1.ApplyReason{0: "", 1: v1alpha1.ApplyDrift} {
+		s := seen(correctsDrift, withDeadline, request("r1", c1), op(func(o *v1alpha1.Operation) {
+			o.Origin, o.Keep = v1alpha1.OriginDeadline, make([]v1alpha1.ObjectReference, kept)
 		}))
-		if act := Decide(s); act.Status.Operation.InFlight() != runs {
-			t.Errorf("with %d kept objects: %s", keep, brief(act))
+		if st := Decide(s).Status; st.LastHandledRequest.Outcome != v1alpha1.OutcomeCurrent || st.Due != want {
+			t.Errorf("with %d kept objects, gitmirror's request for that commit is %s, and %q is due", kept, st.LastHandledRequest.Outcome, st.Due)
 		}
 	}
 }

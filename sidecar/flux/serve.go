@@ -67,11 +67,7 @@ func (s State) serve() hold.Action {
 	if s.Seen.ChangedErr != nil {
 		return s.retryChangedOrRecord(ask, op)
 	}
-	act = s.record(ask, op)
-	if act.Event == nil && act.Report != nil && act.Report.Operation.InFlight() {
-		act.Event = s.WarnOfBlindApply()
-	}
-	return act
+	return s.WarnIfBlind(s.record(ask, op))
 }
 
 // nextAsk returns what needs a run. Flux alone runs for each push, and so does a held Kustomization unless its trigger

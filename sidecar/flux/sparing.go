@@ -92,13 +92,8 @@ func (s State) retryChangedOrRecord(ask *hold.Ask, op v1alpha1.Operation) hold.A
 		return hold.Action{Reason: v1alpha1.ReasonProgressing, Report: report, Recheck: retryChangedEvery}
 	}
 	act := s.record(ask, op)
-	warning := hold.Warn(v1alpha1.ReasonNotSpared, "%s: the holder cannot read all objects, so the apply of commit %s may reset live changes that Git lacks: %v",
-		s.Applier.Name, op.Commit, s.Seen.ChangedErr)
-	if act.Event == nil {
-		act.Event = warning
-	} else { // the gate warns too, and an action has only one Event
-		act.Event.Message = warning.Message + ". " + act.Event.Message
-	}
+	act.WarnFirst(hold.Warn(v1alpha1.ReasonNotSpared, "%s: the holder cannot read all objects, so the apply of commit %s may reset live changes that Git lacks: %v",
+		s.Applier.Name, op.Commit, s.Seen.ChangedErr))
 	return act
 }
 

@@ -33,6 +33,10 @@ func (s State) deployMeanwhile() string {
 		obstacle = "An apply would undo edits that are in review"
 	case s.sourceEnforces() && s.Gate.Sources[0].Spec.Source.SignedCommitsRequired:
 		obstacle = "The gate needs gitmirror to verify signatures"
+	case s.Trigger.Deadline > 0 && s.Binding.Suspended:
+		return fmt.Sprintf(". Pushes wait while a GitTarget of this trigger is suspended; see: kubectl -n %s get gittargets", s.Trigger.Namespace)
+	case s.Trigger.Deadline > 0 && s.isStoppedOnPurpose(): // the condition Held names the pause
+		return ""
 	case s.Trigger.Deadline > 0:
 		return fmt.Sprintf(". The holder applies each push by itself, after %s", s.Trigger.Deadline)
 	default:

@@ -106,3 +106,12 @@ type Event struct {
 func Warn(r v1alpha1.Reason, format string, args ...any) *Event {
 	return &Event{Warning: true, Reason: r, Message: fmt.Sprintf(format, args...)}
 }
+
+// WarnFirst gives the action a warning. An action has only one Event, so if it has one already, the warning begins its message.
+func (a *Action) WarnFirst(warning *Event) {
+	if a.Event == nil {
+		a.Event = warning
+		return
+	}
+	a.Event.Message = warning.Message + ". " + a.Event.Message
+}

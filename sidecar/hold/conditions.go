@@ -24,7 +24,10 @@ func (s State) configured(r Report) claim {
 	case s.unreferenced():
 		return claim{metav1.ConditionUnknown, v1alpha1.ReasonNotReferenced, s.Binding.Message}
 	case refusal == nil && s.Unfit != nil:
-		message := fmt.Sprintf("%s. Until then, no edit reaches Git, and the holder applies each push after %s", s.Unfit.Message, s.allowance())
+		message := s.Unfit.Message + ". Until then, no edit reaches Git"
+		if !s.isStoppedOnPurpose() {
+			message += fmt.Sprintf(", and the holder applies each push after %s", s.allowance())
+		}
 		return claim{metav1.ConditionFalse, s.Unfit.Reason, message}
 	case refusal == nil:
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonSucceeded, s.Binding.Message}

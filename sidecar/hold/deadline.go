@@ -26,7 +26,7 @@ const slowestRetry = 10 * time.Minute
 // deadline returns status.deadline after the report, or nil if the clock does not run. wait is the time until that changes by itself.
 func (s State) deadline(r Report) (clock *v1alpha1.Deadline, wait time.Duration) {
 	before := cmp.Or(r.Deadline, &v1alpha1.Deadline{})
-	if op := r.following(); op != nil && op.Origin == v1alpha1.OriginDeadline { // its verdict needs the cause
+	if op := r.following(); op != nil && op.Origin == v1alpha1.OriginDeadline { // the message at the end of the operation names the cause
 		return &v1alpha1.Deadline{
 			Reason: op.Reason, Since: cmp.Or(before.Since, op.RequestedAt), Obstacle: before.Obstacle,
 			RequestID: op.RequestID, Cause: cmp.Or(before.Cause, s.whyNotAsked()),
@@ -64,7 +64,7 @@ func (s State) awaitsOnlyGitmirror(r Report) bool {
 	switch {
 	case s.Trigger.Deadline == 0, !s.WasHeld(), s.Applier.Hold != Held, s.Leaving(), s.Refusal() != nil:
 		return false
-	case r.following() != nil, s.servesRequest(r):
+	case r.following() != nil, s.servesRequest(r), s.Applier.NeedsGitmirror:
 		return false
 	}
 	return !s.isStoppedOnPurpose()
@@ -79,17 +79,18 @@ func (s State) servesRequest(r Report) bool {
 	return r.Answer == nil || r.Answer.ID != request.ID
 }
 
-// isStoppedOnPurpose reports whether a pause, a sync window or an open pull request stops the clock. A gate and a live edit do
-// not: the holder looks at those when the deadline has passed.
+// isStoppedOnPurpose reports whether a pause, a sync window, a suspended GitTarget or an open pull request stops the clock. A gate and
+// a live edit do not: the holder looks at those when the deadline has passed.
 func (s State) isStoppedOnPurpose() bool {
-	if s.Trigger.Suspend || s.Applier.Paused != "" || s.Applier.Blocked != "" || s.Binding.InReview != "" {
-		return true
-	}
+	isPaused := s.Trigger.Suspend || s.Applier.Paused != "" || s.Applier.Blocked != "" || s.Binding.Suspended
+	return isPaused || s.Binding.InReview != "" || s.GitmirrorReports(v1alpha1.ReasonWaitingForReview)
+}
+
+// GitmirrorReports reports whether a gitmirror that runs names one of the reasons as its obstacle. An obstacle stays in the status
+// after its gitmirror has ended.
+func (s State) GitmirrorReports(reasons ...v1alpha1.Reason) bool {
 	obstacle := s.Trigger.Status.Obstacle
-	if obstacle == nil || s.GitmirrorAbsent { // an obstacle stays in the status after its gitmirror has ended
-		return false
-	}
-	return obstacle.Reason == v1alpha1.ReasonWaitingForReview || obstacle.Reason == v1alpha1.ReasonTargetSuspended
+	return obstacle != nil && !s.GitmirrorAbsent && slices.Contains(reasons, obstacle.Reason)
 }
 
 // owed returns why the applier would run now if it were not held, or "". Drift does not count, because it may be an edit. If a
@@ -105,6 +106,7 @@ func (s State) owed(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) 
 	switch {
 	case s.hasTriedTip(r, last):
 		return s.owedRetry(r, last)
+	case CommitOf(s.Applier.Tip) == "": // if Argo CD cannot reach Git, it reports the name of the branch
 	case s.lacksTip(r.Answer, r.Operation) && !s.userRolledTipBack(r):
 		return v1alpha1.ApplyForeignCommit, 0
 	}
@@ -162,7 +164,7 @@ func (s State) whyNotAsked() string {
 	case s.GitmirrorAbsent:
 		return "gitmirror does not run"
 	case s.Unfit != nil:
-		return fmt.Sprintf("gitmirror cannot work for this trigger, whose condition Configured says %s", s.Unfit.Reason)
+		return fmt.Sprintf("gitmirror cannot work for this trigger: %.500s", s.Unfit.Message)
 	case obstacle != nil:
 		return fmt.Sprintf("gitmirror has not asked within %s, and reports %s", s.allowance(), obstacle.Reason)
 	}

@@ -34,6 +34,7 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 		return "", 0
 	case s.inheritsRun(r):
 		return s.dueAfterRun(a.DriftAfter)
+	case last != nil && last.Origin == v1alpha1.OriginDeadline && len(last.Keep) > 0: // a kept field may have hidden a part of the commit
 	case last != nil && last.FinishedAt != nil && s.Since(*last.FinishedAt) < a.DriftAfter:
 		return "", a.DriftAfter - s.Since(*last.FinishedAt)
 	}

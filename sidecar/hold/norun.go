@@ -61,8 +61,8 @@ func (s State) answerNoRun(ask *Ask) Action {
 }
 
 // coversTip reports whether the source has the commit of a request, or one from before it. A request that needs no run causes no
-// fetch, so the source may stay at the commit of an earlier edit. The times are not exact, so without gitmirror the deadline decides,
-// after a fetch.
+// fetch, so the source may stay at the commit of an earlier edit. A push just after the request can look older than it, and only gitmirror
+// would notice that. So while gitmirror is absent, the time does not count, and the source fetches at the deadline.
 func (s State) coversTip(request *v1alpha1.ApplyRequest) bool {
 	at := s.Applier.TipAt
 	needsFetch := s.GitmirrorAbsent && s.Trigger.Deadline > 0

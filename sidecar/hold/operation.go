@@ -88,7 +88,7 @@ func (s State) RecordVerdict(op v1alpha1.Operation, v Verdict) Action {
 	if v.Phase == v1alpha1.OperationSucceeded && len(op.Keep) > 0 {
 		v.Message += "; kept the edited fields of " + names(op.Keep)
 		if op.Origin == v1alpha1.OriginDeadline {
-			v.Message += ", also if the commit sets them"
+			v.Message += ", even if the commit sets them"
 		}
 	}
 	if op.By != "" {

@@ -144,10 +144,7 @@ func (s State) isCurrent(commit string) bool {
 		return s.ranAlone(commit)
 	}
 	last := r.lastFinished()
-	byHolder := last != nil && (last.Origin == v1alpha1.OriginRequest || last.Origin == v1alpha1.OriginManual)
-	if last != nil && last.Origin == v1alpha1.OriginDeadline {
-		byHolder = len(last.Keep) == 0 // a kept field may have hidden a part of the commit
-	}
+	byHolder := last != nil && (last.Origin == v1alpha1.OriginRequest || last.Origin == v1alpha1.OriginManual || last.Origin == v1alpha1.OriginDeadline)
 	return byHolder && last.Phase == v1alpha1.OperationSucceeded && s.OnApplier(last) && last.SpecDigest == s.Applier.SpecDigest &&
 		IsAt(last.AppliedRevision, commit) && s.Applier.Applied == last.AppliedRevision && s.Applier.Ready
 }

@@ -139,6 +139,8 @@ type Applier struct {
 
 	SourceFailure string // why its source cannot fetch or verify the newest commit; empty if it can
 
+	NeedsGitmirror bool // only gitmirror can tell whether Tip is due, so the clock of the deadline does not run
+
 	InputsDigest string        // identifies what it reads besides its commit and its spec
 	Needed       bool          // a dependent waits until it has applied Tip
 	Undecided    bool          // it is not Ready and has not failed, and only a run changes that

@@ -11,15 +11,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Only gitmirror knows the edits. So before an apply at the deadline, the holder looks for their traces in the managed fields of the
 // live objects. The removal of a field or of an object leaves no trace there, so the apply can undo it, as without Holdfast.
 
 const (
-	// lookAgainEvery and lookAgainFor say how the holder retries if it cannot read the objects. After that, the apply goes on.
+	// lookAgainEvery is how often the holder retries if it cannot read the objects.
 	lookAgainEvery = time.Second
-	lookAgainFor   = 30 * time.Second
 
 	// maxNamedEdits is how many edited objects a message names.
 	maxNamedEdits = 5
@@ -30,6 +30,7 @@ type Look struct {
 	Objects    []LiveObject
 	Undeployed []v1alpha1.UndeployedObject // of the trigger's GitTargets
 	Err        error                       // why Objects may lack some; nil if it is whole
+	Retries    bool                        // another read may succeed, and the time for that is not over
 }
 
 // LiveObject is an object that the apply may write.
@@ -61,8 +62,7 @@ func (s State) AwaitEdits(ask *Ask) (act Action, waits bool) {
 			named, s.Trigger.ApplyCommand())
 		return s.AnswerWith(ask, v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, NotSpared: true, Message: message}), true
 	}
-	clock, _ := s.deadline(*s.Report())
-	if s.Look.Err != nil && s.Since(clock.Since) < s.allowance()+lookAgainFor {
+	if s.Look.Retries {
 		act = Action{Reason: v1alpha1.ReasonProgressing, Report: s.Report(), Recheck: lookAgainEvery}
 		act.Report.Progress = "the holder cannot read the live objects to look for edits, and tries again"
 		return act, true
@@ -70,12 +70,13 @@ func (s State) AwaitEdits(ask *Ask) (act Action, waits bool) {
 	return Action{}, false
 }
 
-// WarnOfBlindApply returns the Event for an apply at the deadline before which the holder could not read all objects, or nil.
-func (s State) WarnOfBlindApply() *Event {
-	if s.Look.Err == nil {
-		return nil
+// WarnIfBlind adds a warning to an action that records an apply at the deadline, if the holder could not read all objects.
+func (s State) WarnIfBlind(act Action) Action {
+	if s.Look.Err != nil && act.Report != nil && act.Report.Operation.InFlight() {
+		act.WarnFirst(Warn(v1alpha1.ReasonNotSpared, "%s: the holder cannot look for live edits, so the apply without gitmirror may undo some: %v",
+			s.Applier.Name, s.Look.Err))
 	}
-	return Warn(v1alpha1.ReasonNotSpared, "%s: the holder cannot look for live edits, so the apply without gitmirror may undo some: %v", s.Applier.Name, s.Look.Err)
+	return act
 }
 
 // unrecordedEdits returns the objects in which a person has written a field that the apply could undo for good.
@@ -104,7 +105,7 @@ func (s State) hasUnrecordedEdit(live LiveObject) bool {
 			continue
 		}
 		safe := s.keptFields(live.ObjectReference)
-		if !s.GitmirrorSilence.Includes(writtenBy(entry, live.Entries)) {
+		if !s.gitmirrorMayHaveMissed(writtenBy(entry, live.Entries)) {
 			safe = append(safe, s.undeployedFields(live.ObjectReference)...)
 		}
 		own, _ := written.Without(applied)
@@ -113,6 +114,15 @@ func (s State) hasUnrecordedEdit(live LiveObject) bool {
 		}
 	}
 	return false
+}
+
+// gitmirrorMayHaveMissed reports whether gitmirror had stopped by that time, or no longer worked for the trigger.
+func (s State) gitmirrorMayHaveMissed(at time.Time) bool {
+	configured := status.Get(s.Trigger.Status.Conditions, v1alpha1.ConditionConfigured)
+	if s.Unfit != nil && configured != nil && !at.Before(configured.LastTransitionTime.Time) {
+		return true
+	}
+	return s.GitmirrorSilence.Includes(at) || s.GitmirrorReports(v1alpha1.ReasonEditsUnseen)
 }
 
 // writtenBy returns the latest time at which an entry can have been written. A controller answers a scale with a write of the status.
