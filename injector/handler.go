@@ -24,7 +24,7 @@ const webhookPath = "/mutate-pod"
 const notInjected = "holdfast: this pod gets no holder, because the injector failed; its log says why. What is held stays held, and this pod applies nothing to it"
 
 // podHandler returns the patch that adds a holder to a new pod.
-type podHandler func(pod []byte) (inject.Result, error)
+type podHandler func(context.Context, admission.Request) (inject.Result, error)
 
 // Handle allows every pod. After an error or a panic the pod is created without a holder. controller-runtime would recover from
 // the panic as well, but its answer refuses the pod.
@@ -39,7 +39,7 @@ func (h podHandler) Handle(ctx context.Context, req admission.Request) (response
 			response = admission.Allowed("").WithWarnings(notInjected)
 		}
 	}()
-	result, err := h(req.Object.Raw)
+	result, err := h(ctx, req)
 	patch, unwritable := json.Marshal(result.Patch)
 	if err := errors.Join(err, unwritable); err != nil {
 		log.Error(err, "cannot add a holder to the pod")
@@ -47,11 +47,13 @@ func (h podHandler) Handle(ctx context.Context, req admission.Request) (response
 	}
 	flavour, outcome = string(result.Flavour), cmp.Or(string(result.Skip), "Injected")
 	response = admission.Allowed("").WithWarnings(result.Warnings...)
-	if result.Skip != "" {
+	if result.Skip == "" {
+		log.Info("the pod gets a holder", "flavour", result.Flavour, "dryRun", ptr.Deref(req.DryRun, false))
+	} else {
 		log.V(1).Info("the pod gets no holder", "flavour", result.Flavour, "reason", result.Skip)
-		return response
 	}
-	log.Info("the pod gets a holder", "flavour", result.Flavour, "dryRun", ptr.Deref(req.DryRun, false))
-	response.Patch, response.PatchType = patch, ptr.To(admissionv1.PatchTypeJSONPatch)
+	if len(result.Patch) > 0 {
+		response.Patch, response.PatchType = patch, ptr.To(admissionv1.PatchTypeJSONPatch)
+	}
 	return response
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -17,16 +18,16 @@ func TestEveryPodIsAllowed(t *testing.T) {
 		patch   string
 		warned  bool
 	}{
-		{"a controller's pod, with the patch", func([]byte) (inject.Result, error) {
+		{"a controller's pod, with the patch", func(context.Context, admission.Request) (inject.Result, error) {
 			return inject.Result{Patch: []inject.Operation{{Op: "add", Path: "/a", Value: 1}}}, nil
 		}, `[{"op":"add","path":"/a","value":1}]`, false},
-		{"any other pod", func([]byte) (inject.Result, error) {
+		{"any other pod", func(context.Context, admission.Request) (inject.Result, error) {
 			return inject.Result{Skip: inject.SkipNotRecognised}, nil
 		}, "", false},
-		{"a pod that cannot be read", func([]byte) (inject.Result, error) {
+		{"a pod that cannot be read", func(context.Context, admission.Request) (inject.Result, error) {
 			return inject.Result{}, errors.New("unreadable")
 		}, "", true},
-		{"a pod that causes a panic", func([]byte) (inject.Result, error) {
+		{"a pod that causes a panic", func(context.Context, admission.Request) (inject.Result, error) {
 			panic("bug")
 		}, "", true},
 	} {

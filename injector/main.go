@@ -1,5 +1,6 @@
-// Command injector adds a holder to new pods of the controllers that Holdfast knows, and writes Events about pods that should
-// have a holder and have none. It also keeps edited fields through the writes of appliers.
+// Command injector adds a holder to new pods of the controllers that Holdfast knows, unless the cluster refuses such pods. It
+// reports the pods that should have a holder and have none, and can evict them. It also keeps edited fields through the writes
+// of appliers.
 package main
 
 import (
@@ -55,6 +56,7 @@ func main() {
 	flag.StringVar(&s.metrics, "metrics-bind-address", ":8080", "address of /metrics")
 	flag.StringVar(&s.probes, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	flag.TextVar(&level, "log-level", level, "least level that is logged: DEBUG, INFO, WARN or ERROR")
+	flag.BoolVar(&s.restartMissing, "restart-missing", false, "evict a controller's pod that has no holder, if a dry run shows that the next pod gets one")
 	s.bindDeprecated(flag.CommandLine)
 	program.AddVersionFlag(flag.CommandLine, "injector", os.Stdout, os.Exit)
 	flag.Parse() // controller-runtime has added --kubeconfig
@@ -100,17 +102,16 @@ func run(ctx context.Context, config *rest.Config, s settings) error {
 	if err != nil {
 		return fmt.Errorf("set up: %w", err)
 	}
-	mgr.GetWebhookServer().Register(webhookPath, &webhook.Admission{Handler: podHandler(func(pod []byte) (inject.Result, error) {
-		return inject.Inject(pod, policy)
-	})})
+	attempts := newAttempts(mgr.GetAPIReader(), policy)
+	mgr.GetWebhookServer().Register(webhookPath, &webhook.Admission{Handler: podHandler(attempts.inject)})
 	keeping, err := newKeepHandler(config)
 	if err != nil {
 		return fmt.Errorf("set up: %w", err)
 	}
 	mgr.GetWebhookServer().Register(keepPath, &webhook.Admission{Handler: keeping})
-	missing := &missingHolders{client: mgr.GetClient(), live: mgr.GetAPIReader(), policy: policy}
+	missing := &missingHolders{client: mgr.GetClient(), live: mgr.GetAPIReader(), policy: policy, attempts: attempts}
 	if s.restartMissing {
-		go missing.restartOnceReached(certified)
+		missing.restarter = newRestarter(mgr.GetClient(), mgr.GetAPIReader(), policy)
 	}
 	reportExpiry(s.certificates)
 	if err := errors.Join(

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,7 +32,7 @@ const (
 	// reporter is the name of the injector in its Events.
 	reporter = "holdfast-injector"
 	// lookEvery is how often the pods of a namespace are read.
-	lookEvery = time.Minute
+	lookEvery = 20 * time.Second
 )
 
 // labelledNamespaces limits a manager's cache to the namespaces that the webhook serves.
@@ -42,15 +41,15 @@ func labelledNamespaces() cache.ByObject {
 }
 
 // missingHolders writes an Event about each pod that should have a holder and has none. Such a pod was made while no injector
-// answered, before its namespace was labelled, or in a form that the injector cannot add a holder to.
-//
-// The pod keeps running, because what is held stays held without a holder. The Event names the command that restarts it.
+// answered, before its namespace was labelled, in a form that the injector cannot add a holder to, or after the cluster had refused
+// the pods with one. The Event names the command that restarts the pod.
 type missingHolders struct {
 	client client.Client // reads namespaces from a cache that is limited to labelledNamespaces
 	live   client.Reader // reads pods from the API server, so that no pod is kept in memory
 	policy inject.Policy
 
-	restarts atomic.Bool // such pods are evicted
+	attempts  *attempts  // learns which pods have appeared
+	restarter *restarter // nil: such pods keep running
 }
 
 func (m *missingHolders) setupWithManager(mgr ctrl.Manager) error {
@@ -61,6 +60,9 @@ func (m *missingHolders) setupWithManager(mgr ctrl.Manager) error {
 func (m *missingHolders) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	if err := m.client.Get(ctx, req.NamespacedName, &corev1.Namespace{}); err != nil {
 		lackingPods.DeletePartialMatch(prometheus.Labels{"namespace": req.Name})
+		if m.restarter != nil {
+			m.restarter.forget(req.Name)
+		}
 		return ctrl.Result{}, client.IgnoreNotFound(err) // the namespace is gone, or has lost its label
 	}
 	var pods corev1.PodList
@@ -70,6 +72,7 @@ func (m *missingHolders) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.
 	lackingPods.DeletePartialMatch(prometheus.Labels{"namespace": req.Name})
 	for i := range pods.Items {
 		pod := &pods.Items[i]
+		m.attempts.observe(pod)
 		result := inject.Look(pod, m.policy)
 		if !result.Skip.Missing() {
 			continue
@@ -83,26 +86,34 @@ func (m *missingHolders) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.
 			return ctrl.Result{}, fmt.Errorf("write an Event about pod %s/%s: %w", pod.Namespace, pod.Name, err)
 		}
 	}
-	if m.restarts.Load() {
-		m.restart(ctx, pods.Items)
+	if m.restarter != nil {
+		m.restarter.restart(ctx, req.Name, pods.Items, time.Now())
 	}
 	return ctrl.Result{RequeueAfter: lookEvery}, nil
 }
 
-// holderMissing returns the Event about a pod without a holder. Its name depends on the pod alone. So each pod has one Event,
-// however many replicas of the injector write it, and a new one once the API server has dropped the old one after its usual hour.
+// holderMissing returns the Event about a pod without a holder.
 func holderMissing(pod *corev1.Pod, r inject.Result, now time.Time) *eventsv1.Event {
-	advice := "To add one, run"
-	if r.Skip != "" {
+	reason, advice := v1alpha1.ReasonHolderMissing, "To add one, run"
+	switch r.Skip {
+	case inject.SkipRefused:
+		reason, advice = v1alpha1.ReasonHolderRefused, fmt.Sprintf("The cluster has refused the pods with one: %s. Correct this, then run", r.Why)
+	case inject.SkipServiceAccount:
 		advice = fmt.Sprintf("The injector cannot add one: %s. Correct this, then run", r.Why)
 	}
+	message := fmt.Sprintf("The pod has no holder. What Holdfast holds stays held, and no commit is applied to it. "+
+		"%s: kubectl -n %s rollout restart %s --field-manager=holdfast-install", advice, pod.Namespace, workload(pod, r.Flavour))
+	return eventAbout(pod, reason, "", message, now).Object()
+}
+
+// eventAbout returns a warning about a pod. Its name depends only on the pod and the topic. So a pod has one such Event, however many
+// replicas of the injector write it, and a new one once the API server has dropped the old one after its usual hour.
+func eventAbout(pod *corev1.Pod, reason v1alpha1.Reason, topic, message string, now time.Time) report.Event {
 	return report.Event{
-		Reporter: reporter, Action: "Inject", Type: corev1.EventTypeWarning, Reason: v1alpha1.ReasonHolderMissing,
-		Message: fmt.Sprintf("The pod has no holder. What Holdfast holds stays held, and no commit is applied to it. %s: kubectl -n %s rollout restart %s --field-manager=holdfast-install",
-			advice, pod.Namespace, workload(pod, r.Flavour)),
+		Reporter: reporter, Action: "Inject", Type: corev1.EventTypeWarning, Reason: reason, Message: message,
 		About: corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID},
-		ID:    string(pod.UID), At: now,
-	}.Object()
+		ID:    topic + string(pod.UID), At: now,
+	}
 }
 
 // workload names the Deployment or the StatefulSet of a pod for kubectl. For a pod without an owner it is the usual Deployment.

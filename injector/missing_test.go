@@ -21,7 +21,7 @@ func withoutHolder(change func(*corev1.Pod)) *corev1.Pod {
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: "flux-system", Name: "kustomize-controller-7d8f-x", UID: "u", Labels: map[string]string{"app": "kustomize-controller", "pod-template-hash": "7d8f"},
-			OwnerReferences: []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "kustomize-controller-7d8f", Controller: ptr.To(true)}},
+			OwnerReferences: []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "kustomize-controller-7d8f", UID: "owner", Controller: ptr.To(true)}},
 		},
 		Spec: corev1.PodSpec{
 			ServiceAccountName: "kustomize-controller",
@@ -54,6 +54,14 @@ func TestMissingHoldersAreReported(t *testing.T) {
 			[]string{held + "The injector cannot add one: it runs as ServiceAccount flux, and the injector's policy names only kustomize-controller, default; " +
 				"name it there too, which with the chart is flux.serviceAccount. Correct this, then run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install"},
 		},
+		{
+			"with the words of the policy that has refused a holder",
+			func(p *corev1.Pod) {
+				p.Annotations = map[string]string{"holdfast.dev/holder-refused": "only images of Flux"}
+			},
+			[]string{held + "The cluster has refused the pods with one: only images of Flux. " +
+				"Correct this, then run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install"},
+		},
 		{"but not of a pod of another program", func(p *corev1.Pod) { p.Labels["app"] = "source-controller" }, nil},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -65,7 +73,7 @@ func TestMissingHoldersAreReported(t *testing.T) {
 			}
 			store := fake.NewClientBuilder().WithScheme(scheme).
 				WithObjects(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "flux-system"}}, withoutHolder(row.change)).Build()
-			m := missingHolders{client: store, live: store, policy: inject.DefaultPolicy()}
+			m := missingHolders{client: store, live: store, policy: inject.DefaultPolicy(), attempts: newAttempts(store, inject.DefaultPolicy())}
 			for range 2 { // two replicas of the injector write one Event
 				if _, err := m.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Name: "flux-system"}}); err != nil {
 					t.Fatal(err)

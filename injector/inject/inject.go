@@ -44,15 +44,36 @@ func Inject(pod []byte, p Policy) (Result, error) {
 	return r, nil
 }
 
+// WithHolder returns a copy of a controller's pod with the holder's container, for a dry run that needs no injector.
+func WithHolder(pod *corev1.Pod, p Policy) *corev1.Pod {
+	flavour := Recognise(pod)
+	p, _ = p.annotated(pod.Annotations)
+	injected := pod.DeepCopy()
+	holder := holderOf(&pod.Spec.Containers[controllerOf(pod, flavour)], flavour, p)
+	injected.Spec.InitContainers = append(injected.Spec.InitContainers, holder)
+	return injected
+}
+
+// Refused returns the result for a pod that gets no holder, because the cluster refuses the pods with one. The patch writes the
+// cause into an annotation.
+func Refused(pod *corev1.Pod, cause string) Result {
+	patch := []Operation{annotate(pod, v1alpha1.HolderRefusedAnnotation, cause)}
+	return Result{Flavour: Recognise(pod), Skip: SkipRefused, Why: cause, Patch: patch}
+}
+
+// annotate returns the step that adds an annotation.
+func annotate(pod *corev1.Pod, key, value string) Operation {
+	if pod.Annotations == nil {
+		return Operation{Op: "add", Path: "/metadata/annotations", Value: map[string]string{key: value}}
+	}
+	return Operation{Op: "add", Path: "/metadata/annotations/" + strings.ReplaceAll(key, "/", "~1"), Value: value}
+}
+
 // add returns the steps that add an annotation and the holder at the end of the init containers.
 func add(pod *corev1.Pod, f Flavour, holder corev1.Container) []Operation {
-	annotation := Operation{Op: "add", Path: "/metadata/annotations/" + strings.ReplaceAll(v1alpha1.InjectedAnnotation, "/", "~1"), Value: string(f)}
-	if pod.Annotations == nil {
-		annotation = Operation{Op: "add", Path: "/metadata/annotations", Value: map[string]string{v1alpha1.InjectedAnnotation: string(f)}}
-	}
 	container := Operation{Op: "add", Path: "/spec/initContainers/-", Value: holder}
 	if pod.Spec.InitContainers == nil {
 		container = Operation{Op: "add", Path: "/spec/initContainers", Value: []corev1.Container{holder}}
 	}
-	return []Operation{annotation, container}
+	return []Operation{annotate(pod, v1alpha1.InjectedAnnotation, string(f)), container}
 }

@@ -28,17 +28,19 @@ const (
 	SkipFlavourOff Skip = "FlavourOff"
 	// SkipServiceAccount: it runs as a ServiceAccount that the policy does not name, which lacks the holder's rights.
 	SkipServiceAccount Skip = "ServiceAccount"
+	// SkipRefused: the cluster has refused the pods with a holder, and the annotation holdfast.dev/holder-refused says why.
+	SkipRefused Skip = "Refused"
 )
 
 // Missing reports whether a pod that was left alone for this reason should have a holder.
-func (s Skip) Missing() bool { return s == "" || s == SkipServiceAccount }
+func (s Skip) Missing() bool { return s == "" || s == SkipServiceAccount || s == SkipRefused }
 
 // Result is what became of one pod.
 type Result struct {
 	Flavour  Flavour     // "": not recognised
 	Skip     Skip        // "": the patch adds a holder
 	Why      string      // why the pod is skipped; empty if it is not
-	Patch    []Operation // nil if the pod is skipped
+	Patch    []Operation // nil if the pod is skipped, except from Refused
 	Warnings []string    // for the client that creates the pod
 }
 
@@ -72,6 +74,8 @@ func Look(pod *corev1.Pod, p Policy) Result {
 		r.Skip = SkipServiceAccount
 		r.Why = fmt.Sprintf("it runs as ServiceAccount %s, and the injector's policy names only %s; name it there too, which with the chart is %s",
 			account, strings.Join(controller.ServiceAccounts, ", "), value)
+	case pod.Annotations[v1alpha1.HolderRefusedAnnotation] != "":
+		r.Skip, r.Why = SkipRefused, pod.Annotations[v1alpha1.HolderRefusedAnnotation]
 	}
 	return r
 }

@@ -8,4 +8,8 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # The admission policy holdfast-injector limits this right to dry runs.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [create]
   {{- end }}

@@ -1,0 +1,13 @@
+package v1alpha1
+
+// HolderRefusedAnnotation is on a controller's pod that the injector has left without a holder, because the cluster had refused
+// the pods with one. Its value is the message of the refusal.
+const HolderRefusedAnnotation = "holdfast.dev/holder-refused"
+
+// Reasons of the injector's Events about a controller's pod.
+const (
+	// ReasonHolderRefused means that the pod has no holder, because a policy or a quota has refused the pods with one.
+	ReasonHolderRefused Reason = "HolderRefused"
+	// ReasonNotRestarted means that the injector does not evict a pod without a holder yet, for example because of a disruption budget.
+	ReasonNotRestarted Reason = "NotRestarted"
+)

@@ -1,0 +1,194 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/injector/inject"
+)
+
+// The chart grants the rights to evict pods and to create them in a dry run only with injector.restartMissing.
+
+// restartAfter is how long a pod is seen without a holder before it is evicted. An install labels the namespace and then restarts the
+// controller itself, and an eviction must not come in between.
+const restartAfter = lookEvery
+
+// allowance limits the evictions for one cause, in case a dry run promises a holder that the real pod does not get.
+type allowance struct {
+	action  string // of the Events Restarting, which are the record of the evictions
+	perHour int    // for each pod of the workload
+}
+
+// allowances has the causes for which a new pod can help.
+var allowances = map[inject.Skip]allowance{
+	"":                 {action: "Evict", perHour: 3},
+	inject.SkipRefused: {action: "EvictRefused", perHour: 1},
+}
+
+// restarter evicts pods without a holder, so that their owners create pods with one. It is not safe for concurrent use.
+type restarter struct {
+	client client.Client
+	live   client.Reader
+	policy inject.Policy
+
+	missingSince map[string]map[types.UID]time.Time // by namespace and pod
+}
+
+func newRestarter(c client.Client, live client.Reader, policy inject.Policy) *restarter {
+	return &restarter{client: c, live: live, policy: policy, missingSince: map[string]map[types.UID]time.Time{}}
+}
+
+// forget drops what is known of a namespace that is gone or has lost its label.
+func (r *restarter) forget(namespace string) { delete(r.missingSince, namespace) }
+
+// restart evicts at most one pod of each workload of a namespace.
+func (r *restarter) restart(ctx context.Context, namespace string, pods []corev1.Pod, now time.Time) {
+	since := map[types.UID]time.Time{}
+	byWorkload := map[string][]*corev1.Pod{}
+	for i := range pods {
+		pod := &pods[i]
+		result := inject.Look(pod, r.policy)
+		if result.Flavour == "" || metav1.GetControllerOf(pod) == nil || isGone(pod, now) {
+			continue
+		}
+		name := workload(pod, result.Flavour)
+		byWorkload[name] = append(byWorkload[name], pod)
+		if _, helps := allowances[result.Skip]; !helps {
+			continue
+		}
+		since[pod.UID] = now
+		if first, seen := r.missingSince[namespace][pod.UID]; seen {
+			since[pod.UID] = first
+		}
+	}
+	r.missingSince[namespace] = since
+
+	isDue := func(pod *corev1.Pod) bool {
+		first, missing := since[pod.UID]
+		return missing && now.Sub(first) >= restartAfter
+	}
+	for _, siblings := range byWorkload {
+		next := slices.IndexFunc(siblings, isDue)
+		if next < 0 || slices.ContainsFunc(siblings, isBeingReplaced) {
+			continue
+		}
+		if err := r.replace(ctx, siblings[next], len(siblings), now); err != nil {
+			evictions.WithLabelValues("Failed").Inc()
+			log.FromContext(ctx).Error(err, "cannot evict a pod without a holder", "pod", siblings[next].Name)
+		}
+	}
+}
+
+// isGone reports whether a pod has ended, or has outlasted its grace period, as on a lost node.
+func isGone(pod *corev1.Pod, now time.Time) bool {
+	overdue := pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Time.Before(now)
+	return overdue || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+}
+
+// isBeingReplaced reports whether a pod shows a rollout or an eviction that has not ended: it stops, or it starts with a holder.
+func isBeingReplaced(pod *corev1.Pod) bool {
+	isReady := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue }
+	return pod.DeletionTimestamp != nil || inject.HasHolder(*pod) && !slices.ContainsFunc(pod.Status.Conditions, isReady)
+}
+
+// replace evicts a pod, or writes an Event that says why not. replicas is the number of pods of its workload.
+func (r *restarter) replace(ctx context.Context, pod *corev1.Pod, replicas int, now time.Time) error {
+	decline := func(topic, why string) error {
+		event := eventAbout(pod, v1alpha1.ReasonNotRestarted, topic, "The injector does not evict the pod yet, because "+why, now)
+		return client.IgnoreAlreadyExists(r.client.Create(ctx, event.Object()))
+	}
+	// 1. Prove that the next pod gets a holder and is accepted. Otherwise the controller could lose its only pod for nothing.
+	successor := successorOf(pod)
+	if err := r.client.Create(ctx, successor, client.DryRunAll); err != nil {
+		return decline("refused", "the dry run of a pod with a holder fails: "+err.Error())
+	}
+	if !inject.HasHolder(*successor) {
+		return decline("unreached", "a new pod would get no holder either. The API server must reach the injector's webhook.")
+	}
+
+	// 2. Check the limit of evictions, and the disruption budgets.
+	allowed := allowances[inject.Look(pod, r.policy).Skip]
+	recent, err := r.countEvictions(ctx, pod, allowed.action, now.Add(-time.Hour))
+	if err != nil {
+		return err
+	}
+	if recent >= allowed.perHour*replicas {
+		return decline("limit", "it has reached the limit of evictions in one hour for this workload.")
+	}
+	switch err := r.evict(ctx, pod, metav1.DryRunAll); {
+	case apierrors.IsTooManyRequests(err):
+		evictions.WithLabelValues("KeptByBudget").Inc()
+		return decline("budget", "a PodDisruptionBudget keeps it.")
+	case err != nil:
+		return err
+	}
+
+	// 3. Record, then act. The replicas of the injector choose the same pod, so they write one Event and evict one pod.
+	event := eventAbout(pod, v1alpha1.ReasonRestarting, "restart", "The pod is evicted, so that its successor gets a holder.", now)
+	owner := metav1.GetControllerOf(pod)
+	event.Type, event.Action = corev1.EventTypeNormal, allowed.action
+	event.Related = &corev1.ObjectReference{APIVersion: owner.APIVersion, Kind: owner.Kind, Namespace: pod.Namespace, Name: owner.Name, UID: owner.UID}
+	if err := client.IgnoreAlreadyExists(r.client.Create(ctx, event.Object())); err != nil {
+		return fmt.Errorf("record the eviction: %w", err)
+	}
+	if err := r.evict(ctx, pod); err != nil {
+		return err
+	}
+	evictions.WithLabelValues("Evicted").Inc()
+	return nil
+}
+
+// successorOf returns a pod like the one that the owner creates in place of this pod.
+func successorOf(pod *corev1.Pod) *corev1.Pod {
+	pod = pod.DeepCopy()
+	owner := metav1.GetControllerOf(pod)
+	owner.BlockOwnerDeletion = nil // it would need a right to the owner
+	delete(pod.Annotations, v1alpha1.HolderRefusedAnnotation)
+	pod.Spec.NodeName, pod.Spec.EphemeralContainers = "", nil
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: pod.Namespace, GenerateName: owner.Name + "-", Labels: pod.Labels, Annotations: pod.Annotations,
+			OwnerReferences: []metav1.OwnerReference{*owner},
+		},
+		Spec: pod.Spec,
+	}
+}
+
+// countEvictions returns how many other pods of this pod's owner were evicted with this action after since.
+func (r *restarter) countEvictions(ctx context.Context, pod *corev1.Pod, action string, since time.Time) (count int, _ error) {
+	var events eventsv1.EventList
+	restarting := client.MatchingFields{"reason": string(v1alpha1.ReasonRestarting)}
+	if err := r.live.List(ctx, &events, client.InNamespace(pod.Namespace), restarting); err != nil {
+		return 0, fmt.Errorf("list the earlier evictions: %w", err)
+	}
+	owner := metav1.GetControllerOf(pod).UID
+	for _, event := range events.Items {
+		ofSibling := event.Related != nil && event.Related.UID == owner && event.Regarding.UID != pod.UID
+		if ofSibling && event.Action == action && event.EventTime.After(since) {
+			count++
+		}
+	}
+	return count, nil
+}
+
+// evict asks the API server to evict a pod. It returns nil if the pod is gone already, also if another pod has its name by now.
+func (r *restarter) evict(ctx context.Context, pod *corev1.Pod, dryRun ...string) error {
+	options := &metav1.DeleteOptions{DryRun: dryRun, Preconditions: metav1.NewUIDPreconditions(string(pod.UID))}
+	err := r.client.SubResource("eviction").Create(ctx, pod, &policyv1.Eviction{DeleteOptions: options})
+	if apierrors.IsConflict(err) {
+		return nil
+	}
+	return client.IgnoreNotFound(err)
+}
