@@ -36,7 +36,7 @@ func healthy() Facts {
 	f := Facts{
 		Kubernetes: "v1.30.2-eks-1", Kinds: []Kind{{"GitTarget", true, "v0.2.0"}}, Policy: &policy, Webhook: true,
 		Gitmirror: running("holdfast-gitmirror", "--audit-bind-address=0", "--admission-bind-address=:10250"), Injector: running("holdfast-injector"),
-		Controllers:   []Controller{{inject.Flux, "flux-system", "deployment/kustomize-controller", true, template, []corev1.Pod{pod}, ""}},
+		Controllers:   []Controller{{inject.Flux, "flux-system", "deployment/kustomize-controller", true, template, []corev1.Pod{pod}, "", ""}},
 		KubeProviders: make([]v1alpha1.KubeProvider, 1), GitProviders: make([]v1alpha1.GitProvider, 1), Targets: make([]v1alpha1.GitTarget, 1),
 	}
 	f.KubeProviders[0].Name = "default"
@@ -89,7 +89,14 @@ func TestEachFaultFailsItsCheckWithARemedy(t *testing.T) {
 		{"no holder", func(f *Facts) { pod(f).Spec.InitContainers = nil }, "holder", "rollout restart"},
 		{"an image that cannot be pulled", func(f *Facts) {
 			pod(f).Status.InitContainerStatuses[0] = corev1.ContainerStatus{Name: "holdfast-holder", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}
-		}, "holder", "is not ready: ImagePullBackOff"},
+		}, "holder", "cannot pull the holder's image " + inject.DefaultPolicy().Image + ", so its controller does not start: ImagePullBackOff"},
+		{"a holder that crashes", func(f *Facts) {
+			pod(f).Status.InitContainerStatuses[0] = corev1.ContainerStatus{Name: "holdfast-holder", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}}
+		}, "holder", "is not ready: CrashLoopBackOff"},
+		{"a policy that will refuse the next pod", func(f *Facts) { f.Controllers[0].Refusal = "only images of Flux" }, "holder", "the next pod gets none: only images of Flux"},
+		{"a pod that was left alone after a refusal", func(f *Facts) {
+			pod(f).Spec.InitContainers, pod(f).Annotations = nil, map[string]string{"holdfast.dev/holder-refused": "exceeded quota"}
+		}, "holder", "has refused the pods with one: exceeded quota"},
 		{"a holder without rights", func(f *Facts) { f.Lacking = []Lacking{{"holder", f.Controllers[0].user(), make([]remedy.Right, 5)}} }, "rights", "and 2 more"},
 		{"a kind that cannot be read", func(f *Facts) { f.Unreadable = []remedy.Scope{{Group: "x.io", Resource: "ys"}} }, "rights", `"kind":"ClusterRoleBinding"`},
 		{"no KubeProvider", func(f *Facts) { f.KubeProviders = nil }, "clusters", "kubeProvider.default.enabled=true"},

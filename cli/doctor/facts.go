@@ -70,6 +70,7 @@ type Controller struct {
 	Pods      []corev1.Pod // without those that have ended or are being deleted
 
 	LabelRemover string // the program whose next apply removes the label; "": the label lasts
+	Refusal      string // why the cluster refuses a new pod with a holder; "": a dry run has found no reason
 }
 
 // Lacking are the rights of a role that a program does not have.

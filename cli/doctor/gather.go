@@ -44,6 +44,7 @@ func Gather(ctx context.Context, c client.Client, f *Facts) error {
 			return err
 		}
 	}
+	g.tryHolders(ctx)
 	g.probeAdmission(ctx)
 	if g.Gitmirror != nil {
 		g.MissingHosts = access.ChartHostsOf(&g.Gitmirror.Workload).Missing(ctx, access.ReportedHosts(g.Targets))
@@ -196,6 +197,18 @@ func (g gatherer) readInjection(ctx context.Context) error {
 		return w.Name == keep.Webhook && len(w.ClientConfig.CABundle) > 0
 	})
 	return nil
+}
+
+// tryHolders asks the cluster whether it would accept the next pod of each controller that gets a holder.
+func (g gatherer) tryHolders(ctx context.Context) {
+	for i, c := range g.Controllers {
+		if g.Policy == nil || !c.Labelled || inject.Look(&c.Template, *g.Policy).Skip != "" {
+			continue
+		}
+		pod := c.Template.DeepCopy()
+		pod.Namespace, pod.GenerateName = c.Namespace, string(c.Flavour)+"-"
+		g.Controllers[i].Refusal = access.HolderRefusal(ctx, g.client, pod, *g.Policy)
+	}
 }
 
 // readAuditSecret asks only for the metadata of the Secret.

@@ -65,7 +65,7 @@ func (f Facts) holder() (c Check) {
 	return c
 }
 
-// withoutHolder returns why a pod of the controller has no holder that is ready, or nil.
+// withoutHolder returns why a pod of the controller has no holder that is ready, or why the next pod will have none. Otherwise it returns nil.
 func (f Facts) withoutHolder(c Controller) *remedy.Problem {
 	kubectl, values := "kubectl -n "+c.Namespace, c.values()
 	switch look := inject.Look(&c.Template, *f.Policy); look.Skip {
@@ -78,18 +78,32 @@ func (f Facts) withoutHolder(c Controller) *remedy.Problem {
 		return remedy.Problemf("the pods of %s have the annotation %s: %s", c, v1alpha1.InjectLabel, v1alpha1.InjectDisabled).Mend("remove it",
 			fmt.Sprintf(`%s patch %s --type=merge -p '{"spec":{"template":{"metadata":{"annotations":{%q:null}}}}}'`, kubectl, c.Workload, v1alpha1.InjectLabel))
 	}
+	if c.Refusal != "" {
+		return remedy.Problemf("the cluster refuses a new pod of %s with a holder, so the next pod gets none: %s", c, c.Refusal).
+			Mend(fmt.Sprintf("let that policy accept the container %s with the image %s, or change the values holder.image and holder.resources",
+				v1alpha1.HolderContainer, f.Policy.Image))
+	}
 	if len(c.Pods) == 0 {
 		return remedy.Problemf("%s has no pod", c).Mend("scale it up, or correct what its Events name. A quota must have room for holder.resources of the chart",
 			kubectl+" get events --field-selector type=Warning")
 	}
 	for _, pod := range c.Pods {
 		ready := func(s corev1.ContainerStatus) bool { return s.Name == v1alpha1.HolderContainer && s.Ready }
-		switch {
+		cannotPull := func(s corev1.ContainerStatus) bool { return s.Name == v1alpha1.HolderContainer && remedy.CannotPull(s) }
+		switch refusal := pod.Annotations[v1alpha1.HolderRefusedAnnotation]; {
+		case refusal != "":
+			return remedy.Problemf("pod %s/%s has no holder, because the cluster has refused the pods with one: %s", pod.Namespace, pod.Name, refusal).
+				Mend("correct that, and replace the pod", c.restart(f.Injector.Leaving)...)
+		case slices.ContainsFunc(pod.Status.InitContainerStatuses, cannotPull):
+			return remedy.Problemf("pod %s/%s cannot pull the holder's image %s, so its controller does not start%s",
+				pod.Namespace, pod.Name, inject.HolderImage(pod), whyNotReady([]corev1.Pod{pod}, v1alpha1.HolderContainer)).
+				Mend(fmt.Sprintf("correct the value holder.image, or add a pull secret to the ServiceAccount %s. Then delete the pod", pod.Spec.ServiceAccountName),
+					kubectl+" delete pod "+pod.Name)
 		case !inject.HasHolder(pod):
 			return remedy.Problemf("pod %s/%s has no holder", pod.Namespace, pod.Name).Mend("only a new pod gets one", c.restart(f.Injector.Leaving)...)
 		case !slices.ContainsFunc(pod.Status.InitContainerStatuses, ready):
 			return remedy.Problemf("the holder in pod %s/%s is not ready%s", pod.Namespace, pod.Name, whyNotReady([]corev1.Pod{pod}, v1alpha1.HolderContainer)).
-				Mend("give it its rights, let the nodes pull its image, or correct what its log names", kubectl+" logs "+pod.Name+" -c "+v1alpha1.HolderContainer)
+				Mend("give it its rights, or correct what its log names", kubectl+" logs "+pod.Name+" -c "+v1alpha1.HolderContainer)
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/remedy"
 )
@@ -68,17 +69,20 @@ func (c *Cluster) podsOf(ctx context.Context, w remedy.Workload) ([]corev1.Pod, 
 	return c.pods(ctx, w.Namespace, client.MatchingLabelsSelector{Selector: selector})
 }
 
-// checkStart returns a hopeless error if one of the pods cannot start. It ignores the pods from before the change.
+// checkStart returns a hopeless error if one of the pods cannot start, or not with a holder. It ignores the pods from before the change.
 func checkStart(pods, before []corev1.Pod) error {
 	for _, pod := range pods {
 		if isAmong(before, pod) {
 			continue
 		}
+		if refusal := pod.Annotations[v1alpha1.HolderRefusedAnnotation]; refusal != "" {
+			return hopeless{fmt.Errorf("pod %s/%s has no holder, because the cluster refuses the pods with one: %s", pod.Namespace, pod.Name, refusal)}
+		}
 		for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 			waiting, crash := s.State.Waiting, s.LastTerminationState.Terminated
 			switch {
 			case waiting == nil:
-			case slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"}, waiting.Reason):
+			case remedy.CannotPull(s):
 				return hopeless{fmt.Errorf("pod %s/%s cannot pull the image %s: %s", pod.Namespace, pod.Name, s.Image, waiting.Message)}
 			case crash != nil && s.RestartCount >= crashesAllowed:
 				return hopeless{fmt.Errorf("container %s of pod %s/%s keeps failing: %s", s.Name, pod.Namespace, pod.Name, describeExit(crash))}

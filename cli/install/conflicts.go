@@ -32,7 +32,7 @@ func (c *Cluster) conflictsOf(ctx context.Context, objects []*unstructured.Unstr
 		switch {
 		case apierrors.IsConflict(err):
 			found = append(found, conflictsIn(err, id)...)
-		case access.Gone(err), isDenied(err), apierrors.IsInternalError(err):
+		case access.Gone(err), access.IsDenied(err), apierrors.IsInternalError(err):
 			// The release may bring what this object needs. For example, a field that the installed CRD lacks is an internal error.
 			// Otherwise Helm gets the same answer, and reports it.
 		case err != nil:

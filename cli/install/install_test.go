@@ -57,6 +57,17 @@ func TestAFailureLeavesTheControllerAsItWas(t *testing.T) {
 	}
 }
 
+func TestAPolicyThatRefusesTheHolderIsFoundBeforeAnyChange(t *testing.T) {
+	w := newWorld(t, argoCD())
+	w.refuses = true
+	expect(t, w.planned(request(t, "new")), "refuses a pod of statefulset/argocd-application-controller in cd", "only images of Argo CD", "holdfast:new")
+}
+
+func TestAPodThatWasLeftAloneEndsTheWait(t *testing.T) {
+	pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{"holdfast.dev/holder-refused": "exceeded quota"}}}
+	expect(t, fmt.Sprint(checkStart([]corev1.Pod{pod}, nil)), "refuses the pods with one: exceeded quota")
+}
+
 func TestATimeoutNamesItsCause(t *testing.T) {
 	w := newWorld(t, fluxIn("a"))
 	w.add(&corev1.Event{

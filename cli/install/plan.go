@@ -106,6 +106,9 @@ func (c *Cluster) PlanInstall(ctx context.Context, r Request) (*Plan, error) {
 	if err := c.require(ctx, p.rights()); err != nil {
 		return nil, err
 	}
+	if err := c.checkAdmission(ctx, p); err != nil {
+		return nil, err
+	}
 	if p.Upgrades() {
 		if p.conflicts, err = c.conflictsOf(ctx, p.objects); err != nil {
 			return nil, err

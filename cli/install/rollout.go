@@ -61,7 +61,7 @@ func (c *Cluster) awaitInjector(ctx context.Context, of controller, image string
 		pod := of.newPod()
 		err = c.client.Create(ctx, pod, client.DryRunAll)
 		switch {
-		case isDenied(err):
+		case access.IsDenied(err):
 			return nil // the rollout shows whether the workload's pods are refused too
 		case err == nil && !inject.RunsHolder(*pod, image):
 			return fmt.Errorf("new pods in %s get no holder yet; the API server must reach the injector's pods, "+

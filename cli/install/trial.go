@@ -6,12 +6,24 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 )
+
+// checkAdmission returns an error if the cluster would refuse the pod of a controller that the plan restarts, because of its holder.
+func (c *Cluster) checkAdmission(ctx context.Context, p *Plan) error {
+	for _, of := range p.restarts {
+		if refusal := access.HolderRefusal(ctx, c.client, of.newPod(), p.policy); refusal != "" {
+			return fmt.Errorf("the cluster refuses a pod of %s with a holder: %s. Let that policy accept the container %s with the image %s, "+
+				"or change the values holder.image and holder.resources", of, refusal, v1alpha1.HolderContainer, p.policy.Image)
+		}
+	}
+	return nil
+}
 
 // tryImage runs the holder's image beside a controller, which does not start if its holder cannot be pulled.
 func (c *Cluster) tryImage(ctx context.Context, beside controller, policy inject.Policy) error {
@@ -19,7 +31,7 @@ func (c *Cluster) tryImage(ctx context.Context, beside controller, policy inject
 	pod := trialPod(beside, policy)
 	lasting := context.WithoutCancel(ctx) // Ctrl-C must not leave the pod behind
 	err := c.client.Create(lasting, pod)
-	if isDenied(err) {
+	if access.IsDenied(err) { // a cluster can refuse the pods of a user, and accept those of a workload
 		c.progress("  skipped: " + err.Error())
 		return nil
 	}
@@ -33,11 +45,6 @@ func (c *Cluster) tryImage(ctx context.Context, beside controller, policy inject
 		return checkTrial(*pod)
 	})
 	return errors.Join(err, client.IgnoreNotFound(c.client.Delete(lasting, pod)))
-}
-
-// isDenied reports whether admission has refused a pod. A cluster can refuse the pods of a user, and accept those of a workload.
-func isDenied(err error) bool {
-	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
 // trialPod has the pull secrets and the nodes of the controller, but no token.

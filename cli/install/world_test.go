@@ -13,6 +13,7 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta/testrestmapper"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -36,6 +37,7 @@ type world struct {
 	t          *testing.T
 	installed  *releases.Revision
 	denied     string // a verb and a resource
+	refuses    bool   // a policy refuses each pod with a holder
 	unpullable string // the pods whose names begin so cannot pull the tag "new"
 }
 
@@ -101,6 +103,9 @@ func (w *world) create(ctx context.Context, c client.WithWatch, o client.Object,
 		o.Status.Allowed = o.Spec.ResourceAttributes.Verb+" "+o.Spec.ResourceAttributes.Resource != w.denied
 		return nil
 	case *corev1.Pod:
+		if w.refuses && inject.HasHolder(*o) {
+			return apierrors.NewBadRequest("only images of Argo CD")
+		}
 		w.start(o)
 	}
 	return c.Create(ctx, o, options...)
