@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -74,19 +75,31 @@ func (a *attempt) run(ctx context.Context) error {
 	if err := a.applyRelease(ctx); err != nil {
 		return a.withWarning(ctx, err, a.name.Namespace, "holdfast-")
 	}
-	for _, namespace := range a.plan.labels {
-		a.labelled = append(a.labelled, namespace)
-		// A label that kubectl has set must go first, because the same value does not change the field manager.
-		if err := errors.Join(a.setLabel(ctx, namespace.Name, ""), a.setLabel(ctx, namespace.Name, v1alpha1.InjectEnabled)); err != nil {
+	// A namespace gets its label just before its restart. Otherwise the injector would evict the second controller during the first restart.
+	for _, c := range a.plan.restarts {
+		if err := a.label(ctx, c.namespace); err != nil {
 			return err
 		}
-	}
-	for _, c := range a.plan.restarts {
 		if err := a.restart(ctx, c); err != nil {
 			return err
 		}
 	}
+	for _, namespace := range a.plan.labels {
+		if err := a.label(ctx, namespace); err != nil {
+			return err
+		}
+	}
 	return nil
+}
+
+// label sets the label for injection once, if the plan has that step.
+func (a *attempt) label(ctx context.Context, namespace *corev1.Namespace) error {
+	if !slices.Contains(a.plan.labels, namespace) || slices.Contains(a.labelled, namespace) {
+		return nil
+	}
+	a.labelled = append(a.labelled, namespace)
+	// A label that kubectl has set must go first, because the same value does not change the field manager.
+	return errors.Join(a.setLabel(ctx, namespace.Name, ""), a.setLabel(ctx, namespace.Name, v1alpha1.InjectEnabled))
 }
 
 // applyRelease watches the chart's pods while Helm waits. Helm shows no progress, and waits in vain for an image that cannot be pulled.

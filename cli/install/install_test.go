@@ -57,6 +57,21 @@ func TestAFailureLeavesTheControllerAsItWas(t *testing.T) {
 	}
 }
 
+func TestANamespaceIsLabelledOnlyWhenItsControllerIsRestarted(t *testing.T) {
+	w := newWorld(t, fluxIn("a"), argoCD())
+	var labelled []bool // at each restart, for each controller
+	w.progress = func(line string) {
+		if !strings.HasPrefix(line, "restarting") {
+			return
+		}
+		for _, c := range w.look().controllers {
+			labelled = append(labelled, isLabelled(c.namespace))
+		}
+	}
+	must(t, w.install(t.Context(), request(t, "new")))
+	expect(t, fmt.Sprint(labelled), "[true false true true]")
+}
+
 func TestAPolicyThatRefusesTheHolderIsFoundBeforeAnyChange(t *testing.T) {
 	w := newWorld(t, argoCD())
 	w.refuses = true
