@@ -12,9 +12,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
-	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 	"github.com/holdfast-gitops/holdfast/test/node"
 )
 
@@ -128,51 +126,5 @@ func rolloutStories() {
 		Expect(evict(pods[0])).To(Succeed())
 		Expect(evict(pods[1])).To(MatchError(ContainSubstring("disruption budget")))
 		Expect(n.RolledOut(ctx, cluster.HoldfastNamespace, "deployment/holdfast-injector")).To(Succeed())
-	})
-
-	It("comes back without a holder while no injector runs: nothing is applied, and an Event says so", storyBound, func(ctx SpecContext) {
-		t := stillTeam(ctx, "node-injector")
-		replicas(ctx, "deployment/holdfast-injector", 0)
-		DeferCleanup(func(ctx SpecContext) {
-			replicas(ctx, "deployment/holdfast-injector", 2)
-			if holderOf(controllerPod(ctx)) == nil {
-				restartController(ctx)
-			}
-		}, NodeTimeout(3*podBound))
-		pod := restartController(ctx)
-		Expect(holderOf(pod)).To(BeNil())
-
-		By("a push is not applied, and a live edit is not reverted")
-		before, err := world.Git.Head(ctx, t.Name, gitserver.Branch)
-		Expect(err).NotTo(HaveOccurred())
-		kubectl(ctx, "-n", t.Name, "patch", "configmap", "settings", "--type=merge", "-p", `{"data":{"level":"live"}}`)
-		Expect(t.Await(ctx, "gitmirror has written the edit", func(ctx context.Context) (bool, string, error) {
-			tip, err := world.Git.Head(ctx, t.Name, gitserver.Branch)
-			return tip != before, tip, err
-		})).To(Succeed()) // so that the push goes on top of it, and not the other way round
-		commit := pushed(ctx, t, "debug")
-		kubectl(ctx, "-n", cluster.FluxNamespace, "annotate", "--overwrite", "kustomization", t.Name, "reconcile.fluxcd.io/requestedAt=by-hand")
-		Consistently(func() string { return level(ctx, t) }).WithContext(ctx).WithTimeout(quiet).WithPolling(lookEvery).Should(Equal("live"))
-		Expect(kustomization(ctx, t).Spec.Suspend).To(BeTrue())
-
-		By("the trigger says that its holder is missing")
-		f, err := t.Trigger(ctx)
-		Expect(err).NotTo(HaveOccurred())
-		_, err = t.Within(podBound).AwaitReason(ctx, f, v1alpha1.ConditionHolderAvailable, v1alpha1.ReasonHolderMissing)
-		Expect(err).NotTo(HaveOccurred())
-
-		By("an injector that is back tells of the pod, and leaves it running")
-		replicas(ctx, "deployment/holdfast-injector", 2)
-		Eventually(func() string {
-			return liveField(ctx, cluster.FluxNamespace, "events.events.k8s.io", `{range .items[?(@.reason=="HolderMissing")]}{.regarding.name} {end}`)
-		}).WithContext(ctx).WithTimeout(podBound).WithPolling(lookEvery).Should(ContainSubstring(pod.Name))
-		Expect(controllerPod(ctx).UID).To(Equal(pod.UID))
-
-		By("a restart brings the holder, and then it is applied")
-		Expect(holderOf(restartController(ctx))).NotTo(BeNil())
-		kubectl(ctx, "-n", t.Name, "patch", "fluxtrigger", "web", "--type=merge", "-p", `{"spec":{"quietPeriod":"500ms"}}`)
-		_, err = t.Within(podBound).AwaitApplied(ctx, commit)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 }

@@ -18,5 +18,7 @@ var _ = Describe("On a real node", Ordered, ContinueOnFailure, Label("node"), fu
 	Describe("the guide for an install beside Argo CD", Label("argocd", "soak"), argoCDStories)
 	Describe("holdfast install", Label("install", "soak"), installStories)
 	Describe("holdfast adopt", Label("adopt", "soak"), adoptStories)
+	Describe("the holder of Flux", Label("oncall"), missingHolderStories(fluxWorkload))
+	Describe("the holder of Argo CD", Label("oncall", "argocd", "soak"), missingHolderStories(argoCDWorkload))
 	Describe("the first hour, and the first bad day:", Label("firsthour"), firstHourStories) // last: Flux then applies itself
 })
