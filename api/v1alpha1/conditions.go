@@ -300,6 +300,8 @@ const (
 
 	// ReasonHolderMissing: no holder is alive for this trigger. The Kustomization stays as it is, suspended or resumed.
 	ReasonHolderMissing Reason = "HolderMissing"
+	// ReasonRestarting: the injector evicts a pod without a holder, so that the next pod gets one.
+	ReasonRestarting Reason = "Restarting"
 
 	// ReasonHolderRunning: a holder is alive for this trigger.
 	ReasonHolderRunning Reason = "HolderRunning"

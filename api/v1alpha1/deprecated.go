@@ -22,6 +22,3 @@ const (
 	HolderMemoryRequestAnnotation = "holdfast.dev/holder-memory-request"
 	HolderMemoryLimitAnnotation   = "holdfast.dev/holder-memory-limit"
 )
-
-// ReasonRestarting means that the injector evicts a pod without a holder, because of --restart-missing.
-const ReasonRestarting Reason = "Restarting"

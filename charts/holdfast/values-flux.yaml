@@ -4,6 +4,8 @@ gate:
 gitmirror:
   authors: admission # a webhook names the author of each edit
   replicas: 2 # a restart loses no author
+injector:
+  restartMissing: true # a controller's pod that has started without a holder is replaced
 kubeProvider:
   default:
     enabled: true

@@ -98,7 +98,8 @@ injector:
   # -- Further kinds whose edited fields are kept, such as `{group: keda.sh, resource: scaledobjects}`. Such an object gets a
   # label, so list no kind whose operator copies labels to pods.
   keepResources: []
-  # -- Deprecated. Evicts pods that should have a holder and have none, and gives the injector the right to evict pods.
+  # -- Evict a controller's pod that has no holder, so that the next pod gets one. The injector gets the rights to evict pods,
+  # and to create pods in a dry run. The recommended values turn it on.
   restartMissing: false
   # -- Additional flags, as `--name=value`.
   extraArgs: []

@@ -234,6 +234,7 @@ func TestATriggersHolderIsAsClaimedOrAsItWas(t *testing.T) {
 		want string
 	}{
 		{"nothing was resumed", nil, "stays as it is"},
+		{"the remedy needs only kubectl", nil, "run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install."},
 		{"an operation may have resumed it", &v1alpha1.Operation{Phase: v1alpha1.OperationRequested}, "run: flux suspend kustomization app -n flux-system."},
 		{"and was suspended again", &v1alpha1.Operation{Phase: v1alpha1.OperationSettling, SuspendToken: "t2"}, "stays as it is"},
 		{"Flux prunes, which a suspend would stop", &v1alpha1.Operation{Phase: v1alpha1.OperationRunning, Origin: v1alpha1.OriginDeletion}, "stays as it is"},

@@ -2,12 +2,14 @@ package conditions
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -28,14 +30,30 @@ func Trigger(t v1alpha1.Trigger, claim apply.HolderClaim, now time.Time) []metav
 func withoutHolder(t v1alpha1.Trigger) string {
 	op, k := t.Reported().Operation, t.Applier()
 	if _, argocd := t.(*v1alpha1.ArgoCDTrigger); argocd {
-		return "Automated sync of the Application stays off, and no commit is synced on request. To change that, start a holder beside the application-controller"
+		return "Automated sync of the Application stays off, and no commit is synced on request. To change that, " +
+			startHolder(t, "application-controller", "statefulset,deployment -l app.kubernetes.io/component=application-controller")
 	}
-	const start = "start a holder beside its kustomize-controller"
+	start := startHolder(t, "kustomize-controller", "deployment/kustomize-controller")
 	if op.InFlight() && op.SuspendToken == "" && op.Origin != v1alpha1.OriginDeletion {
 		return fmt.Sprintf("The Kustomization may be resumed. Flux then applies every new commit until a holder is running. "+
 			"To stop that, run: flux suspend kustomization %s -n %s. Then %s", k.Name, k.Namespace, start)
 	}
 	return "The Kustomization stays as it is, and no commit is applied on request. To change that, " + start
+}
+
+// startHolder says how a controller gets a holder again. workloads selects the controller for kubectl.
+func startHolder(t v1alpha1.Trigger, controller, workloads string) string {
+	if t.Common().Cluster() != v1alpha1.DefaultKubeProvider {
+		return "start the holder for the cluster " + t.Common().Cluster()
+	}
+	// The holder's Lease is in the namespace of its controller.
+	namespace, _, named := strings.Cut(t.Reported().Holder, "/")
+	if !named {
+		namespace = t.Applier().Namespace
+	}
+	kubectl := "kubectl -n " + status.ShellWord(namespace)
+	return fmt.Sprintf("start a holder beside the %s. If its pod has none, run: %s rollout restart %s --field-manager=%s. "+
+		"If that does not help, look for the cause with: %[2]s get events --field-selector type=Warning", controller, kubectl, workloads, writers.Install)
 }
 
 // OfMirror returns the conditions of t that gitmirror writes, as they are.

@@ -834,6 +834,7 @@ rules:
     - events
     verbs:
     - create
+    - list
   - apiGroups:
     - holdfast.dev
     resources:

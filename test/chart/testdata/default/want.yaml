@@ -755,6 +755,7 @@ rules:
     - events
     verbs:
     - create
+    - list
   - apiGroups:
     - holdfast.dev
     resources:

@@ -21,6 +21,7 @@ injector:
   replicas: 3
   logLevel: DEBUG
   timeoutSeconds: 3
+  restartMissing: true
   extraArgs: [--log-level=WARN]
   extraEnv: [{name: HTTPS_PROXY, value: http://proxy.example.org:3128}]
   resources: {limits: {memory: 200Mi}}

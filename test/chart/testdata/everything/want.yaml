@@ -1588,6 +1588,7 @@ rules:
     - events
     verbs:
     - create
+    - list
   - apiGroups:
     - holdfast.dev
     resources:
@@ -1596,6 +1597,13 @@ rules:
     verbs:
     - get
     - list
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
+  # The admission policy holdfast-injector limits this right to dry runs.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [create]
 # ==== injector/clusterrolebinding.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -1732,6 +1740,7 @@ spec:
           args:
             - --namespace=$(NAMESPACE)
             - --log-level=DEBUG
+            - --restart-missing
             - "--log-level=WARN"
             - --secret=holdfast-injector-certificates
             - --webhook-port=10250
@@ -1910,6 +1919,57 @@ spec:
     matchLabels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/component: injector
+# ==== injector/policy.yaml
+# Before an eviction, the injector tries the next pod in a dry run. RBAC has no verb for that, so this policy refuses all other creations.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "holdfast-injector"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: ["*"]
+        operations: [CREATE]
+        resources: [pods]
+  matchConditions:
+    - name: by-the-injector
+      expression: request.userInfo.username == 'system:serviceaccount:holdfast-system:holdfast-injector'
+  validations:
+    - expression: request.dryRun
+      reason: Forbidden
+      message: the injector of Holdfast may create pods only in a dry run
+# ==== injector/policybinding.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "holdfast-injector"
+  labels:
+    app.kubernetes.io/component: injector
+    app.kubernetes.io/instance: holdfast
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: holdfast
+    app.kubernetes.io/part-of: holdfast
+    app.kubernetes.io/version: v0.5.0
+    helm.sh/chart: holdfast-0.5.0
+    team: platform
+  annotations:
+    contact: platform@example.org
+spec:
+  policyName: holdfast-injector
+  validationActions: [Deny]
 # ==== injector/role.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

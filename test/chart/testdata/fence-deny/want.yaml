@@ -842,6 +842,7 @@ rules:
     - events
     verbs:
     - create
+    - list
   - apiGroups:
     - holdfast.dev
     resources:

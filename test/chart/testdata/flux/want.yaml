@@ -714,6 +714,7 @@ rules:
     - events
     verbs:
     - create
+    - list
   - apiGroups:
     - holdfast.dev
     resources:
