@@ -28,6 +28,9 @@ type Hold struct {
 	Token   string // of this write
 	Gated   bool   // the fence for gated appliers must protect it
 
+	Pausable bool   // a user's suspend must become a pause
+	Note     string // tells people whether pushes are deployed, and how to change that
+
 	// ResumedBy is whose resume this suspend takes back, in the same write, so that no crash loses the name; empty: nobody's.
 	ResumedBy string
 }
@@ -49,6 +52,12 @@ type Applier interface {
 
 	// Halt gives up everything that was applied to the applier, except that it stays suspended.
 	Halt(ctx context.Context, t Target) error
+
+	// Unpause ends the pause that a user's suspend has begun. It resumes nothing.
+	Unpause(ctx context.Context, t Target) error
+
+	// KeepSuspended turns such a pause into a suspend that stays when the holder gives up its fields.
+	KeepSuspended(ctx context.Context, t Target) error
 
 	// Freeze suspends the source, so that what was fetched stays; its controller records token once it has seen that.
 	// An empty token leaves that of the source. mark names the round, and is empty for a single operation.

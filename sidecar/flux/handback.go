@@ -12,7 +12,7 @@ import (
 )
 
 // leave hands the Kustomization back. One that is being deleted and whose objects must stay is not resumed, because Flux
-// would prune them.
+// would prune them. A paused one is not resumed either.
 func (s State) leave() hold.Action {
 	if why := s.mustStay(); why != "" {
 		return s.giveUp("it is being deleted and kept suspended (" + why + "), and kustomize-controller does not remove its finalizer")
@@ -21,6 +21,9 @@ func (s State) leave() hold.Action {
 		r := s.Report()
 		r.Progress = "waiting until " + s.Applier.Name + " is deleted with its namespace"
 		return hold.Action{Reason: v1alpha1.ReasonReleasing, Report: r, Recheck: unwatched}
+	}
+	if s.pausedBy() != "" && s.Applier.Suspend && s.Marked() {
+		return s.keepSuspended()
 	}
 	if last, g := s.LastEdits(), s.Seen.GitRepository; last.Fetch != nil && g != nil &&
 		!s.Seen.Turn.Fetched && g.Status.LastHandledReconcileAt != fetchToken(last.Fetch) {

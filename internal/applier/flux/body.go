@@ -21,6 +21,16 @@ type fields struct {
 	token     string // empty: the annotation is given up
 	round     string // empty: the annotation is given up
 	resumedBy string // empty: the annotation is given up
+	note      string // empty: the annotation is given up
+	pausable  bool   // false: the annotation is given up
+}
+
+// holding returns the fields of a hold.
+func holding(h applier.Hold, suspend bool) fields {
+	return fields{
+		suspend: &suspend, finalizer: true, heldBy: h.By, trigger: h.Trigger, gated: h.Gated, token: h.Token,
+		note: h.Note, pausable: h.Pausable,
+	}
 }
 
 // body returns the one apply configuration there is for an object of Flux, of the kind gvk. The uid keeps it from touching,
@@ -34,6 +44,7 @@ func body(gvk schema.GroupVersionKind, t applier.Target, f fields) *unstructured
 		v1alpha1.HeldByAnnotation:       f.heldBy,
 		v1alpha1.TriggerAnnotation:      f.trigger,
 		v1alpha1.ResumedByAnnotation:    f.resumedBy,
+		v1alpha1.NoteAnnotation:         f.note,
 		v1alpha1.RoundAnnotation:        f.round,
 		meta.ReconcileRequestAnnotation: f.token,
 	}
@@ -43,6 +54,9 @@ func body(gvk schema.GroupVersionKind, t applier.Target, f fields) *unstructured
 	}
 	if f.gated {
 		annotations[v1alpha1.GatedAnnotation] = f.trigger
+	}
+	if f.pausable {
+		annotations[v1alpha1.OnSuspendAnnotation] = string(v1alpha1.OnSuspendPause)
 	}
 	if len(annotations) > 0 {
 		metadata["annotations"] = annotations

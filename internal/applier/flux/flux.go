@@ -33,14 +33,15 @@ func New(c client.Client) Applier { return Applier{client: c} }
 
 // Suspend applies the whole hold: spec.suspend true, held-by, the trigger's name, the finalizer and the token, and who is taken back.
 func (a Applier) Suspend(ctx context.Context, t applier.Target, h applier.Hold) error {
-	_, err := a.apply(ctx, "suspend", kustomizationKind, t,
-		fields{suspend: new(true), finalizer: true, heldBy: h.By, trigger: h.Trigger, gated: h.Gated, token: h.Token, resumedBy: h.ResumedBy})
+	suspended := holding(h, true)
+	suspended.resumedBy = h.ResumedBy
+	_, err := a.apply(ctx, "suspend", kustomizationKind, t, suspended)
 	return err
 }
 
 // Resume applies the same fields with spec.suspend false, so that the holder stays their owner.
 func (a Applier) Resume(ctx context.Context, t applier.Target, h applier.Hold) error {
-	_, err := a.apply(ctx, "resume", kustomizationKind, t, fields{suspend: new(false), finalizer: true, heldBy: h.By, trigger: h.Trigger, gated: h.Gated, token: h.Token})
+	_, err := a.apply(ctx, "resume", kustomizationKind, t, holding(h, false))
 	return err
 }
 

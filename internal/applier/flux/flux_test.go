@@ -92,7 +92,19 @@ func TestWrites(t *testing.T) {
 			[]any{kustomization(held(map[string]any{"annotations": mark("T2")}), map[string]any{"suspend": true})},
 		},
 		{
-			"and whose resume it takes back", func(a Applier) error {
+			"and what it says about pauses", func(a Applier) error {
+				return a.Suspend(t.Context(), target, applier.Hold{Note: "pushes are deployed", Pausable: true})
+			},
+			[]any{kustomization(held(map[string]any{"annotations": map[string]any{
+				"holdfast.dev/note": "pushes are deployed", "holdfast.dev/on-suspend": "Pause",
+			}}), map[string]any{"suspend": true})},
+		},
+		{
+			"the end of a pause cannot end a newer one", func(a Applier) error { return a.Unpause(t.Context(), guarded) },
+			[]any{`{"metadata":{"uid":"k-uid","resourceVersion":"42","annotations":{"holdfast.dev/paused-by":null}}}`},
+		},
+		{
+			"a suspend says whose resume it takes back", func(a Applier) error {
 				return a.Suspend(t.Context(), target, applier.Hold{By: "c/t", Token: "T2", ResumedBy: "flux"})
 			},
 			[]any{kustomization(held(map[string]any{"annotations": map[string]any{

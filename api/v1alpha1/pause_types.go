@@ -1,0 +1,55 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// Pause says who has suspended a trigger, why, and until when.
+type Pause struct {
+	// By is the user who has paused. The client writes it, so only the audit log proves it.
+	// +kubebuilder:validation:MaxLength=256
+	// +optional
+	By string `json:"by,omitempty"`
+
+	// Reason says why pushes must wait.
+	// +kubebuilder:validation:MaxLength=256
+	// +optional
+	Reason string `json:"reason,omitempty"`
+
+	// Until is when the holder removes spec.suspend. Default: the pause does not end by itself.
+	// +optional
+	Until *metav1.Time `json:"until,omitempty"`
+}
+
+// MaxPauseReason is how many characters the reason of a Pause may have.
+const MaxPauseReason = 256
+
+// OnSuspend says what `flux suspend` does to a held Kustomization.
+// +kubebuilder:validation:Enum=Ignore;Pause
+type OnSuspend string
+
+// Values of OnSuspend.
+const (
+	// OnSuspendIgnore means that pushes are still applied, because the Kustomization was suspended already.
+	OnSuspendIgnore OnSuspend = "Ignore"
+
+	// OnSuspendPause means that nothing is applied until `flux resume`.
+	OnSuspendPause OnSuspend = "Pause"
+)
+
+const (
+	// NoteAnnotation on a held applier tells people whether pushes are deployed, and how to pause them or go on.
+	NoteAnnotation = "holdfast.dev/note"
+
+	// OnSuspendAnnotation is on a held Kustomization whose trigger has onSuspend: Pause. The API server asks the injector only
+	// about a suspend of such a Kustomization.
+	OnSuspendAnnotation = "holdfast.dev/on-suspend"
+
+	// PausedByAnnotation pauses a held Kustomization, and names the user who has suspended it. The injector adds it, and
+	// the holder removes it after a resume.
+	PausedByAnnotation = "holdfast.dev/paused-by"
+
+	// PauseFieldManager applies spec.suspend of a Kustomization that was handed back during a pause.
+	PauseFieldManager = "holdfast-pause"
+
+	// ReasonPauseEnded means that the time of a pause is over, or that a user has resumed a paused Kustomization.
+	ReasonPauseEnded Reason = "PauseEnded"
+)

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// pausePath is where the API server asks about a suspend of a held Kustomization.
+const pausePath = "/pause"
+
+// recordPause adds the user's name to the write, which makes it a pause. The chart's matchConditions decide which writes are
+// pauses, so that no other write needs the injector.
+func recordPause(_ context.Context, req admission.Request) admission.Response {
+	var written unstructured.Unstructured
+	if written.UnmarshalJSON(req.Object.Raw) != nil { // the decoder's error would quote the object
+		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector cannot pause: the request has no object"))
+	}
+	err := unstructured.SetNestedField(written.Object, req.UserInfo.Username, "metadata", "annotations", v1alpha1.PausedByAnnotation)
+	if err != nil {
+		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector cannot pause: the object's annotations are not a map"))
+	}
+	paused, err := written.MarshalJSON()
+	if err != nil {
+		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("holdfast-injector cannot pause: %w", err))
+	}
+	// A kubectl patch that changes nothing looks like a suspend, whatever it has sent. So its user must hear of the pause.
+	warning := fmt.Sprintf("holdfast: deploys are paused. To go on, run: flux resume kustomization %s -n %s", req.Name, req.Namespace)
+	return admission.PatchResponseFromRaw(req.Object.Raw, paused).WithWarnings(warning)
+}
