@@ -2,32 +2,61 @@ package command
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
+	"unicode/utf8"
 
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/release"
+	"github.com/holdfast-gitops/holdfast/internal/applier"
+	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
+// suspendFlags are the flags of holdfast suspend.
+type suspendFlags struct {
+	reason   string
+	duration time.Duration // 0: the pause does not end by itself
+}
+
 func suspendCommand(c *cluster) *cobra.Command {
-	return switchCommand(c, suspendTrigger, &cobra.Command{
+	f := &suspendFlags{}
+	cmd := switchCommand(c, f.suspend, &cobra.Command{
 		Use:   "suspend ([NAMESPACE/]TRIGGER... | --all)",
 		Short: "Stop all applies of a trigger; edits still become commits",
-		Long: `Sets spec.suspend of triggers. Their appliers stay held, and nothing is applied until holdfast resume. An operation that is
-under way goes on to its end.`,
-		Example: "  holdfast suspend team-a/web\n  holdfast suspend --all -A",
+		Long: `Sets spec.suspend of triggers, with your name and reason. Their appliers stay held, and nothing is applied until holdfast resume,
+or until the time of --for is over. An operation that is under way goes on to its end. --for does not limit an earlier pause that has no end.`,
+		Example: "  holdfast suspend team-a/web --reason 'the database is migrated' --for 2h\n  holdfast suspend --all -A",
 	})
+	cmd.Flags().StringVar(&f.reason, "reason", "", "why pushes must wait; holdfast status and the applier show it")
+	cmd.Flags().DurationVar(&f.duration, "for", 0, "end the pause after this time, such as 30m or 2h")
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		switch {
+		case cmd.Flags().Changed("for") && f.duration < time.Second:
+			return errors.New("--for must be at least 1s")
+		case utf8.RuneCountInString(f.reason) > v1alpha1.MaxPauseReason:
+			return fmt.Errorf("--reason must have at most %d characters", v1alpha1.MaxPauseReason)
+		}
+		return nil
+	}
+	return cmd
 }
 
 func resumeCommand(c *cluster) *cobra.Command {
 	return switchCommand(c, resumeTrigger, &cobra.Command{
-		Use:     "resume ([NAMESPACE/]TRIGGER... | --all)",
-		Short:   "Let a suspended trigger apply again",
-		Long:    "Removes spec.suspend of triggers. Commits that have waited are applied as usual; holdfast apply does not wait for the quiet period.",
+		Use:   "resume ([NAMESPACE/]TRIGGER... | --all)",
+		Short: "Let a suspended trigger apply again",
+		Long: `Removes spec.suspend of triggers, and ends a pause by flux suspend. Commits that have waited are applied as usual; holdfast apply
+does not wait for the quiet period.`,
 		Example: "  holdfast resume team-a/web",
 	})
 }
@@ -56,12 +85,37 @@ func switchCommand(c *cluster, do func(context.Context, client.Client, v1alpha1.
 	return cmd
 }
 
-// suspendTrigger needs not wait for the holder, which records an operation only on the version of the trigger that it has read.
-func suspendTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger) (string, error) {
-	if err := patchTrigger(ctx, c, t, `{"spec":{"suspend":true}}`); err != nil {
+// suspend need not wait for the holder, which records an operation only on the version of the trigger that it has read.
+func (f *suspendFlags) suspend(ctx context.Context, c client.Client, t v1alpha1.Trigger) (string, error) {
+	spec := t.Common()
+	if f.duration > 0 && spec.Suspend && (spec.Pause == nil || spec.Pause.Until == nil) {
+		return "it is suspended already, and stays so until holdfast resume", nil
+	}
+	user, err := access.Username(ctx, c)
+	if err != nil {
 		return "", err
 	}
 	said := "suspended"
+	// A merge patch removes a field that is null, so nothing stays of an earlier pause.
+	pause := struct {
+		By     string       `json:"by"`
+		Reason string       `json:"reason"`
+		Until  *metav1.Time `json:"until"`
+	}{By: fmt.Sprintf("%.256s", user), Reason: f.reason}
+	if f.duration > 0 {
+		pause.Until = &metav1.Time{Time: time.Now().Add(f.duration)}
+		said += " until " + utc(*pause.Until)
+	}
+	details, err := json.Marshal(pause)
+	if err != nil {
+		return "", err
+	}
+	if err := patchTrigger(ctx, c, t, fmt.Sprintf(`{"spec":{"suspend":true,"pause":%s}}`, details)); err != nil {
+		return "", err
+	}
+	if t.Common().Pause == nil && (f.duration > 0 || f.reason != "") {
+		return "", errors.New("suspended, but without a reason and an end, because its CRD is older than this command; upgrade the chart")
+	}
 	if op := t.Reported().Operation; op.InFlight() {
 		said += fmt.Sprintf("; the apply of commit %.10s goes on to its end", op.Commit)
 	}
@@ -71,11 +125,50 @@ func suspendTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger) (s
 	return said + overwritten(t), nil
 }
 
+// resumeTrigger ends the pause of a trigger, and that of its Kustomization.
 func resumeTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger) (string, error) {
-	if !t.Common().Suspend {
-		return "it is not suspended", nil
+	unpaused, err := unpauseKustomization(ctx, c, t)
+	switch {
+	case err != nil:
+		return "", err
+	case t.Common().Suspend:
+		return "resumed" + overwritten(t), patchTrigger(ctx, c, t, `{"spec":{"suspend":null,"pause":null}}`)
+	case unpaused:
+		return "resumed", nil
+	case reportedPause(t) != "": // this user cannot read the Kustomization
+		return "", errors.New(reportedPause(t))
 	}
-	return "resumed" + overwritten(t), patchTrigger(ctx, c, t, `{"spec":{"suspend":null}}`)
+	return "it is not suspended", nil
+}
+
+// unpauseKustomization ends a pause by flux suspend, and reports whether there was one. It finds none if the Kustomization is
+// in another cluster, or if the user may not read it.
+func unpauseKustomization(ctx context.Context, c client.Client, t v1alpha1.Trigger) (bool, error) {
+	trigger, ofFlux := t.(*v1alpha1.FluxTrigger)
+	if !ofFlux || trigger.Status.ApplierCluster != "" {
+		return false, nil
+	}
+	const resource = "kustomizations.kustomize.toolkit.fluxcd.io"
+	name := client.ObjectKey(trigger.Spec.KustomizationRef)
+	var k kustomizev1.Kustomization
+	switch err := c.Get(ctx, name, &k); {
+	case access.Gone(err), apierrors.IsForbidden(err):
+		return false, nil
+	case err != nil:
+		return false, access.Advise("get", resource, name.Namespace, err)
+	case k.Annotations[v1alpha1.PausedByAnnotation] == "":
+		return false, nil
+	}
+	err := applierflux.New(c).Unpause(ctx, applier.Target{NamespacedName: name, UID: k.UID, ResourceVersion: k.ResourceVersion})
+	return err == nil, access.Advise("patch", resource, name.Namespace, err)
+}
+
+// reportedPause returns what the holder says about a pause. It is empty if the holder has not seen the trigger's newest spec.
+func reportedPause(t v1alpha1.Trigger) string {
+	if st := t.Reported(); st.ObservedGeneration == t.GetGeneration() {
+		return st.Pause
+	}
+	return ""
 }
 
 // overwritten returns a warning if an applier may set the field again, or "".
