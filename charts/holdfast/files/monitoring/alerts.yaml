@@ -10,7 +10,7 @@ groups:
           severity: critical
         annotations:
           summary: No gitmirror renews its Lease.
-          description: No edit reaches Git and no push is applied. To deploy meanwhile, run holdfast apply NAMESPACE/TRIGGER, which may undo edits that Git lacks.
+          description: No edit reaches Git, and a push waits for the deadline of its trigger, if that has one. To deploy now, run kubectl -n NAMESPACE annotate --overwrite fluxtrigger NAME holdfast.dev/requestedAt="$(date)", or the same for an argocdtrigger. That may undo edits that Git lacks.
           runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastgitmirrorabsent
       - alert: HoldfastGitmirrorAway
         expr: absent(holdfast_gitmirror_commits_total unless holdfast_gitmirror_leader == 0)
@@ -19,7 +19,7 @@ groups:
           severity: critical
         annotations:
           summary: Prometheus gets no metrics from gitmirror.
-          description: While gitmirror does not run, no edit reaches Git and no commit is applied.
+          description: While gitmirror does not run, no edit reaches Git, and a push waits for the deadline of its trigger, if that has one.
           runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastgitmirroraway
       - alert: HoldfastHolderAway
         expr: count by (kind) (max by (kind, trigger) (holdfast_gitmirror_holder_missing) == 1)
