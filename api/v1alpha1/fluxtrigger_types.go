@@ -17,6 +17,11 @@ type FluxTriggerSpec struct {
 	// +optional
 	OnPush OnPush `json:"onPush,omitempty"`
 
+	// OnSuspend set to Pause lets `flux suspend` stop all applies of the held Kustomization until `flux resume`. It needs the
+	// injector in the Kustomization's cluster. Default: Ignore, with which pushes are still applied.
+	// +optional
+	OnSuspend OnSuspend `json:"onSuspend,omitempty"`
+
 	// OnDelete says what happens to the applied objects when the Kustomization is deleted while it is held. Resume
 	// (default) resumes it, so that Flux does what the Kustomization's own deletionPolicy and prune say. Orphan leaves
 	// all objects in place, which is what Flux does with a suspended Kustomization.
@@ -85,6 +90,7 @@ const (
 // +kubebuilder:printcolumn:name="Applied",type=string,priority=1,JSONPath=`.status.atRest.commit`
 // +kubebuilder:printcolumn:name="Plan",type=string,priority=1,JSONPath=`.status.gate.plan.verdict`
 // +kubebuilder:printcolumn:name="RepairPending",type=boolean,priority=1,JSONPath=`.status.repairPending`
+// +kubebuilder:printcolumn:name="Pause",type=string,priority=1,JSONPath=`.status.pause`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type FluxTrigger struct {

@@ -17,6 +17,11 @@ type TriggerSpec struct {
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
 
+	// Pause says who has set suspend, why, and until when. It pauses nothing by itself, and the holder removes it when
+	// suspend is false.
+	// +optional
+	Pause *Pause `json:"pause,omitempty"`
+
 	// QuietPeriod is how long Holdfast waits after the last edit or commit that touches what the applier applies.
 	// Default: 30s. Maximum: 1h.
 	// +kubebuilder:default="30s"

@@ -596,6 +596,10 @@ type TriggerStatus struct {
 	// +optional
 	Deadline *Deadline `json:"deadline,omitempty"`
 
+	// Pause says who has paused the trigger or its applier, why, until when, and how to go on. Absent if nothing is paused.
+	// +optional
+	Pause string `json:"pause,omitempty"`
+
 	// ClearanceRequest is there while a user's request or a hand-back waits.
 	// +optional
 	ClearanceRequest *ClearanceRequest `json:"clearanceRequest,omitempty"`

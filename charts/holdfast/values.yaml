@@ -98,6 +98,9 @@ injector:
   # -- Further kinds whose edited fields are kept, such as `{group: keda.sh, resource: scaledobjects}`. Such an object gets a
   # label, so list no kind whose operator copies labels to pods.
   keepResources: []
+  # -- Service accounts whose `flux suspend` pauses a held Kustomization, such as `system:serviceaccount:ci:deployer`. People
+  # need no entry. List no backup tool, because its writes can look like a suspend.
+  pauseAccounts: []
   # -- Evict a controller's pod that has no holder, so that the next pod gets one. The injector gets the rights to evict pods,
   # and to create pods in a dry run. The recommended values turn it on.
   restartMissing: false

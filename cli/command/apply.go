@@ -64,6 +64,8 @@ func cannotApply(t v1alpha1.Trigger) error {
 		return errors.New("it is being deleted")
 	case t.Common().Suspend:
 		return fmt.Errorf("it is suspended; run holdfast resume %s", client.ObjectKeyFromObject(t))
+	case reportedPause(t) != "":
+		return errors.New(reportedPause(t))
 	case missing != nil && presence.Absence(t.Reported()) == nil: // only gitmirror can say that the holder is back
 		return errors.New("no holder acts for it: " + missing.Message)
 	case held != nil && held.Status == metav1.ConditionFalse && v1alpha1.Reason(held.Reason) != v1alpha1.ReasonSuspending:

@@ -37,6 +37,7 @@ type overviewRow struct {
 	// Held is Unknown if no holder acts for the trigger, and empty for a GitTarget.
 	Held          metav1.ConditionStatus `json:"held,omitempty"`
 	HeldReason    v1alpha1.Reason        `json:"heldReason,omitempty"`
+	Pause         string                 `json:"pause,omitempty"`
 	AppliedCommit string                 `json:"appliedCommit,omitempty"`
 	Plan          v1alpha1.PlanVerdict   `json:"plan,omitempty"`
 
@@ -106,6 +107,7 @@ func triggerRow(kind, applier string, t columns) overviewRow {
 		Kind: kind, Namespace: t.name.Namespace, Name: t.name.Name, Applier: applier + "/" + cell[string](t, "Applier"),
 		Held: metav1.ConditionStatus(cell[string](t, "Holding")), HeldReason: v1alpha1.Reason(cell[string](t, "Held")),
 		AppliedCommit: cell[string](t, "Applied"), Plan: v1alpha1.PlanVerdict(cell[string](t, "Plan")),
+		Pause: cell[string](t, "Pause"),
 	}
 	switch own := readyOf(t); {
 	case row.Held == "" || cell[string](t, "Holder") == string(metav1.ConditionFalse): // the other conditions are out of date

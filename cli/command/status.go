@@ -290,6 +290,9 @@ func printMessages(out io.Writer, rows []overviewRow) {
 	names := map[string][]string{} // of rows, by message
 	for _, r := range rows {
 		var own []string
+		if r.Pause != "" {
+			own = append(own, r.Pause)
+		}
 		for _, p := range slices.Concat(r.Problems, r.InReview) {
 			own = append(own, string(p.Reason)+": "+p.Message)
 		}

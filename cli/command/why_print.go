@@ -60,6 +60,7 @@ func printFinding(out io.Writer, f why.Finding) {
 		line("edits", "none among the newest of this GitTarget; git log has older ones")
 	}
 	line("kept", strings.Join(f.Kept, ", "))
+	line("pause", f.Pause)
 	line("apply", f.Apply)
 	line("undo", f.Undo)
 	printWatchedEdits(out, f.Watched)

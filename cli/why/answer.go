@@ -67,6 +67,9 @@ type Finding struct {
 	// Kept are the edited fields that applies leave alone.
 	Kept []string `json:"kept,omitempty"`
 
+	// Pause says who has paused the applies, why, and until when.
+	Pause string `json:"pause,omitempty"`
+
 	// Apply says why the next apply waits behind the one that runs.
 	Apply string `json:"apply,omitempty"`
 

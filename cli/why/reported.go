@@ -100,6 +100,7 @@ func (q Question) addTrigger(trigger v1alpha1.Trigger, f *Finding) {
 		return
 	}
 	st := trigger.Reported()
+	f.Pause = st.Pause
 	f.Apply = status.BehindRun(st.Conditions)
 	if absence := presence.Absence(st); absence != nil {
 		f.Notes = append(f.Notes, *GitmirrorAbsent.because(absence.Message))

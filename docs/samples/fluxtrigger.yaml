@@ -13,6 +13,11 @@ spec:
     name: team-a
   # true pauses: no operation starts until it is false again. Default: false.
   suspend: false
+  # Who has set suspend, why, and when the holder removes it. holdfast suspend writes this.
+  #pause:
+  #  by: alice@example.org
+  #  reason: the database is migrated
+  #  until: "2030-01-02T15:00:00Z"
   # How long to wait after the last edit or commit that touches the Kustomization. Default: 30s. Maximum: 1h.
   quietPeriod: 30s
   # How long to wait after a push by others. A live edit still starts the whole quietPeriod. Default: quietPeriod.
@@ -29,6 +34,8 @@ spec:
   pendingEdits: KeepFields
   # RunIfTouched skips the run for a push that changes no file of this Kustomization. Default: Run.
   onPush: RunIfTouched
+  # Pause lets flux suspend stop all applies until flux resume. Default: Ignore.
+  onSuspend: Pause
   # How long a commit may wait if there are always new edits. Default: 5m.
   maxWait: 5m
   # Also applies at the Kustomization's interval, once all edits are in Git. Default: Disabled.

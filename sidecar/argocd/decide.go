@@ -51,6 +51,8 @@ func (s State) decide() hold.Action {
 		return s.awaitOther(s.Report())
 	case s.otherSynced():
 		return s.recordOther()
+	case s.noteDiffers():
+		return hold.Action{Verb: Annotate, Reason: v1alpha1.ReasonAutomatedSyncOff, Again: true}
 	}
 	return s.serve()
 }
@@ -133,7 +135,8 @@ func (s State) serve() hold.Action {
 	if len(ask.Spare) > 0 {
 		return s.AnswerWith(ask, v1alpha1.HandledRequest{
 			Outcome: v1alpha1.OutcomeRequestFailed, NotSpared: true,
-			Message: "a sync would undo edits that the branch lacks, and Argo CD cannot skip their objects; holdfast status says what the edits wait for",
+			Message: "a sync would undo edits that the branch lacks, and Argo CD cannot skip their objects. " +
+				"To see what the edits wait for, run: kubectl -n " + s.Trigger.Namespace + " describe gittargets",
 		})
 	}
 	if s.Applier.Blocked != "" && ask.Origin != v1alpha1.OriginManual {

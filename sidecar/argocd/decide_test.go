@@ -286,17 +286,17 @@ func TestPatch(t *testing.T) {
 		want string
 	}{
 		{"a hold notes how automated sync was", seen(automates(nil), turnsOff),
-			`{"metadata":{"annotations":{"argocd.argoproj.io/refresh":"holdfast-fresh","holdfast.dev/automated-sync":"null","holdfast.dev/trigger":"team/web"}},"spec":{"syncPolicy":{"automated":{"enabled":false}}}}`},
+			`{"metadata":{"annotations":{"argocd.argoproj.io/refresh":"holdfast-fresh","holdfast.dev/automated-sync":"null",` + noteJSON + `,"holdfast.dev/trigger":"team/web"}},"spec":{"syncPolicy":{"automated":{"enabled":false}}}}`},
 		{"a hand-back puts back what was there", seen(leaving, automates(new(false)), annotated(v1alpha1.AutomatedSyncAnnotation, "null")),
-			`{"metadata":{"annotations":{"argocd.argoproj.io/refresh":"normal","holdfast.dev/automated-sync":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}},"spec":{"syncPolicy":{"automated":{"enabled":null}}}}`},
+			`{"metadata":{"annotations":{"argocd.argoproj.io/refresh":"normal","holdfast.dev/automated-sync":null,"holdfast.dev/note":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}},"spec":{"syncPolicy":{"automated":{"enabled":null}}}}`},
 		{"a hand-back leaves automated sync out that the user has removed", seen(leaving, annotated(v1alpha1.AutomatedSyncAnnotation, "null")),
-			`{"metadata":{"annotations":{"holdfast.dev/automated-sync":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}}}`},
+			`{"metadata":{"annotations":{"holdfast.dev/automated-sync":null,"holdfast.dev/note":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}}}`},
 		{"a hand-back leaves what the user had turned off", seen(leaving, automates(new(false))),
-			`{"metadata":{"annotations":{"holdfast.dev/automated-sync":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}}}`},
+			`{"metadata":{"annotations":{"holdfast.dev/automated-sync":null,"holdfast.dev/note":null,"holdfast.dev/resumed-by":null,"holdfast.dev/trigger":null}}}`},
 		{"a sync has the commit, the token and the options of the spec", seen(automates(new(false)), func(s *Seen) {
 			s.Application.Spec.SyncPolicy.SyncOptions = []string{"ApplyOutOfSyncOnly=true", "ServerSideApply=true"}
 		}, operating(false), compared(commit, kept)),
-			`{"metadata":{"annotations":{"holdfast.dev/resumed-by":null}},"operation":{"info":[{"name":"Requested by","value":"ArgoCDTrigger team/web"}],"initiatedBy":{"username":"holdfast-t1","automated":true},"sync":{"prune":true,"revision":"` + commit + `","source":{"repoURL":"https://git.example/web","targetRevision":"main"},"syncOptions":["ApplyOutOfSyncOnly=true","ServerSideApply=true"]}},"status":{"operationState":null}}`},
+			`{"metadata":{"annotations":{` + noteJSON + `,"holdfast.dev/resumed-by":null}},"operation":{"info":[{"name":"Requested by","value":"ArgoCDTrigger team/web"}],"initiatedBy":{"username":"holdfast-t1","automated":true},"sync":{"prune":true,"revision":"` + commit + `","source":{"repoURL":"https://git.example/web","targetRevision":"main"},"syncOptions":["ApplyOutOfSyncOnly=true","ServerSideApply=true"]}},"status":{"operationState":null}}`},
 	} {
 		t.Run(row.rule, func(t *testing.T) {
 			body := Patch(row.seen, Decide(row.seen))

@@ -28,7 +28,7 @@ func (s State) plan(op v1alpha1.Operation) (*v1alpha1.Plan, hold.Action) {
 	}
 	if !slices.Equal(op.Charts, s.Applier.Charts) {
 		return s.Unplannable(op.Commit, fmt.Sprintf("it cannot be planned, because the sync of an edit keeps %s, and Argo CD compares only %s. "+
-			"Sync that version with holdfast apply, or set targetRevision to the synced one", op.Charts, s.Applier.Charts)), hold.Action{}
+			"Set targetRevision to the synced version, or sync the new one: %s", op.Charts, s.Applier.Charts, s.Trigger.ApplyCommand())), hold.Action{}
 	}
 	return s.Plan(op.Token, op.Commit, s.ReportOn(&op))
 }

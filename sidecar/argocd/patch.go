@@ -20,7 +20,10 @@ func Patch(seen Seen, act hold.Action) map[string]any {
 		return suspend(seen, act)
 	case hold.Resume:
 		// Who turned automated sync on before this sync does not count any more. Only two in a row end the hold.
-		return guarded(a, object{v1alpha1.ResumedByAnnotation: nil}, object{"operation": operation(seen), "status": object{"operationState": nil}})
+		marks := object{v1alpha1.ResumedByAnnotation: nil, v1alpha1.NoteAnnotation: Observe(seen).wantedNote()}
+		return guarded(a, marks, object{"operation": operation(seen), "status": object{"operationState": nil}})
+	case Annotate:
+		return guarded(a, object{v1alpha1.NoteAnnotation: Observe(seen).wantedNote()}, object{})
 	case Terminate:
 		return guarded(a, nil, object{"status": object{"operationState": object{"phase": argocd.Terminating}}})
 	case Wake:
@@ -30,7 +33,7 @@ func Patch(seen Seen, act hold.Action) map[string]any {
 	case Unfence:
 		return guarded(a, object{v1alpha1.GatedAnnotation: nil}, object{})
 	case hold.Release, hold.GiveUp:
-		marks := object{v1alpha1.TriggerAnnotation: nil, v1alpha1.ResumedByAnnotation: nil, v1alpha1.AutomatedSyncAnnotation: nil}
+		marks := object{v1alpha1.TriggerAnnotation: nil, v1alpha1.ResumedByAnnotation: nil, v1alpha1.AutomatedSyncAnnotation: nil, v1alpha1.NoteAnnotation: nil}
 		if act.Verb == hold.GiveUp || !turnedOff(a) || a.Spec.SyncPolicy == nil || a.Spec.SyncPolicy.Automated == nil {
 			return guarded(a, marks, object{})
 		}
@@ -44,7 +47,7 @@ func Patch(seen Seen, act hold.Action) map[string]any {
 // automated sync that was on its way has begun when the refresh is handled.
 func suspend(seen Seen, act hold.Action) map[string]any {
 	a, t := seen.Application, seen.Trigger
-	marks := object{refreshAnnotation: act.Token, v1alpha1.TriggerAnnotation: t.Namespace + "/" + t.Name}
+	marks := object{refreshAnnotation: act.Token, v1alpha1.TriggerAnnotation: t.Namespace + "/" + t.Name, v1alpha1.NoteAnnotation: Observe(seen).wantedNote()}
 	if !a.Automates() {
 		return guarded(a, marks, object{})
 	}

@@ -88,7 +88,7 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 		Name: "holdfast_holder_unresolved",
 		Help: "Triggers whose operation is Unresolved.",
 	}, func() float64 { return count(cached, kind, isUnresolved) })
-	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, held, unresolved, m.Ready, m.Posts, m.gitmirrorAbsent, blockedPlans{cached, kind}} {
+	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, held, unresolved, m.Ready, m.Posts, m.gitmirrorAbsent, blockedPlans{cached, kind}, deployingAppliers{cached, kind}} {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}

@@ -74,6 +74,7 @@ func TestAnOperationIsCountedAndItsPhasesTimed(t *testing.T) {
 	s.fluxWrites(handlesToken)
 	s.pass()
 	want := []string{
+		"deploying team Kustomization app team/app 1",
 		"held 1",
 		"operations_total Request Succeeded Applied 1",
 		"phase_seconds Requested 1",
@@ -195,6 +196,9 @@ func TestGaugesAreCountedAtEachScrape(t *testing.T) {
 		}
 		f.Status.Operation = &v1alpha1.Operation{Phase: phase}
 		f.Status.Conditions = []metav1.Condition{{Type: "Held", Status: "True"}}
+		if i > 0 {
+			f.Status.Pause = "deploys are paused"
+		}
 		if i == 3 {
 			f.Status.Conditions[0].Status = "False"
 		}
@@ -202,7 +206,7 @@ func TestGaugesAreCountedAtEachScrape(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if diff := cmp.Diff([]string{"held 3", "unresolved 2"}, m.read()); diff != "" {
+	if diff := cmp.Diff([]string{"deploying  Kustomization  team/other-0 1", "held 3", "unresolved 2"}, m.read()); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -211,6 +215,7 @@ func TestMetricsFollowTheNamingRulesOfPrometheus(t *testing.T) {
 	s, blocked := newStage(t), &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blocked"}}
 	err := s.store.Create(t.Context(), blocked)
 	blocked.Status.Gate = &v1alpha1.GateStatus{Plan: &v1alpha1.Plan{PlanRecord: v1alpha1.PlanRecord{Verdict: v1alpha1.PlanBlocked}}}
+	blocked.Status.Conditions = []metav1.Condition{{Type: "Held", Status: "True"}}
 	if err := errors.Join(err, s.store.Status().Update(t.Context(), blocked)); err != nil {
 		t.Fatal(err)
 	}

@@ -225,6 +225,14 @@ func (a *stageApplier) Halt(context.Context, applier.Target) error {
 	return (*stage)(a).note("halt")
 }
 
+func (a *stageApplier) Unpause(context.Context, applier.Target) error {
+	return (*stage)(a).note("unpause")
+}
+
+func (a *stageApplier) KeepSuspended(context.Context, applier.Target) error {
+	return (*stage)(a).note("keep suspended")
+}
+
 func (a *stageApplier) Freeze(context.Context, applier.Target, string, string) error {
 	return (*stage)(a).note("freeze")
 }

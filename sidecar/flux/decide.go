@@ -36,6 +36,8 @@ func (s State) decide() hold.Action {
 		}
 	}
 	switch refusal := s.Refusal(); {
+	case s.resumedDuringPause():
+		return s.unpause()
 	case s.InFlight():
 		return s.follow()
 	case s.Applier.Deleted && s.Marked() && !s.Overdue():
@@ -58,6 +60,8 @@ func (s State) decide() hold.Action {
 		return s.recordUnseen()
 	case lags(s.Seen.Kustomization) && s.Seen.Waited >= lagsFor, s.NeedsFence() != s.Applier.Fenced:
 		return s.suspend()
+	case s.pauseAnnotationsDiffer():
+		return s.annotate()
 	}
 	return s.serve()
 }

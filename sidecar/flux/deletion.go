@@ -96,6 +96,9 @@ func (s State) whyOrphan() string {
 	if s.Seen.Trigger.Spec.OnDelete == v1alpha1.OnDeleteOrphan {
 		return "spec.onDelete: Orphan"
 	}
+	if user := s.pausedBy(); user != "" { // people suspend a Kustomization in order to delete it without its objects
+		return "paused by " + user
+	}
 	return s.appliedElsewhere()
 }
 

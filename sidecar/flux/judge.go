@@ -109,6 +109,8 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 		return answer(v1alpha1.OutcomeRejected, "the trigger hands its Kustomization back")
 	case refusal != nil:
 		return answer(v1alpha1.OutcomeRejected, refusal.Message)
+	case s.pausedBy() != "":
+		return answer(v1alpha1.OutcomeRejected, s.pausedBy()+" has paused the Kustomization")
 	case s.TakenBack(op) != nil:
 		return s.TakenBack(op)
 	case !hold.IsAt(s.Applier.Tip, op.Commit):

@@ -93,6 +93,7 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 		a.Awaits = "the health checks of the running apply, which take up to " + k.GetTimeout().String()
 	}
 	a.Hold = s.holdOf(k)
+	s.observePause(k)
 	a.Deleted, a.Fenced = !k.DeletionTimestamp.IsZero(), ownership.Gated(k)
 	s.Contested = a.Manager != "" && s.contested()
 	switch op := s.Trigger.Status.Operation; {

@@ -2,7 +2,6 @@ package hold
 
 import (
 	"fmt"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -27,24 +26,23 @@ func (s State) withAbsence(ready, configured, held claim) claim {
 
 // deployMeanwhile returns the end of that message: whether pushes are applied, and the command that applies one without gitmirror.
 func (s State) deployMeanwhile() string {
-	var obstacle string
+	name := s.Trigger.Namespace + "/" + s.Trigger.Name
 	switch {
-	case s.Binding.InReview != "":
-		obstacle = "An apply would undo edits that are in review"
 	case s.sourceEnforces() && s.Gate.Sources[0].Spec.Source.SignedCommitsRequired:
-		obstacle = "The gate needs gitmirror to verify signatures"
-	case s.Trigger.Deadline > 0 && s.Binding.Suspended:
+		return fmt.Sprintf(" and no push is applied, because the gate needs gitmirror to verify signatures. holdfast release %s ends the hold and the gate. "+
+			"To see why gitmirror is down, run: kubectl get pods -A -l app.kubernetes.io/component=gitmirror", name)
+	case s.Binding.InReview != "":
+		return fmt.Sprintf(" and no push is applied, because an apply would undo edits that are in review. "+
+			"To deploy all the same, end the hold with holdfast release %s, or run: %s", name, s.Trigger.HandBackCommand())
+	case s.Trigger.Deadline == 0:
+		return fmt.Sprintf(" and no push is applied. To deploy meanwhile, which may undo edits that Git lacks, use holdfast apply %s, or run: %s",
+			name, s.Trigger.ApplyCommand())
+	case s.Binding.Suspended:
 		return fmt.Sprintf(". Pushes wait while a GitTarget of this trigger is suspended; see: kubectl -n %s get gittargets", s.Trigger.Namespace)
-	case s.Trigger.Deadline > 0 && s.isStoppedOnPurpose(): // the condition Held names the pause
+	case s.isStoppedOnPurpose(): // the condition Held names the pause
 		return ""
-	case s.Trigger.Deadline > 0:
-		return fmt.Sprintf(". The holder applies each push by itself, after %s", s.Trigger.Deadline)
-	default:
-		return fmt.Sprintf(" and no push is applied. To deploy meanwhile, which may undo edits that Git lacks, run holdfast apply %s/%s, or: %s",
-			s.Trigger.Namespace, s.Trigger.Name, s.Trigger.ApplyCommand())
 	}
-	return fmt.Sprintf(" and no push is applied. %[1]s. To deploy meanwhile, end the hold and any gate, which may undo edits that Git lacks: "+
-		"run holdfast release %[2]s/%[3]s, or: kubectl -n %[2]s delete %[4]s.holdfast.dev %[3]s", obstacle, s.Trigger.Namespace, s.Trigger.Name, strings.ToLower(s.Trigger.Kind))
+	return fmt.Sprintf(". The holder applies each push by itself, after %s", s.Trigger.Deadline)
 }
 
 // appliedByFlux reports whether a Kustomization or a HelmRelease has applied the trigger, and so may wait until it is Ready.

@@ -71,7 +71,7 @@ func (s State) reviewObstacle(id string) string {
 		return answer.Obstacle
 	case !answered && s.Binding.InReview != "":
 		return status.Message("gitmirror does not answer, so an apply would undo the edits in %s. "+
-			"Ask again when gitmirror runs, or give the edits up with holdfast release", s.Binding.InReview)
+			"Ask again when gitmirror runs, or give the edits up and end the hold: %s", s.Binding.InReview, s.Trigger.HandBackCommand())
 	}
 	return ""
 }

@@ -34,7 +34,7 @@ func (s State) configured(r Report) claim {
 	case refusal.Passing:
 		return claim{metav1.ConditionUnknown, refusal.Reason, refusal.Message}
 	case s.HeldByThis() && s.Applier.Suspend && s.Applier.Manager == "":
-		return claim{metav1.ConditionFalse, refusal.Reason, refusal.Message + ". No push is applied until then, or until holdfast release"}
+		return claim{metav1.ConditionFalse, refusal.Reason, refusal.Message + ". No push is applied until then, or until you hand it back: " + s.Trigger.HandBackCommand()}
 	}
 	return claim{metav1.ConditionFalse, refusal.Reason, refusal.Message}
 }
@@ -58,7 +58,7 @@ func (s State) held(r Report) claim {
 	case s.Applier.Hold != Held:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSuspending, "waiting until its controller has handled the hold on " + name}
 	case s.Trigger.Suspend: // Ready stays True, as it does for suspended objects of Flux, so that no health check fails
-		return claim{metav1.ConditionTrue, v1alpha1.ReasonTriggerSuspended, "no operation starts until spec.suspend of this trigger is false"}
+		return claim{metav1.ConditionTrue, v1alpha1.ReasonTriggerSuspended, s.Trigger.pauseMessage()}
 	case s.Applier.Blocked != "":
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonBlockedByWindow, s.Applier.Blocked}
 	case s.Applier.Paused != "":

@@ -63,7 +63,7 @@ func BlameInjector(failure string) string {
 	if !strings.Contains(failure, keep.Webhook) {
 		return ""
 	}
-	return "the injector could not keep the edited fields; see whether its pods run, or run holdfast doctor. "
+	return "the injector could not keep the edited fields; see whether its pods run: kubectl get pods -A -l app.kubernetes.io/component=injector. "
 }
 
 func names(objects []v1alpha1.ObjectReference) string {

@@ -102,11 +102,13 @@ func ManualID(trigger types.UID, value string) string {
 
 // NextAsk returns what to apply next while the applier is held. If it returns nil, the action says why.
 func (s State) NextAsk() (*Ask, Action) {
-	r := s.Report()
-	if s.Trigger.Suspend { // gitmirror asks again later, and a user's annotation stays
-		r.reject(s.Pending(), "spec.suspend of this trigger is true")
-		return nil, Action{Reason: v1alpha1.ReasonTriggerSuspended, Report: r}
+	if act, ends := s.endPause(); ends {
+		return nil, act
 	}
+	if s.Trigger.Suspend {
+		return nil, s.awaitResume()
+	}
+	r := s.Report()
 	ask, wait := s.next()
 	if ask == nil {
 		return nil, wait

@@ -2,7 +2,6 @@ package hold
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -51,7 +50,8 @@ type State struct {
 type Trigger struct {
 	metav1.ObjectMeta
 	Kind    string // such as FluxTrigger
-	Suspend bool   // spec.suspend
+	Suspend bool   // the trigger or its applier is paused, so no operation starts
+	Pauses  Pauses // why Suspend is true
 	Status  v1alpha1.TriggerStatus
 
 	CorrectsDrift bool          // spec.driftCorrection
@@ -70,6 +70,7 @@ func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
 	return Trigger{
 		ObjectMeta: meta, Kind: v1alpha1.KindOf(t), Status: *t.Reported(),
 		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection == v1alpha1.DriftCorrectionEnabled, Patience: patienceOf(spec),
+		Pauses:       Pauses{OfTrigger: spec.Suspend, Details: spec.Pause},
 		ThinsHistory: spec.PushDelay != nil || hasOnPush,
 		HistoryLimit: int(spec.HistoryLimit),
 		Deadline:     cmp.Or(spec.Deadline, &metav1.Duration{}).Duration,
@@ -79,12 +80,6 @@ func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
 
 // String returns the trigger for messages.
 func (t Trigger) String() string { return t.Kind + " " + t.Namespace + "/" + t.Name }
-
-// ApplyCommand returns the kubectl command with which a user asks for an apply of the newest commit.
-func (t Trigger) ApplyCommand() string {
-	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s="$(date)"`,
-		t.Namespace, strings.ToLower(t.Kind), t.Name, v1alpha1.RequestedAtAnnotation)
-}
 
 // Hold says how far the hold of a trigger on its applier is.
 type Hold int

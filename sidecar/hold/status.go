@@ -125,6 +125,7 @@ func (s State) Write(a Action) Action {
 		st.Operation = &bounded
 	}
 	st.LastHandledRequest, st.LastHandledManual = bounded(r.Answer), bounded(r.ManualAnswer)
+	st.Pause = s.effectivePause()
 	s.writeGate(&st, r, &a)
 	st.Source = nil
 	if configured.status == metav1.ConditionTrue {

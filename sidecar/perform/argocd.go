@@ -26,6 +26,8 @@ func ArgoCD(ctx context.Context, c client.Client, s argocd.Seen, a hold.Action) 
 		return finalizer(ctx, c, s.Trigger, controllerutil.AddFinalizer)
 	case hold.RemoveFinalizer:
 		return finalizer(ctx, c, s.Trigger, controllerutil.RemoveFinalizer)
+	case hold.EndPause:
+		return endPause(ctx, c, s.Trigger)
 	}
 	body := argocd.Patch(s, a)
 	if body == nil {

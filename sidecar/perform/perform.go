@@ -29,6 +29,12 @@ func Action(ctx context.Context, c client.Client, to applier.Applier, s flux.See
 		return finalizer(ctx, c, s.Trigger, controllerutil.AddFinalizer)
 	case hold.RemoveFinalizer:
 		return finalizer(ctx, c, s.Trigger, controllerutil.RemoveFinalizer)
+	case hold.EndPause:
+		return endPause(ctx, c, s.Trigger)
+	case flux.Unpause:
+		return to.Unpause(ctx, target(s.Kustomization, a))
+	case flux.KeepSuspended:
+		return to.KeepSuspended(ctx, target(s.Kustomization, a))
 	case hold.Suspend:
 		return to.Suspend(ctx, target(s.Kustomization, a), holdOf(s, a))
 	case hold.Resume:
@@ -76,9 +82,10 @@ func holdOf(s flux.Seen, a hold.Action) applier.Hold {
 	if a.Heir != nil {
 		holder = a.Heir
 	}
+	state := flux.Observe(s)
 	return applier.Hold{
 		By: hold.HeldBy(s.ClusterUID, holder.GetUID()), Trigger: holder.GetNamespace() + "/" + holder.GetName(), Token: a.Token, ResumedBy: a.ResumedBy,
-		Gated: flux.Observe(s).NeedsFence(),
+		Gated: state.NeedsFence(), Pausable: state.Pausable(), Note: state.WantedNote(),
 	}
 }
 

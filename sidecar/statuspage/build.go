@@ -48,6 +48,7 @@ func applier(t v1alpha1.Trigger, targets []Target, now time.Time) Applier {
 		NeedsAttention:     needsAttention(st) || slices.ContainsFunc(targets, Target.needsAttention),
 		GitTargets:         targets,
 		KubeProvider:       t.Common().Cluster(),
+		Pause:              st.Pause,
 		Held:               claim(st.Conditions, v1alpha1.ConditionHeld),
 		Ready:              claim(st.Conditions, v1alpha1.ConditionReady),
 		Configured:         claim(st.Conditions, v1alpha1.ConditionConfigured),

@@ -98,6 +98,9 @@ type Applier struct {
 	// KubeProvider is the cluster of the applier.
 	KubeProvider string `json:"kubeProvider"`
 
+	// Pause says who has paused the applies, why, and until when.
+	Pause string `json:"pause,omitempty"`
+
 	Held       Claim `json:"held"`
 	Ready      Claim `json:"ready"`
 	Configured Claim `json:"configured"`

@@ -48,6 +48,8 @@ func trouble(a Applier) string {
 // next says what a held applier waits for, or is empty.
 func next(a Applier) string {
 	switch {
+	case a.Pause != "":
+		return upper(a.Pause)
 	case a.State != StateHeld, a.Ready.Status == metav1.ConditionFalse:
 		return ""
 	case a.Held.Reason != string(v1alpha1.ReasonSuspended) && a.Held.Reason != string(v1alpha1.ReasonAutomatedSyncOff):

@@ -150,6 +150,8 @@ spec:
   pushDelay: 1s
   historyLimit: 5
   onPush: RunIfTouched
+  onSuspend: Pause
+  pause: {by: alice, reason: a migration, until: "2030-01-02T03:04:05Z"}
   onDelete: Resume
   selfManaged: Refuse
   onEdit: RunIfNeeded
@@ -165,6 +167,7 @@ spec:
   pushDelay: 1s
   historyLimit: 5
   automatedSync: TurnOff
+  pause: {by: alice, reason: a migration, until: "2030-01-02T03:04:05Z"}
   selfManaged: Refuse
   onEdit: RunIfNeeded
   onTakeBack: Remove
@@ -183,6 +186,7 @@ const triggerStatus = `status:
     - {type: Ready, status: "False", reason: ApplyFailed, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
     - {type: Held, status: "True", reason: Suspended, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
   due: Drift
+  pause: paused
   noticedAt: "2030-01-02T03:04:05Z"
   gate: {source: web, version: v, fenced: true, policy: {safety: {mode: Report}},
     earlier: {safety: {protectedResources: [Job/*]}, signedBy: keys, inGit: true, replacedAt: "2030-01-02T03:04:05Z"},

@@ -122,6 +122,7 @@ var others = map[string]any{
 	"injector.affinity":                       map[string]any{"podAffinity": map[string]any{}},
 	"gitmirror.affinity":                      map[string]any{"podAffinity": map[string]any{}},
 	"injector.keepResources":                  []any{map[string]any{"group": "keda.sh", "resource": "scaledobjects"}},
+	"injector.pauseAccounts":                  []any{"system:serviceaccount:ci:deployer"},
 	"injector.topologySpreadConstraints":      []any{},
 }
 

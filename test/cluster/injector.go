@@ -179,8 +179,8 @@ func (w *World) certifyInjector(ctx context.Context, secretName, folder string) 
 	return w.apply(ctx, []*unstructured.Unstructured{secret})
 }
 
-// webhookConfiguration is the chart's with one of its webhooks, and with the URL of a server in the place of the Service.
-func (w *World) webhookConfiguration(name, server string) (*unstructured.Unstructured, error) {
+// webhookConfiguration is the chart's with some of its webhooks, and with the URL of a server in the place of the Service.
+func (w *World) webhookConfiguration(name, server string, more ...string) (*unstructured.Unstructured, error) {
 	included := map[string]string{
 		"holdfast.metadata": "name: holdfast-injector", "holdfast.flux.namespace": FluxNamespace, "holdfast.argocd.namespace": ArgoCDNamespace,
 	}
@@ -201,7 +201,7 @@ func (w *World) webhookConfiguration(name, server string) (*unstructured.Unstruc
 	var rendered bytes.Buffer
 	if err := t.Execute(&rendered, map[string]any{
 		"Release": map[string]any{"Namespace": InjectorNamespace},
-		"Values":  map[string]any{"injector": map[string]any{"timeoutSeconds": 5}},
+		"Values":  map[string]any{"injector": map[string]any{"timeoutSeconds": 5, "pauseAccounts": []string{Guest}}},
 	}); err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
@@ -213,7 +213,8 @@ func (w *World) webhookConfiguration(name, server string) (*unstructured.Unstruc
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	webhooks = slices.DeleteFunc(webhooks, func(webhook any) bool { return webhook.(map[string]any)["name"] != name })
+	names := append([]string{name}, more...)
+	webhooks = slices.DeleteFunc(webhooks, func(webhook any) bool { return !slices.Contains(names, webhook.(map[string]any)["name"].(string)) })
 	for _, webhook := range webhooks {
 		path, _, _ := unstructured.NestedString(webhook.(map[string]any), "clientConfig", "service", "path")
 		webhook.(map[string]any)["clientConfig"] = map[string]any{"url": server + path}

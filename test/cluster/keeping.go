@@ -12,7 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 )
 
-// KeepingInjector is the injector that serves the chart's webhook for edited fields. It starts with the first holder of a world.
+// KeepingInjector is the injector that serves the chart's webhooks for edited fields and pauses. It starts with the first holder of a world.
 // Its objects have this name too, so that a story can install and remove the chart, or call StartInjector, beside it.
 const KeepingInjector = "keeping-injector"
 
@@ -43,7 +43,7 @@ func (w *World) startKeeping(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	configuration, err := w.webhookConfiguration(keep.Webhook, fmt.Sprintf("https://localhost:%d", ports[0]))
+	configuration, err := w.webhookConfiguration(keep.Webhook, fmt.Sprintf("https://localhost:%d", ports[0]), "pause.holdfast.dev")
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ func (s helmStory) install() error {
 			return err
 		}
 		s.team, err = scene.New(s.ctx, s.world, scene.Options{
-			Name: "team-a", Quiet: quiet, Prompt: true, Gentle: true, Wait: true, Idle: time.Second, NoHold: true, Helm: true, Deadline: 2 * time.Minute,
+			Name: "team-a", Quiet: quiet, Prompt: true, Gentle: true, Suspend: v1alpha1.OnSuspendPause, Wait: true, Idle: time.Second, NoHold: true, Helm: true, Deadline: 2 * time.Minute,
 			Files: map[string]string{"apps/charts.yaml": scene.HelmRepository(s.charts.URL), "apps/release.yaml": scene.WaitingRelease(scene.FromHelmRepository + scene.Values)},
 		})
 		if err != nil {

@@ -96,7 +96,7 @@ func (s *story) furnish() error {
 		files["apps/data.yaml"] = scene.Claim
 		s.team, err = scene.New(s.ctx, s.world, scene.Options{
 			Files: files, Deadline: 2 * time.Minute,
-			Name:  "team-a", Quiet: quiet, Prompt: true, Gentle: true, Drift: v1alpha1.DriftCorrectionEnabled, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
+			Name: "team-a", Quiet: quiet, Prompt: true, Gentle: true, Suspend: v1alpha1.OnSuspendPause, Drift: v1alpha1.DriftCorrectionEnabled, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
 			Editors: &v1alpha1.Editors{ServiceAccounts: []string{"argocd/argocd-server", "team-a/deployer"}},
 		})
 		if err != nil {

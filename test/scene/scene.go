@@ -38,6 +38,7 @@ type Options struct {
 	ArgoCD  bool                     // an Application of Argo CD applies the repository, and no Kustomization of Flux
 	Editors *v1alpha1.Editors        // of the target
 	Drift   v1alpha1.DriftCorrection // of the trigger
+	Suspend v1alpha1.OnSuspend       // what flux suspend does, by the trigger's onSuspend
 	Prompt  bool                     // the trigger has pushDelay, onPush and historyLimit as holdfast adopt sets them
 	Gentle  bool                     // the trigger has onEdit, onTakeBack and pendingEdits as holdfast adopt sets them, and the target its side effects
 	Wait    bool                     // the Kustomization waits up to five minutes for its objects; see PlayPods
@@ -193,7 +194,7 @@ func (t *Team) Holdfast() []client.Object {
 		common.PendingEdits = v1alpha1.PendingEditsKeepFields
 	}
 	var trigger v1alpha1.Trigger = &v1alpha1.FluxTrigger{ObjectMeta: in("web"), Spec: v1alpha1.FluxTriggerSpec{
-		TriggerSpec: common, KustomizationRef: v1alpha1.NamespacedReference(t.FluxName()), OnPush: onPush,
+		TriggerSpec: common, KustomizationRef: v1alpha1.NamespacedReference(t.FluxName()), OnPush: onPush, OnSuspend: t.Suspend,
 	}}
 	if t.ArgoCD {
 		trigger = &v1alpha1.ArgoCDTrigger{ObjectMeta: in("web"), Spec: v1alpha1.ArgoCDTriggerSpec{

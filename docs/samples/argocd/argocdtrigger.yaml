@@ -37,3 +37,8 @@ spec:
   selfManaged: Refuse
   # true pauses the trigger: nothing is synced.
   suspend: false
+  # Who has set suspend, why, and when the holder removes it. holdfast suspend writes this.
+  #pause:
+  #  by: alice@example.org
+  #  reason: the database is migrated
+  #  until: "2030-01-02T15:00:00Z"

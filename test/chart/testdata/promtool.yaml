@@ -14,8 +14,25 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: No gitmirror renews its Lease.
-              description: No edit reaches Git and no push is applied. To deploy meanwhile, run holdfast apply NAMESPACE/TRIGGER, which may undo edits that Git lacks.
+              description: No edit reaches Git, and a push waits for the deadline of its trigger, if that has one. To deploy now, run kubectl -n NAMESPACE annotate --overwrite fluxtrigger NAME holdfast.dev/requestedAt="$(date)", or the same for an argocdtrigger. That may undo edits that Git lacks.
               runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastgitmirrorabsent
+
+  - name: the first apply at a deadline fires for a quarter of an hour, and other applies do not
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_holder_operations_total{origin="Deadline"}', values: 0x4 1x30}
+      - {series: 'holdfast_holder_operations_total{origin="Request"}', values: 0+1x35}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: HoldfastAppliedWithoutGitmirror}
+      - {eval_time: 25m, alertname: HoldfastAppliedWithoutGitmirror}
+      - eval_time: 5m
+        alertname: HoldfastAppliedWithoutGitmirror
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A push was applied without gitmirror.
+              description: The holder has applied a push by itself, because gitmirror had not asked in time. To see where and why, run kubectl get events -A --field-selector reason=AppliedWithoutGitmirror.
+              runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastappliedwithoutgitmirror
 
   - name: gitmirror restarts, and later stays away
     interval: 1m
@@ -33,7 +50,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: Prometheus gets no metrics from gitmirror.
-              description: While gitmirror does not run, no edit reaches Git and no commit is applied.
+              description: While gitmirror does not run, no edit reaches Git, and a push waits for the deadline of its trigger, if that has one.
               runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastgitmirroraway
 
   - name: a missing holder is one alert for all its triggers, and a restart is none

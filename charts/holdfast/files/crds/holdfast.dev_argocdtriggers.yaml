@@ -60,6 +60,10 @@ spec:
       name: RepairPending
       priority: 1
       type: boolean
+    - jsonPath: .status.pause
+      name: Pause
+      priority: 1
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Ready")].message
       name: Message
       priority: 1
@@ -208,6 +212,26 @@ spec:
                 required:
                 - name
                 - namespace
+                type: object
+              pause:
+                description: |-
+                  Pause says who has set suspend, why, and until when. It pauses nothing by itself, and the holder removes it when
+                  suspend is false.
+                properties:
+                  by:
+                    description: By is the user who has paused. The client writes
+                      it, so only the audit log proves it.
+                    maxLength: 256
+                    type: string
+                  reason:
+                    description: Reason says why pushes must wait.
+                    maxLength: 256
+                    type: string
+                  until:
+                    description: 'Until is when the holder removes spec.suspend. Default:
+                      the pause does not end by itself.'
+                    format: date-time
+                    type: string
                 type: object
               pendingEdits:
                 description: |-
@@ -2196,6 +2220,10 @@ spec:
                 required:
                 - commit
                 type: object
+              pause:
+                description: Pause says who has paused the trigger or its applier,
+                  why, until when, and how to go on. Absent if nothing is paused.
+                type: string
               prefetch:
                 description: Prefetch is a pushed commit that gitmirror will ask for
                   after the quiet period.

@@ -21,6 +21,15 @@ groups:
           summary: Prometheus gets no metrics from gitmirror.
           description: While gitmirror does not run, no edit reaches Git, and a push waits for the deadline of its trigger, if that has one.
           runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastgitmirroraway
+      - alert: HoldfastAppliedWithoutGitmirror
+        expr: sum(increase(holdfast_holder_operations_total{origin="Deadline"}[15m])) > 0
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: A push was applied without gitmirror.
+          description: The holder has applied a push by itself, because gitmirror had not asked in time. To see where and why, run kubectl get events -A --field-selector reason=AppliedWithoutGitmirror.
+          runbook_url: https://github.com/holdfast-gitops/holdfast/blob/main/docs/alerts.md#holdfastappliedwithoutgitmirror
       - alert: HoldfastHolderAway
         expr: count by (kind) (max by (kind, trigger) (holdfast_gitmirror_holder_missing) == 1)
         for: 5m

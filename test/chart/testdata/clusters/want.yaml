@@ -1423,6 +1423,42 @@ webhooks:
           manager in ['kustomize-controller', 'helm-controller', 'argocd-controller'] ||
           (request.userInfo.username.endsWith('-application-controller') && !manager.startsWith('holdfast')) ||
           (manager.startsWith('holdfast-keeping-probe') && request.dryRun))
+  - name: pause.holdfast.dev
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        namespace: "holdfast-system"
+        name: holdfast-injector
+        path: /pause
+        port: 443
+    # If the injector does not answer, the suspend is refused. Its user would otherwise trust a pause that is none.
+    failurePolicy: Fail
+    reinvocationPolicy: Never
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 5
+    rules:
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
+    # Only a write that begins a pause gets here. A resume, a parent's apply and the holder's writes never need the injector.
+    matchConditions:
+      - name: the-trigger-allows-pauses
+        expression: >-
+          has(oldObject.metadata.annotations) &&
+          ['holdfast.dev/held-by', 'holdfast.dev/on-suspend'].all(key, key in oldObject.metadata.annotations)
+      # A backup tool can send the same write as flux suspend.
+      - name: by-a-person-or-a-listed-account
+        expression: >-
+          !request.userInfo.username.startsWith('system:serviceaccount:')
+      - name: leaves-it-suspended
+        expression: object.?spec.?suspend.orValue(false) == true
+      # Between runs, a suspend changes nothing. flux sends it without a field manager, and kubectl replace has another one.
+      # During a run it changes spec.suspend, as the command holdfast does when it hands back.
+      - name: is-a-suspend
+        expression: >-
+          [has(request.options.fieldManager) ? string(request.options.fieldManager) : ''].exists(manager,
+          oldObject.?spec.?suspend.orValue(false) == true
+          ? manager in ['', 'kubectl-patch'] && object == oldObject && !('holdfast.dev/paused-by' in oldObject.metadata.annotations)
+          : !manager.startsWith('holdfast'))
 # ==== injector/poddisruptionbudget.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
