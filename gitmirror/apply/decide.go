@@ -85,6 +85,8 @@ type Seen struct {
 	PushDelay    *metav1.Duration // nil: QuietPeriod counts
 	ArgoCD       bool             // the applier is an Application
 	RunIfTouched bool             // the applier does not run for a push if the request has SameAs
+	HasDeadline  bool             // the trigger has spec.deadline
+	DeployAnyway string           // the command with which a user asks for an apply
 
 	Parent Parent // zero unless the trigger has spec.parentRef
 
@@ -109,7 +111,7 @@ type Decision struct {
 //	a request waits, and an edit is newer or could go unseen                   take it back, unless it is late
 //	the trigger does not hold, the tip is unknown, edits could go unseen,
 //	or they are not written to Git                                             nothing
-//	gitmirror could not fetch the tip, and edits are not in Git                nothing
+//	gitmirror could not fetch the tip, and the run could undo edits            nothing
 //	an operation is in flight                                                  nothing
 //	a request waits, and nothing has changed for the applier since             nothing
 //	an edit is to be taken back, and none is in hand                           ask; for a refusal, once in a quiet period
@@ -134,7 +136,7 @@ func Decide(s Seen) Decision {
 	if !s.Held || s.Missing || s.Branch.Tip == "" || s.Branch.Blind || s.Branch.Suspended {
 		return Decision{}
 	}
-	if s.Branch.OfSource && (s.Branch.Busy || s.Branch.Stuck) {
+	if s.Branch.OfSource && (s.Branch.Busy || s.Branch.Stuck) && !s.keepsEdits() {
 		return Decision{}
 	}
 	if s.Operation.InFlight() {

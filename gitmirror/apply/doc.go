@@ -10,7 +10,7 @@
 // edit takes a request back that has not started.
 //
 // Edits that cannot be pushed delay no apply if the run can skip their objects. If gitmirror cannot fetch, the commit of the
-// applier's own source stands in for the tip. Whenever pushes wait all the same, Explain says why.
+// applier's own source stands in for the tip, unless its run could undo an edit. Whenever pushes wait all the same, Explain says why.
 //
 // A holder is missing if its Lease is not renewed, or if a request gets no answer. Both are measured with this
 // process's own clock, because the clocks of other machines may differ.

@@ -18,11 +18,12 @@ type Unfetched struct {
 	Err     string    // why it cannot
 	Commit  string    // that the applier's own source has, if it is newer than the Branch's tip; else ""
 	At      time.Time // when the source got it
-	Applied bool      // each edit that gitmirror has pushed was applied, or needs no run
+	Applied bool      // no edit that gitmirror has pushed must be applied before Commit
 }
 
 // Follow returns b with the commit of the applier's own source as its tip. If a pushed edit is not applied yet, the old tip stays,
-// because its apply comes first. While edits are in hand, Decide asks for no commit that gitmirror has not seen.
+// because its apply comes first. While edits are in hand, Decide asks for a commit that gitmirror has not seen only if the run
+// keeps their fields.
 func (b Branch) Follow(u *Unfetched) Branch {
 	if u == nil {
 		return b
@@ -41,9 +42,15 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 	edits := b.Busy || b.Stuck || b.Review.Request != ""
 	specChanged := s.Due == v1alpha1.ApplySpecChanged
 	waits := b.Tip != "" && (s.SameAs != b.Tip && !s.asked() || specChanged || s.fallsBack())
+	editsInTheWay := edits && (!s.HasDeadline || waits && !s.keepsEdits() && !b.Suspended)
 	switch {
 	case !s.Held, d.Ask != nil:
-	case b.FetchErr != "" && edits:
+	case b.FetchErr != "" && editsInTheWay && s.HasDeadline && s.Protection != nil:
+		return obstacle(v1alpha1.ReasonWaitingForEdits,
+			"commit %s waits for an edit that is not in Git: %s. To deploy anyway, which may undo the edit, run: %s. "+
+				"The wait ends when gitmirror can fetch again, and the status of the GitProvider has the remedy: %s",
+			b.Tip, s.Protection.Obstacle, s.DeployAnyway, b.FetchErr), 0
+	case b.FetchErr != "" && editsInTheWay:
 		return obstacle(v1alpha1.ReasonFetchFailed, "no new push is applied, because it could undo edits that wait for Git (see holdfast doctor), and gitmirror cannot fetch the branch: %s", b.FetchErr), 0
 	case b.FetchErr != "" && (b.Tip == "" || b.Blind):
 		return obstacle(v1alpha1.ReasonFetchFailed, "no push is applied, because gitmirror must first look for edits, and cannot fetch the branch: %s", b.FetchErr), 0

@@ -36,6 +36,7 @@ func unfetched(applied bool) func(*Seen) {
 func TestTroubleWithGit(t *testing.T) {
 	sparing := ask(v1alpha1.ApplyPublish)
 	refusedMark := func(s *Seen) { s.NotSpared = true }
+	deadline := func(s *Seen) { s.HasDeadline = true }
 	blind := func(s *Seen) { s.Branch.Blind = true }
 	for _, row := range []struct {
 		rule   string
@@ -56,6 +57,11 @@ func TestTroubleWithGit(t *testing.T) {
 		{"not before each pushed edit is applied", due(unfetched(false)), Decision{}, ""},
 		{"not while an edit waits", due(unfetched(true), editing), Decision{}, v1alpha1.ReasonFetchFailed},
 		{"however long it waits", due(unfetched(true), overdue), Decision{}, v1alpha1.ReasonFetchFailed},
+		{"with a deadline, it asks if the run keeps the edit", due(unfetched(true), deadline, stuck("")), ask(v1alpha1.ApplyForeignCommit), ""},
+		{"a kept edit is no obstacle after maxWait", due(unfetched(true), deadline, stuck(""), overdue), ask(v1alpha1.ApplyForeignCommit), ""},
+		{"an edit that cannot be kept is named, however long it waits", due(unfetched(true), deadline, stuck("why"), overdue), Decision{}, v1alpha1.ReasonWaitingForEdits},
+		{"such an edit is no obstacle until a push waits", due(unfetched(true), deadline, stuck("why"), askedFor(v1alpha1.OutcomeSucceeded, 0, noon)), Decision{}, ""},
+		{"an edit without a verdict makes the push wait", due(unfetched(true), deadline, editing), Decision{}, v1alpha1.ReasonFetchFailed},
 		{"not before it has looked for edits", due(unfetched(true), blind), Decision{}, v1alpha1.ReasonFetchFailed},
 
 		{"says that a GitTarget is suspended", due(func(s *Seen) { s.Branch.Suspended = true }), Decision{}, v1alpha1.ReasonTargetSuspended},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -155,7 +156,11 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if orders.Request != nil && !orders.Request.NoRun {
 		r.announceRun(ctx, t, plan, orders)
 	}
-	return ctrl.Result{RequeueAfter: apply.Sooner(apply.Sooner(decision.Wait, explainAfter), apply.Sooner(clearing.Wait, seen.holder.Wait))}, nil
+	wait := decision.Wait
+	for _, other := range []time.Duration{explainAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable()} {
+		wait = apply.Sooner(wait, other)
+	}
+	return ctrl.Result{RequeueAfter: wait}, nil
 }
 
 // prefetch returns status.prefetch and status.noticedAt, which tell the holder of a push before its run is due.
@@ -188,6 +193,11 @@ func (r *RequestReconciler) announceRun(ctx context.Context, t v1alpha1.Trigger,
 	if plan.TooManyUndeployed {
 		r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsDeployed, fmt.Sprintf(
 			"%s runs for commit %s, because more edits are not deployed than gitmirror can keep track of", t.Applier(), request.Commit))
+	}
+	if kept := plan.KeptWithoutFetch(orders); len(kept) > 0 {
+		r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonFetchFailed, fmt.Sprintf(
+			"an apply of commit %s is requested, although gitmirror cannot fetch it; the status of the GitProvider has the remedy. "+
+				"Until then, these edited fields keep their live values, also if the commit sets them: %s", request.Commit, strings.Join(kept, ", ")))
 	}
 	if names := plan.Endangered(orders); len(names) > 0 {
 		r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonEditsNotPushed, fmt.Sprintf(

@@ -3,7 +3,9 @@ package controller
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -12,6 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -66,22 +69,24 @@ func (o observed) edits() run.Seen {
 	_, isArgoCD := o.trigger.(*v1alpha1.ArgoCDTrigger)
 	isPushing := apply.Fold(o.targets.bound, o.targets.others, o.now).Busy // with this time, no stuck edit makes a branch busy
 	return run.Seen{
-		Settings:   binding.EffectiveSettings(o.trigger),
-		Status:     o.trigger.Reported(),
-		ArgoCD:     isArgoCD,
-		Git:        o.targets.commits,
-		Commits:    o.targets.between("", o.branch.Tip),
-		Proven:     o.memory.proof,
-		Edits:      o.targets.edits,
-		TakeBacks:  o.targets.takeBacks,
-		UserWaits:  o.targets.deploys,
-		Rewound:    !o.memory.AppliedSince(o.targets.rewoundAt),
-		Targets:    o.targets.all,
-		MustWait:   isPushing || o.branch.Suspended,
-		Overdue:    o.branch.Stuck,
-		HasReview:  o.branch.Review.Request != "",
-		FetchFails: o.branch.FetchErr != "",
-		Blind:      o.branch.Blind,
+		Settings:    binding.EffectiveSettings(o.trigger),
+		Status:      o.trigger.Reported(),
+		ArgoCD:      isArgoCD,
+		HasDeadline: hasDeadline(o.trigger),
+		Git:         o.targets.commits,
+		Commits:     o.targets.between("", o.branch.Tip),
+		Fetched:     o.targets.fetched(),
+		Proven:      o.memory.proof,
+		Edits:       o.targets.edits,
+		TakeBacks:   o.targets.takeBacks,
+		UserWaits:   o.targets.deploys,
+		Rewound:     !o.memory.AppliedSince(o.targets.rewoundAt),
+		Targets:     o.targets.all,
+		MustWait:    isPushing || o.branch.Suspended,
+		Overdue:     o.branch.Stuck,
+		HasReview:   o.branch.Review.Request != "",
+		FetchFails:  o.branch.FetchErr != "",
+		Blind:       o.branch.Blind,
 	}
 }
 
@@ -105,6 +110,8 @@ func (o observed) timing(plan run.Plan, newID string) apply.Seen {
 		MaxWait:         spec.MaxWait.Duration,
 		ArgoCD:          !isFlux,
 		RunIfTouched:    isFlux && flux.Spec.OnPush == v1alpha1.OnPushRunIfTouched,
+		HasDeadline:     hasDeadline(t),
+		DeployAnyway:    requestCommand(t),
 		Request:         st.Request,
 		HasPush:         st.Request != nil && o.targets.commits.HasPush(st.Request.Commit, branch.Tip),
 		Handled:         st.LastHandledRequest,
@@ -137,10 +144,39 @@ func (of targets) between(from, to string) run.Range {
 func (of targets) unfetchedFor(t v1alpha1.Trigger) *apply.Unfetched {
 	u, applied := of.unfetched, t.Reported().AtRest
 	if u != nil && u.Commit != "" && applied != nil {
-		sinceApply := of.between(applied.Commit, of.bound[len(of.bound)-1].Tip)
-		u.Applied = run.PushedEditsAreLive(binding.EffectiveSettings(t), of.commits, sinceApply, of.pushed)
+		// The source's commit is newer than these edits, so its run applies them too. A run with kept fields could not go back
+		// to their commit, because Flux fetches only the newest one.
+		sinceApply := of.between(applied.Commit, of.fetched())
+		u.Applied = hasDeadline(t) || run.PushedEditsAreLive(binding.EffectiveSettings(t), of.commits, sinceApply, of.pushed)
 	}
 	return u
+}
+
+// fetched returns the newest commit that gitmirror has fetched for the bound GitTargets, or "".
+func (of targets) fetched() string {
+	if len(of.bound) == 0 {
+		return ""
+	}
+	return of.bound[len(of.bound)-1].Tip
+}
+
+// untilUnfetchable returns how long the fetches must still fail before the commit of the applier's source counts. It is 0 if no
+// such moment is ahead. No event tells of that moment.
+func (o observed) untilUnfetchable() (wait time.Duration) {
+	for _, report := range o.targets.bound {
+		if report.FetchFails {
+			wait = apply.Sooner(wait, max(report.ErrSince.Add(core.FetchPatience).Sub(o.now), 0))
+		}
+	}
+	return wait
+}
+
+func hasDeadline(t v1alpha1.Trigger) bool { return t.Common().Deadline != nil }
+
+// requestCommand returns the command of kubectl that asks the holder for an apply.
+func requestCommand(t v1alpha1.Trigger) string {
+	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s/%s %s="$(date +%%s)"`,
+		t.GetNamespace(), strings.ToLower(v1alpha1.KindOf(t)), t.GetName(), v1alpha1.RequestedAtAnnotation)
 }
 
 // wasRun reports whether a run has applied the tip. It reports false if the tip is live without a run.

@@ -73,6 +73,7 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 		if bound && last != nil && last.Phase.Final() {
 			r.Mirror.Ran(name, run.Last(t.Reported()))
 		}
+		unfetched := r.Mirror.Unfetched(name) // before State, because it learns the secrets that the paths of edits must not show
 		state, ok := r.Mirror.State(name)
 		if !ok {
 			found.addUnmirrored(target, bound)
@@ -83,7 +84,6 @@ func (r *RequestReconciler) targets(ctx context.Context, t v1alpha1.Trigger) (ta
 		found.all = append(found.all, state)
 		found.names = append(found.names, name)
 		found.pushed = append(found.pushed, cmp.Or(state.Pushed, target.Status.Commit))
-		unfetched := r.Mirror.Unfetched(name)
 		if bound {
 			found.commits, found.unfetched = r.Mirror.Commits(name), unfetched
 			found.addBound(t, target, state)

@@ -8,6 +8,7 @@
 //	plan.go, proof.go   Must the applier run at all?
 //	takeback.go         Does an undo, a revert or a closed pull request need a run of its own?
 //	pending.go          Can the run keep the fields of an edit that the branch lacks?
+//	unfetched.go        Can it keep them if gitmirror cannot fetch the commit?
 //	unsafe.go           Could kept fields do harm, such as hide a rotated password?
 //	skip.go             Why does a run skip an object?
 //	protection.go       When is skipping impossible too, so that a push waits, as for a pull request?

@@ -20,6 +20,8 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 		return cannotKeepDeletion
 	case edit.UID == "":
 		return cannotKeepUnknownFields
+	case p.seen.keepsWithoutFetch():
+		return p.judgeWithoutFetch(edit, edit.Fields)
 	}
 	id := object.Referred(edit.InGit())
 	unwritten, errUnwritten := p.seen.Git.Pushed(p.unwritten(), id)
@@ -55,6 +57,8 @@ func (p Plan) judgeInReview(edit ledger.Undeployed) Verdict {
 		return cannotKeepDeletion
 	case pending.Action == "", edit.UID == "" && len(pending.Fields) > 0:
 		return cannotKeepUnknownFields
+	case p.seen.keepsWithoutFetch():
+		return p.judgeWithoutFetch(edit, pending.Fields)
 	case edit.Document != nil && len(pending.Fields) > 0 && p.hidesPushedValue(edit):
 		return cannotKeepHiddenPush
 	case edit.Document != nil:

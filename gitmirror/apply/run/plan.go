@@ -30,6 +30,9 @@ type Plan struct {
 
 // Decide returns the Plan for the tip of the branch.
 func Decide(s Seen) Plan {
+	if s.keepsWithoutFetch() {
+		s.Edits = s.withWaitingEditsStuck()
+	}
 	p := Plan{seen: s}
 	_, p.refusalsToEnd = s.TakeBacks.objects()
 	if s.Status.AtRest != nil && s.Git.Same(s.Status.AtRest.Commit, s.Commits.To) {

@@ -57,7 +57,7 @@ func (p Plan) protect(orders Orders) *Protection {
 		return nil
 	}
 	verdicts := orders.verdicts
-	if p.seen.FetchFails { // a push that gitmirror has not seen could overturn any of them
+	if p.seen.FetchFails && !p.seen.HasDeadline { // a push that gitmirror has not seen could overturn any of them
 		verdicts = nil
 	}
 	var unkept []unkeptObject
@@ -86,7 +86,7 @@ func (p Plan) protect(orders Orders) *Protection {
 		o.losesGenerated = slices.Contains(losing, o.id.Reference())
 		notKept := o.verdict
 		o.verdict = p.skipOrBlock(*o, len(unkept), err)
-		if o.verdict.Action == BlockRun && notKept.unsafe {
+		if o.verdict.Action == BlockRun && (notKept.unsafe || p.seen.keepsWithoutFetch()) {
 			o.verdict.Cause += ", and " + notKept.Cause
 		}
 		o.verdict.edit.ObjectReference = o.id.Reference()

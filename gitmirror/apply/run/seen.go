@@ -21,9 +21,12 @@ type Seen struct {
 	Status *v1alpha1.TriggerStatus
 	ArgoCD bool // the applier is an Application
 
+	HasDeadline bool // the trigger has spec.deadline
+
 	Git     Git
-	Commits Range // its To is the tip of the branch
-	Proven  Proof // from the last Plan; zero after gitmirror has started
+	Commits Range  // its To is the tip of the branch
+	Fetched string // the newest commit that gitmirror has fetched; it differs from the tip only with FetchFails
+	Proven  Proof  // from the last Plan; zero after gitmirror has started
 
 	// These are of the GitTargets that bind the trigger.
 	Edits     []ledger.Undeployed // the edits that no run has dealt with
@@ -89,8 +92,13 @@ func (s Seen) after(commit string) Range {
 
 // atTip returns the rendered manifest of an object, or nil if the tip has none.
 func (s Seen) atTip(o v1alpha1.ObjectReference) (map[string]any, error) {
+	return s.manifestAt(s.Commits.To, o)
+}
+
+// manifestAt returns the rendered manifest of an object, or nil if the commit has none.
+func (s Seen) manifestAt(commit string, o v1alpha1.ObjectReference) (map[string]any, error) {
 	id := object.Referred(o)
-	manifests, err := s.Git.Manifests(s.Commits.To, []object.Identity{id})
+	manifests, err := s.Git.Manifests(commit, []object.Identity{id})
 	return manifests[id], err
 }
 

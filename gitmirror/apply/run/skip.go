@@ -28,6 +28,7 @@ var (
 	cannotKeepUnknownPushes   = SkipObject.because("gitmirror cannot tell what the pushes change")
 	cannotKeepDeletion        = SkipObject.because("a deletion has no fields to keep")
 	cannotKeepReplaced        = SkipObject.because("a push adds, removes or renames the object")
+	cannotKeepGenerated       = SkipObject.because("a commit that gitmirror cannot fetch may give the generated object a new name")
 	cannotKeepHiddenPush      = SkipObject.because("a kept field would hide a push to a part of it")
 	cannotKeepValuesText      = SkipObject.because("a later push has changed the text that has all Helm values")
 	cannotKeepSoMany          = SkipObject.because("status.keep has no room for the edited fields")

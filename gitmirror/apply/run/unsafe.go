@@ -19,7 +19,11 @@ func (p Plan) keepIfSafe(edit ledger.Undeployed, fields []v1alpha1.UndoneField, 
 	if len(fields) == 0 {
 		return KeepFields.because(cause)
 	}
-	manifest, err := p.seen.atTip(edit.InGit())
+	newest := p.seen.Commits.To
+	if p.seen.keepsWithoutFetch() {
+		newest = p.seen.Fetched
+	}
+	manifest, err := p.seen.manifestAt(newest, edit.InGit())
 	if err != nil && p.seen.substitution() != "" {
 		return cannotKeepUnknownPushes
 	}
