@@ -48,7 +48,7 @@ func (b *batch) beginGap(ctx context.Context, gitmirrors *cluster.Gitmirrors, fa
 	switch fault {
 	case history.StopGitmirror:
 		return b.gap.Leader.Stop()
-	case history.KillGitmirror:
+	case history.KillGitmirror, history.LoseGitmirror:
 		return b.gap.Leader.Kill()
 	default:
 		return b.gap.Leader.Freeze()

@@ -15,6 +15,7 @@ type result struct {
 	comeback   cluster.Comeback
 	team       string
 	violations []history.Violation
+	deploys    []history.Deploy
 	err        error // the history could not be played
 }
 

@@ -102,6 +102,7 @@ func (s *site) run(ctx context.Context, h history.History, m *member) result {
 	t.member = m
 	ended.team = t.Name
 	ended.err = errors.Join(t.play(ctx), t.recover(), t.leave(ctx), t.saveRecord(), s.checkPrograms())
+	ended.deploys = t.record.Deploys
 	if ended.err == nil {
 		ended.violations = t.record.Check()
 	}

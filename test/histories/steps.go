@@ -28,6 +28,9 @@ func (t *team) play(ctx context.Context) error {
 		if err := t.do(ctx, step, i+1); err != nil {
 			return fmt.Errorf("step %d, %s: %w", i+1, step, err)
 		}
+		if err := t.awaitDeploy(ctx, step.Action, i+1); err != nil {
+			return fmt.Errorf("after step %d, %s: %w", i+1, step, err)
+		}
 		if t.history.Pace == history.Calm && t.endFault == nil {
 			t.member.takeSlot()
 			if err := errors.Join(t.awaitRest(ctx), t.judgeMoment(ctx)); err != nil {
@@ -66,6 +69,9 @@ func (t *team) do(ctx context.Context, step history.Step, number int) error {
 	switch step.Action {
 	case history.StopGitmirror, history.KillGitmirror, history.PauseGitmirror, history.KillHolder, history.StopGit:
 		err = t.beginFault(ctx, step.Action)
+	case history.LoseGitmirror, history.ExpireToken:
+		err = t.beginFault(ctx, step.Action)
+		t.outageKnownAt = time.Now().Add(noticedWithin[step.Action])
 	case history.Recover:
 		err = t.recover()
 	case history.PushImage:
@@ -143,6 +149,8 @@ func (t *team) beginFault(ctx context.Context, fault history.Action) error {
 	}
 	ctx = context.WithoutCancel(ctx) // the programs outlive the team
 	switch fault {
+	case history.ExpireToken:
+		return t.expireToken(ctx)
 	case history.StopGit:
 		t.endFault = t.World.Git.Up
 		return t.member.meet(t.World.Git.Down)
@@ -162,7 +170,7 @@ func (t *team) recover() error {
 	if end == nil {
 		return nil
 	}
-	t.endFault = nil
+	t.endFault, t.outageKnownAt = nil, time.Time{}
 	return t.member.meet(end)
 }
 

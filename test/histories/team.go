@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -36,6 +37,8 @@ type team struct {
 	reverted []string
 	awaited  int          // the number of deeds whose answers were waited for
 	endFault func() error // nil while all programs run
+
+	outageKnownAt time.Time // when Holdfast must have noticed the outage; zero if there is none
 }
 
 // newTeam returns a team whose first commit is applied, and that holdfast adopt has held.
@@ -97,9 +100,13 @@ func (t *team) adopt(ctx context.Context) error {
 	if err := t.holdfast(ctx, cluster.Admin, args...); err != nil {
 		return err
 	}
+	triggerWaits := `"quietPeriod":"3s"`
+	if t.history.HasOutage() {
+		triggerWaits += fmt.Sprintf(`,"deadline":%q`, deadline)
+	}
 	err := errors.Join(
 		t.Client.Patch(ctx, t.target(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{`+waits+`}}`))),
-		t.Client.Patch(ctx, t.trigger(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"quietPeriod":"3s"}}`))),
+		t.Client.Patch(ctx, t.trigger(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{`+triggerWaits+`}}`))),
 	)
 	if err != nil {
 		return err

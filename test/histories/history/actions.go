@@ -40,6 +40,8 @@ const (
 	PauseGitmirror Action = "pause-gitmirror" // no seed has it
 	KillHolder     Action = "kill-holder"
 	StopGit        Action = "stop-git"
+	LoseGitmirror  Action = "lose-gitmirror" // an outage: the leader is killed, and pushes must go live meanwhile
+	ExpireToken    Action = "expire-token"   // an outage: the Git server refuses the credential of the team's GitProvider
 	Recover        Action = "recover"
 )
 
@@ -50,13 +52,14 @@ var (
 	others       = []Action{PushImage, PushNote, Revert, Undo}
 	verdicts     = []Action{Merge, Close}
 	seededFaults = []Action{StopGitmirror, KillGitmirror, KillHolder, StopGit}
-	faults       = slices.Concat(seededFaults, []Action{PauseGitmirror})
-	actions      = slices.Concat(edits, others, verdicts, faults, []Action{Recover})
+	faults       = slices.Concat(seededFaults, []Action{PauseGitmirror, LoseGitmirror}) // all teams share them
+	outages      = []Action{LoseGitmirror, ExpireToken}
+	actions      = slices.Concat(edits, others, verdicts, faults, []Action{ExpireToken, Recover})
 )
 
 // HitsLeader reports whether the action is a fault of the gitmirror that leads.
 func (a Action) HitsLeader() bool {
-	return a == StopGitmirror || a == KillGitmirror || a == PauseGitmirror
+	return a == StopGitmirror || a == KillGitmirror || a == PauseGitmirror || a == LoseGitmirror
 }
 
 // stepsOf returns the steps with an action, for each user and client that it can have.

@@ -16,6 +16,10 @@ func (h History) Faults() []Action {
 	return found
 }
 
+func (h History) has(action Action) bool {
+	return slices.ContainsFunc(h.Steps, func(s Step) bool { return s.Action == action })
+}
+
 // Batches groups the histories with faults. A batch has at most size histories with the same single fault, or one with several.
 func Batches(histories []History, size int) [][]History {
 	var batches [][]History
@@ -23,9 +27,9 @@ func Batches(histories []History, size int) [][]History {
 	for _, h := range histories {
 		found := h.Faults()
 		switch {
-		case len(found) == 1:
+		case len(found) == 1 && !h.has(ExpireToken): // the end of each fault is a meeting of the batch
 			byFault[found[0]] = append(byFault[found[0]], h)
-		case len(found) > 1:
+		case len(found) > 0:
 			batches = append(batches, []History{h})
 		}
 	}

@@ -19,6 +19,7 @@ const (
 	Unmeant     Breach = "a commit has what no user has meant"
 	Undone      Breach = "an edit was undone without a word"
 	PushStuck   Breach = "a further push has no effect"
+	PushWaits   Breach = "a push waits for a broken Holdfast, and no edit is named"
 
 	NotAsProposed Breach = "the cluster differs from the tip with its requests"
 	PushLoses     Breach = "a request would undo a later push"
@@ -45,7 +46,7 @@ var endingReasons = []string{"EditRefused", "PullRequestClosed"}
 
 // Check returns each broken promise.
 func (r Record) Check() []Violation {
-	return slices.Concat(r.AtRest, r.checkCluster(), r.checkEdits(), r.checkCommits(), r.checkSightings(), r.CheckPush())
+	return slices.Concat(r.AtRest, r.checkCluster(), r.checkEdits(), r.checkCommits(), r.checkSightings(), r.checkDeploys(), r.CheckPush())
 }
 
 // checkCluster wants the cluster to equal the tip. Only an object whose creation was refused may stay.
@@ -110,7 +111,7 @@ func (r Record) checkEdits() []Violation {
 		})
 		switch {
 		case slices.Contains(authors, edit.User), withdrawn, repeatsOvertaken:
-		case superseded && len(authors) == 0:
+		case superseded && len(authors) == 0, r.isUnseenRemoval(i) && len(authors) == 0:
 		case len(authors) > 0:
 			found = append(found, Violation{WrongAuthor, change, fmt.Sprintf("%s; Git has %v", edit.Step, authors)})
 		default:
@@ -147,7 +148,7 @@ func (r Record) checkCommits() []Violation {
 func (r Record) checkSightings() []Violation {
 	var found []Violation
 	for i, edit := range r.Deeds {
-		if !edit.isEdit() || r.isNamed(edit, endingReasons...) || r.isNamed(edit, "EditOvertaken") {
+		if !edit.isEdit() || r.isNamed(edit, endingReasons...) || r.isNamed(edit, "EditOvertaken") || r.isUnseenRemoval(i) {
 			continue
 		}
 		end, ended := r.endOf(edit)
@@ -217,11 +218,12 @@ func (r Record) isNamed(edit Deed, reasons ...string) bool {
 }
 
 // hasCommit reports whether some branch has an edit. An older commit with the same change is that of another edit.
-func (r Record) hasCommit(edit Deed) bool {
-	return slices.ContainsFunc(r.Commits, func(c Commit) bool {
-		isOlder := slices.ContainsFunc(edit.Older, func(older Commit) bool { return older.Hash == c.Hash })
-		return !isOlder && slices.Contains(c.Changes, edit.Changes[0])
-	})
+func (r Record) hasCommit(edit Deed) bool { return slices.ContainsFunc(r.Commits, edit.isIn) }
+
+// isIn reports whether a commit has this edit.
+func (d Deed) isIn(c Commit) bool {
+	isOlder := slices.ContainsFunc(d.Older, func(older Commit) bool { return older.Hash == c.Hash })
+	return !isOlder && slices.Contains(c.Changes, d.Changes[0])
 }
 
 // IsAnswered reports whether each edit has a commit on some branch, was named, or was replaced.

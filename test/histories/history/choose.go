@@ -11,7 +11,7 @@ import (
 
 var seeds = regexp.MustCompile(`^(\d{1,5})(?:-(\d{1,5}))?$`)
 
-var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused|remote|inline)-(\d{1,4})$`)
+var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused|remote|inline|outage)-(\d{1,4})$`)
 
 // countedKinds say which seeds count for an argument such as direct-200.
 var countedKinds = map[string]func(History) bool{
@@ -25,7 +25,7 @@ var countedKinds = map[string]func(History) bool{
 
 // Choose returns the histories that arguments name. Each is a seed, a range such as 1-100, a line, or a count of the first seeds of
 // a kind, such as direct-200. The kind "paused" pauses the leader where the seed kills it. The kind "remote" moves the
-// base of a seed's overlay to a URL.
+// base of a seed's overlay to a URL. The kind "outage" has seeds of its own.
 func Choose(args []string) ([]History, error) {
 	var chosen []History
 	for _, arg := range args {
@@ -38,7 +38,7 @@ func Choose(args []string) ([]History, error) {
 		}
 	}
 	if len(chosen) == 0 {
-		return nil, errors.New("name a seed below 100000, a range such as 1-100, a count such as direct-200, reviewed-200, faulty-200, paused-16 or remote-8, or a line")
+		return nil, errors.New("name a seed below 100000, a range such as 1-100, a count such as direct-200, reviewed-200, faulty-200, outage-100, paused-16 or remote-8, or a line")
 	}
 	return chosen, nil
 }
@@ -48,6 +48,11 @@ func linesOf(arg string) []string {
 	bounds := seeds.FindStringSubmatch(arg)
 	counted := kindCount.FindStringSubmatch(arg)
 	switch {
+	case counted != nil && counted[1] == "outage":
+		count, _ := strconv.ParseUint(counted[2], 10, 64) // the pattern has only digits
+		for seed := range count {
+			lines = append(lines, GenerateOutage(seed+1).String())
+		}
 	case counted != nil:
 		count, _ := strconv.Atoi(counted[2]) // the pattern has only digits
 		for seed := uint64(1); len(lines) < count; seed++ {

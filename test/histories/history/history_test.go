@@ -16,7 +16,7 @@ func parsed(t *testing.T, line string) History {
 }
 
 func TestAHundredSeedsHaveEachActionAndCanBeReplayed(t *testing.T) {
-	used := map[Action]bool{PauseGitmirror: true} // only paused-COUNT has it
+	used := map[Action]bool{PauseGitmirror: true, LoseGitmirror: true, ExpireToken: true} // only paused-COUNT and outage-COUNT have them
 	settings := map[string]bool{}
 	for seed := range uint64(100) {
 		h := Generate(seed)

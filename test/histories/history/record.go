@@ -43,6 +43,8 @@ type Record struct {
 	Events    []Event
 	Sightings []Sighting
 
+	Deploys []Deploy
+
 	Proposed map[int]State // the tip with all requests, by the number of deeds before it
 	AtRest   []Violation   // what was found before the last holdfast apply
 
