@@ -2,7 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -108,7 +111,9 @@ func (t *team) readDeploy(ctx context.Context, deploy *history.Deploy) error {
 	if ready := meta.FindStatusCondition(trigger.Reported().Conditions, string(v1alpha1.ConditionReady)); ready != nil {
 		deploy.Ready = ready.Message
 	}
-	return t.watcher.copyTo(&t.record)
+	reviews, err := t.reviewBranches(ctx)
+	deploy.Reviews = slices.Sorted(maps.Keys(reviews))
+	return errors.Join(err, t.watcher.copyTo(&t.record))
 }
 
 // summarizeDeploys says how many pushes during outages went live. A run in which all of them wait would prove little.

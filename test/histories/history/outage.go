@@ -48,6 +48,8 @@ type Deploy struct {
 	Change Change // that the push makes
 	Live   bool   // the cluster has the change
 	Ready  string // the message of the trigger's condition Ready
+
+	Reviews []string // the open review branches
 }
 
 // CheckDeploy wants a push to be live, unless an edit is named that it waits for.
@@ -66,9 +68,12 @@ func (r Record) checkDeploys() []Violation {
 	return found
 }
 
-// waitsForNamedEdit reports whether the trigger names the object of an edit. An edit that was known to be on the branch before the
-// push is no reason to wait.
+// waitsForNamedEdit reports whether the trigger names the object of an edit, or its review. An edit that was known to be on the
+// branch before the push is no reason to wait.
 func (r Record) waitsForNamedEdit(d Deploy) bool {
+	if slices.ContainsFunc(d.Reviews, func(branch string) bool { return strings.Contains(d.Ready, branch) }) {
+		return true
+	}
 	for _, edit := range r.Deeds[:d.Deed] {
 		if !edit.isEdit() {
 			continue

@@ -40,6 +40,7 @@ func TestWhatMayHappenDuringAnOutage(t *testing.T) {
 		}
 	}
 	committedBefore := func(r *Record) { r.Deeds[len(r.Deeds)-1].Older = r.Commits }
+	inReview := func(r *Record) { r.Deploys[0].Reviews = []string{"holdfast/fix"} }
 	remove := deed(13, RemoveEnv, "bob", removal)
 	for _, row := range []struct {
 		name   string
@@ -49,6 +50,8 @@ func TestWhatMayHappenDuringAnOutage(t *testing.T) {
 		{"a push goes live", []plant{away, push(note, true, "")}, ""},
 		{"a push waits without a name", []plant{away, push(note, false, "gitmirror is absent")}, PushWaits},
 		{"a push waits for a named edit", []plant{away, push(note, false, "team/web")}, ""},
+		{"a push waits for a named review", []plant{away, push(note, false, "holdfast/fix"), inReview}, ""},
+		{"an open review is not named", []plant{away, push(note, false, "edits are in review"), inReview}, PushWaits},
 		{"the named object has no edit", []plant{away, push(note, false, "team/spare")}, PushWaits},
 		{"the named edit is on the branch already", []plant{away, push(note, false, "team/web"), committedBefore}, PushWaits},
 		{"a kept field hides a push, and an Event says so", []plant{expired, push(scaled, false, ""), event(16, "FetchFailed", "web")}, ""},
