@@ -1,0 +1,14 @@
+package status
+
+import "fmt"
+
+// StoreCredentialCommand returns the command of kubectl that puts a new token, or a new key for SSH, into a Secret. Its other keys
+// stay. The command reads a file, because others can read a command line.
+func StoreCredentialCommand(namespace, secret string, overSSH bool) string {
+	keys := "--from-literal=username=USER --from-file=password=TOKEN_FILE"
+	if overSSH {
+		keys = "--from-file=identity=KEY_FILE"
+	}
+	return fmt.Sprintf("kubectl -n %s create secret generic %s %s --dry-run=client -o yaml | kubectl apply --server-side --force-conflicts -f -",
+		namespace, ShellWord(secret), keys)
+}
