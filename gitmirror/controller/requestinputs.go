@@ -175,7 +175,7 @@ func hasDeadline(t v1alpha1.Trigger) bool { return t.Common().Deadline != nil }
 
 // requestCommand returns the command of kubectl that asks the holder for an apply.
 func requestCommand(t v1alpha1.Trigger) string {
-	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s/%s %s="$(date +%%s)"`,
+	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s="$(date)"`,
 		t.GetNamespace(), strings.ToLower(v1alpha1.KindOf(t)), t.GetName(), v1alpha1.RequestedAtAnnotation)
 }
 
