@@ -3,9 +3,7 @@ package controller
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -111,7 +109,7 @@ func (o observed) timing(plan run.Plan, newID string) apply.Seen {
 		ArgoCD:          !isFlux,
 		RunIfTouched:    isFlux && flux.Spec.OnPush == v1alpha1.OnPushRunIfTouched,
 		HasDeadline:     hasDeadline(t),
-		DeployAnyway:    requestCommand(t),
+		DeployAnyway:    status.ApplyCommand(v1alpha1.KindOf(t), t.GetNamespace(), t.GetName()),
 		Request:         st.Request,
 		HasPush:         st.Request != nil && o.targets.commits.HasPush(st.Request.Commit, branch.Tip),
 		Handled:         st.LastHandledRequest,
@@ -172,12 +170,6 @@ func (o observed) untilUnfetchable() (wait time.Duration) {
 }
 
 func hasDeadline(t v1alpha1.Trigger) bool { return t.Common().Deadline != nil }
-
-// requestCommand returns the command of kubectl that asks the holder for an apply.
-func requestCommand(t v1alpha1.Trigger) string {
-	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s="$(date)"`,
-		t.GetNamespace(), strings.ToLower(v1alpha1.KindOf(t)), t.GetName(), v1alpha1.RequestedAtAnnotation)
-}
 
 // wasRun reports whether a run has applied the tip. It reports false if the tip is live without a run.
 func wasRun(st *v1alpha1.TriggerStatus, tip string) bool {

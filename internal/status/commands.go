@@ -1,6 +1,17 @@
 package status
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// ApplyCommand returns the command of kubectl that asks the holder for an apply of a trigger's newest commit.
+func ApplyCommand(kind, namespace, name string) string {
+	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s="$(date)"`,
+		namespace, strings.ToLower(kind), name, v1alpha1.RequestedAtAnnotation)
+}
 
 // StoreCredentialCommand returns the command of kubectl that puts a new token, or a new key for SSH, into a Secret. Its other keys
 // stay. The command reads a file, because others can read a command line.
