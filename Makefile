@@ -116,11 +116,12 @@ test-others:
 	@hack/stories.sh '!first && !soak' test-node
 
 # These seeds have each applier with each layout, and with each route. All but one are calm, so that no race decides them.
+# The two histories with an outage have an expired token under Flux, and a lost gitmirror under Argo CD.
 .PHONY: test-histories
 test-histories:
 	@echo '== histories of fixed seeds'
 	@$(GO) -C test build -o ../bin/histories ./histories
-	@exec bin/histories -shrink=false 2 7 8 9 12 17 52 61
+	@exec bin/histories -shrink=false 2 7 8 9 12 17 52 61 outage-2
 
 .PHONY: test-versions
 test-versions: ## The stories of make test, of Helm and of Argo CD on the oldest versions, and the first two on the newest; needs micromamba
@@ -236,7 +237,7 @@ soak-sim:
 .PHONY: histories
 histories: ## Play random histories of edits, pushes and faults, and check the promises from outside (HISTORY=, AUTHORS=, COMEBACK=); needs redis-server
 	@$(GO) -C test build -o ../bin/histories ./histories
-	@exec bin/histories "$${HISTORY:-1-100}"
+	@if [ -n "$$HISTORY" ]; then exec bin/histories "$$HISTORY"; else exec bin/histories 1-100 outage-100; fi
 
 .PHONY: bench
 bench: ## Measure edits, pushes and a fleet of 500 beside git, Flux and Argo CD alone; about 100 minutes on two idle cores

@@ -56,7 +56,7 @@ func (h *holding) connect(ctx context.Context) {
 
 func (h *holding) createProvider(ctx context.Context, g *provider) (err error) {
 	if g.exists {
-		return nil
+		return h.replaceCredential(ctx, g)
 	}
 	secret := &corev1.Secret{ObjectMeta: marked(g.Namespace, g.Name), Data: h.Credential.Data}
 	if g.copies {
@@ -91,7 +91,7 @@ func (h *holding) awaitAccess(ctx context.Context, g *provider) *remedy.Problem 
 		return nil
 	case g.exists:
 		return remedy.Problemf("GitProvider %s is not ready with the credential that it already has: %s", name, ready.Message).
-			Mend("adopt replaces no credential. Follow the remedy of this command, and run adopt again", "holdfast doctor")
+			Mend("mend that, and run adopt again. This command prints the remedy", "holdfast doctor")
 	default:
 		return h.Credential.refused(g.GitProvider, v1alpha1.Reason(ready.Reason), ready.Message)
 	}

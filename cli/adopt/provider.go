@@ -73,7 +73,7 @@ func (p *planner) chooseProvider(a *Adoption) *remedy.Problem {
 	case p.Export && a.Branch == binding.Head:
 		return remedy.Problemf("it follows HEAD, and no GitProvider tells which branch that is").Mend("name the branch with --branch")
 	case found.exists && (len(c.Data) > 0 || c.Copy || c.Secret != "" && c.Secret != cmp.Or(found.Spec.SecretRef, &v1alpha1.LocalReference{}).Name):
-		a.ReusedProvider = found.Namespace + "/" + found.Name
+		p.reuseProvider(a, found)
 	case found.exists:
 	case c.URL != "" && !repourl.Same(c.URL, source.URL):
 		return remedy.Problemf("it applies %s, and --url names another repository", a.Repository).Mend("adopt it with a credential for its repository")

@@ -51,9 +51,13 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 				"The wait ends when gitmirror can fetch again, and the status of the GitProvider has the remedy: %s",
 			b.Tip, s.Protection.Obstacle, s.DeployAnyway, b.FetchErr), 0
 	case b.FetchErr != "" && editsInTheWay:
-		return obstacle(v1alpha1.ReasonFetchFailed, "no new push is applied, because it could undo edits that wait for Git (see holdfast doctor), and gitmirror cannot fetch the branch: %s", b.FetchErr), 0
+		return obstacle(v1alpha1.ReasonFetchFailed,
+			"no new push is applied, because it could undo edits that wait for Git. To deploy anyway, run: %s. gitmirror cannot fetch the branch: %s",
+			s.DeployAnyway, b.FetchErr), 0
 	case b.FetchErr != "" && (b.Tip == "" || b.Blind):
-		return obstacle(v1alpha1.ReasonFetchFailed, "no push is applied, because gitmirror must first look for edits, and cannot fetch the branch: %s", b.FetchErr), 0
+		return obstacle(v1alpha1.ReasonFetchFailed,
+			"gitmirror asks for no apply, because it must first look for edits. To deploy anyway, run: %s. It cannot fetch the branch: %s",
+			s.DeployAnyway, b.FetchErr), 0
 	case s.reportsReviewWait(waits):
 		o := obstacle(v1alpha1.ReasonWaitingForReview, "the apply of commit %s waits until %s is merged or closed: %s", b.Tip, b.Review.Request, s.inTheWay())
 		o.ReviewBranch = b.Review.Branch

@@ -6,6 +6,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // repositoryFault returns why the repository of a GitProvider cannot be used, in terms of the GitProvider's fields.
@@ -23,12 +24,22 @@ func repositoryFault(err error, p *v1alpha1.GitProvider) conditions.Fault {
 		return connectionFault(v1alpha1.ReasonAuthenticationFailed, "the Git server requires credentials, or the repository does not exist",
 			"correct spec.url, or name a Secret with the keys "+keysOf(p)+" in spec.secretRef")
 	case errors.Is(err, gitstore.ErrAuthentication):
-		return connectionFault(v1alpha1.ReasonAuthenticationFailed, err.Error(), "correct the Secret that spec.secretRef names, or let its user or key push to the repository")
+		return connectionFault(v1alpha1.ReasonAuthenticationFailed, err.Error(), credentialRemedy(p))
 	case errors.Is(err, gitstore.ErrRepositoryNotFound):
 		return connectionFault(v1alpha1.ReasonRepositoryNotFound, err.Error(), "correct spec.url, or create the repository")
 	default:
 		return connectionFault(v1alpha1.ReasonUnreachable, err.Error(), "check that the server in spec.url is running and that gitmirror can reach it")
 	}
+}
+
+// credentialRemedy says how to replace a credential that the Git server refuses.
+func credentialRemedy(p *v1alpha1.GitProvider) string {
+	if p.Spec.ReadOnly { // its Secret may be the applier's own
+		return "let spec.secretRef name a Secret with a credential that may read"
+	}
+	return "let the user or key of spec.secretRef push to the repository, or replace it. If holdfast adopt has created that Secret, " +
+		"give it the name of an applier and the new credential. Or run: " +
+		status.StoreCredentialCommand(p.Namespace, p.Spec.SecretRef.Name, gitstore.OverSSH(p.Spec.URL))
 }
 
 func connectionFault(reason v1alpha1.Reason, cause, remedy string) conditions.Fault {

@@ -102,16 +102,32 @@ func (l *Ledger) UnpushedAtRisk(stuckAt string) (all []Undeployed) {
 	for _, r := range l.In(v1alpha1.EditWaiting) {
 		r.owed.base = cmp.Or(r.owed.base, stuckAt)
 		hasValues := r.Intent.Values.OfHelmRelease() && r.Intent.Values.Refusal == nil
-		unwritable := r.Intent.Values != nil && r.Intent.Values.Refusal != nil
-		proposed := l.settings.KeepsFields() && l.reviews && !r.Initial && !unwritable
-		if r.owed.base != "" || hasValues || proposed {
-			u := r.undeployed()
-			u.Proposed = proposed
-			u.Fields, u.Created = changedFieldsOf(r.Intent), r.Intent.Made || r.Intent.Create
-			all = append(all, u)
+		if r.owed.base != "" || hasValues || l.proposesWaiting(r) {
+			all = append(all, l.waitingEdit(r))
 		}
 	}
 	return all
+}
+
+// AllWaiting returns each Waiting edit. It sets no Base, because it is for a time in which gitmirror does not know the tip.
+func (l *Ledger) AllWaiting() (all []Undeployed) {
+	for _, r := range l.In(v1alpha1.EditWaiting) {
+		all = append(all, l.waitingEdit(r))
+	}
+	return all
+}
+
+// proposesWaiting reports whether a Waiting edit is on its way to a pull request, with its fields kept.
+func (l *Ledger) proposesWaiting(r *Record) bool {
+	unwritable := r.Intent.Values != nil && r.Intent.Values.Refusal != nil
+	return l.settings.KeepsFields() && l.reviews && !r.Initial && !unwritable
+}
+
+func (l *Ledger) waitingEdit(r *Record) Undeployed {
+	u := r.undeployed()
+	u.Proposed = l.proposesWaiting(r)
+	u.Fields, u.Created = changedFieldsOf(r.Intent), r.Intent.Made || r.Intent.Create
+	return u
 }
 
 // OwedToRun returns the fields and the document of an edit, also after a restart. It reports whether a run has yet to deal with the edit.

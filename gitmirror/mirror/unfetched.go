@@ -37,6 +37,9 @@ func (m *Mirror) Unfetched(name types.NamespacedName) *apply.Unfetched {
 		return nil
 	}
 	snap := r.branchState()
+	if snap.FetchFails && snap.TipKnown && snap.Targets[name].Busy { // no plan does that for the edits whose fields a run keeps
+		r.logUnlessEnded(r.ctx, r.learnSecrets(), "cannot find the secrets that the paths of waiting edits may have")
+	}
 	if !r.branchOf(snap).Unfetchable(time.Now()) {
 		return nil
 	}

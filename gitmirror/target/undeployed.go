@@ -58,11 +58,14 @@ func (s *State) undeployed(w World, refused []ledger.Record) []ledger.Undeployed
 	if !w.Branch.StuckSince.IsZero() && !w.Branch.FetchFails && !w.Branch.Suspended {
 		stuckAt = w.Branch.Tip
 	}
-	for _, u := range s.Ledger.UnpushedAtRisk(stuckAt) {
-		if u.Base != "" || !s.spec.MayHaveSecrets { // only a plan finds the secrets that the name of a field may have
-			all = append(all, u)
-		}
+	unpushed := s.Ledger.UnpushedAtRisk(stuckAt)
+	switch {
+	case w.Branch.FetchFails: // the run of a commit that gitmirror cannot fetch must keep each edit
+		unpushed = s.Ledger.AllWaiting()
+	case s.spec.MayHaveSecrets: // only a plan finds the secrets that the name of a field may have
+		unpushed = slices.DeleteFunc(unpushed, func(u ledger.Undeployed) bool { return u.Base == "" })
 	}
+	all = append(all, unpushed...)
 	live := w.Lookup()
 	for i, u := range all {
 		if len(u.Pending.Values) > 0 {

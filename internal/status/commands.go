@@ -9,7 +9,7 @@ import (
 
 // ApplyCommand returns the command of kubectl that asks the holder for an apply of a trigger's newest commit.
 func ApplyCommand(kind, namespace, name string) string {
-	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s.holdfast.dev %s %s="$(date)"`,
+	return fmt.Sprintf(`kubectl -n %s annotate --overwrite %s %s %s="$(date)"`,
 		namespace, strings.ToLower(kind), name, v1alpha1.RequestedAtAnnotation)
 }
 

@@ -106,6 +106,7 @@ func TestWhenTheHolderAppliesByItself(t *testing.T) {
 		{"an open pull request stops the clock", all(push, absent, func(s *Seen) { s.Binding.InReview = "#7" }), never},
 		{"a suspended GitTarget stops the clock", all(failed(inTenMinutes), func(s *Seen) { s.Binding.Suspended = true }), never},
 		{"a review that gitmirror reports stops the clock", all(push, obstructed(v1alpha1.ReasonWaitingForReview)), never},
+		{"an edit that gitmirror names stops the clock", all(push, obstructed(v1alpha1.ReasonWaitingForEdits)), never},
 		{"the obstacle of a gitmirror that has ended stops nothing", all(push, obstructed(v1alpha1.ReasonWaitingForReview), absent), 2},
 		{"a gitmirror that sees no edits stops nothing", all(push, obstructed(v1alpha1.ReasonEditsUnseen)), 6},
 

@@ -32,8 +32,8 @@ func (s State) deployMeanwhile() string {
 		return fmt.Sprintf(" and no push is applied, because the gate needs gitmirror to verify signatures. holdfast release %s ends the hold and the gate. "+
 			"To see why gitmirror is down, run: kubectl get pods -A -l app.kubernetes.io/component=gitmirror", name)
 	case s.Binding.InReview != "":
-		return fmt.Sprintf(" and no push is applied, because an apply would undo edits that are in review. "+
-			"To deploy all the same, end the hold with holdfast release %s, or run: %s", name, s.Trigger.HandBackCommand())
+		return fmt.Sprintf(" and no push is applied, because an apply would undo edits that are in review, in %s. "+
+			"To deploy all the same, end the hold with holdfast release %s, or run: %s", s.Binding.InReview, name, s.Trigger.HandBackCommand())
 	case s.Trigger.Deadline == 0:
 		return fmt.Sprintf(" and no push is applied. To deploy meanwhile, which may undo edits that Git lacks, use holdfast apply %s, or run: %s",
 			name, s.Trigger.ApplyCommand())

@@ -80,10 +80,11 @@ func (s State) servesRequest(r Report) bool {
 }
 
 // isStoppedOnPurpose reports whether a pause, a sync window, a suspended GitTarget or an open pull request stops the clock. A gate and
-// a live edit do not: the holder looks at those when the deadline has passed.
+// a live edit do not: the holder looks at those when the deadline has passed. But an edit that gitmirror names does stop the clock,
+// because it may be a deletion, which leaves no trace for the holder.
 func (s State) isStoppedOnPurpose() bool {
 	isPaused := s.Trigger.Suspend || s.Applier.Paused != "" || s.Applier.Blocked != "" || s.Binding.Suspended
-	return isPaused || s.Binding.InReview != "" || s.GitmirrorReports(v1alpha1.ReasonWaitingForReview)
+	return isPaused || s.Binding.InReview != "" || s.GitmirrorReports(v1alpha1.ReasonWaitingForReview, v1alpha1.ReasonWaitingForEdits)
 }
 
 // GitmirrorReports reports whether a gitmirror that runs names one of the reasons as its obstacle. An obstacle stays in the status

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Messages about a stopped deploy name these commands, because the person on call may not have the command holdfast.
@@ -16,7 +16,7 @@ func (t Trigger) kubectl(verb string) string {
 
 // ApplyCommand returns the kubectl command that has the newest commit applied.
 func (t Trigger) ApplyCommand() string {
-	return t.kubectl("annotate") + " --overwrite " + v1alpha1.RequestedAtAnnotation + `="$(date)"`
+	return status.ApplyCommand(t.Kind, t.Namespace, t.Name)
 }
 
 // HandBackCommand returns the kubectl command that ends the hold. A gate still judges that hand-back.

@@ -176,14 +176,17 @@ func (f *firstHour) heldStories() {
 
 		edit(ctx, bob, "set env deployment/web GREETING=hello")
 		editWaits(ctx)
-		eventuallyField(ctx, cluster.FluxNamespace, "fluxtrigger/team-a", conditionStatus("Ready")).Should(Equal("False"))
+		commit = f.pushLevel(ctx, "notice")
+		fetch(ctx)
+		appliesCommit(ctx, "team-a", commit)
+		Expect(liveField(ctx, "team-a", "deployment/web", "{..env[0].value}")).To(Equal("hello"))
 
 		By("the next token goes into the Secret that holdfast adopt has made")
 		token, err := f.gitea.NewToken(ctx, bot)
 		Expect(err).NotTo(HaveOccurred())
 		secret := liveField(ctx, cluster.FluxNamespace, "gitproviders", "{.items[*].spec.secretRef.name}")
 		kubectl(ctx, "-n", cluster.FluxNamespace, "patch", "secret", secret, "-p", fmt.Sprintf(`{"stringData":{"password":%q}}`, token))
-		f.arrives(ctx, before, colleague+" M settings.yaml", bob+" M web.yaml")
+		f.arrives(ctx, before, colleague+" M settings.yaml", colleague+" M settings.yaml", bob+" M web.yaml")
 		Expect(liveField(ctx, "team-a", "deployment/web", "{..env[0].value}")).To(Equal("hello"))
 	})
 
