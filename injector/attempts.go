@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -73,6 +74,9 @@ func (a *attempts) inject(ctx context.Context, req admission.Request) (inject.Re
 		return result, nil
 	}
 	cause := a.lastFailure(ctx, req.Namespace, owner.UID, earlier.since)
+	if strings.Contains(cause, "failed calling webhook") { // that webhook is down, and refuses each pod, also one without a holder
+		return result, nil
+	}
 	if cause == "" {
 		if earlier.count < unexplainedAllowed {
 			return result, nil

@@ -98,3 +98,16 @@ func TestThePodAfterThreeFailuresIsLeftAlone(t *testing.T) {
 		})
 	}
 }
+
+func TestAWebhookThatIsDownIsNoRefusalOfTheHolder(t *testing.T) {
+	a := newAttempts(withEvents().WithObjects(&eventsv1.Event{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "failure"}, Regarding: corev1.ObjectReference{UID: "owner"},
+		Reason: "FailedCreate", DeprecatedLastTimestamp: metav1.Now(),
+		Note: `Error creating: Internal error occurred: failed calling webhook "validate.kyverno.svc-fail": no endpoints available`,
+	}).Build(), inject.DefaultPolicy())
+	for attempt := range 2 * unexplainedAllowed {
+		if !inject.HasHolder(*admit(t, a, withoutHolder(func(*corev1.Pod) {}), false)) {
+			t.Fatalf("attempt %d has no holder", attempt)
+		}
+	}
+}

@@ -21,7 +21,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
-	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/program"
@@ -110,7 +109,9 @@ func run(ctx context.Context, config *rest.Config, s settings) error {
 		return fmt.Errorf("set up: %w", err)
 	}
 	mgr.GetWebhookServer().Register(keepPath, &webhook.Admission{Handler: keeping})
-	mgr.GetWebhookServer().Register(pausePath, &webhook.Admission{Handler: admission.HandlerFunc(recordPause)})
+	migrating := migrations{client: mgr.GetClient(), live: mgr.GetAPIReader(), namespace: s.namespace, now: time.Now}
+	mgr.GetWebhookServer().Register(migrationPath, &webhook.Admission{Handler: migrating})
+	mgr.GetWebhookServer().Register(pausePath, &webhook.Admission{Handler: pauses{migrating}})
 	missing := &missingHolders{client: mgr.GetClient(), live: mgr.GetAPIReader(), policy: policy, attempts: attempts}
 	if s.restartMissing {
 		missing.restarter = newRestarter(mgr.GetClient(), mgr.GetAPIReader(), policy)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -15,12 +16,24 @@ import (
 // pausePath is where the API server asks about a suspend of a held Kustomization.
 const pausePath = "/pause"
 
-// recordPause adds the user's name to the write, which makes it a pause. The chart's matchConditions decide which writes are
-// pauses, so that no other write needs the injector.
-func recordPause(_ context.Context, req admission.Request) admission.Response {
-	var written unstructured.Unstructured
-	if written.UnmarshalJSON(req.Object.Raw) != nil { // the decoder's error would quote the object
+// pauses makes a pause of each suspend. The chart's matchConditions decide which writes look like one, so that no other write needs
+// the injector.
+type pauses struct{ migrations migrations }
+
+// Handle adds the user's name to the write, which makes it a pause.
+func (p pauses) Handle(ctx context.Context, req admission.Request) admission.Response {
+	var written, stored unstructured.Unstructured
+	if written.UnmarshalJSON(req.Object.Raw) != nil || stored.UnmarshalJSON(req.OldObject.Raw) != nil { // the error would quote the object
 		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector cannot pause: the request has no object"))
+	}
+	if wasSuspended, _, _ := unstructured.NestedBool(stored.Object, "spec", "suspend"); wasSuspended && !ptr.Deref(req.DryRun, false) {
+		isMigration, err := p.migrations.explains(ctx, req, stored.GetUID())
+		if err != nil {
+			return admission.Errored(http.StatusInternalServerError, fmt.Errorf("holdfast-injector cannot pause: %w", err))
+		}
+		if isMigration {
+			return admission.Allowed("")
+		}
 	}
 	err := unstructured.SetNestedField(written.Object, req.UserInfo.Username, "metadata", "annotations", v1alpha1.PausedByAnnotation)
 	if err != nil {

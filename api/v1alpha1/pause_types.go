@@ -52,4 +52,7 @@ const (
 
 	// ReasonPauseEnded means that the time of a pause is over, or that a user has resumed a paused Kustomization.
 	ReasonPauseEnded Reason = "PauseEnded"
+
+	// ReasonMigrating means that the injector takes a user's empty patches for flux migrate, and not for flux suspend.
+	ReasonMigrating Reason = "Migrating"
 )

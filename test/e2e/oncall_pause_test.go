@@ -138,6 +138,19 @@ var _ = Describe("A pause", Label("oncall"), func() {
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
+	// flux migrate writes the objects of all teams, and for a minute explains the first suspend of its user.
+	It("does not begin with flux migrate, and begins with a suspend just after it", Label("flux", "alone"), storyBound, func(ctx SpecContext) {
+		t := pausableTeam(ctx, "pause-migrate")
+		kubectl(ctx, cluster.Admin, "label", "--overwrite", "app.kubernetes.io/part-of=flux",
+			"crd/gitrepositories.source.toolkit.fluxcd.io", "crd/kustomizations.kustomize.toolkit.fluxcd.io") // as flux install does
+		Expect(world.Flux(ctx, cluster.Admin, "migrate")).To(ContainSubstring("Kustomization/flux-system/pause-migrate migrated"))
+		Expect(pauserOf(ctx, t)).To(BeEmpty())
+		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "debug"))).Error().NotTo(HaveOccurred())
+
+		fluxOn(ctx, t, cluster.Admin, "suspend")
+		Expect(awaitPause(ctx, t)).To(ContainSubstring(cluster.Admin))
+	})
+
 	It("outlasts a hand-back, and a new hold", Label("flux"), storyBound, func(ctx SpecContext) {
 		t := pausableTeam(ctx, "pause-back")
 		fluxOn(ctx, t, cluster.Bob, "suspend")
