@@ -91,7 +91,7 @@ func (h *holding) awaitAccess(ctx context.Context, g *provider) *remedy.Problem 
 		return nil
 	case g.exists:
 		return remedy.Problemf("GitProvider %s is not ready with the credential that it already has: %s", name, ready.Message).
-			Mend("mend that, and run adopt again. This command prints the remedy", "holdfast doctor")
+			Mend("correct the GitProvider or its Secret, and run adopt again. To see how, run", "holdfast doctor")
 	default:
 		return h.Credential.refused(g.GitProvider, v1alpha1.Reason(ready.Reason), ready.Message)
 	}

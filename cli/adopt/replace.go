@@ -89,11 +89,14 @@ func (c Credential) isIn(data map[string][]byte) bool {
 }
 
 // tryCredential stores the user's credential, and waits until gitmirror has accepted it. Otherwise it stores the old one again,
-// which may still be good for fetches. The certificate authorities of the old one stay, unless the user has given others.
+// which may still be good for fetches. The certificates of the old one stay, unless the user has given others.
 func (h *holding) tryCredential(ctx context.Context, g *provider, old map[string][]byte) error {
 	data := maps.Clone(h.Credential.Data)
 	if authorities := gitstore.CredentialsIn(old).Authorities; authorities != "" && data["ca.crt"] == nil {
 		data["ca.crt"] = []byte(authorities)
+	}
+	if old["tls.crt"] != nil && data["tls.crt"] == nil {
+		data["tls.crt"], data["tls.key"] = old["tls.crt"], old["tls.key"]
 	}
 	if err := h.storeCredential(ctx, g, data); err != nil {
 		return err

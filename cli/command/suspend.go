@@ -95,7 +95,7 @@ func (f *suspendFlags) suspend(ctx context.Context, c client.Client, t v1alpha1.
 	if err != nil {
 		return "", err
 	}
-	said := "suspended"
+	said, earlier := "suspended", spec.Pause.DeepCopy()
 	// A merge patch removes a field that is null, so nothing stays of an earlier pause.
 	pause := struct {
 		By     string       `json:"by"`
@@ -115,6 +115,9 @@ func (f *suspendFlags) suspend(ctx context.Context, c client.Client, t v1alpha1.
 	}
 	if t.Common().Pause == nil && (f.duration > 0 || f.reason != "") {
 		return "", errors.New("suspended, but without a reason and an end, because its CRD is older than this command; upgrade the chart")
+	}
+	if earlier != nil && earlier.Until != nil && earlier.By != pause.By {
+		said += fmt.Sprintf("; this replaces the pause by %q until %s", earlier.By, utc(*earlier.Until))
 	}
 	if op := t.Reported().Operation; op.InFlight() {
 		said += fmt.Sprintf("; the apply of commit %.10s goes on to its end", op.Commit)

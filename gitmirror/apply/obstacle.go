@@ -42,7 +42,8 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 	edits := b.Busy || b.Stuck || b.Review.Request != ""
 	specChanged := s.Due == v1alpha1.ApplySpecChanged
 	waits := b.Tip != "" && (s.SameAs != b.Tip && !s.asked() || specChanged || s.fallsBack())
-	editsInTheWay := edits && (!s.HasDeadline || waits && !s.keepsEdits() && !b.Suspended)
+	isDue := waits || s.failure() != nil || s.Due == v1alpha1.ApplyDependency // the holder would run at its deadline
+	editsInTheWay := edits && (!s.HasDeadline || isDue && !s.keepsEdits() && !b.Suspended)
 	switch {
 	case !s.Held, d.Ask != nil:
 	case b.FetchErr != "" && editsInTheWay && s.HasDeadline && s.Protection != nil:
@@ -52,7 +53,7 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 			b.Tip, s.Protection.Obstacle, s.DeployAnyway, b.FetchErr), 0
 	case b.FetchErr != "" && editsInTheWay:
 		return obstacle(v1alpha1.ReasonFetchFailed,
-			"no new push is applied, because it could undo edits that wait for Git. To deploy anyway, run: %s. gitmirror cannot fetch the branch: %s",
+			"gitmirror asks for no new push, because that could undo edits that wait for Git. To deploy anyway, run: %s. It cannot fetch the branch: %s",
 			s.DeployAnyway, b.FetchErr), 0
 	case b.FetchErr != "" && (b.Tip == "" || b.Blind):
 		return obstacle(v1alpha1.ReasonFetchFailed,

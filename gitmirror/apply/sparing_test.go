@@ -61,6 +61,8 @@ func TestTroubleWithGit(t *testing.T) {
 		{"a kept edit is no obstacle after maxWait", due(unfetched(true), deadline, stuck(""), overdue), ask(v1alpha1.ApplyForeignCommit), ""},
 		{"an edit that cannot be kept is named, however long it waits", due(unfetched(true), deadline, stuck("why"), overdue), Decision{}, v1alpha1.ReasonWaitingForEdits},
 		{"such an edit is no obstacle until a push waits", due(unfetched(true), deadline, stuck("why"), askedFor(v1alpha1.OutcomeSucceeded, 0, noon)), Decision{}, ""},
+		{"it is an obstacle to a run for a dependent, which the holder would start", due(unfetched(true), deadline, stuck("why"),
+			askedFor(v1alpha1.OutcomeSucceeded, 0, noon), func(s *Seen) { s.Due = v1alpha1.ApplyDependency }), Decision{}, v1alpha1.ReasonWaitingForEdits},
 		{"an edit without a verdict makes the push wait", due(unfetched(true), deadline, editing), Decision{}, v1alpha1.ReasonFetchFailed},
 		{"not before it has looked for edits", due(unfetched(true), blind), Decision{}, v1alpha1.ReasonFetchFailed},
 

@@ -38,7 +38,7 @@ func credentialRemedy(p *v1alpha1.GitProvider) string {
 		return "let spec.secretRef name a Secret with a credential that may read"
 	}
 	return "let the user or key of spec.secretRef push to the repository, or replace it. If holdfast adopt has created that Secret, " +
-		"give it the name of an applier and the new credential. Or run: " +
+		"run holdfast adopt KIND/NAME again with the new credential. Or run: " +
 		status.StoreCredentialCommand(p.Namespace, p.Spec.SecretRef.Name, gitstore.OverSSH(p.Spec.URL))
 }
 

@@ -10,7 +10,7 @@ import (
 
 // noteJSON is the note of the standard Application, as a part of a patch.
 const noteJSON = `"holdfast.dev/note":"Holdfast keeps automated sync off, but still deploys pushes; to pause them, run:\n` +
-	`kubectl -n team patch argocdtrigger web --field-manager=oncall --type=merge -p '{\"spec\":{\"suspend\":true}}'"`
+	`kubectl -n team patch argocdtrigger web --field-manager=oncall --type=merge -p '{\"spec\":{\"suspend\":true,\"pause\":null}}'"`
 
 func TestTheNoteFollowsAPause(t *testing.T) {
 	paused := func(s *Seen) { s.Trigger.Spec.Suspend = true }

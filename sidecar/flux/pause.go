@@ -59,9 +59,12 @@ func (s State) unpause() hold.Action {
 func (s State) keepSuspended() hold.Action {
 	message := fmt.Sprintf("%s stays suspended after the hand-back, because %s has paused it. To go on, run: %s",
 		s.Applier.Name, s.pausedBy(), s.fluxCommand("resume"))
+	if s.Enforces() {
+		message = "The gate has not judged the newest commit, and a resume applies it. " + message
+	}
 	return hold.Action{
 		Verb: KeepSuspended, Guarded: true, Reason: v1alpha1.ReasonReleasing, Again: true,
-		Event: &hold.Event{Reason: v1alpha1.ReasonReleased, Message: message},
+		Event: &hold.Event{Warning: s.Enforces(), Reason: v1alpha1.ReasonReleased, Message: message},
 	}
 }
 

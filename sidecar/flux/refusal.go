@@ -80,7 +80,7 @@ func RefuseSource(name string, k *kustomizev1.Kustomization, copied *artifact.Co
 // ownedElsewhere returns the refusal of a Kustomization whose spec.suspend another manager applies.
 func (s State) ownedElsewhere() *hold.Refusal {
 	if s.Applier.Manager == v1alpha1.PauseFieldManager {
-		return hold.Refuse(v1alpha1.ReasonSuspendOwnedElsewhere, "%s was paused during an earlier hold. To go on, run: %s", s.Applier.Name, s.fluxCommand("resume"))
+		return hold.Refuse(v1alpha1.ReasonSuspendOwnedElsewhere, "%s is still paused by an earlier flux suspend. To go on, run: %s", s.Applier.Name, s.fluxCommand("resume"))
 	}
 	message := fmt.Sprintf("field manager %s applies spec.suspend of %s; remove the field from what it applies", s.Applier.Manager, s.Applier.Name)
 	if k := s.Seen.Kustomization; s.Applier.Suspend {

@@ -115,7 +115,7 @@ func (s State) Note(held, pause string) string {
 }
 
 // PauseCommand returns the kubectl command that pauses the trigger. It names a field manager, because Flux removes the fields
-// of kubectl from a trigger that it applies.
+// of kubectl from a trigger that it applies. It removes the end of a pause that another user has begun meanwhile.
 func (t Trigger) PauseCommand() string {
-	return t.kubectl("patch") + ` --field-manager=oncall --type=merge -p '{"spec":{"suspend":true}}'`
+	return t.kubectl("patch") + ` --field-manager=oncall --type=merge -p '{"spec":{"suspend":true,"pause":null}}'`
 }

@@ -48,7 +48,7 @@ func linesOf(arg string) []string {
 	bounds := seeds.FindStringSubmatch(arg)
 	counted := kindCount.FindStringSubmatch(arg)
 	switch {
-	case counted != nil && counted[1] == "outage":
+	case len(counted) > 2 && counted[1] == "outage":
 		count, _ := strconv.ParseUint(counted[2], 10, 64) // the pattern has only digits
 		for seed := range count {
 			lines = append(lines, GenerateOutage(seed+1).String())
