@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"path"
 
-	"github.com/holdfast-gitops/holdfast/cli/adopt"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 )
 

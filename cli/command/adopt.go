@@ -14,7 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/cli/githost"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
 
@@ -224,7 +225,7 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 		printAdoptionProblems(words, planned)
 		printWhereToLook(cmd.ErrOrStderr(), planned)
 	}
-	adopter.AskHosts(cmd.Context(), all)
+	adopter.AskHosts(cmd.Context(), all, githost.Ask)
 	printWarnings(cmd.ErrOrStderr(), all)
 	if !f.Named {
 		printLine(words, summarizeAdoptions(all, !f.Export && !f.DryRun))

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/adopt"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 func withOutcome(all []*adopt.Adoption, outcome adopt.Outcome) []*adopt.Adoption {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
 )
 
 func TestWrongArgumentsOfAdoptAreNamed(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 func TestInstallChecksItsArgumentsBeforeTheCluster(t *testing.T) {

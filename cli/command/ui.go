@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/access"
 	"github.com/holdfast-gitops/holdfast/cli/ui"
+	"github.com/holdfast-gitops/holdfast/internal/access"
 )
 
 func uiCommand(c *cluster) *cobra.Command {

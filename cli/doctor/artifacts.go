@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // mutualTLSFlag makes a server of Flux 2.10 give its artifacts only to clients with a SPIFFE certificate.

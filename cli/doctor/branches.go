@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // branches judges what the Git hosts say. A refused token is only a warning, because a host may refuse the user's machine and

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 func TestWhatTheAnswersOfGitHostsMean(t *testing.T) {

@@ -2,8 +2,8 @@ package doctor
 
 import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // keeping only warns, because a run skips the objects whose fields are not kept, or waits.

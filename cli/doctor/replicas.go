@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // witnesses returns the names of the pods that gitmirror should have. It returns nil with one replica, or if p is nil.

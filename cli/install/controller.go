@@ -6,8 +6,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // restartedAt is the annotation by which kubectl rollout restart replaces the pods of a workload.

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 //go:embed export.tmpl

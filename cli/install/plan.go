@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/charts"
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // policyKey is the key of the policy in the injector's ConfigMap.

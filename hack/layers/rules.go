@@ -43,16 +43,16 @@ var Holdfast = Rules{
 	Module: "github.com/holdfast-gitops/holdfast",
 	Cores: []string{
 		"cli/command/overview.go",
-		"cli/adopt/applier.go",
-		"cli/adopt/editors.go",
-		"cli/adopt/grants.go",
-		"cli/adopt/kinds.go",
-		"cli/adopt/loan.go",
-		"cli/adopt/objects.go",
-		"cli/adopt/parent.go",
-		"cli/adopt/plan.go",
-		"cli/adopt/provider.go",
-		"cli/adopt/pullrequests.go",
+		"gitmirror/adopt/applier.go",
+		"gitmirror/adopt/editors.go",
+		"gitmirror/adopt/grants.go",
+		"gitmirror/adopt/kinds.go",
+		"gitmirror/adopt/loan.go",
+		"gitmirror/adopt/objects.go",
+		"gitmirror/adopt/parent.go",
+		"gitmirror/adopt/plan.go",
+		"gitmirror/adopt/provider.go",
+		"gitmirror/adopt/pullrequests.go",
 		"cli/doctor/branches.go",
 		"cli/doctor/checks.go",
 		"cli/doctor/facts.go",
@@ -61,7 +61,7 @@ var Holdfast = Rules{
 		"cli/doctor/mirror.go",
 		"cli/doctor/replicas.go",
 		"cli/doctor/teams.go",
-		"cli/remedy",
+		"internal/remedy",
 		"cli/gitops/due.go",
 		"cli/gitops/record.go",
 		"cli/gitops/self.go",
@@ -183,11 +183,11 @@ var Holdfast = Rules{
 	},
 	Parts: map[string][]string{
 		"api":       {},
-		"cli":       {"api", "charts", "gitmirror/capture", "gitmirror/ledger", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/handover/transfer", "sidecar/hold", "sidecar/keeper", "sidecar/perform"}, // without a holder, it acts as one
+		"cli":       {"api", "charts", "gitmirror/adopt", "gitmirror/capture", "gitmirror/ledger", "injector/inject", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/handover/transfer", "sidecar/hold", "sidecar/keeper", "sidecar/perform"}, // without a holder, it acts as one
 		"injector":  {"api", "internal"},
 		"internal":  {"api"},
 		"sidecar":   {"api", "internal"},
-		"gitmirror": {"api", "internal", "sidecar/argocd", "sidecar/flux"}, // in the mode Watch, no holder reports the source
+		"gitmirror": {"api", "internal", "sidecar/argocd", "sidecar/flux", "sidecar/handover/transfer", "sidecar/hold"}, // a watch and a plan need the holder's rules
 		"hack":      {},
 
 		"hack/reference": {"internal/status/editstate"},
@@ -195,11 +195,11 @@ var Holdfast = Rules{
 	Order: map[string][]string{
 		"gitmirror": {
 			"watch", "audit", "capture", "authors", "cluster", "pullrequest", "ledger", "target",
-			"warning", "helm", "apply", "undo", "branch", "conditions", "mirror", "controller",
+			"warning", "helm", "apply", "undo", "branch", "conditions", "adopt", "mirror", "controller",
 		},
 		"internal": {
 			"program", "object", "status", "report", "repourl", "remote", "ownership", "argocd", "applier", "binding",
-			"keep", "undo", "yamledit", "kustomize", "render", "writeback", "gitstore", "forge", "helm", "gate",
+			"keep", "undo", "yamledit", "kustomize", "render", "writeback", "gitstore", "forge", "helm", "gate", "remedy", "access",
 		},
 	},
 	MayNotLink: map[string]string{"gitmirror": "helm.sh/helm/v4/pkg/action", "injector": "helm.sh", "sidecar": "helm.sh"},

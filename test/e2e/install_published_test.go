@@ -17,10 +17,10 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/cli/remedy"
 	"github.com/holdfast-gitops/holdfast/hack/image/product"
 	"github.com/holdfast-gitops/holdfast/hack/image/publish"
 	"github.com/holdfast-gitops/holdfast/hack/image/scratch"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 

@@ -1,0 +1,152 @@
+package adopt
+
+import (
+	"path"
+	"regexp"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
+)
+
+// A child is an Application whose edits become inline values in its manifest. It is held together with the parent that applies that.
+
+// WantsInlineValues reports whether the edits of an Application belong in its manifest. They do if it has only charts, and one of
+// them has inline values, which win over each file, or no values file of its own.
+func (known *Applications) WantsInlineValues(app *argocd.Application) (wants bool) {
+	for i, source := range app.Spec.AllSources() {
+		if !isChart(app, i) {
+			if source.Path != "" || len(app.Spec.Sources) == 0 {
+				return false
+			}
+			continue
+		}
+		_, inline := source.SplitValues()
+		wants = wants || inline != "" || known.ownFile(app, &source) == ""
+	}
+	return wants
+}
+
+// ChildLayout is LayoutOf for a child. The parent must have a folder. If it has several, the first one counts. That folder also
+// covers the child's own valueFiles if they are close.
+func (known *Applications) ChildLayout(app, parent *argocd.Application) Layout {
+	l := Layout{Folder: path.Join(".", parent.Paths()[0]), OnlyValues: true, Parent: &v1alpha1.NamespacedReference{Namespace: parent.Namespace, Name: parent.Name}}
+	var files []string
+	for i, source := range app.Spec.AllSources() {
+		if !isChart(app, i) {
+			continue
+		}
+		l.charts = append(l.charts, source)
+		if file := known.ownFile(app, &source); slices.Contains(app.ValueFilesOf(&source), file) {
+			files = append(files, file)
+			l.widen(binding.FolderOf(file), holdargocd.ChildSource(app, parent))
+		}
+	}
+	for _, file := range files {
+		if binding.Contains(l.Folder, file) {
+			l.ValuesFiles = append(l.ValuesFiles, file)
+		} else {
+			l.outside = append(l.outside, file)
+		}
+	}
+	return l
+}
+
+// parentOf returns the other Application that applies app, or nil.
+func (known *Applications) parentOf(app *argocd.Application) *argocd.Application {
+	for i := range known.All {
+		if parent := &known.All[i]; parent.AsResource() != app.AsResource() && parent.StatusOf(app) != "" {
+			return parent
+		}
+	}
+	return nil
+}
+
+// hasChild reports whether an Application applies a child.
+func (known *Applications) hasChild(parent *argocd.Application) bool {
+	return parent.HasChildren() && slices.ContainsFunc(known.All, func(app argocd.Application) bool {
+		return parent.StatusOf(&app) != "" && holdargocd.ChildSource(&app, parent) != nil && known.WantsInlineValues(&app)
+	})
+}
+
+// withoutParent has the fields of a child's Applier that differ if it is held alone.
+type withoutParent struct {
+	source                 binding.Source
+	layout                 Layout
+	obstacle, holdObstacle *remedy.Problem
+}
+
+// asChild returns the applier of an Application as a child, if its edits belong in its manifest and can go there.
+func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
+	parent := known.parentOf(app)
+	if parent == nil || !known.WantsInlineValues(app) {
+		return a
+	}
+	verdict, isChild := a.AsChild(app, parent)
+	if !isChild {
+		a.Verdict = verdict
+		return a
+	}
+	a.Parent = reference(Application, parent.Namespace, parent.Name)
+	a.alone = &withoutParent{source: a.Source, layout: a.layout, obstacle: a.Obstacle}
+	if a.ParentDecides {
+		a.alone.holdObstacle = parentProblem(a, regexp.QuoteMeta(a.Name))
+	}
+	a.Source, a.layout, a.writesValues = *holdargocd.ChildSource(app, parent), known.ChildLayout(app, parent), true
+	a.Verdict = verdict
+	if len(a.Applied) == 0 {
+		a.Obstacle = notAppliedYet()
+	}
+	return a
+}
+
+// parentsFirst returns the places of the appliers in the order in which they are planned.
+func parentsFirst(appliers []Applier) (order []int) {
+	for _, isChild := range []bool{false, true} {
+		for i, a := range appliers {
+			if (a.alone != nil) == isChild {
+				order = append(order, i)
+			}
+		}
+	}
+	return order
+}
+
+// chooseParent lets a child go on alone if it is held alone already, or has no held parent. A watch needs none.
+func (p *planner) chooseParent(a *Adoption) {
+	applier := &a.applier
+	alone := applier.alone
+	if alone == nil || p.Watch {
+		return
+	}
+	old, hasTrigger := a.oldTrigger.(*v1alpha1.ArgoCDTrigger)
+	isHeldAlone := hasTrigger && old.Spec.ParentRef == nil
+	if !isHeldAlone && p.holds(applier.Parent) {
+		return
+	}
+	applier.Source, applier.layout, applier.Obstacle, applier.HoldObstacle = alone.source, alone.layout, alone.obstacle, alone.holdObstacle
+	if alone.obstacle == nil {
+		return
+	}
+	if isHeldAlone {
+		applier.Obstacle = remedy.Problemf("its values are in its own manifest, and its trigger has no spec.parentRef").
+			Mend("delete that trigger and its GitTarget, and run this again")
+		return
+	}
+	parent := applier.Parent
+	applier.Obstacle = remedy.Problemf("its values are in its own manifest, and no held parent applies that").
+		Mend("adopt "+parent.String()+" too",
+			"holdfast adopt -n "+status.ShellWord(parent.Namespace)+" application/"+status.ShellWord(parent.Name)+" application/"+applier.Name)
+}
+
+// holds reports whether an applier is held, or will be after this run.
+func (p *planner) holds(applier v1alpha1.ApplierReference) bool {
+	isPlanned := func(a *Adoption) bool { return a.applier.ApplierReference == applier && a.Outcome == Planned }
+	return slices.ContainsFunc(p.adoptions, isPlanned) || slices.ContainsFunc(p.Triggers, func(t v1alpha1.Trigger) bool {
+		return Applier{ApplierReference: applier}.namedBy(t) && status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld)
+	})
+}

@@ -1,0 +1,204 @@
+package adopt
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
+)
+
+// Name is an argument such as kustomization/web. That of an ApplicationSet stands for its Applications.
+type Name struct{ Kind, Name string }
+
+// Selection says which appliers to adopt: those with one of the names, or else those that the selector matches.
+type Selection struct {
+	Namespace string // "": all
+	Names     []Name
+	Selector  labels.Selector
+}
+
+// Find returns the selected appliers, by namespace and name. unseen says why a kind of applier could not be listed, or is "".
+func Find(ctx context.Context, c client.Client, s Selection) (selected []Applier, unseen string, _ error) {
+	flux, errFlux := kustomizations(ctx, c, s.Namespace)
+	argo, errArgo := applications(ctx, c, s.Namespace)
+	all := slices.Concat(flux, argo)
+	for _, err := range []error{errFlux, errArgo} {
+		if err != nil && (len(all) == 0 || !apierrors.IsForbidden(err)) { // a user of Flux may not read Applications
+			return nil, "", err
+		}
+		if err != nil {
+			unseen = err.Error()
+		}
+	}
+	slices.SortFunc(all, func(a, b Applier) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	BlameParents(all)
+	selected, err := s.choose(all)
+	return selected, unseen, err
+}
+
+func (s Selection) choose(all []Applier) ([]Applier, error) {
+	where := "in any namespace"
+	if s.Namespace != "" {
+		where = "in namespace " + s.Namespace + "; name another with -n, or add -A"
+	}
+	for _, name := range s.Names {
+		var namespaces []string
+		for _, a := range all {
+			if name.selects(a) {
+				namespaces = append(namespaces, a.Namespace)
+			}
+		}
+		switch namespaces = slices.Compact(namespaces); {
+		case len(namespaces) == 0 && name.Kind == ApplicationSet:
+			return nil, fmt.Errorf("no ApplicationSet %s has an Application %s", name.Name, where)
+		case len(namespaces) == 0:
+			return nil, fmt.Errorf("there is no %s %s %s", name.Kind, name.Name, where)
+		case len(namespaces) > 1:
+			return nil, fmt.Errorf("%s %s exists in %s; choose one with -n", name.Kind, name.Name, strings.Join(namespaces, " and "))
+		}
+	}
+	all = slices.DeleteFunc(all, func(a Applier) bool {
+		if len(s.Names) == 0 {
+			return !s.Selector.Matches(labels.Set(a.Labels))
+		}
+		return !slices.ContainsFunc(s.Names, func(name Name) bool { return name.selects(a) })
+	})
+	if len(all) == 0 {
+		return nil, fmt.Errorf("no Kustomization or Application is selected %s", where)
+	}
+	return all, nil
+}
+
+func (n Name) selects(a Applier) bool {
+	if n.Kind == ApplicationSet {
+		return a.Parent.Kind == n.Kind && a.Parent.Name == n.Name
+	}
+	return a.Kind == n.Kind && a.Name == n.Name
+}
+
+// list is List, for a kind that the cluster may lack.
+func list(ctx context.Context, c client.Client, into client.ObjectList, namespace string) error {
+	if err := c.List(ctx, into, client.InNamespace(namespace)); !meta.IsNoMatchError(err) {
+		return err
+	}
+	return nil
+}
+
+func kustomizations(ctx context.Context, c client.Client, namespace string) (all []Applier, _ error) {
+	var listed kustomizev1.KustomizationList
+	if err := list(ctx, c, &listed, namespace); err != nil {
+		return nil, fmt.Errorf("list Kustomizations: %w", err)
+	}
+	sources := map[client.ObjectKey]*sourcev1.GitRepository{}
+	for _, k := range listed.Items {
+		var source *sourcev1.GitRepository
+		copied, err := applierflux.ReadCopy(ctx, c, &k)
+		if name, isGit := holdflux.RepositoryOf(&k, copied); isGit {
+			if source = sources[name]; source == nil {
+				source = &sourcev1.GitRepository{}
+				if err = c.Get(ctx, name, source); err != nil {
+					source = nil
+				}
+				sources[name] = source
+			}
+		}
+		a := OfKustomization(&k, copied, source)
+		if client.IgnoreNotFound(err) != nil {
+			a.Obstacle = remedy.Problemf("its GitRepository cannot be read: %v", err)
+		}
+		a.Released, err = releasedKinds(ctx, c, &k)
+		if err != nil && a.Obstacle == nil {
+			a.Obstacle = remedy.Problemf("%v", err)
+		}
+		if k.DeletionTimestamp.IsZero() {
+			all = append(all, a)
+		}
+	}
+	return all, nil
+}
+
+func applications(ctx context.Context, c client.Client, namespace string) (all []Applier, _ error) {
+	var listed argocd.ApplicationList
+	err := list(ctx, c, &listed, "") // those of other namespaces may read the same values files
+	if apierrors.IsForbidden(err) && namespace != "" {
+		err = list(ctx, c, &listed, namespace)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("list Applications: %w", err)
+	}
+	readers := &Applications{All: listed.Items}
+	sets := map[v1alpha1.ApplierReference]*remedy.Problem{}
+	servers := map[string][]string{} // by namespace of Argo CD
+	for _, app := range listed.Items {
+		if namespace != "" && app.Namespace != namespace {
+			continue
+		}
+		a := OfApplication(&app, readers)
+		if _, known := servers[a.controllerNamespace]; !known {
+			found, err := serverAccounts(ctx, c, a.controllerNamespace)
+			if err != nil {
+				return nil, err
+			}
+			servers[a.controllerNamespace] = found
+		}
+		if found := servers[a.controllerNamespace]; len(found) > 0 {
+			a.servers = found
+		}
+		if a.Parent.Kind == ApplicationSet {
+			if _, known := sets[a.Parent]; !known {
+				sets[a.Parent] = rollingSync(ctx, c, a.Parent)
+			}
+			a.HoldObstacle = cmp.Or(a.HoldObstacle, sets[a.Parent])
+		}
+		if app.DeletionTimestamp.IsZero() {
+			all = append(all, a)
+		}
+	}
+	return all, nil
+}
+
+// serverAccounts returns the accounts of Argo CD's API server in a namespace, as namespace/name. Operators name them after
+// the instance. The list is empty if the user may not list Deployments there.
+func serverAccounts(ctx context.Context, c client.Client, namespace string) ([]string, error) {
+	var servers appsv1.DeploymentList
+	isServer := client.MatchingLabels{"app.kubernetes.io/part-of": "argocd", "app.kubernetes.io/component": "server"}
+	if err := c.List(ctx, &servers, client.InNamespace(namespace), isServer); err != nil && !apierrors.IsForbidden(err) {
+		return nil, fmt.Errorf("find the server of Argo CD in %s: %w", namespace, err)
+	}
+	var accounts []string
+	for _, server := range servers.Items {
+		if name := server.Spec.Template.Spec.ServiceAccountName; name != "" {
+			accounts = append(accounts, namespace+"/"+name)
+		}
+	}
+	return accounts, nil
+}
+
+// rollingSync returns a problem if an ApplicationSet may sync its Applications itself, or nil.
+func rollingSync(ctx context.Context, c client.Client, name v1alpha1.ApplierReference) *remedy.Problem {
+	var set unstructured.Unstructured
+	set.SetAPIVersion("argoproj.io/v1alpha1")
+	set.SetKind(ApplicationSet)
+	if err := c.Get(ctx, client.ObjectKey(name.NamespacedReference), &set); err != nil {
+		return remedy.Problemf("%s cannot be read: %v", name, err)
+	}
+	return ObstacleOfSet(name, set.Object)
+}

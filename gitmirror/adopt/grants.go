@@ -1,0 +1,112 @@
+package adopt
+
+import (
+	"cmp"
+	"slices"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// grants are the objects of RBAC that the user may read. The API server has no way to ask who has a right.
+type grants struct {
+	clusterRoles    []rbacv1.ClusterRole
+	clusterBindings []rbacv1.ClusterRoleBinding
+	roles           []rbacv1.Role
+	bindings        map[string][]rbacv1.RoleBinding // by namespace; it lacks those in which the user may not list them
+}
+
+// editingRoles are the standard ClusterRoles that may edit a namespace and read its Secrets. They count by their names, because a
+// team's administrator may not read ClusterRoles.
+var editingRoles = []string{"edit", "admin", "cluster-admin"}
+
+var (
+	saving        = remedy.Right{Verb: "create", Scope: remedy.Scope{Group: v1alpha1.GroupVersion.Group, Resource: "commitrequests"}}
+	readingTarget = remedy.Right{Verb: "get", Scope: remedy.Scope{Group: v1alpha1.GroupVersion.Group, Resource: "gittargets"}}
+)
+
+// editorsOf returns the subjects that may save edits in one of the namespaces. It leaves out cluster-wide roles that may read each
+// GitTarget already.
+func (g grants) editorsOf(namespaces []string) []rbacv1.Subject {
+	var all []rbacv1.Subject
+	for _, namespace := range namespaces {
+		all = append(all, g.boundIn(namespace, saving)...)
+	}
+	for _, binding := range g.clusterBindings {
+		rules := remedy.RulesOf(binding.RoleRef, "", nil, g.clusterRoles)
+		if allowsAny(rules, saving) && !allowsAny(rules, readingTarget) {
+			all = append(all, binding.Subjects...)
+		}
+	}
+	return sortedSubjects(all)
+}
+
+// readersOf returns the subjects that a RoleBinding of its namespace lets read a Secret, or mount it in a pod.
+func (g grants) readersOf(secret v1alpha1.NamespacedReference) []rbacv1.Subject {
+	secrets := remedy.Scope{Resource: "secrets"}
+	return sortedSubjects(g.boundIn(secret.Namespace,
+		remedy.Right{Verb: "get", Scope: secrets, Name: secret.Name},
+		remedy.Right{Verb: "list", Scope: secrets, Name: secret.Name},
+		remedy.Right{Verb: "watch", Scope: secrets, Name: secret.Name},
+		remedy.Right{Verb: "create", Scope: remedy.Scope{Resource: "pods"}},
+	))
+}
+
+// boundIn returns the subjects that a RoleBinding of the namespace gives one of the rights. Each of editingRoles must have them.
+func (g grants) boundIn(namespace string, rights ...remedy.Right) []rbacv1.Subject {
+	var all []rbacv1.Subject
+	for _, binding := range g.bindings[namespace] {
+		role := binding.RoleRef
+		isStandard := role.Kind == "ClusterRole" && slices.Contains(editingRoles, role.Name)
+		if !isStandard && !allowsAny(remedy.RulesOf(role, namespace, g.roles, g.clusterRoles), rights...) {
+			continue
+		}
+		for _, subject := range binding.Subjects {
+			if subject.Kind == rbacv1.ServiceAccountKind { // in another RoleBinding, no namespace would mean another account
+				subject.Namespace = cmp.Or(subject.Namespace, namespace)
+			}
+			all = append(all, subject)
+		}
+	}
+	return all
+}
+
+// allowsAny reports whether the rules give at least one of the rights.
+func allowsAny(rules []rbacv1.PolicyRule, rights ...remedy.Right) bool {
+	covers := func(list []string, value string) bool {
+		return slices.Contains(list, value) || slices.Contains(list, "*")
+	}
+	for _, rule := range rules {
+		for _, right := range rights {
+			named := len(rule.ResourceNames) == 0 || slices.Contains(rule.ResourceNames, right.Name)
+			if named && covers(rule.Verbs, right.Verb) && covers(rule.APIGroups, right.Group) && covers(rule.Resources, right.Resource) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// sortedSubjects sorts subjects, and removes those that repeat.
+func sortedSubjects(all []rbacv1.Subject) []rbacv1.Subject {
+	slices.SortFunc(all, func(a, b rbacv1.Subject) int { return cmp.Compare(subjectName(a), subjectName(b)) })
+	return slices.Compact(all)
+}
+
+// subjectName returns a subject as "User alice" or "ServiceAccount shop/deployer".
+func subjectName(s rbacv1.Subject) string {
+	if s.Kind == rbacv1.ServiceAccountKind {
+		return s.Kind + " " + s.Namespace + "/" + s.Name
+	}
+	return s.Kind + " " + s.Name
+}
+
+func subjectNames(all []rbacv1.Subject) []string {
+	var names []string
+	for _, s := range all {
+		names = append(names, subjectName(s))
+	}
+	return names
+}

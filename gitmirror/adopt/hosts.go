@@ -1,0 +1,43 @@
+package adopt
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// HostAsker returns what the Git host says about the branch of each GitTarget.
+type HostAsker func(context.Context, client.Client, []v1alpha1.GitTarget) []remedy.BranchAnswer
+
+// AskHosts adds a warning to each held adoption whose edits could not reach the branch. It says nothing if it cannot find that out.
+func (r Adopter) AskHosts(ctx context.Context, all []*Adoption, ask HostAsker) {
+	if r.DryRun || r.Export {
+		return
+	}
+	var asked []*Adoption
+	var targets []v1alpha1.GitTarget
+	for _, a := range all {
+		var target v1alpha1.GitTarget
+		name := client.ObjectKey{Namespace: a.Namespace, Name: cmp.Or(a.existing, a.Name)}
+		if a.Outcome != Held || r.Client.Get(ctx, name, &target) != nil {
+			continue
+		}
+		if r.PullRequests && target.Spec.PullRequest == nil {
+			a.Warnings = append(a.Warnings, "the cluster has dropped spec.pullRequest, so edits are pushed without a review; upgrade the chart, and run this again")
+			continue
+		}
+		asked = append(asked, a)
+		targets = append(targets, target)
+	}
+	for i, answer := range ask(ctx, r.Client, targets) {
+		if problem := answer.Problem(); problem != nil {
+			parts := append([]string{problem.Message + "; " + problem.Remedy}, problem.Lines...)
+			asked[i].Warnings = append(asked[i].Warnings, strings.Join(parts, ": "))
+		}
+	}
+}

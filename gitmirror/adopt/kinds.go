@@ -1,0 +1,159 @@
+package adopt
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// Mirrored is a resource in one namespace whose edits become commits.
+type Mirrored struct {
+	remedy.Scope
+	kind     schema.GroupVersionKind
+	optional bool // it is only mirrored as an everyday kind or for a HelmRelease, so a missing right leaves it out
+}
+
+// everyday are the resources that people create with kubectl. Claims and Jobs are not among them: Git should neither prune the
+// first nor repeat the second.
+var everyday = []string{
+	"configmaps", "serviceaccounts", "services", "daemonsets.apps", "deployments.apps", "statefulsets.apps",
+	"horizontalpodautoscalers.autoscaling", "cronjobs.batch", "ingresses.networking.k8s.io", "networkpolicies.networking.k8s.io",
+	"poddisruptionbudgets.policy",
+}
+
+// isPlatform reports whether a namespace has the programs of Kubernetes, of an applier or of Holdfast.
+func isPlatform(namespace string) bool {
+	return strings.HasPrefix(namespace, "kube-") || strings.HasPrefix(namespace, "openshift-") ||
+		slices.Contains([]string{"flux-system", "argocd", "holdfast-system"}, namespace)
+}
+
+// steering are the kinds that say what is applied. The holder writes to some of them, and that must not reach Git.
+var steering = []schema.GroupKind{
+	{Group: "kustomize.toolkit.fluxcd.io", Kind: Kustomization},
+	{Group: "source.toolkit.fluxcd.io", Kind: "GitRepository"},
+	{Group: "source.extensions.fluxcd.io", Kind: "ArtifactGenerator"},
+	{Group: "argoproj.io", Kind: Application},
+	{Group: "argoproj.io", Kind: ApplicationSet},
+}
+
+// chooseKinds returns what to mirror for an applier, and names the resources that are left out, each with its reason.
+func chooseKinds(applied []AppliedKind, mapper meta.RESTMapper, o Options) (mirrored []Mirrored, leftOut []string) {
+	consider := func(m Mirrored) {
+		if why := leaveOut(m, o); why != "" {
+			leftOut = append(leftOut, m.GroupResource()+" ("+why+")")
+		} else if !hasScope(mirrored, m.Scope) {
+			mirrored = append(mirrored, m)
+		}
+	}
+	for _, k := range applied {
+		mapping, err := mapper.RESTMapping(k.GroupKind)
+		if err != nil {
+			leftOut = append(leftOut, k.String()+" (the cluster does not serve it)")
+			continue
+		}
+		consider(mirroredIn(k.Namespace, mapping))
+	}
+	for _, namespace := range namespacesOf(mirrored) {
+		for _, resource := range o.Include {
+			if mapping, err := mappingOf(mapper, resource); err == nil { // Plan has refused the others
+				consider(mirroredIn(namespace, mapping))
+			}
+		}
+		for _, resource := range everyday {
+			if mapping, err := mappingOf(mapper, resource); err == nil && !isPlatform(namespace) {
+				m := mirroredIn(namespace, mapping)
+				m.optional = true
+				consider(m)
+			}
+		}
+	}
+	slices.SortFunc(mirrored, func(a, b Mirrored) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Resource, b.Resource))
+	})
+	slices.Sort(leftOut)
+	return mirrored, slices.Compact(leftOut)
+}
+
+// mappingOf returns the mapping of a resource such as deployments.apps.
+func mappingOf(mapper meta.RESTMapper, resource string) (*meta.RESTMapping, error) {
+	kind, err := mapper.KindFor(schema.ParseGroupResource(resource).WithVersion(""))
+	if err != nil {
+		return nil, err
+	}
+	return mapper.RESTMapping(kind.GroupKind())
+}
+
+func mirroredIn(namespace string, mapping *meta.RESTMapping) Mirrored {
+	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		namespace = ""
+	}
+	return Mirrored{
+		Scope: remedy.Scope{Namespace: namespace, Group: mapping.Resource.Group, Resource: mapping.Resource.Resource},
+		kind:  mapping.GroupVersionKind,
+	}
+}
+
+func hasScope(all []Mirrored, s remedy.Scope) bool {
+	return slices.ContainsFunc(all, func(m Mirrored) bool { return m.Scope == s })
+}
+
+// namespacesOf returns the namespaces of the resources, each once.
+func namespacesOf(mirrored []Mirrored) []string {
+	var all []string
+	for _, m := range mirrored {
+		if m.Namespace != "" && !slices.Contains(all, m.Namespace) {
+			all = append(all, m.Namespace)
+		}
+	}
+	return all
+}
+
+// makeOptional marks the resources that are mirrored only for HelmReleases. A chart may have kinds that gitmirror may not read.
+func (a *Adoption) makeOptional(mapper meta.RESTMapper, o Options) {
+	own, _ := chooseKinds(a.applier.Applied, mapper, o)
+	for i, m := range a.Mirrored {
+		a.Mirrored[i].optional = !slices.ContainsFunc(own, func(needed Mirrored) bool { return needed.Scope == m.Scope && !needed.optional })
+	}
+}
+
+// dropOptional leaves out those of the scopes that are only mirrored as everyday kinds, and notes why.
+func (a *Adoption) dropOptional(scopes []remedy.Scope, why string) {
+	var kept []Mirrored
+	for _, m := range a.Mirrored {
+		if m.optional && slices.Contains(scopes, m.Scope) {
+			a.LeftOut = append(a.LeftOut, m.String()+" ("+why+")")
+		} else {
+			kept = append(kept, m)
+		}
+	}
+	a.Mirrored = kept
+}
+
+// Steers reports whether the objects of a kind say what is applied. They are never mirrored.
+func Steers(kind schema.GroupKind) bool {
+	return slices.Contains(steering, kind) || kind.Group == v1alpha1.GroupVersion.Group
+}
+
+// leaveOut returns why a resource is not mirrored, or "".
+func leaveOut(m Mirrored, o Options) string {
+	switch kind := m.kind.GroupKind(); {
+	case kind == schema.GroupKind{Kind: "Secret"}:
+		return "never"
+	case Steers(kind):
+		return "they steer what is applied"
+	case slices.Contains(o.Except, m.GroupResource()), slices.Contains(o.Except, m.Resource):
+		return "--except"
+	case kind.Group == rbacv1.GroupName && !o.RBAC && !slices.Contains(o.Include, m.GroupResource()):
+		return "only with --rbac"
+	case m.Namespace == "" && !o.ClusterScoped:
+		return "only with --cluster-scoped"
+	}
+	return ""
+}

@@ -1,0 +1,53 @@
+package adopt
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// missingLoan is an entry that spec.allowedGitTargets of the KubeProvider lacks, and the problem of the adoption that needs it.
+type missingLoan struct {
+	v1alpha1.AllowedGitTarget
+	problem *remedy.Problem
+}
+
+// checkLoan returns a problem if the GitTarget of an adoption may not mirror all its namespaces, or nil. mendLoans adds the remedy.
+func (p *planner) checkLoan(a *Adoption) *remedy.Problem {
+	if p.KubeProvider.Spec.AllowCrossNamespace.Sources {
+		return nil
+	}
+	target := v1alpha1.NamespacedReference{Namespace: a.Namespace, Name: a.Name}
+	var closed []string
+	for _, m := range a.Mirrored {
+		from := cmp.Or(m.Namespace, everywhere)
+		if from != a.Namespace && !binding.Lends(p.KubeProvider, target, from) && !slices.Contains(closed, from) {
+			closed = append(closed, from)
+		}
+	}
+	if len(closed) == 0 {
+		return nil
+	}
+	problem := remedy.Problemf("a GitTarget in %s may not mirror objects of other namespaces", a.Namespace)
+	p.loans = append(p.loans, missingLoan{v1alpha1.AllowedGitTarget{Namespace: a.Namespace, Name: a.Name, SourceNamespaces: closed}, problem})
+	return problem
+}
+
+// mendLoans gives all missing loans one remedy, because it replaces the whole list. It does not offer
+// allowCrossNamespace.sources, which would open each namespace to each team.
+func (p *planner) mendLoans() {
+	if len(p.loans) == 0 {
+		return
+	}
+	all := slices.Clone(p.KubeProvider.Spec.AllowedGitTargets)
+	for _, loan := range p.loans {
+		all = append(all, loan.AllowedGitTarget)
+	}
+	command := remedy.Lend(p.KubeProvider, all)
+	for _, loan := range p.loans {
+		loan.problem.Mend("an administrator lends it these namespaces", command)
+	}
+}

@@ -1,0 +1,119 @@
+package adopt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// The label on the objects that this package creates. It changes no others.
+const (
+	managedBy = "app.kubernetes.io/managed-by"
+	manager   = "holdfast-adopt"
+)
+
+// everywhere is the sourceNamespace of a WatchRule for cluster-scoped objects.
+const everywhere = "*"
+
+// pushDelay lets pushes that follow each other closely share one apply.
+const pushDelay = time.Second
+
+// deadline outlasts a restart or an upgrade of gitmirror, so that it still asks for the pushes of that time.
+const deadline = 2 * time.Minute
+
+// historyLimit is as many runs as a Kustomization keeps in its own status.
+const historyLimit = 5
+
+func marked(namespace, name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{managedBy: manager}}
+}
+
+func adopted(o metav1.Object) bool { return o.GetLabels()[managedBy] == manager }
+
+func (a *Adoption) triggerRef() v1alpha1.ApplyTriggerReference {
+	return v1alpha1.ApplyTriggerReference{Kind: v1alpha1.KindOf(a.trigger()), Name: a.Name}
+}
+
+func (a *Adoption) trigger() v1alpha1.Trigger {
+	common := v1alpha1.TriggerSpec{
+		DriftCorrection: v1alpha1.DriftCorrectionEnabled, PushDelay: &metav1.Duration{Duration: pushDelay},
+		OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields,
+		HistoryLimit: historyLimit, Deadline: &metav1.Duration{Duration: deadline},
+	}
+	ref := a.applier.NamespacedReference
+	var selfManaged v1alpha1.SelfManaged
+	if a.SelfManaged != "" {
+		selfManaged = v1alpha1.SelfManagedAllow
+	}
+	if a.applier.Kind == Application {
+		return &v1alpha1.ArgoCDTrigger{ObjectMeta: marked(a.Namespace, a.Name),
+			Spec: v1alpha1.ArgoCDTriggerSpec{
+				TriggerSpec: common, ApplicationRef: ref, ParentRef: a.Parent, AutomatedSync: v1alpha1.AutomatedSyncTurnOff, SelfManaged: selfManaged,
+			}}
+	}
+	return &v1alpha1.FluxTrigger{ObjectMeta: marked(a.Namespace, a.Name),
+		Spec: v1alpha1.FluxTriggerSpec{TriggerSpec: common, KustomizationRef: ref, OnPush: v1alpha1.OnPushRunIfTouched, OnSuspend: v1alpha1.OnSuspendPause, SelfManaged: selfManaged}}
+}
+
+func (a *Adoption) target(o Options) *v1alpha1.GitTarget {
+	editors := slices.Concat(o.Editors, a.applier.servers)
+	slices.Sort(editors)
+	target := &v1alpha1.GitTarget{ObjectMeta: marked(a.Namespace, a.Name), Spec: v1alpha1.GitTargetSpec{
+		GitProviderRef: v1alpha1.LocalReference{Name: a.provider.Name}, Branch: a.Branch, Path: a.Folder, PullRequest: a.PullRequest.DeepCopy(),
+		ApplyTriggerRef: new(a.triggerRef()), Editors: &v1alpha1.Editors{ServiceAccounts: slices.Compact(editors)},
+		AllowedCommitRequests: a.admitSaves(nil), ExistingChanges: o.ExistingChanges,
+		Helm: v1alpha1.GitTargetHelm{WriteValues: a.applier.writesValues, AllowNearSideEffects: a.applier.writesValues},
+	}}
+	if a.Watch {
+		target.Spec.Mode = v1alpha1.GitTargetWatch
+		target.Spec.ApplierRef = &v1alpha1.WatchedApplier{Kind: a.applier.Kind, NamespacedReference: a.applier.NamespacedReference, ParentRef: a.Parent}
+		target.Spec.ApplyTriggerRef = nil
+		target.Spec.Suspend = true // the mode Watch ignores it; after a rollback to a release without that mode, it prevents pushes
+	}
+	if a.beganAsWatch {
+		target.Annotations = map[string]string{beganAsWatchAnnotation: "true"}
+	}
+	return target
+}
+
+func (a *Adoption) gate() *v1alpha1.GitOpsSource {
+	return &v1alpha1.GitOpsSource{ObjectMeta: marked(a.Namespace, a.Name), Spec: v1alpha1.GitOpsSourceSpec{ApplyTriggerRef: new(a.triggerRef())}}
+}
+
+// RuleName returns the name of the WatchRule by which a GitTarget of this package mirrors a namespace, or cluster-scoped objects.
+func RuleName(target, namespace string) string {
+	return target + "." + cmp.Or(namespace, "cluster-scoped")
+}
+
+// rules returns one WatchRule for each namespace.
+func (a *Adoption) rules() (all []*v1alpha1.WatchRule) {
+	for i, m := range a.Mirrored {
+		if i == 0 || m.Namespace != a.Mirrored[i-1].Namespace {
+			all = append(all, &v1alpha1.WatchRule{
+				ObjectMeta: marked(a.Namespace, RuleName(a.Name, m.Namespace)),
+				Spec:       v1alpha1.WatchRuleSpec{GitTargetRef: v1alpha1.LocalReference{Name: a.Name}, SourceNamespace: cmp.Or(m.Namespace, everywhere)},
+			})
+		}
+		rule := all[len(all)-1]
+		rule.Spec.Rules = with(rule.Spec.Rules, m.Scope)
+	}
+	return all
+}
+
+// with returns rules that name the resource of s too.
+func with(rules []v1alpha1.ResourceRule, s remedy.Scope) []v1alpha1.ResourceRule {
+	switch i := slices.IndexFunc(rules, func(r v1alpha1.ResourceRule) bool { return slices.Equal(r.APIGroups, []string{s.Group}) }); {
+	case binding.NamesResource(rules, s.Group, s.Resource):
+	case i < 0:
+		rules = append(rules, v1alpha1.ResourceRule{APIGroups: []string{s.Group}, Resources: []string{s.Resource}})
+	default:
+		rules[i].Resources = append(rules[i].Resources, s.Resource)
+	}
+	return rules
+}

@@ -1,0 +1,366 @@
+package adopt
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// Options are the choices of the user.
+type Options struct {
+	Into          string   // namespace of the new objects; "": that of each applier
+	Branch        string   // what HEAD names, if no GitProvider can tell
+	Editors       []string // service accounts whose writes are edits
+	Except        []string // resources not to mirror
+	Include       []string // further resources to mirror
+	RBAC          bool     // mirror the kinds of RBAC
+	ClusterScoped bool     // mirror cluster-scoped kinds
+	Gate          bool     // add a GitOpsSource
+	Export        bool     // the objects are for Git
+	DryRun        bool     // nothing is created, so no credential is needed
+	Named         bool     // the user has named each applier
+	Watch         bool     // hold and push nothing
+	SelfManaged   bool     // also take appliers that manage Holdfast, Flux or Argo CD
+	Credential    Credential
+
+	ExistingChanges v1alpha1.ExistingChanges // "": the user has not chosen
+
+	PullRequests      bool     // edits become pull requests
+	Labels, Reviewers []string // of these requests
+
+	BranchPrefix, TitleTemplate, ClusterName string // as in v1alpha1.GitTargetPullRequest; "" changes nothing
+}
+
+// Cluster is what exists of Holdfast.
+type Cluster struct {
+	Mapper meta.RESTMapper
+
+	// KubeProvider is the default one. It is nil if it does not exist, or if the user may not read it.
+	KubeProvider      *v1alpha1.KubeProvider
+	LacksKubeProvider bool
+
+	// NamespaceLabels is empty unless the KubeProvider has spec.accessFrom and the user may list namespaces.
+	NamespaceLabels map[string]map[string]string
+
+	Providers []v1alpha1.GitProvider
+	Targets   []v1alpha1.GitTarget
+	Rules     []v1alpha1.WatchRule
+	Triggers  []v1alpha1.Trigger
+	Gates     []v1alpha1.GitOpsSource // empty unless the command exports
+}
+
+// Outcome says how far an adoption has got.
+type Outcome string
+
+// Values of Outcome.
+const (
+	Planned Outcome = "Planned" // nothing is known that prevents the hold
+	Held    Outcome = "Held"
+	Watched Outcome = "Watched"
+	Skipped Outcome = "Skipped" // the applier cannot be held as it is
+	Failed  Outcome = "Failed"  // the applier can be held, once the install or the credential allows it
+)
+
+// Adoption is what becomes of one applier.
+type Adoption struct {
+	Applier string          `json:"applier"`
+	Outcome Outcome         `json:"outcome"`
+	Problem *remedy.Problem `json:"problem,omitempty"`
+
+	// Namespace and Name are those of the trigger and the GitTarget.
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name,omitempty"`
+
+	Repository string     `json:"repository,omitempty"`
+	Branch     string     `json:"branch,omitempty"`
+	Folder     string     `json:"folder,omitempty"`
+	Mirrored   []Mirrored `json:"mirrored,omitempty"`
+	LeftOut    []string   `json:"leftOut,omitempty"`
+	NewFiles   []string   `json:"newFiles,omitempty"` // the live objects that get a file
+	Changed    []Changed  `json:"changed,omitempty"`  // before the hold
+
+	// Watch is true if the GitTarget only watches. HoldProblem then says what would prevent a hold.
+	Watch       bool            `json:"watch,omitempty"`
+	HoldProblem *remedy.Problem `json:"holdProblem,omitempty"`
+
+	// SelfManaged names the part of Holdfast, Flux or Argo CD that the applier manages, if the user has allowed its hold.
+	SelfManaged string `json:"selfManaged,omitempty"`
+
+	// EndsSuspension reports whether the hold takes the place of a user's suspension.
+	EndsSuspension bool `json:"endsSuspension,omitempty"`
+
+	// WritesValues reports whether the applier has HelmReleases whose values a new GitTarget will write, or ValuesFiles that get edits.
+	WritesValues bool `json:"writesValues,omitempty"`
+
+	// ValuesFiles are the own files of an Application's charts.
+	ValuesFiles []string `json:"valuesFiles,omitempty"`
+
+	// Parent is the Application that applies the manifest of this one, if edits become inline values there.
+	Parent *v1alpha1.NamespacedReference `json:"parent,omitempty"`
+
+	// SyncsChildren reports whether the applier is held as such a parent.
+	SyncsChildren bool `json:"syncsChildren,omitempty"`
+
+	// PullRequest is spec.pullRequest of the GitTarget. It is nil if edits are pushed to the branch.
+	PullRequest *v1alpha1.GitTargetPullRequest `json:"pullRequest,omitempty"`
+
+	// SharedWith names the other appliers that the repository declares for the folder. They would apply each edit too.
+	SharedWith []string `json:"sharedWith,omitempty"`
+
+	// ReusedProvider names the GitProvider that pushes instead of the credential that the user has given.
+	ReusedProvider string `json:"reusedProvider,omitempty"`
+
+	// Secret is nil if the GitProvider exists already, or needs no credential.
+	Secret *Secret `json:"secret,omitempty"`
+
+	// Editors of the mirrored namespaces get the right to read the GitTarget and the trigger.
+	Editors []string `json:"editors,omitempty"`
+
+	// Warnings say what is left undone, although it does not prevent the hold.
+	Warnings []string `json:"warnings,omitempty"`
+
+	applier      Applier
+	provider     *provider
+	editors      *rbacv1.RoleBinding    // nil if the editors are not known
+	existing     string                 // the name of its GitTarget, if it had one before this run
+	oldGate      *v1alpha1.GitOpsSource // the gate of its name; nil if it has none
+	oldTrigger   v1alpha1.Trigger       // nil if it had none before this run
+	watchers     []v1alpha1.GitTarget   // of this package, which a hold replaces
+	beganAsWatch bool                   // its hold replaces a watch, or did so in an earlier run
+
+	baseHosts    []string            // that its remote bases need, and that are not listed
+	dependencies map[string][]string // the repositories of each chart in Git that was read, by its path
+}
+
+func (a *Adoption) end(outcome Outcome, p *remedy.Problem) { a.Outcome, a.Problem = outcome, p }
+
+// planner remembers what the appliers of one run share.
+type planner struct {
+	Cluster
+	Options
+	adoptions []*Adoption
+	providers []*provider
+	loans     []missingLoan
+	places    map[string]int // GitTargets, existing or planned, by repository
+}
+
+// Plan decides what becomes of each applier. It returns an error if a credential would reach more than the user can have meant,
+// or if the cluster lacks a resource that the user has named.
+func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
+	for _, resource := range o.Include {
+		if _, err := mappingOf(c.Mapper, resource); err != nil {
+			return nil, fmt.Errorf("--include %s: %w", resource, err)
+		}
+	}
+	p := &planner{Cluster: c, Options: o, places: c.targetsPerRepository()}
+	all := make([]*Adoption, len(appliers))
+	for _, i := range parentsFirst(appliers) {
+		a := &Adoption{Applier: appliers[i].String(), Outcome: Planned, applier: appliers[i]}
+		p.plan(a)
+		p.planPullRequests(a)
+		all[i], p.adoptions = a, append(p.adoptions, a)
+	}
+	p.mendLoans()
+	return all, p.checkReach()
+}
+
+func (p *planner) plan(a *Adoption) {
+	applier := a.applier
+	a.Namespace, a.Name = cmp.Or(p.Into, applier.Namespace), applier.Name
+	i := slices.IndexFunc(p.Triggers, func(t v1alpha1.Trigger) bool {
+		return applier.namedBy(t) && (t.GetNamespace() == a.Namespace || !p.barsTrigger(t) && !p.isStray(t))
+	})
+	if i >= 0 {
+		t := p.Triggers[i]
+		a.oldTrigger = t
+		elsewhere := t.GetNamespace() != a.Namespace
+		held := status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld)
+		a.Namespace, a.Name = t.GetNamespace(), t.GetName()
+		switch {
+		case p.Watch && held && !p.Export:
+			a.Outcome = Held
+			return
+		case p.Watch:
+			a.end(Skipped, remedy.Problemf("it has the %s %s/%s, and --watch ends no hold", v1alpha1.KindOf(t), a.Namespace, a.Name))
+			return
+		case adopted(t) && elsewhere && !held && len(p.Credential.Data) > 0: // a team can put this command's mark on its own trigger
+			a.end(Failed, remedy.Problemf("it has the trigger %[1]s/%[2]s, and each editor of %[1]s could read the credential there", a.Namespace, a.Name).
+				Mend("delete that trigger. If that team may have the credential, use --into "+a.Namespace))
+			return
+		case adopted(t), p.Export && a.Name == applier.Name: // a second export must have what the first one had
+		case held && !p.Export:
+			a.Outcome = Held
+			return
+		default:
+			a.end(Skipped, remedy.Problemf("it has the %s %s/%s, which this command did not create", v1alpha1.KindOf(t), a.Namespace, a.Name).
+				Mend("use that trigger, or delete it and run this again"))
+			return
+		}
+	}
+	for i, g := range p.Gates {
+		if g.Name == a.Name && g.Gates(a.trigger()) {
+			a.oldGate = &p.Gates[i]
+		}
+	}
+	p.chooseParent(a)
+	applier, a.SyncsChildren = a.applier, applier.hasChild && !p.Watch
+	a.Repository, _ = repourl.Key(applier.Source.URL)
+	a.Branch, a.Folder = applier.Source.Branch, applier.layout.Folder
+	if a.Branch == binding.Head {
+		a.Branch = cmp.Or(p.Branch, a.Branch)
+	}
+	if p.SelfManaged || allowsSelfManaged(a.oldTrigger) {
+		a.SelfManaged = applier.Manages
+	}
+	p.planWatch(a)
+	problem := p.obstacle(a)
+	if problem == nil {
+		a.Mirrored, a.LeftOut = chooseKinds(slices.Concat(applier.Applied, applier.Released), p.Mapper, p.Options)
+		a.makeOptional(p.Mapper, p.Options)
+		a.WritesValues = len(applier.Released) > 0 && i < 0
+		p.planValues(a)
+		problem = cmp.Or(a.nothingMirrored(), p.collision(a))
+	}
+	if problem == nil {
+		problem = p.takePlace(a)
+	}
+	if problem != nil {
+		a.end(Skipped, problem)
+		for _, t := range a.watchers {
+			a.Warnings = append(a.Warnings, "it stays watched; to end that, run: holdfast release --watched "+t.Namespace+"/"+t.Name)
+		}
+		return
+	}
+	a.EndsSuspension = applier.Suspended && !p.Watch
+	if problem := p.chooseProvider(a); problem != nil {
+		a.end(Failed, problem)
+		return
+	}
+	p.lacks(a, p.missingGrant(a))
+}
+
+// lacks notes what the install lacks for an adoption. An export goes on, because Git may bring the grant too.
+func (o Options) lacks(a *Adoption, problem *remedy.Problem) {
+	if problem == nil {
+		return
+	}
+	if a.Problem = problem; !o.Export {
+		a.Outcome = Failed
+	}
+}
+
+// collision returns which object is in the way of an adoption, or nil.
+func (p *planner) collision(a *Adoption) *remedy.Problem {
+	taken := func(what string) *remedy.Problem {
+		return remedy.Problemf("the name %s/%s is taken by %s", a.Namespace, a.Name, what).Mend("choose another namespace with --into")
+	}
+	for _, other := range p.adoptions {
+		if other.Outcome == Planned && other.Namespace == a.Namespace && other.Name == a.Name {
+			return taken("the objects for " + other.Applier)
+		}
+	}
+	for _, t := range p.Triggers {
+		if t.GetNamespace() == a.Namespace && t.GetName() == a.Name && !a.applier.namedBy(t) {
+			return taken("the trigger of " + t.Applier().String() + " in the cluster " + t.Common().Cluster())
+		}
+	}
+	for _, t := range p.Targets {
+		own, writesFolder := t.Namespace == a.Namespace && t.Name == a.Name, p.writesFolder(t, a)
+		switch ref := t.Spec.ApplyTriggerRef; {
+		case t.Watches() && !own: // it writes nothing
+		case own && a.applier.watchedBy(&t):
+			if problem := p.watcherInTheWay(t, a); problem != nil {
+				return problem
+			}
+		case own && p.Watch && adopted(&t) && !t.Watches():
+			return deleteTarget(t, "its GitTarget writes to Git, and --watch does not stop that")
+		case own && !p.Watch && writesFolder && ref != nil && *ref == a.triggerRef():
+		case own && adopted(&t):
+			return deleteTarget(t, "its GitTarget has another repository, branch, folder or trigger")
+		case own:
+			return taken("another GitTarget")
+		case writesFolder && p.mirrorsAny(t, a.Mirrored) && !p.writesOtherValues(t, a):
+			return p.mirroredBy(t, a)
+		}
+	}
+	return nil
+}
+
+// deleteTarget returns a problem that the deletion of a GitTarget mends.
+func deleteTarget(t v1alpha1.GitTarget, message string) *remedy.Problem {
+	return remedy.Problemf("%s", message).
+		Mend("delete the GitTarget, and run this again", "kubectl -n "+t.Namespace+" delete gittarget.holdfast.dev "+t.Name)
+}
+
+// mirroredBy returns the problem that another GitTarget mirrors the objects. If its trigger is gone, as after a release, the remedy
+// keeps the name of that trigger, because a gate may name it too.
+func (c Cluster) mirroredBy(t v1alpha1.GitTarget, a *Adoption) *remedy.Problem {
+	problem := remedy.Problemf("GitTarget %s/%s mirrors its objects to its folder already", t.Namespace, t.Name).
+		Mend("delete that GitTarget, or give it a trigger yourself")
+	trigger, ref := a.trigger(), t.Spec.ApplyTriggerRef
+	isNamed := func(other v1alpha1.Trigger) bool { return binding.Names(&t, other) }
+	if ref == nil || ref.Kind != v1alpha1.KindOf(trigger) || slices.ContainsFunc(c.Triggers, isNamed) {
+		return problem
+	}
+	trigger.SetNamespace(t.Namespace)
+	trigger.SetName(ref.Name)
+	if command, err := commandFor(trigger); err == nil {
+		problem.Mend("create the trigger that it names", command)
+	}
+	return problem
+}
+
+func (c Cluster) writesFolder(t v1alpha1.GitTarget, a *Adoption) bool {
+	provider := c.providerOf(t)
+	return t.Spec.Path == a.Folder && (t.Spec.Branch == a.Branch || a.Branch == binding.Head) &&
+		(provider == nil || repourl.Same(provider.Spec.URL, a.applier.Source.URL))
+}
+
+func (c Cluster) providerOf(t v1alpha1.GitTarget) *v1alpha1.GitProvider {
+	for i, p := range c.Providers {
+		if p.Namespace == t.Namespace && p.Name == t.Spec.GitProviderRef.Name {
+			return &c.Providers[i]
+		}
+	}
+	return nil
+}
+
+// mirrorsAny reports whether a GitTarget mirrors one of the resources in this cluster.
+func (c Cluster) mirrorsAny(t v1alpha1.GitTarget, resources []Mirrored) bool {
+	if cmp.Or(t.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider) != v1alpha1.DefaultKubeProvider {
+		return false
+	}
+	return slices.ContainsFunc(c.Rules, func(rule v1alpha1.WatchRule) bool {
+		if c.barsRule(rule) {
+			return false
+		}
+		return rule.Namespace == t.Namespace && rule.Spec.GitTargetRef.Name == t.Name && slices.ContainsFunc(resources, func(m Mirrored) bool {
+			return binding.Covers(&rule, m.Namespace) && binding.NamesResource(rule.Spec.Rules, m.Group, m.Resource)
+		})
+	})
+}
+
+// missingGrant returns what the KubeProvider must allow for an adoption, or nil.
+func (p *planner) missingGrant(a *Adoption) *remedy.Problem {
+	if p.LacksKubeProvider {
+		return remedy.NoKubeProvider(remedy.Release{})
+	}
+	if p.KubeProvider == nil {
+		return nil // the holder and gitmirror will say it
+	}
+	if a.Namespace != a.applier.Namespace && !p.KubeProvider.Spec.AllowCrossNamespace.Appliers {
+		return remedy.Problemf("a trigger in %s may not hold an applier in %s", a.Namespace, a.applier.Namespace).
+			Mend("leave out --into, so that the trigger and the credential stay in "+a.applier.Namespace+
+				". Or an administrator lets each namespace that may use Holdfast hold the appliers of all others", remedy.AllowOtherAppliers(p.KubeProvider))
+	}
+	return p.checkLoan(a)
+}

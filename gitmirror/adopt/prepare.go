@@ -1,0 +1,237 @@
+package adopt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/access"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// Adopter acts in a cluster, with the rights of the user.
+type Adopter struct {
+	Client client.Client
+	Options
+	// Progress gets the causes of a long wait in Hold. It may be nil.
+	Progress func(line string)
+}
+
+// Prepare returns what would become of each applier. It changes nothing.
+func (r Adopter) Prepare(ctx context.Context, appliers []Applier) ([]*Adoption, error) {
+	cluster, err := r.readCluster(ctx, appliers)
+	if err != nil {
+		return nil, err
+	}
+	all, err := Plan(r.findAnonymous(ctx, appliers), cluster, r.Options)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.checkHolder(ctx, planned(all)); err != nil {
+		return nil, err
+	}
+	if err := r.checkReads(ctx, planned(all)); err != nil {
+		return nil, err
+	}
+	r.findNewFiles(ctx, planned(all), cluster)
+	for _, a := range all {
+		r.findChanges(ctx, a, cluster)
+	}
+	granted, err := r.readGrants(ctx, planned(all))
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range planned(all) {
+		a.noteAccess(granted)
+		a.noteHandOver(granted)
+	}
+	return all, nil
+}
+
+// LacksKinds reports whether the cluster lacks the kinds of Holdfast, as it does before the install.
+func (r Adopter) LacksKinds() bool {
+	_, err := r.Client.RESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind("KubeProvider").GroupKind(), v1alpha1.GroupVersion.Version)
+	return meta.IsNoMatchError(err)
+}
+
+func planned(all []*Adoption) []*Adoption {
+	return slices.DeleteFunc(slices.Clone(all), func(a *Adoption) bool { return a.Outcome != Planned })
+}
+
+func (r Adopter) readCluster(ctx context.Context, appliers []Applier) (Cluster, error) {
+	c := Cluster{Mapper: r.Client.RESTMapper()}
+	var kube v1alpha1.KubeProvider
+	switch err := r.Client.Get(ctx, client.ObjectKey{Name: v1alpha1.DefaultKubeProvider}, &kube); {
+	case err == nil:
+		c.KubeProvider = &kube
+	case meta.IsNoMatchError(err) && r.DryRun:
+		return c, nil
+	case meta.IsNoMatchError(err) && !r.Export:
+		return c, errors.New("the cluster lacks the kinds of Holdfast; run holdfast install first, or add --dry-run to see the plan")
+	case access.Gone(err):
+		c.LacksKubeProvider = true
+	case !apierrors.IsForbidden(err):
+		return c, fmt.Errorf("read the KubeProvider: %w", err)
+	}
+	if kube.Spec.AccessFrom != nil {
+		labels, err := r.readNamespaceLabels(ctx)
+		if err != nil {
+			return c, err
+		}
+		c.NamespaceLabels = labels
+	}
+	err := r.readNamespace(ctx, "", &c)
+	if !apierrors.IsForbidden(err) {
+		return c, err
+	}
+	var homes []string
+	for _, a := range appliers {
+		homes = append(homes, cmp.Or(r.Into, a.Namespace))
+	}
+	for _, namespace := range slices.Compact(homes) {
+		if err := r.readNamespace(ctx, namespace, &c); err != nil {
+			return c, err
+		}
+	}
+	return c, nil
+}
+
+// readNamespace adds Holdfast's objects of a namespace to c. After an error, c is as before.
+func (r Adopter) readNamespace(ctx context.Context, namespace string, c *Cluster) error {
+	var (
+		providers v1alpha1.GitProviderList
+		targets   v1alpha1.GitTargetList
+		rules     v1alpha1.WatchRuleList
+		ofFlux    v1alpha1.FluxTriggerList
+		ofArgoCD  v1alpha1.ArgoCDTriggerList
+		gates     v1alpha1.GitOpsSourceList
+	)
+	lists := []client.ObjectList{&providers, &targets, &rules, &ofFlux, &ofArgoCD}
+	if r.Export {
+		lists = append(lists, &gates)
+	}
+	for _, into := range lists {
+		if err := list(ctx, r.Client, into, namespace); err != nil {
+			return fmt.Errorf("list the objects of Holdfast: %w", err)
+		}
+	}
+	c.Providers, c.Targets, c.Rules = append(c.Providers, providers.Items...), append(c.Targets, targets.Items...), append(c.Rules, rules.Items...)
+	c.Triggers, c.Gates = slices.Concat(c.Triggers, ofFlux.Triggers(), ofArgoCD.Triggers()), append(c.Gates, gates.Items...)
+	return nil
+}
+
+// checkReads ends each adoption whose objects gitmirror may not read, because no push would be applied while it is held.
+// If the user may not ask that, Hold finds it out.
+func (r Adopter) checkReads(ctx context.Context, all []*Adoption) error {
+	var scopes []remedy.Scope
+	for _, a := range all {
+		for _, m := range a.Mirrored {
+			scopes = append(scopes, m.Scope)
+		}
+	}
+	user, err := gitmirrorUser(ctx, r.Client)
+	var unreadable []remedy.Scope
+	if user != "" {
+		unreadable, err = access.Unreadable(ctx, r.Client, user, scopes)
+	}
+	if err != nil && !apierrors.IsForbidden(err) {
+		return err
+	}
+	var needed []Mirrored
+	for _, a := range all {
+		r.tolerateUnreadable(a, user, unreadable)
+		a.dropOptional(unreadable, "gitmirror may not read them")
+		if problem := a.nothingMirrored(); problem != nil {
+			a.end(Skipped, problem)
+		}
+		needed = append(needed, a.Mirrored...)
+	}
+	unreadable = slices.DeleteFunc(unreadable, func(s remedy.Scope) bool { return !hasScope(needed, s) })
+	grant := remedy.CannotRead(user, unreadable) // one remedy for all
+	for _, a := range all {
+		own := slices.DeleteFunc(slices.Clone(unreadable), func(s remedy.Scope) bool { return !hasScope(a.Mirrored, s) })
+		if len(own) > 0 {
+			r.lacks(a, remedy.CannotRead(user, own).Mend("leave them out with --except, or "+grant.Remedy, grant.Lines...))
+		}
+	}
+	return nil
+}
+
+// gitmirrorUser returns the user that has gitmirror's role, or "".
+func gitmirrorUser(ctx context.Context, c client.Client) (string, error) {
+	var bindings rbacv1.ClusterRoleBindingList
+	if err := c.List(ctx, &bindings); err != nil {
+		return "", fmt.Errorf("find the account of gitmirror: %w", err)
+	}
+	for _, b := range bindings.Items {
+		if b.RoleRef.Name != "holdfast-gitmirror" || len(b.Subjects) != 1 {
+			continue
+		}
+		switch s := b.Subjects[0]; s.Kind {
+		case rbacv1.ServiceAccountKind:
+			return remedy.UserOf(s.Namespace, s.Name), nil
+		case rbacv1.UserKind:
+			return s.Name, nil
+		}
+	}
+	return "", nil
+}
+
+// findNewFiles names the live objects that gitmirror would add to Git. Of the GitTargets in one namespace, the oldest gets them.
+func (r Adopter) findNewFiles(ctx context.Context, all []*Adoption, c Cluster) {
+	for i, a := range all {
+		if a.applier.layout.OnlyValues { // a chart gets no file
+			continue
+		}
+		for _, m := range a.Mirrored {
+			byTarget := func(t v1alpha1.GitTarget) bool {
+				return t.Namespace == a.Namespace && !t.Watches() && c.mirrorsAny(t, []Mirrored{m})
+			}
+			byEarlier := func(b *Adoption) bool {
+				return b.Outcome == Planned && b.Namespace == a.Namespace && hasScope(b.Mirrored, m.Scope)
+			}
+			if slices.ContainsFunc(c.Targets, byTarget) || slices.ContainsFunc(all[:i], byEarlier) {
+				continue
+			}
+			var live unstructured.UnstructuredList
+			live.SetGroupVersionKind(m.kind)
+			err := r.Client.List(ctx, &live, client.InNamespace(m.Namespace))
+			if m.optional && apierrors.IsForbidden(err) {
+				a.dropOptional([]remedy.Scope{m.Scope}, "you may not list them")
+				continue
+			}
+			if err != nil {
+				a.end(Failed, remedy.Problemf("it is not known which %s would become files: %v", m, err).Mend("get that right, or leave them out with --except"))
+				break
+			}
+			for _, o := range live.Items {
+				if a.getsFile(&o, m.Resource) {
+					a.NewFiles = append(a.NewFiles, capture.IdentityOf(&o).String())
+				}
+			}
+		}
+	}
+}
+
+// getsFile reports whether gitmirror makes a file for an object that exists when it begins to watch.
+func (a *Adoption) getsFile(o *unstructured.Unstructured, resource string) bool {
+	candidate, skip := capture.Consider(capture.Seen{Resource: resource, New: o, Initial: true, Home: a.Namespace, Applier: a.applier.ApplierReference})
+	if skip != "" {
+		return false
+	}
+	edit, skip := capture.Decide(candidate, nil)
+	if skip == "" {
+		edit, skip = capture.Editors{Listed: &v1alpha1.Editors{}}.Admit(edit, candidate, nil)
+	}
+	return skip == "" && edit.Intent.Create
+}

@@ -1,0 +1,124 @@
+package adopt
+
+import (
+	"strings"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
+	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
+)
+
+// Verdict says whether an applier can be held, and what that needs. holdfast adopt acts on it, and holdfast check prints it.
+type Verdict struct {
+	Obstacle      *remedy.Problem // why it can be neither held nor watched; nil if its own spec allows it
+	HoldObstacle  *remedy.Problem // why it can only be watched
+	OtherCluster  bool            // it applies to another cluster, so its objects must be written by hand
+	Manages       string          // the first of its objects that is a part of Holdfast, Flux or Argo CD
+	ParentDecides bool            // the parent writes the field by which the holder would hold it
+	Manual        bool            // it is an Application that only users sync
+	Suspended     bool            // it is a Kustomization that a user has suspended
+}
+
+// JudgeKustomization returns the verdict on a Kustomization, without Manages. copied and g may be nil.
+func JudgeKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository, parentAppliesSuspend bool) Verdict {
+	v := Verdict{OtherCluster: k.Spec.KubeConfig != nil}
+	switch refusal := holdflux.RefuseSource("it", k, copied, g, ""); {
+	case refusal != nil:
+		v.Obstacle = remedy.Problemf("%s", refusal.Message)
+	case v.OtherCluster:
+	case parentAppliesSuspend:
+		v.ParentDecides = true
+	case ownership.Applier(k) != "":
+		v.HoldObstacle = remedy.Problemf("field manager %s applies its spec.suspend", ownership.Applier(k)).Mend("remove the field from what that manager applies")
+	case k.Spec.Suspend && !ownership.Marked(k):
+		v.Suspended = true
+	}
+	return v
+}
+
+// JudgeApplication returns the verdict on an Application that is held without its parent, and without Manages. layout may be zero.
+func JudgeApplication(app *argocd.Application, layout Layout, hasParent bool) Verdict {
+	v := Verdict{OtherCluster: !app.Spec.Destination.InCluster(), Manual: app.Spec.SyncPolicy == nil || app.Spec.SyncPolicy.Automated == nil}
+	switch why := holdargocd.Unsupported(withoutObjects(app)); {
+	case why != "":
+		v.Obstacle = remedy.Problemf("it %s", why)
+	case app.GitSource().LooksPinned():
+		v.Obstacle = remedy.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
+	case onlyRunsPlugins(app):
+		v.Obstacle = remedy.Problemf("its source is of the type Plugin, so no edit can be written to its files").
+			Mend("leave it to Argo CD, or keep its manifests as plain YAML, with kustomize or as a chart")
+	case layout.OnlyValues && len(layout.ValuesFiles) == 0:
+		v.Obstacle = layout.noOwnFile()
+	case !v.OtherCluster:
+		v.ParentDecides = hasParent && app.Automates()
+	}
+	return v
+}
+
+// AsChild returns the verdict on an Application whose edits belong in its manifest, and reports whether they can go there.
+func (v Verdict) AsChild(app, parent *argocd.Application) (Verdict, bool) {
+	switch why := holdargocd.UnsupportedChild(withoutObjects(app), parent); {
+	case v.OtherCluster:
+	case why == "":
+		v.Obstacle, v.ParentDecides = nil, app.EnablesAutomation()
+		return v, true
+	case app.GitSource() == nil:
+		v.Obstacle = remedy.Problemf("it %s", why)
+	}
+	return v, false
+}
+
+// withoutObjects returns a copy of an Application that manages nothing, because the user may allow what it manages.
+func withoutObjects(app *argocd.Application) *argocd.Application {
+	bare := *app
+	bare.Status.Resources = nil
+	return &bare
+}
+
+// onlyRunsPlugins reports whether a plugin makes all objects of an Application. Only its status shows a plugin that Argo CD discovers.
+func onlyRunsPlugins(app *argocd.Application) bool {
+	for i, source := range app.Spec.AllSources() {
+		givesObjects := source.Ref == "" || source.Path != ""
+		if givesObjects && source.Plugin == nil && typeOf(app, i) != "Plugin" {
+			return false
+		}
+	}
+	return true
+}
+
+// ObstacleOfSet returns why no Application of an ApplicationSet can be held, or nil. set is its manifest.
+func ObstacleOfSet(name v1alpha1.ApplierReference, set map[string]any) *remedy.Problem {
+	if strategy, _, _ := unstructured.NestedString(set, "spec", "strategy", "type"); strategy == "RollingSync" {
+		return remedy.Problemf("%s syncs it by the strategy RollingSync", name).Mend("leave it to Argo CD, or remove spec.strategy of the ApplicationSet")
+	}
+	return nil
+}
+
+// Condition says what a hold needs besides holdfast adopt --all, in words that follow "can be held". It may be empty.
+func (v Verdict) Condition() string {
+	if v.OtherCluster {
+		return "with a KubeProvider for its cluster, but not by holdfast adopt"
+	}
+	var all []string
+	if v.Manages != "" {
+		all = append(all, "with spec.selfManaged: Allow, because it manages "+v.Manages)
+	}
+	if v.ParentDecides {
+		all = append(all, "after a change of its parent, which holdfast adopt prints")
+	}
+	if v.Suspended {
+		all = append(all, "if holdfast adopt names it with --existing-changes, because it is suspended")
+	}
+	if v.Manual {
+		all = append(all, "if holdfast adopt names it, because only users sync it")
+	}
+	return strings.Join(all, ", and ")
+}

@@ -1,0 +1,104 @@
+package adopt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// beganAsWatchAnnotation is on a GitTarget that has replaced a watching one, so that a later run leaves out the same kinds.
+const beganAsWatchAnnotation = "holdfast.dev/began-as-watch"
+
+const upgradeToWatch = "an earlier release of Holdfast cannot watch; upgrade it to the version of this command, and run this again"
+
+func (a Applier) watchedBy(t *v1alpha1.GitTarget) bool {
+	inThisCluster := t.Spec.KubeProviderRef.Name == "" || t.Spec.KubeProviderRef.Name == v1alpha1.DefaultKubeProvider
+	return t.Watches() && inThisCluster && t.Spec.ApplierRef.Applier() == a.ApplierReference
+}
+
+// planWatch notes for a watch what a hold would need, and for a hold which GitTargets it replaces.
+func (p *planner) planWatch(a *Adoption) {
+	if p.Watch {
+		a.Watch = true
+		a.HoldProblem = p.holdObstacle(a)
+		return
+	}
+	for _, t := range p.Targets {
+		near := t.Namespace == a.Namespace || t.Namespace == a.applier.Namespace
+		own := t.Namespace == a.Namespace && t.Name == a.Name
+		switch {
+		case own && t.Annotations[beganAsWatchAnnotation] != "":
+			a.beganAsWatch = true
+		case !near || !a.applier.watchedBy(&t):
+		case p.Export:
+			a.Warnings = append(a.Warnings, "remove the watching "+describe(&t)+" before this export is applied, because its GitProvider cannot be changed")
+		case adopted(&t):
+			a.watchers = append(a.watchers, t)
+			a.beganAsWatch = true
+		}
+	}
+}
+
+// watcherInTheWay returns why the watching GitTarget with the name of an adoption can be neither kept nor replaced, or nil.
+func (p *planner) watcherInTheWay(t v1alpha1.GitTarget, a *Adoption) *remedy.Problem {
+	switch {
+	case p.Watch && !p.writesFolder(t, a):
+		return deleteTarget(t, "its GitTarget watches another repository, branch or folder")
+	case !p.Watch && !p.Export && !adopted(&t):
+		return remedy.Problemf("it has the watching %s, which this command did not create", describe(&t)).
+			Mend("remove that GitTarget and its WatchRules where they are defined, and run this again")
+	}
+	return nil
+}
+
+// borrowsCredential reports whether new GitProviders read as their appliers do.
+func (o Options) borrowsCredential() bool {
+	return o.Watch && !o.Credential.given() && !o.Credential.Copy
+}
+
+// findAnonymous marks the Applications that read without a credential, because their spec does not tell.
+func (r Adopter) findAnonymous(ctx context.Context, appliers []Applier) []Applier {
+	type reader struct{ namespace, project, url string }
+	anonymous := map[reader]bool{}
+	appliers = slices.Clone(appliers)
+	for i, a := range appliers {
+		if !r.borrowsCredential() || a.Kind != Application {
+			continue
+		}
+		key := reader{a.controllerNamespace, a.project, a.Source.URL}
+		if _, ok := anonymous[key]; !ok {
+			_, err := credentialOf(ctx, r.Client, a) // the copy reports any other error
+			anonymous[key] = errors.Is(err, errNoOwnCredential)
+		}
+		appliers[i].anonymous = anonymous[key]
+	}
+	return appliers
+}
+
+// tolerateUnreadable makes the kinds optional that gitmirror may not read, unless a flag asks for them, and warns with the grant.
+// It does that for a watch, and for the hold that continues it.
+func (o Options) tolerateUnreadable(a *Adoption, user string, unreadable []remedy.Scope) {
+	if !a.Watch && !a.beganAsWatch {
+		return
+	}
+	var lacking []remedy.Scope
+	for i, m := range a.Mirrored {
+		included := slices.Contains(o.Include, m.GroupResource()) || slices.Contains(o.Include, m.Resource)
+		byFlag := included || m.Namespace == "" || m.Group == rbacv1.GroupName
+		if !m.optional && !byFlag && slices.Contains(unreadable, m.Scope) {
+			a.Mirrored[i].optional = true
+			lacking = append(lacking, m.Scope)
+		}
+	}
+	if len(lacking) > 0 {
+		p := remedy.CannotRead(user, lacking)
+		a.Warnings = append(a.Warnings, fmt.Sprintf("%s, so they are left out. Run adopt again after %s: %s", p.Message, p.Remedy, strings.Join(p.Lines, "")))
+	}
+}
