@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/holdfast-gitops/holdfast/cli/check"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/check"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/holdfast-gitops/holdfast/cli/check"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/check"
 )
 
 func fluxKustomization(name, spec string) string {

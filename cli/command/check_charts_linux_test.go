@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/holdfast-gitops/holdfast/cli/check"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/check"
 	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/cli/check"
 	"github.com/holdfast-gitops/holdfast/cli/gitops"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/check"
 )
 
 // errChanges ends a plan that has changes. It is no failure.
