@@ -1,0 +1,261 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+const (
+	// PolicyLabel names the HoldPolicy that keeps an object. A policy changes no object without this label.
+	PolicyLabel = "holdfast.dev/policy"
+
+	// PlannedAnnotation on a GitTarget or a WatchRule lists what its HoldPolicy has set there. The policy removes only that.
+	PlannedAnnotation = "holdfast.dev/planned"
+)
+
+// ConditionAppliersCovered on a HoldPolicy is False while an applier waits for a change of the policy or of the install.
+const ConditionAppliersCovered ConditionType = "AppliersCovered"
+
+// Reasons why a HoldPolicy leaves an applier out, or leaves its objects as they are.
+const (
+	// ReasonCannotBeHeld means that the applier itself prevents a hold, for example because it follows a tag.
+	ReasonCannotBeHeld Reason = "CannotBeHeld"
+
+	// ReasonNotOwned means that the applier has a trigger or a GitTarget that the policy did not create and was not given.
+	ReasonNotOwned Reason = "NotOwned"
+
+	// ReasonPolicyConflict means that another HoldPolicy selects the applier too.
+	ReasonPolicyConflict Reason = "PolicyConflict"
+
+	// ReasonUnknownRepository means that spec.repositories lacks the repository of the applier.
+	ReasonUnknownRepository Reason = "UnknownRepository"
+
+	// ReasonProjectNotAllowed means that the AppProject of an Application may not use its folder or one of its namespaces.
+	ReasonProjectNotAllowed Reason = "ProjectNotAllowed"
+
+	// ReasonSharedFolder means that another applier would apply the edits too. spec.accept.sharedFolder allows that.
+	ReasonSharedFolder Reason = "SharedFolder"
+
+	// ReasonNewFiles means that live objects would become files. spec.accept.newFiles allows that.
+	ReasonNewFiles Reason = "NewFiles"
+
+	// ReasonHoldKept means that the policy would hand the applier back, but its trigger has a gate or a pause.
+	ReasonHoldKept Reason = "HoldKept"
+)
+
+// HoldPolicyMode says whether a HoldPolicy holds its appliers.
+// +kubebuilder:validation:Enum=Hold;Watch
+type HoldPolicyMode string
+
+// Values of HoldPolicyMode.
+const (
+	HoldPolicyHold  HoldPolicyMode = "Hold"
+	HoldPolicyWatch HoldPolicyMode = "Watch"
+)
+
+// HoldPolicySpec selects appliers, and says where their edits may go.
+type HoldPolicySpec struct {
+	// Selector selects the Kustomizations and Applications of this namespace by their labels. Default: all. An applier that no
+	// policy selects any more is handed back, unless it has a gate or a pause.
+	// +optional
+	Selector metav1.LabelSelector `json:"selector,omitzero"`
+
+	// Mode is Hold (default) or Watch. With Watch, nothing is held or pushed, and holdfast status shows what would become of each edit.
+	// +kubebuilder:default=Hold
+	// +optional
+	Mode HoldPolicyMode `json:"mode,omitempty"`
+
+	// Repositories are those whose appliers the policy takes. A credential goes only to the URL beside it.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=atomic
+	Repositories []PolicyRepository `json:"repositories"`
+
+	// PullRequest makes edits become pull requests. An empty value, {}, turns this on. Its grouping is PerFix unless you set it.
+	// +optional
+	PullRequest *GitTargetPullRequest `json:"pullRequest,omitempty"`
+
+	// Editors says whose writes are edits. By default, those of people and of Argo CD's UI are.
+	// +optional
+	Editors Editors `json:"editors,omitzero"`
+
+	// Resources changes which resources are mirrored. By default, the applier's own are, and the everyday ones such as Services.
+	// +optional
+	Resources PolicyResources `json:"resources,omitzero"`
+
+	// Gate gives each trigger a GitOpsSource, which lets a commit only create and update objects. You may change that object.
+	// Turning this off removes no gate.
+	// +optional
+	Gate bool `json:"gate,omitempty"`
+
+	// ExistingChanges says what happens to the fields that users changed live before the hold: Commit, Discard or Leave (default).
+	// Edits in the first ten minutes of an applier that is newer than the policy are always committed.
+	// +optional
+	ExistingChanges ExistingChanges `json:"existingChanges,omitempty"`
+
+	// Accept names appliers to hold although holdfast adopt would ask first.
+	// +optional
+	Accept PolicyAccept `json:"accept,omitzero"`
+}
+
+// PolicyRepository is a repository with its credential.
+type PolicyRepository struct {
+	// URL to push to, as https://host/path, ssh://user@host/path or user@host:path, without a password. The appliers may read
+	// the same repository by another protocol.
+	// +kubebuilder:validation:MaxLength=2048
+	// +kubebuilder:validation:Pattern=`^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$|^[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:[^ ?#@]+$`
+	URL string `json:"url"`
+
+	// SecretRef names a Secret in this namespace with the keys username and password. Over SSH, it needs identity and
+	// known_hosts. Without it, gitmirror uses the repository anonymously.
+	// +optional
+	SecretRef *LocalReference `json:"secretRef,omitempty"`
+
+	// Projects are the AppProjects whose Applications may write to this repository. Other Applications are left out.
+	// Kustomizations need no entry.
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	Projects []PolicyProject `json:"projects,omitempty"`
+
+	// NoticeSecretRef names a Secret in this namespace whose key token is the secret of the host's push webhook.
+	// +optional
+	NoticeSecretRef *LocalReference `json:"noticeSecretRef,omitempty"`
+
+	// API says how gitmirror opens pull requests. Most hosts need no setting.
+	// +optional
+	API HostAPI `json:"api,omitzero"`
+
+	// Commit sets the committer, the addresses of authors and the signing key.
+	// +optional
+	Commit GitProviderCommit `json:"commit,omitzero"`
+}
+
+// PolicyProject says where the Applications of an AppProject may write.
+type PolicyProject struct {
+	// Name of the AppProject.
+	Name string `json:"name"`
+
+	// Folders that its Applications may write, each with the folders below it, such as teams/shop. "." is the whole repository.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:items:MinLength=1
+	// +listType=atomic
+	Folders []string `json:"folders"`
+}
+
+// PolicyResources changes which resources are mirrored. Secrets never are.
+type PolicyResources struct {
+	// Include names further resources, such as certificates.cert-manager.io.
+	// +listType=atomic
+	// +optional
+	Include []string `json:"include,omitempty"`
+
+	// Except names resources not to mirror, such as jobs.batch.
+	// +listType=atomic
+	// +optional
+	Except []string `json:"except,omitempty"`
+
+	// RBAC also mirrors roles and their bindings.
+	// +optional
+	RBAC bool `json:"rbac,omitempty"`
+
+	// ClusterScoped also mirrors the cluster-scoped kinds of each applier, with all their objects.
+	// +optional
+	ClusterScoped bool `json:"clusterScoped,omitempty"`
+}
+
+// PolicyAccept has a list for each risk. An entry is the name of an applier, or "*" for all.
+type PolicyAccept struct {
+	// SharedFolder names appliers whose folder another applier reads too, perhaps in another cluster. An edit then reaches both.
+	// +listType=atomic
+	// +optional
+	SharedFolder []string `json:"sharedFolder,omitempty"`
+
+	// NewFiles names appliers whose namespaces have live objects that Git lacks. These objects become files.
+	// +listType=atomic
+	// +optional
+	NewFiles []string `json:"newFiles,omitempty"`
+
+	// SelfManaged names appliers that manage Flux, Argo CD or Holdfast. If a commit breaks those, its repair waits for a hand-back.
+	// +listType=atomic
+	// +optional
+	SelfManaged []string `json:"selfManaged,omitempty"`
+}
+
+// PolicyApplierState says what a HoldPolicy has done with an applier.
+type PolicyApplierState string
+
+// Values of PolicyApplierState.
+const (
+	PolicyApplierHeld    PolicyApplierState = "Held"
+	PolicyApplierWatched PolicyApplierState = "Watched"
+	PolicyApplierPending PolicyApplierState = "Pending"
+	PolicyApplierLeftOut PolicyApplierState = "LeftOut"
+)
+
+// PolicyApplier is a Kustomization or an Application in the namespace of a HoldPolicy.
+type PolicyApplier struct {
+	// Kind is Kustomization or Application.
+	Kind string `json:"kind"`
+
+	// Name of the applier.
+	Name string `json:"name"`
+
+	// State is Held, Watched, Pending or LeftOut.
+	State PolicyApplierState `json:"state"`
+
+	// Reason says why the applier is pending or left out. If it is held or watched, a reason means that the policy does not follow it.
+	// +optional
+	Reason Reason `json:"reason,omitempty"`
+
+	// Message has the cause and the remedy, or else warnings.
+	// +optional
+	Message string `json:"message,omitempty"`
+}
+
+// HoldPolicyStatus is what gitmirror reports about a HoldPolicy.
+type HoldPolicyStatus struct {
+	// ObservedGeneration is the generation of the spec that the status describes.
+	// +optional
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// Summary counts the appliers by their state, such as "12 held, 1 left out".
+	// +optional
+	Summary string `json:"summary,omitempty"`
+
+	// Appliers are the first 1000 that the policy selects or still holds, those with a reason first.
+	// +listType=atomic
+	// +optional
+	Appliers []PolicyApplier `json:"appliers,omitempty"`
+
+	// Conditions: Ready, AppliersCovered.
+	// +listType=map
+	// +listMapKey=type
+	// +optional
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// HoldPolicy holds the Kustomizations and Applications of its namespace, and follows them as they come, move and go.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:categories=holdfast
+// +kubebuilder:printcolumn:name="Mode",type=string,JSONPath=`.spec.mode`
+// +kubebuilder:printcolumn:name="Appliers",type=string,JSONPath=`.status.summary`
+// +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
+// +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="AppliersCovered")].reason`
+// +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="AppliersCovered")].message`
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+type HoldPolicy struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	Spec   HoldPolicySpec   `json:"spec"`
+	Status HoldPolicyStatus `json:"status,omitempty"`
+}
+
+// HoldPolicyList is a list of HoldPolicies.
+//
+// +kubebuilder:object:root=true
+type HoldPolicyList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []HoldPolicy `json:"items"`
+}

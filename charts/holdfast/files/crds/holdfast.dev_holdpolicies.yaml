@@ -1,0 +1,573 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.21.0
+  name: holdpolicies.holdfast.dev
+spec:
+  group: holdfast.dev
+  names:
+    categories:
+    - holdfast
+    kind: HoldPolicy
+    listKind: HoldPolicyList
+    plural: holdpolicies
+    singular: holdpolicy
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.mode
+      name: Mode
+      type: string
+    - jsonPath: .status.summary
+      name: Appliers
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: Ready
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="AppliersCovered")].reason
+      name: Reason
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="AppliersCovered")].message
+      name: Message
+      priority: 1
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: HoldPolicy holds the Kustomizations and Applications of its namespace,
+          and follows them as they come, move and go.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: HoldPolicySpec selects appliers, and says where their edits
+              may go.
+            properties:
+              accept:
+                description: Accept names appliers to hold although holdfast adopt
+                  would ask first.
+                properties:
+                  newFiles:
+                    description: NewFiles names appliers whose namespaces have live
+                      objects that Git lacks. These objects become files.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  selfManaged:
+                    description: SelfManaged names appliers that manage Flux, Argo
+                      CD or Holdfast. If a commit breaks those, its repair waits for
+                      a hand-back.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  sharedFolder:
+                    description: SharedFolder names appliers whose folder another
+                      applier reads too, perhaps in another cluster. An edit then
+                      reaches both.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
+              editors:
+                description: Editors says whose writes are edits. By default, those
+                  of people and of Argo CD's UI are.
+                properties:
+                  excludedUsers:
+                    description: |-
+                      ExcludedUsers are usernames whose writes are not committed, with * for any text, such as backup-robot or oidc:bot-*.
+                      They do not apply to service accounts. All other users make edits, except those of the control plane.
+                    items:
+                      maxLength: 512
+                      minLength: 1
+                      type: string
+                    maxItems: 100
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  serviceAccounts:
+                    description: |-
+                      ServiceAccounts are patterns of the form namespace/name, such as argocd/argocd-server or ci/*. Writes of other service
+                      accounts are not committed. An empty list admits none.
+                    items:
+                      maxLength: 317
+                      type: string
+                      x-kubernetes-validations:
+                      - message: a service account is written as namespace/name, such
+                          as argocd/argocd-server or ci/*
+                        rule: self.matches('^[a-z0-9*-]+/[a-z0-9*.-]+$')
+                    maxItems: 100
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
+              existingChanges:
+                description: |-
+                  ExistingChanges says what happens to the fields that users changed live before the hold: Commit, Discard or Leave (default).
+                  Edits in the first ten minutes of an applier that is newer than the policy are always committed.
+                enum:
+                - Leave
+                - Commit
+                - Discard
+                type: string
+              gate:
+                description: |-
+                  Gate gives each trigger a GitOpsSource, which lets a commit only create and update objects. You may change that object.
+                  Turning this off removes no gate.
+                type: boolean
+              mode:
+                default: Hold
+                description: Mode is Hold (default) or Watch. With Watch, nothing
+                  is held or pushed, and holdfast status shows what would become of
+                  each edit.
+                enum:
+                - Hold
+                - Watch
+                type: string
+              pullRequest:
+                description: PullRequest makes edits become pull requests. An empty
+                  value, {}, turns this on. Its grouping is PerFix unless you set
+                  it.
+                properties:
+                  branchPrefix:
+                    description: 'BranchPrefix begins the name of each new review
+                      branch, as in fix/live- or bots/holdfast/. Default: holdfast/.'
+                    maxLength: 60
+                    pattern: ^([A-Za-z0-9]+[/_-])+$
+                    type: string
+                  clusterName:
+                    description: 'ClusterName tells reviewers where the edits are
+                      live. Default: the name of the KubeProvider.'
+                    maxLength: 253
+                    type: string
+                  gracePeriod:
+                    description: |-
+                      GracePeriod is how long a closed request may be reopened before its edits are taken back. The host has as long to
+                      report a merge that the branch has already. Default: 2m. Maximum: 1h.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: gracePeriod must be between 0s and 1h
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('1h')
+                  grouping:
+                    description: |-
+                      Grouping says which edits share a request. With Together (default), all do. With PerFix, an edit joins the request that
+                      has its object or its save. Otherwise it joins the one with its author's edits of the last five minutes, unless that is
+                      approved. Otherwise it opens a new one. If ten are open, it joins the newest.
+                    enum:
+                    - Together
+                    - PerFix
+                    type: string
+                  labels:
+                    description: Labels of a new request.
+                    items:
+                      maxLength: 100
+                      minLength: 1
+                      type: string
+                    maxItems: 20
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  reviewers:
+                    description: Reviewers of a new request, by their usernames at
+                      the host. A team of GitHub or Gitea is written as organisation/team.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      type: string
+                    maxItems: 15
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  titleTemplate:
+                    description: |-
+                      TitleTemplate is the title of a request. {subject} is the first line of its first save, or else of its first commit.
+                      {author} is the author of that, {target} is the GitTarget, and {cluster} is ClusterName. Default: {subject}.
+                    maxLength: 200
+                    type: string
+                    x-kubernetes-validations:
+                    - message: titleTemplate may have {subject}, {author}, {target}
+                        and {cluster} in it, and no other braces
+                      rule: self.matches('^([^{}]|[{](subject|author|target|cluster)[}])*$')
+                type: object
+              repositories:
+                description: Repositories are those whose appliers the policy takes.
+                  A credential goes only to the URL beside it.
+                items:
+                  description: PolicyRepository is a repository with its credential.
+                  properties:
+                    api:
+                      description: API says how gitmirror opens pull requests. Most
+                        hosts need no setting.
+                      properties:
+                        kind:
+                          description: |-
+                            Kind of the host. Forgejo counts as Gitea. With Other, gitmirror pushes review branches, and people open the requests.
+                            Default: gitmirror asks the host.
+                          enum:
+                          - GitHub
+                          - GitLab
+                          - Gitea
+                          - Other
+                          type: string
+                        url:
+                          description: 'URL of the API''s root, such as https://git.example.org/api/v1.
+                            Default: the usual place at the repository''s host.'
+                          maxLength: 1024
+                          pattern: ^https?://[^\s@?#]+$
+                          type: string
+                      type: object
+                    commit:
+                      description: Commit sets the committer, the addresses of authors
+                        and the signing key.
+                      properties:
+                        authors:
+                          description: |-
+                            Authors gives users another name and address in Git, for hosts that refuse addresses they do not know. The first
+                            entry that matches a user counts. The commit names the user as the API server knows them too.
+                          items:
+                            description: CommitAuthor gives users a name and an address
+                              in Git. In both, {user} is the username, or what the
+                              * of user stands for.
+                            properties:
+                              email:
+                                description: Email as Git shows it, such as {user}@example.org.
+                                maxLength: 254
+                                minLength: 3
+                                pattern: ^([^<>{}\s\x00]|[{]user[}])+@([^<>{}\s\x00]|[{]user[}])+$
+                                type: string
+                              name:
+                                description: 'Name as Git shows it. Default: the username.'
+                                maxLength: 128
+                                pattern: ^[^<>\n\r\x00]*$
+                                type: string
+                              user:
+                                description: |-
+                                  User as the API server knows them, such as alice. One * stands for any text, such as in oidc:*. Without a user, the
+                                  entry is for edits whose user is not known.
+                                maxLength: 253
+                                pattern: ^[^*]*[*]?[^*]*$
+                                type: string
+                            required:
+                            - email
+                            type: object
+                          maxItems: 1000
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        committer:
+                          default:
+                            email: holdfast@holdfast.invalid
+                            name: Holdfast
+                          description: Committer of every commit. The author of a
+                            commit is the user who made the edit.
+                          properties:
+                            email:
+                              description: Email as Git shows it.
+                              maxLength: 254
+                              minLength: 3
+                              pattern: ^[^<>\s\x00]+@[^<>\s\x00]+$
+                              type: string
+                            name:
+                              description: Name as Git shows it.
+                              maxLength: 128
+                              minLength: 1
+                              pattern: ^[^<>\n\r\x00]+$
+                              type: string
+                          required:
+                          - email
+                          - name
+                          type: object
+                        signingKey:
+                          description: SigningKey signs every commit. Without it,
+                            commits are not signed.
+                          properties:
+                            secretRef:
+                              description: |-
+                                SecretRef names a Secret in this namespace with the private key in identity, and its passphrase in password if it is
+                                encrypted.
+                              properties:
+                                name:
+                                  description: Name of the object.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                          required:
+                          - secretRef
+                          type: object
+                      type: object
+                    noticeSecretRef:
+                      description: NoticeSecretRef names a Secret in this namespace
+                        whose key token is the secret of the host's push webhook.
+                      properties:
+                        name:
+                          description: Name of the object.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    projects:
+                      description: |-
+                        Projects are the AppProjects whose Applications may write to this repository. Other Applications are left out.
+                        Kustomizations need no entry.
+                      items:
+                        description: PolicyProject says where the Applications of
+                          an AppProject may write.
+                        properties:
+                          folders:
+                            description: Folders that its Applications may write,
+                              each with the folders below it, such as teams/shop.
+                              "." is the whole repository.
+                            items:
+                              minLength: 1
+                              type: string
+                            minItems: 1
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          name:
+                            description: Name of the AppProject.
+                            type: string
+                        required:
+                        - folders
+                        - name
+                        type: object
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - name
+                      x-kubernetes-list-type: map
+                    secretRef:
+                      description: |-
+                        SecretRef names a Secret in this namespace with the keys username and password. Over SSH, it needs identity and
+                        known_hosts. Without it, gitmirror uses the repository anonymously.
+                      properties:
+                        name:
+                          description: Name of the object.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    url:
+                      description: |-
+                        URL to push to, as https://host/path, ssh://user@host/path or user@host:path, without a password. The appliers may read
+                        the same repository by another protocol.
+                      maxLength: 2048
+                      pattern: ^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$|^[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:[^
+                        ?#@]+$
+                      type: string
+                  required:
+                  - url
+                  type: object
+                maxItems: 32
+                minItems: 1
+                type: array
+                x-kubernetes-list-type: atomic
+              resources:
+                description: Resources changes which resources are mirrored. By default,
+                  the applier's own are, and the everyday ones such as Services.
+                properties:
+                  clusterScoped:
+                    description: ClusterScoped also mirrors the cluster-scoped kinds
+                      of each applier, with all their objects.
+                    type: boolean
+                  except:
+                    description: Except names resources not to mirror, such as jobs.batch.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  include:
+                    description: Include names further resources, such as certificates.cert-manager.io.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  rbac:
+                    description: RBAC also mirrors roles and their bindings.
+                    type: boolean
+                type: object
+              selector:
+                description: |-
+                  Selector selects the Kustomizations and Applications of this namespace by their labels. Default: all. An applier that no
+                  policy selects any more is handed back, unless it has a gate or a pause.
+                properties:
+                  matchExpressions:
+                    description: matchExpressions is a list of label selector requirements.
+                      The requirements are ANDed.
+                    items:
+                      description: |-
+                        A label selector requirement is a selector that contains values, a key, and an operator that
+                        relates the key and values.
+                      properties:
+                        key:
+                          description: key is the label key that the selector applies
+                            to.
+                          type: string
+                        operator:
+                          description: |-
+                            operator represents a key's relationship to a set of values.
+                            Valid operators are In, NotIn, Exists and DoesNotExist.
+                          type: string
+                        values:
+                          description: |-
+                            values is an array of string values. If the operator is In or NotIn,
+                            the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                            the values array must be empty. This array is replaced during a strategic
+                            merge patch.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - key
+                      - operator
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  matchLabels:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                      map is equivalent to an element of matchExpressions, whose key field is "key", the
+                      operator is "In", and the values array contains only "value". The requirements are ANDed.
+                    type: object
+                type: object
+                x-kubernetes-map-type: atomic
+            required:
+            - repositories
+            type: object
+          status:
+            description: HoldPolicyStatus is what gitmirror reports about a HoldPolicy.
+            properties:
+              appliers:
+                description: Appliers are the first 1000 that the policy selects or
+                  still holds, those with a reason first.
+                items:
+                  description: PolicyApplier is a Kustomization or an Application
+                    in the namespace of a HoldPolicy.
+                  properties:
+                    kind:
+                      description: Kind is Kustomization or Application.
+                      type: string
+                    message:
+                      description: Message has the cause and the remedy, or else warnings.
+                      type: string
+                    name:
+                      description: Name of the applier.
+                      type: string
+                    reason:
+                      description: Reason says why the applier is pending or left
+                        out. If it is held or watched, a reason means that the policy
+                        does not follow it.
+                      type: string
+                    state:
+                      description: State is Held, Watched, Pending or LeftOut.
+                      type: string
+                  required:
+                  - kind
+                  - name
+                  - state
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
+              conditions:
+                description: 'Conditions: Ready, AppliersCovered.'
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              observedGeneration:
+                description: ObservedGeneration is the generation of the spec that
+                  the status describes.
+                format: int64
+                type: integer
+              summary:
+                description: Summary counts the appliers by their state, such as "12
+                  held, 1 left out".
+                type: string
+            type: object
+        required:
+        - spec
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}

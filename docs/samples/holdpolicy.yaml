@@ -1,0 +1,46 @@
+# Holds the Kustomizations of this namespace, and follows them as they come, move and go (docs/guides/follow.md).
+# It takes the place of the GitProvider, GitTarget, WatchRule and trigger in the other samples.
+apiVersion: holdfast.dev/v1alpha1
+kind: HoldPolicy
+metadata:
+  name: apps
+  namespace: flux-system
+spec:
+  # Default: all Kustomizations and Applications of this namespace.
+  selector:
+    matchLabels: {tier: apps}
+    #matchExpressions: [{key: team, operator: NotIn, values: [billing]}]
+  # Watch holds and pushes nothing. Default: Hold.
+  mode: Hold
+  # A credential goes only to the URL beside it.
+  repositories:
+    - url: https://git.example.org/platform/fleet.git
+      # A Secret in this namespace with the keys username and password. Over SSH: identity and known_hosts.
+      secretRef: {name: fleet-push}
+      # Under Argo CD, the folders that the Applications of each AppProject may write.
+      #projects: [{name: shop, folders: [teams/shop]}]
+      # The next three are explained in docs/operate/git.md.
+      #noticeSecretRef: {name: fleet-webhook}
+      #api: {kind: Gitea, url: "https://git.example.org/api/v1"}
+      #commit:
+      #  committer: {name: Holdfast, email: holdfast@example.org}
+      #  authors: [{user: "*@example.com", name: "{user}", email: "{user}@example.org"}]
+      #  signingKey: {secretRef: {name: fleet-signing}}
+  # Edits become pull requests (docs/guides/pull-requests.md). {} is enough.
+  #pullRequest:
+  #  labels: [live-edit]
+  #  reviewers: [bob]
+  #  grouping: PerFix
+  #  gracePeriod: 2m
+  #  branchPrefix: holdfast/
+  #  titleTemplate: "{subject}"
+  #  clusterName: production
+  # By default, only the writes of people and of Argo CD's UI are edits (docs/guides/editors.md).
+  #editors: {serviceAccounts: [ci/deployer], excludedUsers: [backup-robot]}
+  #resources: {include: [certificates.cert-manager.io], except: [cronjobs.batch], rbac: false, clusterScoped: false}
+  # Each applier gets a gate, which lets a commit only create and update objects (docs/guides/gate.md).
+  #gate: true
+  # What becomes of live changes from before the hold: Commit, Discard or Leave. Default: Leave.
+  #existingChanges: Commit
+  # Appliers to hold although holdfast adopt would ask first, by name or as "*".
+  #accept: {sharedFolder: [web], newFiles: [web], selfManaged: [flux-system]}
