@@ -168,6 +168,11 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 			}
 		},
 	}
+	sharers, err := controller.NewSharers(mgr.GetAPIReader(), filepath.Join(s.dataDir, "policies"),
+		gitstore.Options{Hosts: s.hosts, MaxFetchBytes: options.MaxFetchBytes}, options.Build)
+	if err != nil {
+		return err
+	}
 	return errors.Join(
 		mgr.Add(ports.Lead(mirroring, noticed)),
 		mgr.Add(clusters),
@@ -181,6 +186,7 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 		(&controller.GitOpsSourceReconciler{
 			Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Mirror: m, Clock: now, DataDir: filepath.Join(s.dataDir, "sources"), Hosts: s.hosts,
 		}).SetupWithManager(mgr, sourcesMoved),
+		(&controller.HoldPolicyReconciler{Client: mgr.GetClient(), Uncached: mgr.GetAPIReader(), Clock: now, Sharers: sharers}).SetupWithManager(mgr),
 		holders.SetupWithManager(mgr),
 	)
 }

@@ -26,6 +26,7 @@ type adoptFlags struct {
 	selector   string
 	changes    string
 	all, yes   bool
+	follow     bool
 	within     time.Duration
 	output     format
 }
@@ -45,10 +46,13 @@ The editors of the mirrored namespaces may then save, and read the GitTarget and
 It names each applier that it skips, and prints a missing grant instead of giving it.
 With --watch it holds and pushes nothing, and reads Git with the applier's own credential. holdfast status then shows what
 would become of each edit. A later run without --watch begins the hold; holdfast release --watched ends the watch.
+With --follow it writes a HoldPolicy instead. gitmirror then keeps the objects, also for appliers that come, move or go later.
+The policy takes over the objects of an earlier run. A later run with the same selection adds choices, or replaces the credential.
 Without -n, it looks in the namespace of the context; if that is default, in all namespaces.
 
 Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at least one is not; 2 wrong arguments.`,
-		Example: `  holdfast adopt kustomization/web --username bot --password-file token
+		Example: `  holdfast adopt --all --follow --username bot --password-file token
+  holdfast adopt kustomization/web --username bot --password-file token
   holdfast adopt --all --dry-run
   holdfast adopt --all --watch
   holdfast adopt application/web --gate --export > holdfast.yaml`,
@@ -70,6 +74,7 @@ Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at lea
 	flags := cmd.Flags()
 	flags.StringVarP(&f.selector, "selector", "l", "", "adopt the appliers with these labels")
 	flags.BoolVar(&f.all, "all", false, "adopt all appliers")
+	flags.BoolVar(&f.follow, "follow", false, "with -l or --all: write a HoldPolicy, which follows the appliers as they come, move and go")
 	flags.StringVar(&f.Into, "into", "", "namespace for the new objects and the credential, which its editors can then read (default: that of the applier)")
 	flags.BoolVar(&f.Export, "export", false, "print the objects as YAML for Git, and create nothing")
 	flags.BoolVar(&f.DryRun, "dry-run", false, "print what would be done, and do nothing; works before the install")
@@ -144,6 +149,10 @@ func (f *adoptFlags) complete(s adopt.Selection) (err error) {
 		return errors.New("--secret, --copy-credentials and the files of a credential exclude each other")
 	case f.Export && (len(c.Data) > 0 || c.Copy):
 		return errors.New("--export prints no credential; name a Secret with --secret, and create it yourself")
+	case f.follow && f.Named:
+		return errors.New("--follow selects appliers by their labels; use -l or --all")
+	case f.follow && f.Into+f.Branch != "":
+		return errors.New("a HoldPolicy stays beside its appliers and finds their branches; with --follow, leave out --into and --branch")
 	case f.Watch && count(f.Gate, f.PullRequests, f.changes != "") > 0:
 		return errors.New("--watch holds and pushes nothing; leave out --gate, --pull-requests and --existing-changes")
 	case f.Branch != "" && !f.Export:
@@ -187,22 +196,34 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 		printLine(cmd.ErrOrStderr(), "Only the namespace "+s.Namespace+" of the context is searched; -A searches all.")
 	}
 	adopter := adopt.Adopter{Client: reach, Options: f.Options, Progress: func(line string) { printLine(cmd.ErrOrStderr(), line) }}
-	all, err := adopter.Prepare(cmd.Context(), appliers)
+	var all []*adopt.Adoption
+	var drafts []*adopt.Draft
+	if f.follow {
+		drafts, all, err = adopter.Draft(cmd.Context(), appliers, s.Selector)
+	} else {
+		all, err = adopter.Prepare(cmd.Context(), appliers)
+	}
 	if err != nil {
 		return err
 	}
 	hosts := adopter.ListedHosts(cmd.Context())
 	findSharedFolders(cmd.Context(), adopter, withOutcome(all, adopt.Planned), hosts.Allowed())
+	for _, a := range all {
+		a.NoteLiveSharers(all)
+	}
 	adopt.NoteHosts(all, hosts)
 	words := cmd.OutOrStdout()
 	if f.Export || f.output != "" {
 		words = cmd.ErrOrStderr()
 	}
 	printPlanned(words, all, f.ExistingChanges)
+	printDrafts(words, drafts)
 	printHeld(words, all)
 	printChangesOfHeld(words, all)
 	printAdoptionProblems(words, all)
 	switch planned := withOutcome(all, adopt.Planned); {
+	case f.Export && f.follow:
+		err = exportDrafts(cmd, adopter, drafts)
 	case f.Export:
 		err = export(cmd, adopter, all)
 	case f.DryRun:
@@ -220,7 +241,11 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), f.within)
 		defer cancel()
-		err = adopter.Hold(ctx, all)
+		if f.follow {
+			err = followAll(ctx, adopter, drafts)
+		} else {
+			err = adopter.Hold(ctx, all)
+		}
 		printHeld(words, planned)
 		printAdoptionProblems(words, planned)
 		printWhereToLook(cmd.ErrOrStderr(), planned)

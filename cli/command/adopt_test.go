@@ -14,6 +14,8 @@ func TestWrongArgumentsOfAdoptAreNamed(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                                    "use one of -l and --all",
 		"ks/web --all":                        "use one of -l and --all",
+		"ks/web --follow":                     "use -l or --all",
+		"--all --follow --into a":             "leave out --into",
 		"team-a/web":                          "is not kustomization/NAME",
 		"-l a=(":                              "--selector",
 		"--all --secret a --copy-credentials": "exclude each other",

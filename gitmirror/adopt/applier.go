@@ -40,6 +40,7 @@ type Applier struct {
 	Verdict
 	SignedOnly bool // its source takes only signed commits
 
+	created             metav1.Time
 	layout              Layout
 	alone               *withoutParent // nil unless it is a child
 	hasChild            bool
@@ -83,7 +84,7 @@ func notAppliedYet() *remedy.Problem {
 // OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist, and copied is nil
 // unless it names an ExternalArtifact.
 func OfKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) Applier {
-	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, writesValues: true}
+	a := Applier{ApplierReference: reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, created: k.CreationTimestamp, writesValues: true}
 	if parent := tracking.Of(k).Kustomization; parent.Name != "" {
 		a.Parent = reference(Kustomization, parent.Namespace, parent.Name)
 	}
@@ -119,7 +120,7 @@ func adoptChildren(parent Applier) string {
 func OfApplication(app *argocd.Application, known *Applications) Applier {
 	a := Applier{
 		ApplierReference: reference(Application, app.Namespace, app.Name), Labels: app.Labels, project: app.Spec.Project,
-		controllerNamespace: cmp.Or(app.Status.ControllerNamespace, app.Namespace),
+		controllerNamespace: cmp.Or(app.Status.ControllerNamespace, app.Namespace), created: app.CreationTimestamp,
 	}
 	a.servers = []string{a.controllerNamespace + "/argocd-server"}
 	if owner := metav1.GetControllerOf(app); owner != nil && owner.Kind == ApplicationSet {

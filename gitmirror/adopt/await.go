@@ -81,7 +81,7 @@ func (h *holding) showWaits(shown map[string]bool) {
 // progress returns how far the holder and gitmirror have got with the objects of an adoption.
 func (a *Adoption) progress(c Cluster) (Outcome, *remedy.Problem) {
 	i := slices.IndexFunc(c.Triggers, func(t v1alpha1.Trigger) bool { return t.GetName() == a.Name && a.applier.namedBy(t) })
-	j := slices.IndexFunc(c.Targets, func(t v1alpha1.GitTarget) bool { return t.Name == a.Name })
+	j := slices.IndexFunc(c.Targets, func(t v1alpha1.GitTarget) bool { return t.Name == a.targetName() })
 	lacksTrigger := i < 0 && !a.Watch
 	if lacksTrigger || j < 0 {
 		return Failed, remedy.Problemf("its trigger or its GitTarget was deleted meanwhile")

@@ -5,6 +5,10 @@
 // which creates no trigger before gitmirror has found that it may push. With Options.Watch, it creates a GitTarget that only
 // watches, with a GitProvider that only reads. A later hold replaces both.
 //
+// Follower keeps the objects of a HoldPolicy in line with the same plan, inside gitmirror. Adopter.Draft makes such policies from the
+// choices of a user, and Adopter.Follow writes them.
+//
 // The package grants one thing: the editors of the mirrored namespaces may save, and read the GitTarget, its trigger and its WatchRules. It copies
-// no credential into another namespace unasked, never changes an applier, and never changes an object that it did not create.
+// no credential into another namespace unasked, never changes an applier, and never changes an object that it did not create
+// or was not given.
 package adopt

@@ -69,7 +69,14 @@ func (a *Adoption) editorsRole() *rbacv1.Role {
 		rules = append(rules, rule.Name)
 	}
 	triggers := strings.ToLower(a.triggerRef().Kind) + "s"
-	return &rbacv1.Role{ObjectMeta: marked(a.Namespace, a.editorsRoleName()), Rules: []rbacv1.PolicyRule{
-		getting([]string{a.Name}, readingTarget.Resource, triggers), getting(rules, "watchrules"),
-	}}
+	role := &rbacv1.Role{ObjectMeta: marked(a.Namespace, a.editorsRoleName())}
+	if a.targetName() == a.Name {
+		role.Rules = append(role.Rules, getting([]string{a.Name}, readingTarget.Resource, triggers))
+	} else {
+		role.Rules = append(role.Rules, getting([]string{a.targetName()}, readingTarget.Resource), getting([]string{a.Name}, triggers))
+	}
+	if len(rules) > 0 { // a rule without names would cover all WatchRules
+		role.Rules = append(role.Rules, getting(rules, "watchrules"))
+	}
+	return role
 }

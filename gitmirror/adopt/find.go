@@ -35,9 +35,18 @@ type Selection struct {
 
 // Find returns the selected appliers, by namespace and name. unseen says why a kind of applier could not be listed, or is "".
 func Find(ctx context.Context, c client.Client, s Selection) (selected []Applier, unseen string, _ error) {
-	flux, errFlux := kustomizations(ctx, c, s.Namespace)
-	argo, errArgo := applications(ctx, c, s.Namespace)
-	all := slices.Concat(flux, argo)
+	all, unseen, err := findAll(ctx, c, s.Namespace)
+	if err != nil {
+		return nil, "", err
+	}
+	selected, err = s.choose(all)
+	return selected, unseen, err
+}
+
+func findAll(ctx context.Context, c client.Client, namespace string) (all []Applier, unseen string, _ error) {
+	flux, errFlux := kustomizations(ctx, c, namespace)
+	argo, errArgo := applications(ctx, c, namespace)
+	all = slices.Concat(flux, argo)
 	for _, err := range []error{errFlux, errArgo} {
 		if err != nil && (len(all) == 0 || !apierrors.IsForbidden(err)) { // a user of Flux may not read Applications
 			return nil, "", err
@@ -50,8 +59,7 @@ func Find(ctx context.Context, c client.Client, s Selection) (selected []Applier
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
 	BlameParents(all)
-	selected, err := s.choose(all)
-	return selected, unseen, err
+	return all, unseen, nil
 }
 
 func (s Selection) choose(all []Applier) ([]Applier, error) {

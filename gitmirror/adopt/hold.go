@@ -155,7 +155,7 @@ func put[T client.Object](ctx context.Context, h *holding, u user, o T, fits fun
 	if !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("create %s: %w", describe(o), err)
 	}
-	old := reflect.New(reflect.TypeOf(o).Elem()).Interface().(T)
+	old := emptyLike(o)
 	switch err := h.Client.Get(ctx, client.ObjectKeyFromObject(o), old); {
 	case err != nil:
 		return fmt.Errorf("read %s: %w", describe(o), err)
@@ -173,6 +173,9 @@ func put[T client.Object](ctx context.Context, h *holding, u user, o T, fits fun
 	}
 	return nil
 }
+
+// emptyLike returns an empty object of the same kind.
+func emptyLike[T client.Object](o T) T { return reflect.New(reflect.TypeOf(o).Elem()).Interface().(T) }
 
 func kindOf(o client.Object) string { return reflect.TypeOf(o).Elem().Name() }
 

@@ -20,7 +20,7 @@ func (p *planner) checkLoan(a *Adoption) *remedy.Problem {
 	if p.KubeProvider.Spec.AllowCrossNamespace.Sources {
 		return nil
 	}
-	target := v1alpha1.NamespacedReference{Namespace: a.Namespace, Name: a.Name}
+	target := v1alpha1.NamespacedReference{Namespace: a.Namespace, Name: a.targetName()}
 	var closed []string
 	for _, m := range a.Mirrored {
 		from := cmp.Or(m.Namespace, everywhere)
@@ -32,7 +32,7 @@ func (p *planner) checkLoan(a *Adoption) *remedy.Problem {
 		return nil
 	}
 	problem := remedy.Problemf("a GitTarget in %s may not mirror objects of other namespaces", a.Namespace)
-	p.loans = append(p.loans, missingLoan{v1alpha1.AllowedGitTarget{Namespace: a.Namespace, Name: a.Name, SourceNamespaces: closed}, problem})
+	p.loans = append(p.loans, missingLoan{v1alpha1.AllowedGitTarget{Namespace: a.Namespace, Name: target.Name, SourceNamespaces: closed}, problem})
 	return problem
 }
 

@@ -36,6 +36,9 @@ func marked(namespace, name string) metav1.ObjectMeta {
 
 func adopted(o metav1.Object) bool { return o.GetLabels()[managedBy] == manager }
 
+// targetName returns the name of the GitTarget. It differs from that of the trigger after a policy has followed a move.
+func (a *Adoption) targetName() string { return cmp.Or(a.followed.name, a.Name) }
+
 func (a *Adoption) triggerRef() v1alpha1.ApplyTriggerReference {
 	return v1alpha1.ApplyTriggerReference{Kind: v1alpha1.KindOf(a.trigger()), Name: a.Name}
 }
@@ -64,7 +67,7 @@ func (a *Adoption) trigger() v1alpha1.Trigger {
 func (a *Adoption) target(o Options) *v1alpha1.GitTarget {
 	editors := slices.Concat(o.Editors, a.applier.servers)
 	slices.Sort(editors)
-	target := &v1alpha1.GitTarget{ObjectMeta: marked(a.Namespace, a.Name), Spec: v1alpha1.GitTargetSpec{
+	target := &v1alpha1.GitTarget{ObjectMeta: marked(a.Namespace, a.targetName()), Spec: v1alpha1.GitTargetSpec{
 		GitProviderRef: v1alpha1.LocalReference{Name: a.provider.Name}, Branch: a.Branch, Path: a.Folder, PullRequest: a.PullRequest.DeepCopy(),
 		ApplyTriggerRef: new(a.triggerRef()), Editors: &v1alpha1.Editors{ServiceAccounts: slices.Compact(editors)},
 		AllowedCommitRequests: a.admitSaves(nil), ExistingChanges: o.ExistingChanges,
@@ -93,11 +96,15 @@ func RuleName(target, namespace string) string {
 
 // rules returns one WatchRule for each namespace.
 func (a *Adoption) rules() (all []*v1alpha1.WatchRule) {
-	for i, m := range a.Mirrored {
-		if i == 0 || m.Namespace != a.Mirrored[i-1].Namespace {
+	mirrored := slices.Concat(a.Mirrored, a.followed.inherited)
+	slices.SortFunc(mirrored, func(x, y Mirrored) int {
+		return cmp.Or(cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Group, y.Group), cmp.Compare(x.Resource, y.Resource))
+	})
+	for i, m := range mirrored {
+		if i == 0 || m.Namespace != mirrored[i-1].Namespace {
 			all = append(all, &v1alpha1.WatchRule{
-				ObjectMeta: marked(a.Namespace, RuleName(a.Name, m.Namespace)),
-				Spec:       v1alpha1.WatchRuleSpec{GitTargetRef: v1alpha1.LocalReference{Name: a.Name}, SourceNamespace: cmp.Or(m.Namespace, everywhere)},
+				ObjectMeta: marked(a.Namespace, RuleName(a.targetName(), m.Namespace)),
+				Spec:       v1alpha1.WatchRuleSpec{GitTargetRef: v1alpha1.LocalReference{Name: a.targetName()}, SourceNamespace: cmp.Or(m.Namespace, everywhere)},
 			})
 		}
 		rule := all[len(all)-1]

@@ -34,6 +34,8 @@ type Options struct {
 
 	ExistingChanges v1alpha1.ExistingChanges // "": the user has not chosen
 
+	policy *policy // nil unless the choices are those of a HoldPolicy
+
 	PullRequests      bool     // edits become pull requests
 	Labels, Reviewers []string // of these requests
 
@@ -55,7 +57,7 @@ type Cluster struct {
 	Targets   []v1alpha1.GitTarget
 	Rules     []v1alpha1.WatchRule
 	Triggers  []v1alpha1.Trigger
-	Gates     []v1alpha1.GitOpsSource // empty unless the command exports
+	Gates     []v1alpha1.GitOpsSource // empty except for an export and for a policy
 }
 
 // Outcome says how far an adoption has got.
@@ -136,6 +138,7 @@ type Adoption struct {
 	oldTrigger   v1alpha1.Trigger       // nil if it had none before this run
 	watchers     []v1alpha1.GitTarget   // of this package, which a hold replaces
 	beganAsWatch bool                   // its hold replaces a watch, or did so in an earlier run
+	followed     followed               // zero without a HoldPolicy
 
 	baseHosts    []string            // that its remote bases need, and that are not listed
 	dependencies map[string][]string // the repositories of each chart in Git that was read, by its path
@@ -186,6 +189,10 @@ func (p *planner) plan(a *Adoption) {
 		held := status.IsTrue(t.Reported().Conditions, v1alpha1.ConditionHeld)
 		a.Namespace, a.Name = t.GetNamespace(), t.GetName()
 		switch {
+		case p.policy != nil && !p.policy.keeps(t):
+			a.end(Skipped, a.notOwned(t, v1alpha1.KindOf(t)))
+			return
+		case p.policy != nil && !p.Watch:
 		case p.Watch && held && !p.Export:
 			a.Outcome = Held
 			return
@@ -199,6 +206,7 @@ func (p *planner) plan(a *Adoption) {
 		case adopted(t), p.Export && a.Name == applier.Name: // a second export must have what the first one had
 		case held && !p.Export:
 			a.Outcome = Held
+			a.notePolicy(t)
 			return
 		default:
 			a.end(Skipped, remedy.Problemf("it has the %s %s/%s, which this command did not create", v1alpha1.KindOf(t), a.Namespace, a.Name).
@@ -218,7 +226,7 @@ func (p *planner) plan(a *Adoption) {
 	if a.Branch == binding.Head {
 		a.Branch = cmp.Or(p.Branch, a.Branch)
 	}
-	if p.SelfManaged || allowsSelfManaged(a.oldTrigger) {
+	if p.SelfManaged || p.policy.acceptsSelfManaged(a) || allowsSelfManaged(a.oldTrigger) {
 		a.SelfManaged = applier.Manages
 	}
 	p.planWatch(a)
@@ -228,7 +236,7 @@ func (p *planner) plan(a *Adoption) {
 		a.makeOptional(p.Mapper, p.Options)
 		a.WritesValues = len(applier.Released) > 0 && i < 0
 		p.planValues(a)
-		problem = cmp.Or(a.nothingMirrored(), p.collision(a))
+		problem = cmp.Or(a.nothingMirrored(), p.followPolicy(a), p.collision(a))
 	}
 	if problem == nil {
 		problem = p.takePlace(a)
@@ -276,6 +284,7 @@ func (p *planner) collision(a *Adoption) *remedy.Problem {
 	for _, t := range p.Targets {
 		own, writesFolder := t.Namespace == a.Namespace && t.Name == a.Name, p.writesFolder(t, a)
 		switch ref := t.Spec.ApplyTriggerRef; {
+		case a.followed.has(t): // its policy keeps or replaces it
 		case t.Watches() && !own: // it writes nothing
 		case own && a.applier.watchedBy(&t):
 			if problem := p.watcherInTheWay(t, a); problem != nil {

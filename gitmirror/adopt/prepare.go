@@ -117,7 +117,7 @@ func (r Adopter) readNamespace(ctx context.Context, namespace string, c *Cluster
 		gates     v1alpha1.GitOpsSourceList
 	)
 	lists := []client.ObjectList{&providers, &targets, &rules, &ofFlux, &ofArgoCD}
-	if r.Export {
+	if r.Export || r.policy != nil {
 		lists = append(lists, &gates)
 	}
 	for _, into := range lists {
@@ -136,7 +136,9 @@ func (r Adopter) checkReads(ctx context.Context, all []*Adoption) error {
 	var scopes []remedy.Scope
 	for _, a := range all {
 		for _, m := range a.Mirrored {
-			scopes = append(scopes, m.Scope)
+			if !a.followed.mirrors(m.Scope) { // a policy would otherwise ask the same questions each minute
+				scopes = append(scopes, m.Scope)
+			}
 		}
 	}
 	user, err := gitmirrorUser(ctx, r.Client)

@@ -59,7 +59,7 @@ type provider struct {
 // chooseProvider gives an adoption a GitProvider that exists, or plans one. It returns what prevents both, or nil.
 func (p *planner) chooseProvider(a *Adoption) *remedy.Problem {
 	source := a.applier.Source
-	found := p.sharedProvider(a)
+	found := cmp.Or(a.followed.provider, p.sharedProvider(a))
 	if found == nil {
 		found = p.newProvider(a)
 	}

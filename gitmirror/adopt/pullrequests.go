@@ -13,7 +13,7 @@ import (
 // planPullRequests decides spec.pullRequest of an adoption's GitTarget. It skips the adoption if that would change a GitTarget
 // that this package has not created, because Git may be its source.
 func (p *planner) planPullRequests(a *Adoption) {
-	if a.Outcome != Planned && a.Outcome != Held {
+	if a.Outcome != Planned && a.Outcome != Held || p.policy != nil {
 		return
 	}
 	a.PullRequest = p.extendPullRequest(nil)

@@ -29,7 +29,11 @@ func (r Adopter) readGrants(ctx context.Context, all []*Adoption) (grants, error
 		namespaces = append(namespaces, namespacesOf(a.Mirrored)...)
 	}
 	slices.Sort(namespaces)
-	for _, namespace := range slices.Compact(namespaces) {
+	namespaces = slices.Compact(namespaces)
+	if len(namespaces) > fewNamespaces && r.readAllGrants(ctx, &g, namespaces) {
+		return g, nil
+	}
+	for _, namespace := range namespaces {
 		var roles rbacv1.RoleList
 		if err := r.Client.List(ctx, &roles, client.InNamespace(namespace)); err != nil && !apierrors.IsForbidden(err) {
 			return grants{}, fmt.Errorf("list the Roles of %s: %w", namespace, err)
@@ -44,6 +48,26 @@ func (r Adopter) readGrants(ctx context.Context, all []*Adoption) (grants, error
 		}
 	}
 	return g, nil
+}
+
+// fewNamespaces is how many namespaces are read one by one. For more, two lists of the whole cluster are cheaper.
+const fewNamespaces = 10
+
+// readAllGrants adds the Roles and RoleBindings of the namespaces to g. It reports false if those of the cluster cannot be listed.
+func (r Adopter) readAllGrants(ctx context.Context, g *grants, namespaces []string) bool {
+	var roles rbacv1.RoleList
+	var bindings rbacv1.RoleBindingList
+	if r.Client.List(ctx, &roles) != nil || r.Client.List(ctx, &bindings) != nil {
+		return false
+	}
+	g.roles = roles.Items
+	for _, namespace := range namespaces {
+		g.bindings[namespace] = nil
+	}
+	for _, binding := range bindings.Items {
+		g.bindings[binding.Namespace] = append(g.bindings[binding.Namespace], binding)
+	}
+	return true
 }
 
 // share lets the editors of an adoption read its GitTarget and its trigger. The GitTarget owns the Role and the RoleBinding, so

@@ -47,6 +47,9 @@ func StopWatching(ctx context.Context, c client.Client, watcher *v1alpha1.GitTar
 		return fmt.Errorf("read GitTarget %s: %w", name, err)
 	case !t.Watches():
 		return fmt.Errorf("%s writes to Git, so it is not deleted", describe(t))
+	case t.Labels[v1alpha1.PolicyLabel] != "":
+		return fmt.Errorf("a HoldPolicy keeps %s; to end its watch, run: kubectl -n %s delete holdpolicy.holdfast.dev %s",
+			describe(t), t.Namespace, t.Labels[v1alpha1.PolicyLabel])
 	case !adopted(t):
 		return fmt.Errorf("holdfast adopt did not create %s; remove it where it is defined", describe(t))
 	}

@@ -83,9 +83,9 @@ func (r Adopter) findAnonymous(ctx context.Context, appliers []Applier) []Applie
 }
 
 // tolerateUnreadable makes the kinds optional that gitmirror may not read, unless a flag asks for them, and warns with the grant.
-// It does that for a watch, and for the hold that continues it.
+// It does that for a watch, for the hold that continues it, and for a policy, which must go on when a push brings a new kind.
 func (o Options) tolerateUnreadable(a *Adoption, user string, unreadable []remedy.Scope) {
-	if !a.Watch && !a.beganAsWatch {
+	if !a.Watch && !a.beganAsWatch && o.policy == nil {
 		return
 	}
 	var lacking []remedy.Scope

@@ -1,7 +1,9 @@
 package check
 
 import (
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -15,7 +17,7 @@ func (c Checkout) SharedWith(r *render.Renderer) (func(name string, layout adopt
 		var names []string
 		isMeant := func(one instance) bool {
 			readsValues := slices.ContainsFunc(layout.ValuesFiles, func(file string) bool { return one.files[file] })
-			return one.here && one.settings.Applier == name && (one.layout.Folder == layout.Folder || readsValues)
+			return one.here && mayName(one.settings.Applier, name) && (one.layout.Folder == layout.Folder || readsValues)
 		}
 		for _, one := range all {
 			if isMeant(one) {
@@ -29,6 +31,13 @@ func (c Checkout) SharedWith(r *render.Renderer) (func(name string, layout adopt
 		slices.Sort(names)
 		return slices.Compact(names)
 	}, err
+}
+
+// mayName reports whether a declared applier may be the live one. A declaration can leave its namespace to the parent, so
+// "Kustomization web" may be "Kustomization shop/web".
+func mayName(declared, live string) bool {
+	kind, namespaced, _ := strings.Cut(live, " ")
+	return declared == live || declared == kind+" "+path.Base(namespaced)
 }
 
 // sharers names the other appliers that would apply an edit of one. They have its folder, use a file of it as their base,

@@ -1,0 +1,67 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+)
+
+// printDrafts says what each policy will take from now on, without another question.
+func printDrafts(out io.Writer, drafts []*adopt.Draft) {
+	for _, d := range drafts {
+		p := d.Policy()
+		line := func(name, text string) { printLine(out, fmt.Sprintf("  %-10s %s", name+":", text)) }
+		printLine(out, "HoldPolicy "+p.Namespace+"/"+p.Name)
+		verb := "holds"
+		if p.Spec.Mode == v1alpha1.HoldPolicyWatch {
+			verb = "watches"
+		}
+		for _, r := range p.Spec.Repositories {
+			repository, _ := repourl.Key(r.URL)
+			line(verb, "each selected applier of "+p.Namespace+" that reads "+repository+", also later ones")
+			for _, project := range r.Projects {
+				line("project", project.Name+", only in and below "+strings.Join(project.Folders, ", "))
+			}
+		}
+	}
+}
+
+// followAll writes the policies. If one fails, the others still get their turn.
+func followAll(ctx context.Context, adopter adopt.Adopter, drafts []*adopt.Draft) error {
+	var failures []error
+	for _, d := range drafts {
+		d.Accept(adopter.ExistingChanges)
+		failures = append(failures, adopter.Follow(ctx, d))
+	}
+	return errors.Join(failures...)
+}
+
+func exportDrafts(cmd *cobra.Command, adopter adopt.Adopter, drafts []*adopt.Draft) error {
+	for _, d := range drafts {
+		d.Accept(adopter.ExistingChanges)
+		manifest, err := d.Manifest()
+		if err != nil {
+			return err
+		}
+		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "---\n%s", manifest); err != nil {
+			return err
+		}
+		for _, r := range d.Policy().Spec.Repositories {
+			if r.SecretRef != nil {
+				printLine(cmd.ErrOrStderr(), "The policy needs the credential for "+r.URL+" in the Secret "+d.Policy().Namespace+"/"+r.SecretRef.Name+".")
+			}
+		}
+	}
+	if len(drafts) > 0 {
+		printLine(cmd.ErrOrStderr(), "A new cluster lacks the kind HoldPolicy. So in Git, put its name, namespace and spec into the value holdPolicy.policies of the chart.")
+	}
+	return nil
+}

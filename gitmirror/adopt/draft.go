@@ -1,0 +1,313 @@
+package adopt
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/selection"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/access"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+)
+
+// Draft is a HoldPolicy that holdfast adopt --follow would write.
+type Draft struct {
+	*policy
+	old       *v1alpha1.HoldPolicy // nil if the policy is new
+	secrets   []*corev1.Secret     // to create or replace
+	adoptions []*Adoption
+}
+
+// Policy returns the policy as it would be written.
+func (d *Draft) Policy() *v1alpha1.HoldPolicy { return d.HoldPolicy }
+
+// Draft returns a policy for each namespace in which gitmirror may serve one, and what would become of each applier. It changes nothing.
+func (r Adopter) Draft(ctx context.Context, appliers []Applier, selector labels.Selector) (drafts []*Draft, all []*Adoption, _ error) {
+	appliers, all, err := r.withinRights(ctx, appliers)
+	if err != nil {
+		return nil, nil, err
+	}
+	cluster, err := r.readCluster(ctx, appliers)
+	if err != nil {
+		return nil, nil, err
+	}
+	var candidates []Applier
+	for _, a := range r.findAnonymous(ctx, appliers) {
+		if len(drafts) == 0 || drafts[len(drafts)-1].Namespace != a.Namespace {
+			d, err := r.beginDraft(ctx, a.Namespace, selector)
+			if err != nil {
+				return nil, nil, err
+			}
+			drafts = append(drafts, d)
+		}
+		if drafts[len(drafts)-1].takesCredential(a, r.Credential) {
+			candidates = append(candidates, a)
+		}
+	}
+	credited, err := r.planCredentials(candidates, cluster)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, d := range drafts {
+		own := slices.DeleteFunc(slices.Clone(credited), func(a *Adoption) bool { return a.Namespace != d.Namespace })
+		if err := r.completeDraft(ctx, d, own, cluster); err != nil {
+			return nil, nil, err
+		}
+		all = append(all, d.adoptions...)
+	}
+	return slices.DeleteFunc(drafts, func(d *Draft) bool { return len(planned(d.adoptions)) == 0 }), all, nil
+}
+
+// withinRights separates the appliers of namespaces in which gitmirror may serve no policy. If the user may not ask that, the status
+// of the policy says it.
+func (r Adopter) withinRights(ctx context.Context, appliers []Applier) (within []Applier, beyond []*Adoption, _ error) {
+	user, err := gitmirrorUser(ctx, r.Client)
+	barred := map[string]bool{}
+	for _, a := range appliers {
+		if _, known := barred[a.Namespace]; !known && user != "" && err == nil {
+			lacking, errReview := access.Lacking(ctx, r.Client, user, rightsOfPolicy(a.Namespace))
+			barred[a.Namespace], err = len(lacking) > 0, errReview
+		}
+		if barred[a.Namespace] {
+			beyond = append(beyond, &Adoption{Applier: a.String(), Outcome: Skipped, Problem: noRightsIn(a.Namespace), applier: a})
+		} else {
+			within = append(within, a)
+		}
+	}
+	if err != nil && !apierrors.IsForbidden(err) {
+		return nil, nil, err
+	}
+	return within, beyond, nil
+}
+
+// beginDraft returns the policy of a namespace that has the selector, or a new one, with the user's choices added.
+func (r Adopter) beginDraft(ctx context.Context, namespace string, selector labels.Selector) (*Draft, error) {
+	wanted, err := labelSelector(selector)
+	if err != nil {
+		return nil, err
+	}
+	var policies v1alpha1.HoldPolicyList
+	if err := list(ctx, r.Client, &policies, namespace); err != nil {
+		return nil, fmt.Errorf("list HoldPolicies: %w", err)
+	}
+	next := &v1alpha1.HoldPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: policyName(selector)}}
+	next.Spec.Selector = wanted
+	d := &Draft{policy: &policy{HoldPolicy: next, isDraft: true}}
+	for i, old := range policies.Items {
+		if equality.Semantic.DeepEqual(old.Spec.Selector, wanted) {
+			d.old, d.HoldPolicy = &policies.Items[i], old.DeepCopy()
+		}
+	}
+	if d.old == nil && slices.ContainsFunc(policies.Items, func(old v1alpha1.HoldPolicy) bool { return old.Name == d.Name }) {
+		return nil, fmt.Errorf("the HoldPolicy %s/%s has another selector; give that with -l, or change the policy with kubectl", namespace, d.Name)
+	}
+	if r.Watch && d.held() {
+		return nil, fmt.Errorf("the HoldPolicy %s/%s holds already, and --watch ends no hold; to hand its appliers back, set its spec.mode to Watch", namespace, d.Name)
+	}
+	spec := &d.Spec
+	spec.Mode = v1alpha1.HoldPolicyHold
+	if r.Watch {
+		spec.Mode = v1alpha1.HoldPolicyWatch
+	}
+	spec.PullRequest = r.extendPullRequest(spec.PullRequest)
+	spec.Editors.ServiceAccounts = appendMissing(spec.Editors.ServiceAccounts, r.Editors)
+	spec.Resources.Include = appendMissing(spec.Resources.Include, r.Include)
+	spec.Resources.Except = appendMissing(spec.Resources.Except, r.Except)
+	spec.Resources.RBAC = spec.Resources.RBAC || r.RBAC
+	spec.Resources.ClusterScoped = spec.Resources.ClusterScoped || r.ClusterScoped
+	spec.Gate = spec.Gate || r.Gate
+	return d, nil
+}
+
+// held reports whether the policy was in the mode Hold before this command.
+func (d *Draft) held() bool { return d.old != nil && d.old.Spec.Mode != v1alpha1.HoldPolicyWatch }
+
+// policyName returns the name of a new policy: "all", or the words of its selector with a hash.
+func policyName(selector labels.Selector) string {
+	if selector.Empty() {
+		return "all"
+	}
+	words := strings.Trim(fmt.Sprintf("%.40s", notInName.ReplaceAllString(strings.ToLower(selector.String()), "-")), "-")
+	hash := sha256.Sum256([]byte(selector.String()))
+	return fmt.Sprintf("%s-%x", words, hash[:2])
+}
+
+// labelSelector returns the selector of -l as a spec has it. metav1.ParseToLabelSelector cannot do that for !=.
+func labelSelector(selector labels.Selector) (out metav1.LabelSelector, _ error) {
+	operators := map[selection.Operator]metav1.LabelSelectorOperator{
+		selection.In: metav1.LabelSelectorOpIn, selection.NotIn: metav1.LabelSelectorOpNotIn, selection.NotEquals: metav1.LabelSelectorOpNotIn,
+		selection.Exists: metav1.LabelSelectorOpExists, selection.DoesNotExist: metav1.LabelSelectorOpDoesNotExist,
+	}
+	requirements, _ := selector.Requirements()
+	for _, one := range requirements {
+		values := one.Values().List()
+		switch operator := one.Operator(); {
+		case operator == selection.Equals, operator == selection.DoubleEquals:
+			metav1.AddLabelToSelector(&out, one.Key(), values[0])
+		case operators[operator] != "":
+			out.MatchExpressions = append(out.MatchExpressions, metav1.LabelSelectorRequirement{Key: one.Key(), Operator: operators[operator], Values: values})
+		default:
+			return out, fmt.Errorf("--selector: a HoldPolicy cannot select by %s", one.String())
+		}
+	}
+	return out, nil
+}
+
+// takesCredential reports whether the command may give the applier's repository a credential. A policy that holds gets a new
+// repository only by --url. Otherwise a team could add an applier, and wait until somebody renews the token.
+func (d *Draft) takesCredential(a Applier, c Credential) bool {
+	if !d.held() {
+		return true
+	}
+	isListed := slices.ContainsFunc(d.Spec.Repositories, func(r v1alpha1.PolicyRepository) bool { return repourl.Same(r.URL, a.Source.URL) })
+	return (c.given() || c.Copy) && (isListed || c.URL != "")
+}
+
+// planCredentials plans the appliers as if none were adopted yet, only to learn which repository gets which credential.
+func (r Adopter) planCredentials(appliers []Applier, c Cluster) ([]*Adoption, error) {
+	bare := Cluster{Mapper: c.Mapper}
+	if !r.Credential.given() && !r.Credential.Copy {
+		bare.Providers = slices.Clone(c.Providers)
+	}
+	for i := range appliers {
+		appliers[i].SignedOnly = false // the plan of the policy checks that
+	}
+	o := r.Options
+	if o.Export {
+		o.Branch = "main" // any name will do, because gitmirror finds the branch of HEAD for a policy
+	}
+	return Plan(appliers, bare, o)
+}
+
+// completeDraft lists the repositories that have got a credential, and plans the appliers as gitmirror will.
+func (r Adopter) completeDraft(ctx context.Context, d *Draft, credited []*Adoption, c Cluster) error {
+	earlier := d.Spec.Repositories
+	if !d.held() { // the credentials of a watch may only read
+		d.Spec.Repositories = nil
+	}
+	secrets := map[string]*Secret{} // by URL
+	for _, a := range planned(credited) {
+		if _, done := secrets[a.provider.Spec.URL]; done {
+			continue
+		}
+		if err := r.addRepository(ctx, d, a, earlier, c); err != nil {
+			return err
+		}
+		secrets[a.provider.Spec.URL] = a.Secret
+	}
+	if len(d.Spec.Repositories) == 0 {
+		d.adoptions = credited
+		return nil
+	}
+	appliers, err := d.read(ctx, r.Client)
+	if err != nil {
+		return err
+	}
+	for _, a := range d.selected(appliers) {
+		if rival := d.rivalFor(a); rival != "" {
+			return fmt.Errorf("the HoldPolicy %s/%s selects %s already; give its selector with -l, or choose other appliers", d.Namespace, rival, a)
+		}
+	}
+	d.chooseProviders(c)
+	for _, listed := range d.repositories {
+		listed.secret = secrets[listed.URL]
+	}
+	preview := Adopter{Client: r.Client, Options: d.options()}
+	preview.DryRun, preview.SelfManaged = r.DryRun || r.Export, r.SelfManaged
+	if d.adoptions, err = preview.Prepare(ctx, d.selected(appliers)); err != nil {
+		return err
+	}
+	for i := range d.Spec.Repositories {
+		if entry := &d.Spec.Repositories[i]; len(entry.Projects) == 0 {
+			entry.Projects = proposeProjects(entry.URL, planned(d.adoptions), appliers)
+		}
+	}
+	if !d.held() && d.Spec.PullRequest == nil {
+		d.Spec.PullRequest = commonPullRequest(planned(d.adoptions))
+	}
+	return nil
+}
+
+// addRepository lists the repository of an adoption with its credential. Its other settings come from the policy's earlier entry, or
+// else from a GitProvider of that repository.
+func (r Adopter) addRepository(ctx context.Context, d *Draft, a *Adoption, earlier []v1alpha1.PolicyRepository, c Cluster) (err error) {
+	g := a.provider
+	isSame := func(entry v1alpha1.PolicyRepository) bool { return repourl.Same(entry.URL, g.Spec.URL) }
+	var entry v1alpha1.PolicyRepository
+	for _, old := range c.Providers {
+		if old.Namespace == d.Namespace && !old.Spec.ReadOnly && repourl.Same(old.Spec.URL, g.Spec.URL) {
+			entry = v1alpha1.PolicyRepository{NoticeSecretRef: old.Spec.NoticeSecretRef, API: old.Spec.API, Commit: old.Spec.Commit}
+		}
+	}
+	if i := slices.IndexFunc(earlier, isSame); i >= 0 {
+		entry = earlier[i]
+	}
+	entry.URL, entry.SecretRef = g.Spec.URL, g.Spec.SecretRef
+	if a.Secret != nil && a.Secret.Created {
+		a.Secret.Name = d.nameFor(entry.URL)
+		entry.SecretRef = &v1alpha1.LocalReference{Name: a.Secret.Name}
+		secret := &corev1.Secret{ObjectMeta: marked(d.Namespace, a.Secret.Name), Data: r.Credential.Data}
+		if g.copies && !r.DryRun {
+			if secret.Data, err = credentialOf(ctx, r.Client, g.first); err != nil {
+				return fmt.Errorf("%s: %w", g.first, err)
+			}
+		}
+		d.secrets = append(d.secrets, secret)
+	}
+	if i := slices.IndexFunc(d.Spec.Repositories, isSame); i >= 0 {
+		d.Spec.Repositories[i] = entry
+	} else {
+		d.Spec.Repositories = append(d.Spec.Repositories, entry)
+	}
+	return nil
+}
+
+// commonPullRequest returns the setting for new appliers, if all GitTargets of an earlier adopt make pull requests. Otherwise it
+// returns nil.
+func commonPullRequest(all []*Adoption) (common *v1alpha1.GitTargetPullRequest) {
+	for _, a := range all {
+		switch {
+		case a.followed.model == nil:
+		case a.PullRequest == nil:
+			return nil
+		case !reflect.DeepEqual(a.PullRequest, cmp.Or(common, a.PullRequest)):
+			common = &v1alpha1.GitTargetPullRequest{}
+		default:
+			common = a.PullRequest
+		}
+	}
+	return common
+}
+
+// Accept records in the policy which risks the plan has shown, and what becomes of the changes from before the hold. Call it after
+// the user has agreed. A watch has no such risk.
+func (d *Draft) Accept(changes v1alpha1.ExistingChanges) {
+	d.Spec.ExistingChanges = cmp.Or(changes, d.Spec.ExistingChanges)
+	accept := &d.Spec.Accept
+	for _, a := range planned(d.adoptions) {
+		name := []string{a.applier.Name}
+		if a.SelfManaged != "" {
+			accept.SelfManaged = appendMissing(accept.SelfManaged, name)
+		}
+		if len(a.SharedWith) > 0 && !a.Watch {
+			accept.SharedFolder = appendMissing(accept.SharedFolder, name)
+		}
+		if len(a.NewFiles) > 0 && !a.Watch {
+			accept.NewFiles = appendMissing(accept.NewFiles, name)
+		}
+	}
+}
+
+// Manifest returns the policy as YAML.
+func (d *Draft) Manifest() ([]byte, error) { return manifestOf(d.HoldPolicy) }

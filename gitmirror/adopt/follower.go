@@ -1,0 +1,285 @@
+package adopt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/access"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// Follower keeps the objects of HoldPolicies in line with their appliers, with the rights of gitmirror.
+type Follower struct {
+	Client client.Client
+
+	// CheckSecret returns an error if the Secret of a GitProvider is missing or has no credential.
+	CheckSecret func(ctx context.Context, g *v1alpha1.GitProvider) error
+
+	// FindSharers sets SharedWith of adoptions that have one branch, from what the repository declares.
+	FindSharers func(ctx context.Context, g *v1alpha1.GitProvider, adoptions []*Adoption) error
+
+	// TellOpenRequests reports the open pull requests of a GitTarget that was deleted after its trigger.
+	TellOpenRequests func(ctx context.Context, t *v1alpha1.GitTarget)
+}
+
+// following is one pass over a policy. It writes the objects that it has read, with their versions, so it may read from a cache.
+type following struct {
+	Follower
+	*policy
+	now time.Time
+
+	appliers  []Applier // all of the namespace, except those that are being deleted
+	adoptions []*Adoption
+	home      Cluster                  // the objects of the namespace
+	objects   map[string]client.Object // those and its Roles and RoleBindings, by describe
+	fault     *refusal
+}
+
+// rightsOfPolicy returns the rights by which to tell whether gitmirror may serve the policies of a namespace.
+func rightsOfPolicy(namespace string) []remedy.Right {
+	return []remedy.Right{
+		{Verb: "create", Scope: remedy.Scope{Namespace: namespace, Group: v1alpha1.GroupVersion.Group, Resource: "gittargets"}},
+		{Verb: "list", Scope: remedy.Scope{Group: rbacv1.GroupName, Resource: "clusterrolebindings"}},
+	}
+}
+
+func noRightsIn(namespace string) *remedy.Problem {
+	return remedy.Problemf("gitmirror has no rights for a HoldPolicy in %s", namespace).
+		Mend("an administrator adds " + namespace + " to the value holdPolicy.namespaces of Holdfast's chart")
+}
+
+// Follow brings the objects of a policy in line, and returns its status. The status is nil if the cluster could not be read.
+// An error means that the caller must try again.
+func (f Follower) Follow(ctx context.Context, p *v1alpha1.HoldPolicy, now time.Time) (*v1alpha1.HoldPolicyStatus, error) {
+	pass := &following{Follower: f, policy: &policy{HoldPolicy: p}, now: now}
+
+	// 1. Check what all appliers need. After a fault here, nothing is changed.
+	lacking, err := access.CallerLacks(ctx, f.Client, rightsOfPolicy(p.Namespace)...)
+	if err != nil {
+		return nil, fmt.Errorf("ask for the rights of gitmirror: %w", err)
+	}
+	if len(lacking) > 0 {
+		return new(statusOf(p, nil, &refusal{noRightsIn(p.Namespace), v1alpha1.ReasonForbidden}, now)), nil
+	}
+	if problem := checkPolicy(p); problem != nil {
+		return new(statusOf(p, nil, &refusal{problem, v1alpha1.ReasonNotConfigured}, now)), nil
+	}
+
+	// 2. Plan the selected appliers.
+	if err := pass.plan(ctx); err != nil {
+		return nil, err
+	}
+
+	// 3. Write their objects, and then delete those that no applier needs.
+	errWrite := pass.writeAll(ctx)
+	kept, errRetire := pass.retire(ctx)
+
+	// 4. Say what has become of each applier.
+	entries := kept
+	for _, a := range pass.adoptions {
+		isKept := func(e v1alpha1.PolicyApplier) bool { return e.Kind == a.applier.Kind && e.Name == a.applier.Name }
+		if !slices.ContainsFunc(kept, isKept) {
+			entries = append(entries, a.statusEntry(pass.home))
+		}
+	}
+	return new(statusOf(p, entries, pass.fault, now)), errors.Join(errWrite, errRetire)
+}
+
+// checkPolicy returns what the API server accepts in a policy although it cannot work, or nil.
+func checkPolicy(p *v1alpha1.HoldPolicy) *remedy.Problem {
+	if _, err := metav1.LabelSelectorAsSelector(&p.Spec.Selector); err != nil {
+		return remedy.Problemf("spec.selector is not valid: %v", err).Mend("correct it")
+	}
+	if len(p.Name) > validation.LabelValueMaxLength {
+		return remedy.Problemf("its name becomes a label, so it may have at most %d characters", validation.LabelValueMaxLength).Mend("rename it")
+	}
+	return nil
+}
+
+// read reads the appliers of the policy's namespace, their projects, and the other policies.
+func (p *policy) read(ctx context.Context, c client.Client) ([]Applier, error) {
+	var policies v1alpha1.HoldPolicyList
+	if err := list(ctx, c, &policies, p.Namespace); err != nil {
+		return nil, fmt.Errorf("list HoldPolicies: %w", err)
+	}
+	p.others = slices.DeleteFunc(policies.Items, func(other v1alpha1.HoldPolicy) bool {
+		return other.Name == p.Name || !other.DeletionTimestamp.IsZero()
+	})
+	appliers, unseen, err := findAll(ctx, c, p.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	if unseen != "" && !p.isDraft {
+		return nil, errors.New(unseen)
+	}
+	p.projects = map[string]*argocd.AppProject{}
+	for _, a := range appliers {
+		// The status of an Application names Argo CD's namespace, and its team can write that. So the policy's namespace comes first.
+		for _, namespace := range []string{p.Namespace, a.controllerNamespace} {
+			if a.Kind != Application || p.projects[a.projectName()] != nil {
+				break
+			}
+			project := &argocd.AppProject{}
+			switch err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: a.projectName()}, project); {
+			case err == nil:
+				p.projects[a.projectName()] = project
+			case !apierrors.IsNotFound(err):
+				return nil, fmt.Errorf("read AppProject %s: %w", a.projectName(), err)
+			}
+		}
+	}
+	return appliers, nil
+}
+
+// selected returns the appliers that the policy selects.
+func (p *policy) selected(all []Applier) []Applier {
+	return slices.DeleteFunc(slices.Clone(all), func(a Applier) bool { return !selects(p.HoldPolicy, a) })
+}
+
+func (f *following) plan(ctx context.Context) (err error) {
+	if f.appliers, err = f.read(ctx, f.Client); err != nil {
+		return err
+	}
+	adopter := Adopter{Client: f.Client, Options: f.options()}
+	cluster, err := adopter.readCluster(ctx, f.appliers)
+	if err != nil {
+		return err
+	}
+	f.chooseProviders(cluster)
+	f.checkRepositories(ctx)
+	// A kind may come later than the policy, as in a new cluster.
+	adopter.Include = slices.DeleteFunc(slices.Clone(adopter.Include), func(resource string) bool {
+		_, err := mappingOf(cluster.Mapper, resource)
+		return err != nil
+	})
+	if f.adoptions, err = Plan(f.selected(f.appliers), cluster, adopter.Options); err != nil {
+		return err
+	}
+	if err := adopter.checkReads(ctx, planned(f.adoptions)); err != nil {
+		return err
+	}
+	if !f.watches() {
+		f.leaveOutNewFiles(ctx, adopter, cluster)
+		f.leaveOutSharedFolders(ctx, cluster)
+	}
+	granted, err := adopter.readGrants(ctx, planned(f.adoptions))
+	if err != nil {
+		return err
+	}
+	for _, a := range planned(f.adoptions) {
+		a.noteAccess(granted)
+		for _, resource := range f.Spec.Resources.Include {
+			if !slices.Contains(adopter.Include, resource) {
+				a.Warnings = append(a.Warnings, "spec.resources.include names "+resource+", which the cluster does not serve")
+			}
+		}
+	}
+	f.index(cluster, granted)
+	return nil
+}
+
+// checkRepositories notes which repositories lack their Secret. The first one that cannot be used is the fault of the policy.
+func (f *following) checkRepositories(ctx context.Context) {
+	for _, r := range f.repositories {
+		if err := f.CheckSecret(ctx, r.provider.GitProvider); err != nil {
+			r.unusable = &refusal{remedy.Problemf("the repository %s has no credential: %v", r.URL, err), v1alpha1.ReasonSecretNotFound}
+			r.noSecret = true
+		}
+		f.fault = cmp.Or(f.fault, r.unusable)
+	}
+}
+
+// leaveOutNewFiles looks at each adoption alone, because the objects would go to the next one if the first is left out.
+func (f *following) leaveOutNewFiles(ctx context.Context, adopter Adopter, cluster Cluster) {
+	for _, a := range planned(f.adoptions) {
+		if binding.Lists(f.Spec.Accept.NewFiles, a.applier.Name) {
+			continue
+		}
+		adopter.findNewFiles(ctx, []*Adoption{a}, cluster)
+		if a.Outcome == Planned && len(a.NewFiles) > 0 {
+			a.leaveOutForRisk(v1alpha1.ReasonNewFiles, "newFiles", remedy.Problemf("live objects would become files: %s", firstOf(a.NewFiles)))
+		}
+	}
+}
+
+func (f *following) leaveOutSharedFolders(ctx context.Context, cluster Cluster) {
+	type branch struct {
+		provider *provider
+		name     string
+	}
+	unchecked := map[branch][]*Adoption{}
+	for _, a := range planned(f.adoptions) {
+		if a.mayShareFolder(cluster) && !binding.Lists(f.Spec.Accept.SharedFolder, a.applier.Name) {
+			key := branch{a.provider, a.Branch}
+			unchecked[key] = append(unchecked[key], a)
+		}
+	}
+	for key, adoptions := range unchecked {
+		err := f.FindSharers(ctx, key.provider.GitProvider, adoptions)
+		for _, a := range adoptions {
+			a.NoteLiveSharers(f.adoptions)
+			switch {
+			case len(a.SharedWith) > 0:
+				a.leaveOutForRisk(v1alpha1.ReasonSharedFolder, "sharedFolder",
+					remedy.Problemf("an edit in folder %s can also be applied by %s", a.Folder, firstOf(a.SharedWith)))
+			case err != nil:
+				a.leaveOutForRisk(v1alpha1.ReasonSharedFolder, "sharedFolder",
+					remedy.Problemf("it is not known whether other clusters apply folder %s too (%v)", a.Folder, err))
+			}
+		}
+	}
+}
+
+// firstOf names the first few of a list for a message.
+func firstOf(names []string) string {
+	const shown = 3
+	if len(names) <= shown {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s, and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+}
+
+// index keeps the objects of the policy's namespace.
+func (f *following) index(c Cluster, granted grants) {
+	f.objects = map[string]client.Object{}
+	f.home.Providers = indexed(f, c.Providers)
+	f.home.Targets = indexed(f, c.Targets)
+	f.home.Rules = indexed(f, c.Rules)
+	f.home.Gates = indexed(f, c.Gates)
+	indexed(f, granted.roles)
+	indexed(f, granted.bindings[f.Namespace])
+	for _, t := range c.Triggers {
+		if t.GetNamespace() == f.Namespace {
+			f.home.Triggers = append(f.home.Triggers, t)
+			f.objects[describe(t)] = t
+		}
+	}
+}
+
+// indexed adds the items of the policy's namespace to the objects of a pass, and returns them.
+func indexed[T any, P interface {
+	*T
+	client.Object
+}](f *following, items []T) (own []T) {
+	for i := range items {
+		if o := P(&items[i]); o.GetNamespace() == f.Namespace {
+			f.objects[describe(o)] = o
+			own = append(own, items[i])
+		}
+	}
+	return own
+}

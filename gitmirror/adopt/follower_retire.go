@@ -1,0 +1,196 @@
+package adopt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/access"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+)
+
+// CleanUp deletes what a deleted policy has left, in the order of a hand-back. It leaves the objects of a policy that was deleted
+// with --cascade=orphan, because those have lost their owner reference.
+func (f Follower) CleanUp(ctx context.Context, name client.ObjectKey) error {
+	deleted := &v1alpha1.HoldPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}}
+	pass := &following{Follower: f, policy: &policy{HoldPolicy: deleted}}
+	var home Cluster
+	if err := (Adopter{Client: f.Client, Options: pass.options()}).readNamespace(ctx, name.Namespace, &home); err != nil {
+		return err
+	}
+	pass.index(home, grants{})
+	var failures []error
+	for _, t := range home.Triggers {
+		if pass.hasLabel(t) && isOwnedByPolicy(t) && t.GetDeletionTimestamp() == nil {
+			failures = append(failures, client.IgnoreNotFound(f.Client.Delete(ctx, t, client.Preconditions{ResourceVersion: new(t.GetResourceVersion())})))
+		}
+	}
+	for _, t := range home.Targets {
+		if pass.hasLabel(&t) && isOwnedByPolicy(&t) && !pass.hasTrigger(&t) {
+			failures = append(failures, pass.deleteLastTarget(ctx, &t))
+		}
+	}
+	return errors.Join(append(failures, pass.deleteUnusedProviders(ctx))...)
+}
+
+func isOwnedByPolicy(o metav1.Object) bool {
+	owner := metav1.GetControllerOf(o)
+	return owner != nil && owner.Kind == "HoldPolicy"
+}
+
+// retire deletes the objects that no applier needs. The trigger goes first, because the holder needs the GitTarget for the last
+// edits. retire returns the appliers that stay held because of a gate or a pause.
+func (f *following) retire(ctx context.Context) (kept []v1alpha1.PolicyApplier, _ error) {
+	var failures []error
+	for _, t := range f.home.Triggers {
+		if !f.keeps(t) || t.GetDeletionTimestamp() != nil {
+			continue
+		}
+		switch standing, err := f.standingOf(ctx, t.Applier(), t); {
+		case err != nil:
+			failures = append(failures, err)
+		case standing == needed:
+		case standing == unwanted && (f.isGated(t) || t.Common().Suspend):
+			kept = append(kept, v1alpha1.PolicyApplier{
+				Kind: t.Applier().Kind, Name: t.Applier().Name, State: v1alpha1.PolicyApplierHeld, Reason: v1alpha1.ReasonHoldKept,
+				Message: "the HoldPolicy no longer asks for its hold, but it has a gate or a pause; to hand it back, run: holdfast release " +
+					t.GetNamespace() + "/" + t.GetName(),
+			})
+		default:
+			failures = append(failures, f.delete(ctx, t))
+		}
+	}
+	for _, t := range f.home.Targets {
+		isNeeded, err := f.needsTarget(ctx, &t)
+		if err == nil && !isNeeded {
+			err = f.deleteLastTarget(ctx, &t)
+		}
+		failures = append(failures, err)
+	}
+	return kept, errors.Join(append(failures, f.deleteUnusedProviders(ctx))...)
+}
+
+// standing says what an object of a policy is still good for.
+type standing int
+
+const (
+	needed   standing = iota // by this policy or by another one
+	unwanted                 // its applier exists, and no policy asks for the object
+	orphaned                 // its applier is gone
+)
+
+// standingOf judges the trigger or the watching GitTarget of an applier.
+func (f *following) standingOf(ctx context.Context, name v1alpha1.ApplierReference, o client.Object) (standing, error) {
+	i := slices.IndexFunc(f.appliers, func(a Applier) bool { return a.ApplierReference == name })
+	_, isTrigger := o.(v1alpha1.Trigger)
+	switch {
+	case i >= 0 && f.rivalFor(f.appliers[i]) != "":
+		return needed, nil
+	case i >= 0 && selects(f.HoldPolicy, f.appliers[i]):
+		if isTrigger && f.watches() {
+			return unwanted, nil
+		}
+		return needed, nil
+	case !f.hasLabel(o):
+		return needed, nil
+	case i >= 0:
+		return unwanted, nil
+	}
+	// An applier that is being deleted still needs its trigger, because the holder decides whether its objects are pruned.
+	var applier client.Object = &kustomizev1.Kustomization{}
+	if name.Kind == Application {
+		applier = &argocd.Application{}
+	}
+	err := f.Client.Get(ctx, client.ObjectKey(name.NamespacedReference), applier)
+	if access.Gone(err) {
+		return orphaned, nil
+	}
+	return needed, err
+}
+
+// needsTarget reports whether a GitTarget must stay. One whose trigger a user has deleted stays while the policy selects its applier.
+func (f *following) needsTarget(ctx context.Context, t *v1alpha1.GitTarget) (bool, error) {
+	switch {
+	case !f.hasLabel(t):
+		return true, nil
+	case t.Watches():
+		standing, err := f.standingOf(ctx, t.Spec.ApplierRef.Applier(), t)
+		return standing == needed, err
+	}
+	isPlanned := func(a *Adoption) bool { return binding.Names(t, a.trigger()) && (!f.watches() || a.Outcome == Planned) }
+	return f.hasTrigger(t) || slices.ContainsFunc(f.adoptions, isPlanned), nil
+}
+
+func (f *following) hasTrigger(t *v1alpha1.GitTarget) bool {
+	return slices.ContainsFunc(f.home.Triggers, func(trigger v1alpha1.Trigger) bool { return binding.Names(t, trigger) })
+}
+
+// deleteLastTarget deletes a GitTarget without a successor, and the other objects of its applier.
+func (f *following) deleteLastTarget(ctx context.Context, t *v1alpha1.GitTarget) error {
+	name := t.Name
+	if ref := t.Spec.ApplyTriggerRef; ref != nil {
+		name = ref.Name
+	}
+	editors := client.ObjectKey{Namespace: t.Namespace, Name: editorsRolePrefix + name}
+	gate := client.ObjectKey{Namespace: t.Namespace, Name: name}
+	for o, key := range map[client.Object]client.ObjectKey{&rbacv1.RoleBinding{}: editors, &rbacv1.Role{}: editors, &v1alpha1.GitOpsSource{}: gate} {
+		err := f.Client.Get(ctx, key, o)
+		if err == nil && f.hasLabel(o) {
+			err = f.delete(ctx, o)
+		}
+		if client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("remove %s %s: %w", kindOf(o), key, err)
+		}
+	}
+	if err := f.deleteTarget(ctx, t); err != nil {
+		return err
+	}
+	if len(t.Status.OpenPullRequests()) > 0 {
+		f.TellOpenRequests(ctx, t)
+	}
+	return nil
+}
+
+// deleteTarget deletes a GitTarget after its WatchRules, so that an interrupted call can be repeated.
+func (f *following) deleteTarget(ctx context.Context, t *v1alpha1.GitTarget) error {
+	for _, rule := range f.home.Rules {
+		if rule.Spec.GitTargetRef.Name != t.Name || !f.keeps(&rule) {
+			continue
+		}
+		if err := f.delete(ctx, &rule); err != nil {
+			return err
+		}
+	}
+	return f.delete(ctx, t)
+}
+
+func (f *following) deleteUnusedProviders(ctx context.Context) error {
+	for _, g := range f.home.Providers {
+		isListed := slices.ContainsFunc(f.repositories, func(r *repository) bool { return r.provider.Name == g.Name })
+		isNamed := slices.ContainsFunc(f.home.Targets, func(t v1alpha1.GitTarget) bool { return t.Spec.GitProviderRef.Name == g.Name })
+		if !f.hasLabel(&g) || isListed || isNamed {
+			continue
+		}
+		if err := f.delete(ctx, &g); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// delete deletes an object, and never a later one of the same name.
+func (f *following) delete(ctx context.Context, o client.Object) error {
+	if err := client.IgnoreNotFound(f.Client.Delete(ctx, o, client.Preconditions{UID: new(o.GetUID())})); err != nil {
+		return fmt.Errorf("delete %s: %w", describe(o), err)
+	}
+	delete(f.objects, describe(o))
+	return nil
+}

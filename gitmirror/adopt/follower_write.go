@@ -1,0 +1,223 @@
+package adopt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// The owner references let Kubernetes hand everything back in order after a policy is deleted, also while gitmirror is down. The
+// policy owns the triggers. A GitTarget and a gate belong to the policy and to their trigger, so they stay until the hand-back has
+// ended. A GitProvider has no owner, because the last edits need it. gitmirror deletes it when no GitTarget names it.
+
+// errForeign means that an object of another owner has a name that the policy needs.
+var errForeign = errors.New("exists for another purpose; delete it")
+
+// writeAll writes the GitProviders, and then the objects of each planned adoption. One that fails does not stop the others.
+func (f *following) writeAll(ctx context.Context) error {
+	var failures []error
+	for _, r := range f.repositories {
+		err := f.writeProvider(ctx, r)
+		if isLasting(err) {
+			f.fault = &refusal{remedy.Problemf("%v", err), v1alpha1.ReasonNotConfigured}
+		} else {
+			failures = append(failures, err)
+		}
+	}
+	for _, a := range planned(f.adoptions) {
+		err := f.write(ctx, a)
+		if isLasting(err) {
+			a.end(Failed, remedy.Problemf("%v", err))
+		} else {
+			failures = append(failures, err)
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// isLasting reports whether a write will fail again until a user changes something.
+func isLasting(err error) bool {
+	return errors.Is(err, errForeign) || apierrors.IsInvalid(err) || apierrors.IsForbidden(err)
+}
+
+func (f *following) writeProvider(ctx context.Context, r *repository) error {
+	g := r.provider
+	if r.noSecret {
+		return nil // the appliers go on with the Secret that they have
+	}
+	g.Spec.AllowedBranches = branchesOf(g, f.home, planned(f.adoptions))
+	if at := f.Annotations[v1alpha1.RequestedAtAnnotation]; at != "" { // a new value makes gitmirror try the credential at once
+		metav1.SetMetaDataAnnotation(&g.ObjectMeta, v1alpha1.RequestedAtAnnotation, at)
+	}
+	return f.keep(ctx, g.GitProvider)
+}
+
+// write keeps the objects of one applier. The GitTarget comes after its WatchRules, so that it never runs without them.
+func (f *following) write(ctx context.Context, a *Adoption) error {
+	if a.oldTrigger != nil && a.oldTrigger.GetDeletionTimestamp() != nil {
+		return nil
+	}
+	if err := f.deleteReplaced(ctx, a, func(old v1alpha1.GitTarget) bool { return old.Watches() || a.Watch }); err != nil {
+		return err
+	}
+	owners := []client.Object{f.HoldPolicy}
+	if !a.Watch {
+		trigger, err := f.writeTrigger(ctx, a)
+		if err != nil {
+			return err
+		}
+		owners = append(owners, trigger)
+	}
+	if err := f.writeRules(ctx, a); err != nil {
+		return err
+	}
+	target := f.followedTarget(a, f.now)
+	if err := f.keep(ctx, target, owners...); err != nil {
+		return err
+	}
+	if a.editors != nil {
+		if err := errors.Join(f.keep(ctx, a.editorsRole(), target), f.keep(ctx, a.editors, target)); isLasting(err) {
+			a.Warnings = append(a.Warnings, "its editors may not read the GitTarget: "+err.Error())
+		} else if err != nil {
+			return err
+		}
+	}
+	return f.deleteReplaced(ctx, a, func(old v1alpha1.GitTarget) bool { return !old.Watches() && a.hasTakenOver() })
+}
+
+// hasTakenOver reports whether the current GitTarget sees all edits, and the holder has reported the applier's present place. gitmirror
+// then knows that the applier has left the earlier GitTargets, and gives their waiting edits to the current one.
+func (a *Adoption) hasTakenOver() bool {
+	current := a.followed.current
+	if current == nil || a.oldTrigger == nil || !status.IsTrue(current.Status.Conditions, v1alpha1.ConditionStreamsRunning) {
+		return false
+	}
+	seen, source := binding.Published(a.oldTrigger), a.applier.Source
+	return seen != nil && repourl.Same(seen.URL, source.URL) && seen.Branch == source.Branch && seen.Binds(a.Folder)
+}
+
+// deleteReplaced deletes those of the applier's other GitTargets for which isDue returns true.
+func (f *following) deleteReplaced(ctx context.Context, a *Adoption, isDue func(v1alpha1.GitTarget) bool) error {
+	for i, old := range a.followed.targets {
+		if &a.followed.targets[i] == a.followed.current || !isDue(old) {
+			continue
+		}
+		if err := f.deleteTarget(ctx, &old); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeTrigger keeps the trigger and its gate. It never changes the spec of a gate that exists.
+func (f *following) writeTrigger(ctx context.Context, a *Adoption) (v1alpha1.Trigger, error) {
+	trigger, err := a.followedTrigger()
+	if err != nil {
+		return nil, fmt.Errorf("copy the trigger: %w", err)
+	}
+	if err := f.keep(ctx, trigger, f.HoldPolicy); err != nil {
+		return nil, err
+	}
+	switch {
+	case a.oldGate != nil && f.keeps(a.oldGate):
+		err = f.keep(ctx, a.oldGate.DeepCopy(), f.HoldPolicy, trigger)
+	case f.Spec.Gate && !f.isGated(trigger):
+		err = f.keep(ctx, a.gate(), f.HoldPolicy, trigger)
+	}
+	return trigger, err
+}
+
+func (f *following) isGated(t v1alpha1.Trigger) bool {
+	return slices.ContainsFunc(f.home.Gates, func(g v1alpha1.GitOpsSource) bool { return g.Gates(t) })
+}
+
+// writeRules keeps a WatchRule for each namespace, and deletes those of namespaces that the applier has left.
+func (f *following) writeRules(ctx context.Context, a *Adoption) error {
+	var owners []client.Object
+	if current := a.followed.current; current != nil { // else the next pass adds it
+		owners = append(owners, current)
+	}
+	var names []string
+	for _, rule := range a.followedRules() {
+		if err := f.keep(ctx, rule, owners...); err != nil {
+			return err
+		}
+		names = append(names, rule.Name)
+	}
+	for _, rule := range a.followed.rules {
+		if a.followed.current == nil || slices.Contains(names, rule.Name) {
+			continue
+		}
+		if err := f.delete(ctx, &rule); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keep creates an object, or gives the existing one its content and owners. Afterwards, wanted has the object's uid.
+func (f *following) keep(ctx context.Context, wanted client.Object, owners ...client.Object) error {
+	var references []metav1.OwnerReference
+	for _, owner := range owners {
+		references = append(references, metav1.OwnerReference{
+			APIVersion: v1alpha1.GroupVersion.String(), Kind: kindOf(owner), Name: owner.GetName(), UID: owner.GetUID(),
+		})
+	}
+	if len(references) > 0 {
+		references[0].Controller = new(true)
+	}
+	wanted.SetOwnerReferences(references)
+	wanted.SetLabels(map[string]string{managedBy: policyManager, v1alpha1.PolicyLabel: f.Name})
+	old := f.objects[describe(wanted)]
+	if old == nil {
+		if err := f.Client.Create(ctx, wanted, client.FieldOwner(policyManager)); err != nil {
+			return fmt.Errorf("create %s: %w", describe(wanted), err)
+		}
+		return nil
+	}
+	if !f.keeps(old) {
+		return fmt.Errorf("%s %w", describe(old), errForeign)
+	}
+	wanted.SetUID(old.GetUID())
+	next, err := withContentOf(old, wanted)
+	if err == nil && !equality.Semantic.DeepEqual(old, next) {
+		err = f.Client.Patch(ctx, next, client.MergeFromWithOptions(old, client.MergeFromWithOptimisticLock{}), client.FieldOwner(policyManager))
+	}
+	if err != nil {
+		return fmt.Errorf("change %s: %w", describe(old), err)
+	}
+	return nil
+}
+
+// withContentOf returns a copy of wanted that has the status and the metadata of old, with the labels, annotations and owners of wanted.
+func withContentOf(old, wanted client.Object) (client.Object, error) {
+	was, errOld := runtime.DefaultUnstructuredConverter.ToUnstructured(old)
+	content, errWanted := runtime.DefaultUnstructuredConverter.ToUnstructured(wanted)
+	if err := errors.Join(errOld, errWanted); err != nil {
+		return nil, err
+	}
+	for _, key := range []string{"apiVersion", "kind", "metadata", "status"} {
+		content[key] = was[key]
+	}
+	merged := unstructured.Unstructured{Object: content}
+	merged.SetLabels(labels.Merge(old.GetLabels(), wanted.GetLabels()))
+	merged.SetAnnotations(labels.Merge(old.GetAnnotations(), wanted.GetAnnotations()))
+	merged.SetOwnerReferences(wanted.GetOwnerReferences())
+	next := emptyLike(old)
+	return next, runtime.DefaultUnstructuredConverter.FromUnstructured(content, next)
+}

@@ -1,0 +1,303 @@
+package adopt
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// policy is a HoldPolicy, and what the planner must know besides its spec.
+type policy struct {
+	*v1alpha1.HoldPolicy
+	others       []v1alpha1.HoldPolicy         // of its namespace
+	projects     map[string]*argocd.AppProject // by name; it lacks those that do not exist
+	repositories []*repository
+
+	// isDraft is true while holdfast adopt shows the plan. The objects of an earlier adopt then count as given, and a repository
+	// without projects admits all, because the command lists them afterwards.
+	isDraft bool
+}
+
+// repository is an entry of spec.repositories with its GitProvider.
+type repository struct {
+	v1alpha1.PolicyRepository
+	provider *provider
+	unusable *refusal // nil if its appliers can be held or watched
+	noSecret bool     // the Secret that the entry names is missing, or has no credential
+	secret   *Secret  // of a draft; nil unless the command sets the credential
+}
+
+// refusal is a problem with the reason that the status of a policy gives for it.
+type refusal struct {
+	*remedy.Problem
+	reason v1alpha1.Reason
+}
+
+// followed is what a policy adds to an adoption.
+type followed struct {
+	refusal  refusal
+	provider *provider
+
+	targets []v1alpha1.GitTarget // that the policy has for the applier
+	current *v1alpha1.GitTarget  // the one of them that writes the applier's place; nil if it must be created
+	model   *v1alpha1.GitTarget  // current, or else the one whose settings a successor takes; may be nil
+	name    string               // of current, or of the new GitTarget
+
+	rules     []v1alpha1.WatchRule // of model
+	inherited []Mirrored           // by those rules, although the policy has never planned them
+}
+
+func (f followed) has(t v1alpha1.GitTarget) bool {
+	return slices.ContainsFunc(f.targets, func(own v1alpha1.GitTarget) bool { return own.Namespace == t.Namespace && own.Name == t.Name })
+}
+
+// mirrors reports whether the applier's WatchRules name a resource already.
+func (f followed) mirrors(s remedy.Scope) bool {
+	return slices.ContainsFunc(f.rules, func(rule v1alpha1.WatchRule) bool {
+		return binding.Covers(&rule, s.Namespace) && binding.NamesResource(rule.Spec.Rules, s.Group, s.Resource)
+	})
+}
+
+// refuse notes the reason for a problem, and returns the problem.
+func (a *Adoption) refuse(reason v1alpha1.Reason, problem *remedy.Problem) *remedy.Problem {
+	a.followed.refusal = refusal{problem, reason}
+	return problem
+}
+
+// options returns the choices of the policy as the planner takes them.
+func (p *policy) options() Options {
+	spec := p.Spec
+	return Options{
+		Watch: p.watches(), Gate: spec.Gate && !p.watches(), ExistingChanges: spec.ExistingChanges,
+		Include: spec.Resources.Include, Except: spec.Resources.Except, RBAC: spec.Resources.RBAC, ClusterScoped: spec.Resources.ClusterScoped,
+		policy: p,
+	}
+}
+
+func (p *policy) watches() bool { return p.Spec.Mode == v1alpha1.HoldPolicyWatch }
+
+// selects reports whether a policy selects an applier of its namespace. An invalid selector selects none.
+func selects(p *v1alpha1.HoldPolicy, a Applier) bool {
+	selector, err := metav1.LabelSelectorAsSelector(&p.Spec.Selector)
+	return err == nil && selector.Matches(labels.Set(a.Labels))
+}
+
+// rivalFor returns the name of another policy that selects an applier, or "".
+func (p *policy) rivalFor(a Applier) string {
+	for i := range p.others {
+		if selects(&p.others[i], a) {
+			return p.others[i].Name
+		}
+	}
+	return ""
+}
+
+// keeps reports whether the policy may change an object of an applier that it selects. That includes the objects of another policy.
+// So an applier whose labels change goes from one policy to the other without a hand-back.
+func (p *policy) keeps(o metav1.Object) bool {
+	return o.GetNamespace() == p.Namespace && (o.GetLabels()[v1alpha1.PolicyLabel] != "" || p.isDraft && adopted(o))
+}
+
+// acceptsSelfManaged reports whether spec.accept.selfManaged names the applier. p may be nil.
+func (p *policy) acceptsSelfManaged(a *Adoption) bool {
+	return p != nil && binding.Lists(p.Spec.Accept.SelfManaged, a.applier.Name)
+}
+
+func (p *policy) repositoryOf(url string) *repository {
+	for _, r := range p.repositories {
+		if repourl.Same(r.URL, url) {
+			return r
+		}
+	}
+	return nil
+}
+
+// notOwned returns the problem that an object of another owner is in the way of the policy.
+func (a *Adoption) notOwned(o metav1.Object, kind string) *remedy.Problem {
+	problem := remedy.Problemf("it has the %s %s/%s, which the HoldPolicy did not create", kind, o.GetNamespace(), o.GetName())
+	if adopted(o) && o.GetNamespace() == a.applier.Namespace {
+		return a.refuse(v1alpha1.ReasonNotOwned, problem.Mend("holdfast adopt --follow gives it to the policy"))
+	}
+	return a.refuse(v1alpha1.ReasonNotOwned, problem.Mend("go on using it, or delete it so that the policy makes its own"))
+}
+
+// notePolicy warns the user of holdfast adopt if a policy keeps the applier's trigger.
+func (a *Adoption) notePolicy(t v1alpha1.Trigger) {
+	if name := t.GetLabels()[v1alpha1.PolicyLabel]; name != "" {
+		a.Warnings = append(a.Warnings, "the HoldPolicy "+t.GetNamespace()+"/"+name+
+			" keeps its objects, so this command changes nothing; give new choices with --follow, and with -l or --all")
+	}
+}
+
+// followPolicy gives an adoption the GitProvider and the GitTarget that its policy has for it. It returns why the policy may not
+// take the applier, or nil. It does nothing without a policy.
+func (p *planner) followPolicy(a *Adoption) *remedy.Problem {
+	if p.policy == nil {
+		return nil
+	}
+	if rival := p.policy.rivalFor(a.applier); rival != "" {
+		return a.refuse(v1alpha1.ReasonPolicyConflict, remedy.Problemf("the HoldPolicy %s selects it too", rival).
+			Mend("change spec.selector of one of them, or delete one"))
+	}
+	r := p.policy.repositoryOf(a.applier.Source.URL)
+	if r == nil {
+		return a.refuse(v1alpha1.ReasonUnknownRepository, remedy.Problemf("it applies %s, which the HoldPolicy does not list", a.Repository).
+			Mend("add that repository to spec.repositories, with a Secret for it"))
+	}
+	if problem := p.policy.checkProject(a, r); problem != nil {
+		return a.refuse(v1alpha1.ReasonProjectNotAllowed, problem)
+	}
+	if r.unusable != nil {
+		return a.refuse(r.unusable.reason, r.unusable.Problem)
+	}
+	a.followed.provider = r.provider
+	a.Secret = r.secret
+	if a.Branch == binding.Head {
+		a.Branch = cmp.Or(r.provider.Status.DefaultBranch, a.Branch)
+	}
+	if a.Branch == binding.Head && !p.policy.isDraft {
+		return remedy.Problemf("it follows HEAD, and the Git server does not say which branch that is").Mend("name the branch in its targetRevision")
+	}
+	if problem := p.chooseTarget(a); problem != nil {
+		return problem
+	}
+	p.inheritSettings(a)
+	return nil
+}
+
+// chooseTarget finds the GitTarget that writes the applier's place, or names a new one. The place of a GitTarget is immutable, and
+// a trigger without a GitTarget hands back. So a successor needs another name while its predecessor exists.
+func (p *planner) chooseTarget(a *Adoption) *remedy.Problem {
+	f := &a.followed
+	for _, t := range p.Targets {
+		switch {
+		case p.policy.keeps(&t) && a.applier.isServedBy(&t, a.trigger()):
+			f.targets = append(f.targets, t)
+		case t.Namespace == a.Namespace && t.Name == a.Name:
+			return a.notOwned(&t, "GitTarget")
+		}
+	}
+	slices.SortFunc(f.targets, func(x, y v1alpha1.GitTarget) int { return x.CreationTimestamp.Compare(y.CreationTimestamp.Time) })
+	f.name = a.Name
+	for i, t := range f.targets {
+		if p.fitsPlace(t, a) {
+			f.current, f.model, f.name = &f.targets[i], &f.targets[i], t.Name
+			a.existing = t.Name
+			return nil
+		}
+		if t.Watches() || p.Watch { // no hold depends on it, so it is deleted first
+			continue
+		}
+		f.model = &f.targets[i]
+		if t.Name == a.Name {
+			hash := sha256.Sum256([]byte(f.provider.Name + " " + a.Branch + " " + a.Folder))
+			f.name = fmt.Sprintf("%.200s-%x", a.Name, hash[:3])
+		}
+	}
+	return nil
+}
+
+// isServedBy reports whether a GitTarget watches the applier, or names its trigger.
+func (a Applier) isServedBy(t *v1alpha1.GitTarget, trigger v1alpha1.Trigger) bool {
+	return a.watchedBy(t) || binding.Names(t, trigger)
+}
+
+// fitsPlace reports whether a GitTarget has the mode and the place of an adoption. One that was given to the policy may have
+// any GitProvider, except that of another policy.
+func (p *planner) fitsPlace(t v1alpha1.GitTarget, a *Adoption) bool {
+	if t.Watches() != p.Watch || t.Spec.Path != a.Folder || t.Spec.Branch != a.Branch && a.Branch != binding.Head {
+		return false
+	}
+	if t.Spec.GitProviderRef.Name == a.followed.provider.Name {
+		return true
+	}
+	g := p.providerOf(t)
+	return g != nil && repourl.Same(g.Spec.URL, a.applier.Source.URL) && slices.Contains([]string{"", p.policy.Name}, g.Labels[v1alpha1.PolicyLabel])
+}
+
+// chooseProviders gives each repository of the policy the GitProvider that it has, or plans one.
+func (p *policy) chooseProviders(c Cluster) {
+	for _, entry := range p.Spec.Repositories {
+		if p.repositoryOf(entry.URL) != nil { // the first entry counts
+			continue
+		}
+		g := &v1alpha1.GitProvider{ObjectMeta: marked(p.Namespace, p.nameFor(entry.URL))}
+		for i, old := range c.Providers {
+			if p.hasLabel(&old) && old.Spec.ReadOnly == p.watches() && repourl.Same(old.Spec.URL, entry.URL) {
+				g = c.Providers[i].DeepCopy()
+				break
+			}
+		}
+		r := &repository{PolicyRepository: entry, provider: &provider{GitProvider: g, exists: true}}
+		if !p.isDraft {
+			r.unusable = providerFault(g, entry.URL)
+		}
+		r.configure(g, p.watches())
+		p.repositories = append(p.repositories, r)
+	}
+}
+
+// hasLabel reports whether an object belongs to this very policy.
+func (p *policy) hasLabel(o metav1.Object) bool {
+	return o.GetNamespace() == p.Namespace && o.GetLabels()[v1alpha1.PolicyLabel] == p.Name
+}
+
+// nameFor returns the name of the policy's GitProvider for a repository, and of the Secret that holdfast adopt creates for that.
+func (p *policy) nameFor(url string) string {
+	key, _ := repourl.Key(url)
+	return p.Name + "-" + Options{Watch: p.watches()}.providerNameFor(&Adoption{Repository: key})
+}
+
+// providerFault returns why a GitProvider is not ready, or nil.
+func providerFault(g *v1alpha1.GitProvider, url string) *refusal {
+	key, _ := repourl.Key(url)
+	switch ready := status.Get(g.Status.Conditions, v1alpha1.ConditionReady); {
+	case ready == nil:
+		return &refusal{remedy.Problemf("gitmirror has not checked the credential for %s yet", key), v1alpha1.ReasonProgressing}
+	case ready.Status != metav1.ConditionTrue:
+		return &refusal{remedy.Problemf("gitmirror cannot use %s: %s", key, ready.Message), v1alpha1.Reason(ready.Reason)}
+	}
+	return nil
+}
+
+// mayShareFolder reports whether the policy must look for other appliers of the folder. A folder that it writes already was
+// checked before, also if the branch has changed since.
+func (a *Adoption) mayShareFolder(c Cluster) bool {
+	old := a.followed.model
+	if old == nil {
+		return true
+	}
+	g := c.providerOf(*old)
+	return old.Spec.Path != a.Folder || g == nil || !repourl.Same(g.Spec.URL, a.applier.Source.URL)
+}
+
+// NoteLiveSharers is for a folder for which the repository declares no other applier. It sets SharedWith to the other appliers of the
+// policy that apply the folder, such as one that a user has created with kubectl.
+func (a *Adoption) NoteLiveSharers(all []*Adoption) {
+	if len(a.SharedWith) > 0 || a.Layout().takesValues() || a.SyncsChildren { // several charts can have their values in one folder
+		return
+	}
+	for _, other := range all {
+		samePlace := other.Repository == a.Repository && other.Branch == a.Branch && other.Folder == a.Folder
+		if other != a && samePlace && other.followed.provider != nil && !other.Layout().takesValues() {
+			a.SharedWith = append(a.SharedWith, other.Applier)
+		}
+	}
+}
+
+// leaveOutForRisk skips an adoption for which holdfast adopt would ask first. field is the list in spec.accept.
+func (a *Adoption) leaveOutForRisk(reason v1alpha1.Reason, field string, problem *remedy.Problem) {
+	problem.Mend("to hold it all the same, add " + a.applier.Name + " to spec.accept." + field + " of the HoldPolicy, or run holdfast adopt --follow again")
+	a.end(Skipped, a.refuse(reason, problem))
+}

@@ -1,0 +1,242 @@
+package adopt
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+)
+
+// A policy shares its objects with users and with an earlier holdfast adopt. So it notes on each object what it has set, and removes
+// only that. For example, an editor from adopt --editor stays, and one that leaves spec.editors goes.
+
+// policyManager is the value of the label managed-by on the objects of a policy.
+const policyManager = "holdfast-policy"
+
+// youngFor is how long after its creation an applier counts as new.
+const youngFor = 10 * time.Minute
+
+// plannedSettings is the content of v1alpha1.PlannedAnnotation.
+type plannedSettings struct {
+	Resources   []string                       `json:"resources,omitempty"`
+	Editors     v1alpha1.Editors               `json:"editors,omitzero"`
+	PullRequest *v1alpha1.GitTargetPullRequest `json:"pullRequest,omitempty"`
+
+	ExistingChanges v1alpha1.ExistingChanges `json:"existingChanges,omitempty"`
+}
+
+func plannedOn(o metav1.Object) (last plannedSettings) {
+	_ = json.Unmarshal([]byte(o.GetAnnotations()[v1alpha1.PlannedAnnotation]), &last) // without a note, the policy has set nothing
+	return last
+}
+
+func (s plannedSettings) noteOn(o *metav1.ObjectMeta) {
+	text, _ := json.Marshal(s) // it has only strings and a duration
+	metav1.SetMetaDataAnnotation(o, v1alpha1.PlannedAnnotation, string(text))
+}
+
+// mergeNames returns the names that a list has now, without those that the policy has set last, and with the wanted ones.
+func mergeNames(now, last, wanted []string) []string {
+	kept := slices.DeleteFunc(slices.Clone(now), func(name string) bool { return slices.Contains(last, name) && !slices.Contains(wanted, name) })
+	return appendMissing(kept, wanted)
+}
+
+// mergeValue returns the wanted value. If there is none, it keeps the present value unless the policy has set that.
+func mergeValue[T comparable](now, last, wanted T) T {
+	if now == last {
+		return wanted
+	}
+	return cmp.Or(wanted, now)
+}
+
+// mergePullRequest returns the next spec.pullRequest. A policy turns off only the reviews that it has turned on. All may be nil.
+func mergePullRequest(now, last, wanted *v1alpha1.GitTargetPullRequest) *v1alpha1.GitTargetPullRequest {
+	if wanted == nil {
+		if last != nil {
+			return nil
+		}
+		return now
+	}
+	now = cmp.Or(now, &v1alpha1.GitTargetPullRequest{})
+	last = cmp.Or(last, &v1alpha1.GitTargetPullRequest{})
+	next := &v1alpha1.GitTargetPullRequest{
+		Labels:        mergeNames(now.Labels, last.Labels, wanted.Labels),
+		Reviewers:     mergeNames(now.Reviewers, last.Reviewers, wanted.Reviewers),
+		Grouping:      cmp.Or(mergeValue(now.Grouping, last.Grouping, wanted.Grouping), v1alpha1.GroupingPerFix),
+		BranchPrefix:  mergeValue(now.BranchPrefix, last.BranchPrefix, wanted.BranchPrefix),
+		TitleTemplate: mergeValue(now.TitleTemplate, last.TitleTemplate, wanted.TitleTemplate),
+		ClusterName:   mergeValue(now.ClusterName, last.ClusterName, wanted.ClusterName),
+		GracePeriod:   wanted.GracePeriod,
+	}
+	if next.GracePeriod == nil && last.GracePeriod == nil {
+		next.GracePeriod = now.GracePeriod
+	}
+	return next
+}
+
+// inheritSettings gives an adoption the pull requests and the further resources of the GitTarget that it has or succeeds.
+func (p *planner) inheritSettings(a *Adoption) {
+	f := &a.followed
+	model := cmp.Or(f.model, &v1alpha1.GitTarget{})
+	if !p.Watch {
+		a.PullRequest = mergePullRequest(model.Spec.PullRequest, plannedOn(model).PullRequest, p.policy.Spec.PullRequest)
+	}
+	if a.PullRequest == nil && f.current != nil && len(f.current.Status.OpenPullRequests()) > 0 {
+		a.PullRequest = f.current.Spec.PullRequest
+		a.Warnings = append(a.Warnings, "its edits become pull requests until the open ones have ended")
+	}
+	for _, rule := range p.Rules {
+		if f.model != nil && p.policy.keeps(&rule) && rule.Spec.GitTargetRef.Name == model.Name {
+			f.rules = append(f.rules, rule)
+			f.inherited = append(f.inherited, p.unplannedIn(rule, a)...)
+		}
+	}
+}
+
+// unplannedIn returns the resources that a WatchRule has from elsewhere, such as adopt --include. They stay mirrored while the
+// cluster serves them, and while the applier has objects in that namespace.
+func (p *planner) unplannedIn(rule v1alpha1.WatchRule, a *Adoption) (all []Mirrored) {
+	namespace := binding.SourceNamespace(&rule)
+	if namespace == everywhere {
+		namespace = ""
+	} else if !slices.Contains(namespacesOf(a.Mirrored), namespace) {
+		return nil
+	}
+	known := slices.Concat(plannedOn(&rule).Resources, everyday)
+	granted := Options{Except: p.Except, RBAC: true, ClusterScoped: true}
+	for _, named := range rule.Spec.Rules {
+		for _, group := range named.APIGroups {
+			for _, resource := range named.Resources {
+				mapping, err := mappingOf(p.Mapper, resource+"."+group)
+				if err != nil {
+					continue
+				}
+				m := mirroredIn(namespace, mapping)
+				if !slices.Contains(known, m.GroupResource()) && leaveOut(m, granted) == "" {
+					all = append(all, m)
+				}
+			}
+		}
+	}
+	return all
+}
+
+// followedRules returns the WatchRules of an adoption, each with the note of what the policy has planned.
+func (a *Adoption) followedRules() []*v1alpha1.WatchRule {
+	rules := a.rules()
+	for _, rule := range rules {
+		var note plannedSettings
+		for _, m := range a.Mirrored {
+			if cmp.Or(m.Namespace, everywhere) == rule.Spec.SourceNamespace {
+				note.Resources = append(note.Resources, m.GroupResource())
+			}
+		}
+		note.noteOn(&rule.ObjectMeta)
+	}
+	return rules
+}
+
+// followedTarget returns the GitTarget of an adoption. It keeps what users have set in the GitTarget that it is or succeeds.
+func (p *policy) followedTarget(a *Adoption, now time.Time) *v1alpha1.GitTarget {
+	f := a.followed
+	next := a.target(p.options())
+	var last plannedSettings
+	if f.model != nil {
+		last = plannedOn(f.model)
+		fresh := next.Spec
+		next.Spec = *f.model.Spec.DeepCopy()
+		next.Spec.ApplierRef = fresh.ApplierRef
+		next.Spec.PullRequest = fresh.PullRequest
+		next.Spec.AllowedCommitRequests = fresh.AllowedCommitRequests
+		if f.current == nil {
+			next.Spec.GitProviderRef = fresh.GitProviderRef
+			next.Spec.Branch = fresh.Branch
+			next.Spec.Path = fresh.Path
+			next.Spec.Helm.WriteValues = next.Spec.Helm.WriteValues || fresh.Helm.WriteValues
+		}
+	}
+	switch {
+	case a.Watch:
+		next.Spec.ExistingChanges = ""
+	case p.findsOnlyEdits(a, now):
+		next.Spec.ExistingChanges = v1alpha1.ExistingChangesCommit
+	case p.Spec.ExistingChanges != last.ExistingChanges:
+		next.Spec.ExistingChanges = p.Spec.ExistingChanges
+	}
+	note := plannedSettings{Editors: p.Spec.Editors, PullRequest: p.Spec.PullRequest, ExistingChanges: p.Spec.ExistingChanges}
+	if note.PullRequest == nil && a.PullRequest != nil {
+		note.PullRequest = last.PullRequest // requests are still open
+	}
+	if editors := next.Spec.Editors; editors != nil {
+		accounts := slices.Concat(note.Editors.ServiceAccounts, a.applier.servers)
+		editors.ServiceAccounts = mergeNames(editors.ServiceAccounts, last.Editors.ServiceAccounts, accounts)
+		editors.ExcludedUsers = mergeNames(editors.ExcludedUsers, last.Editors.ExcludedUsers, note.Editors.ExcludedUsers)
+	}
+	note.noteOn(&next.ObjectMeta)
+	return next
+}
+
+// findsOnlyEdits reports whether the GitTarget is new, and the live changes that it finds were made under the policy. That is so for
+// an applier that a push has just added. It is also so after a move, unless the old GitTarget lists changes from before the hold.
+func (p *policy) findsOnlyEdits(a *Adoption, now time.Time) bool {
+	switch f := a.followed; {
+	case f.current != nil:
+		return false
+	case f.model != nil:
+		return f.model.Status.Existing == nil || len(f.model.Status.Existing.Objects) == 0
+	case len(f.targets) > 0: // it was watched
+		return false
+	}
+	return p.CreationTimestamp.Before(&a.applier.created) && now.Sub(a.applier.created.Time) < youngFor
+}
+
+// followedTrigger returns the trigger of an adoption. A field that the old one has set keeps its value, so the policy ends no pause.
+func (a *Adoption) followedTrigger() (v1alpha1.Trigger, error) {
+	next := a.trigger()
+	if a.oldTrigger == nil {
+		return next, nil
+	}
+	text, err := json.Marshal(a.oldTrigger)
+	if err == nil {
+		err = json.Unmarshal(text, next)
+	}
+	if a.SelfManaged != "" {
+		*selfManagedOf(next) = v1alpha1.SelfManagedAllow
+	}
+	return next, err
+}
+
+// configure gives a GitProvider the settings of the entry.
+func (r *repository) configure(g *v1alpha1.GitProvider, readOnly bool) {
+	committer := cmp.Or(r.Commit.Committer, g.Spec.Commit.Committer) // the API server has a default for it
+	g.Spec = v1alpha1.GitProviderSpec{
+		URL: r.URL, SecretRef: r.SecretRef, ReadOnly: readOnly, NoticeSecretRef: r.NoticeSecretRef, API: r.API, Commit: r.Commit,
+		AllowedBranches: g.Spec.AllowedBranches,
+	}
+	g.Spec.Commit.Committer = committer
+}
+
+// branchesOf returns the branches that the present and the planned GitTargets write with a GitProvider.
+func branchesOf(g *provider, c Cluster, adoptions []*Adoption) []string {
+	var all []string
+	for _, t := range c.Targets {
+		if t.Namespace == g.Namespace && t.Spec.GitProviderRef.Name == g.Name {
+			all = append(all, t.Spec.Branch)
+		}
+	}
+	for _, a := range adoptions {
+		if a.provider == g {
+			all = append(all, a.Branch)
+		}
+	}
+	if len(all) == 0 {
+		return g.Spec.AllowedBranches
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}

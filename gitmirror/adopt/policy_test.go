@@ -1,0 +1,238 @@
+package adopt
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+)
+
+var noon = time.Date(2030, 1, 2, 12, 0, 0, 0, time.UTC)
+
+// declared is the standard setting with a policy that lists its repository.
+type declared struct {
+	*setting
+	policy policy
+}
+
+func standardPolicy() *declared {
+	d := &declared{setting: standard()}
+	d.policy.HoldPolicy = &v1alpha1.HoldPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "all", CreationTimestamp: metav1.NewTime(noon)}}
+	d.policy.Spec.Repositories = []v1alpha1.PolicyRepository{{URL: fleet}}
+	g := v1alpha1.GitProvider{ObjectMeta: ofPolicy("flux-system", "fleet"), Spec: v1alpha1.GitProviderSpec{URL: fleet}}
+	g.Status.DefaultBranch = "main"
+	g.Status.Conditions = []metav1.Condition{{Type: "Ready", Status: metav1.ConditionTrue}}
+	d.Providers = []v1alpha1.GitProvider{g}
+	return d
+}
+
+func ofPolicy(namespace, name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{"holdfast.dev/policy": "all"}}
+}
+
+// underArgoCD replaces the Kustomization by an Application of the project shop, which may write apps.
+func (d *declared) underArgoCD() {
+	d.argo().Spec.Project = "shop"
+	d.policy.Namespace, d.Providers[0].Namespace = "argocd", "argocd"
+	d.policy.Spec.Repositories[0].Projects = []v1alpha1.PolicyProject{{Name: "shop", Folders: []string{"apps"}}}
+	project := &argocd.AppProject{}
+	if err := json.Unmarshal([]byte(`{"spec":{"destinations":[{"server":"*","namespace":"shop"}]}}`), project); err != nil {
+		panic(err)
+	}
+	d.policy.projects = map[string]*argocd.AppProject{"shop": project}
+}
+
+// pass plans the applier, and puts the objects into the cluster as gitmirror would. It keeps a GitTarget that has a successor.
+func (d *declared) pass(t *testing.T) *Adoption {
+	t.Helper()
+	applier := OfKustomization(&d.k, nil, &d.g)
+	if d.app != nil {
+		applier = OfApplication(d.app, &Applications{})
+	}
+	d.policy.repositories = nil
+	d.policy.chooseProviders(d.Cluster)
+	all, err := Plan([]Applier{applier}, d.Cluster, d.policy.options())
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := all[0]
+	if a.Outcome != Planned {
+		return a
+	}
+	trigger, err := a.followedTrigger()
+	if err != nil {
+		t.Fatal(err)
+	}
+	own := ofPolicy("", "").Labels
+	trigger.SetLabels(own)
+	target := d.policy.followedTarget(a, noon.Add(time.Hour))
+	target.Labels = own
+	d.Triggers, d.Rules = []v1alpha1.Trigger{trigger}, nil
+	if a.followed.current != nil {
+		d.Targets = nil
+	}
+	d.Targets = append([]v1alpha1.GitTarget{*target}, d.Targets...)
+	for _, rule := range a.followedRules() {
+		rule.Labels = own
+		d.Rules = append(d.Rules, *rule)
+	}
+	return a
+}
+
+func TestAPolicyTakesOnlyWhatItWasGranted(t *testing.T) {
+	for _, row := range []struct {
+		rule   string
+		change func(*declared)
+		want   string
+	}{
+		{"a listed repository", func(*declared) {}, "Pending Progressing"},
+		{"another repository", func(d *declared) { d.g.Spec.URL = "https://git.example/team/own" }, "LeftOut UnknownRepository"},
+		{"a second policy", func(d *declared) { d.policy.others = []v1alpha1.HoldPolicy{{ObjectMeta: ofPolicy("", "b")}} }, "LeftOut PolicyConflict"},
+		{"a credential that is not checked yet", func(d *declared) { d.Providers = nil }, "Pending Progressing gitmirror has not checked"},
+		{"a user's trigger", func(d *declared) { d.pass(t); d.Triggers[0].SetLabels(nil) }, "LeftOut NotOwned"},
+		{"a user's GitTarget", func(d *declared) { d.pass(t); d.Targets[0].Labels = nil }, "LeftOut NotOwned"},
+		{"a suspended Kustomization", func(d *declared) { d.k.Spec.Suspend = true }, "LeftOut CannotBeHeld"},
+		{"a folder of the project", func(d *declared) { d.underArgoCD(); d.app.Spec.Source.Path = "apps/web" }, "Pending Progressing"},
+		{"a folder with a longer name", func(d *declared) { d.underArgoCD(); d.app.Spec.Source.Path = "apps-of-b" }, "LeftOut ProjectNotAllowed"},
+		{"a path that leaves the folder", func(d *declared) { d.underArgoCD(); d.app.Spec.Source.Path = "apps/../b" }, "LeftOut ProjectNotAllowed"},
+		{"the root", func(d *declared) { d.underArgoCD(); d.app.Spec.Source.Path = "." }, "LeftOut ProjectNotAllowed"},
+		{"another project", func(d *declared) { d.underArgoCD(); d.app.Spec.Project = "" }, "LeftOut ProjectNotAllowed"},
+		{"no list of projects", func(d *declared) { d.underArgoCD(); d.policy.Spec.Repositories[0].Projects = nil }, "LeftOut ProjectNotAllowed"},
+		{"a status with a foreign namespace", func(d *declared) { d.underArgoCD(); d.app.Status.Resources[0].Namespace = "b" }, "LeftOut ProjectNotAllowed"},
+	} {
+		d := standardPolicy()
+		row.change(d)
+		entry := d.pass(t).statusEntry(Cluster{})
+		if got := fmt.Sprint(entry.State, " ", entry.Reason, " ", entry.Message); !strings.HasPrefix(got, row.want) {
+			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
+		}
+	}
+}
+
+func TestAPolicyFollowsAndKeepsWhatOthersHaveSet(t *testing.T) {
+	type step = func(*declared)
+	moves := func(d *declared) { d.k.Spec.Path = "./shop" }
+	robot := func(d *declared) { d.policy.Spec.Editors.ServiceAccounts = []string{"ci/robot"} }
+	reviews := func(d *declared) {
+		d.policy.Spec.PullRequest = &v1alpha1.GitTargetPullRequest{Labels: []string{"live"}}
+	}
+	takesBack := func(d *declared) { d.policy.Spec = standardPolicy().policy.Spec }
+	byAdopt := func(d *declared) {
+		d.Targets[0].Spec.Editors.ServiceAccounts = []string{"ci/own"}
+		d.Targets[0].Spec.PullRequest = &v1alpha1.GitTargetPullRequest{Reviewers: []string{"bob"}}
+		d.Rules[0].Spec.Rules[0].Resources = append(d.Rules[0].Spec.Rules[0].Resources, "persistentvolumeclaims")
+	}
+	inReview := func(d *declared) {
+		d.Targets[0].Status.PullRequest = &v1alpha1.PullRequest{State: v1alpha1.ReviewOpen}
+		takesBack(d)
+	}
+	hasOldChanges := func(d *declared) {
+		d.Targets[0].Status.Existing = &v1alpha1.ExistingObjects{Objects: make([]v1alpha1.EditedObject, 1)}
+		moves(d)
+	}
+	for _, row := range []struct {
+		rule  string
+		steps []step // a pass precedes the first and follows each
+		want  string // in the objects; ! for what they must lack
+	}{
+		{"a moved folder gets a successor with another name", []step{moves}, `"name":"web-|"path":"shop"|"path":"apps"|"existingChanges":"Commit"`},
+		{"it commits no changes from before the hold", []step{hasOldChanges}, `"path":"shop"|!"Commit"`},
+		{"another branch", []step{func(d *declared) { d.g.Spec.Reference.Name = "refs/heads/trunk" }}, `"name":"web-|"branch":"trunk"`},
+		{"a move back needs no new GitTarget", []step{moves, func(d *declared) { d.k.Spec.Path = "apps" }}, `"path":"apps"|!"name":"web-`},
+		{"a new kind", []step{func(d *declared) { d.applies("shop_a_batch_Job") }}, `"jobs"`},
+		{"a kind that is gone", []step{func(d *declared) { d.applies("shop_a_batch_Job") }, func(d *declared) { d.applies("shop_a__Service") }}, `!"jobs"`},
+		{"a namespace that is left", []step{func(d *declared) { d.applies("mall_a__Service") }}, `"sourceNamespace":"mall"|!"shop"`},
+		{"an editor of the policy", []step{robot}, `"serviceAccounts":["ci/robot"]`},
+		{"an editor who leaves the policy", []step{robot, takesBack}, `!ci/robot`},
+		{"the choices of adopt stay", []step{byAdopt}, `ci/own|"reviewers":["bob"]|"persistentvolumeclaims"`},
+		{"a successor gets them", []step{byAdopt, moves, takesBack}, `"name":"web-|ci/own|"reviewers":["bob"]|"persistentvolumeclaims"`},
+		{"the policy adds to them", []step{byAdopt, robot, reviews}, `["ci/own","ci/robot"]|"labels":["live"],"reviewers":["bob"],"grouping":"PerFix"`},
+		{"reviews end with the setting", []step{reviews, takesBack}, `!"pullRequest"`},
+		{"they last while a request is open", []step{reviews, inReview}, `"labels":["live"],"grouping"`},
+		{"and end after it", []step{reviews, inReview, takesBack}, `!"pullRequest"`},
+		{"a pause stays", []step{func(d *declared) { d.Triggers[0].Common().Suspend = true }}, `"suspend":true`},
+		{"a trigger from an older adopt gets new settings", []step{func(d *declared) { d.Triggers[0].Common().OnEdit = "" }}, `"onEdit":"RunIfNeeded"`},
+	} {
+		d := standardPolicy()
+		d.pass(t)
+		for _, change := range row.steps {
+			change(d)
+			if a := d.pass(t); a.Problem != nil {
+				t.Fatalf("%s: %v", row.rule, a.Problem)
+			}
+		}
+		objects, _ := json.Marshal([]any{d.Triggers, d.Targets, d.Rules})
+		for _, want := range strings.Split(row.want, "|") {
+			text, lacks := strings.CutPrefix(want, "!")
+			if strings.Contains(string(objects), text) == lacks {
+				t.Errorf("%s: want %s in %s", row.rule, want, objects)
+			}
+		}
+	}
+}
+
+func TestOnlyAYoungApplierHasItsEarlyEditsCommitted(t *testing.T) {
+	for created, want := range map[time.Duration]v1alpha1.ExistingChanges{-time.Minute: "", time.Minute: "", 59 * time.Minute: "Commit"} {
+		d := standardPolicy()
+		d.k.CreationTimestamp = metav1.NewTime(noon.Add(created))
+		d.pass(t)
+		d.pass(t)
+		if got := d.Targets[0].Spec.ExistingChanges; got != want {
+			t.Errorf("created %s after the policy, and held after an hour: got %q, want %q", created, got, want)
+		}
+	}
+}
+
+func TestTheProposedFoldersOfAProjectHaveNoneOfAnother(t *testing.T) {
+	for _, row := range []struct{ own, foreign, want string }{
+		{"apps/web", "", "apps"},
+		{"apps/web/prod apps/db/prod", "", "apps"},
+		{"teams/a/web teams/a/db", "teams/b/web", "teams/a"},
+		{"apps/web apps/db", "apps/pay", "apps/db apps/web"},
+		{"apps/web infra/dns", "", "apps infra"},
+		{"apps", "", "apps"},
+	} {
+		if got := strings.Join(widenFolders(strings.Fields(row.own), strings.Fields(row.foreign)), " "); got != row.want {
+			t.Errorf("%s beside %s: got %s, want %s", row.own, row.foreign, got, row.want)
+		}
+	}
+}
+
+func TestAPolicySelectsWhatItsFlagSelects(t *testing.T) {
+	for _, flag := range []string{"team=a", "team!=a", "team in (a,b),!legacy", "team,tier==web"} {
+		selector, err := labels.Parse(flag)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var p v1alpha1.HoldPolicy
+		if p.Spec.Selector, err = labelSelector(selector); err != nil {
+			t.Fatal(err)
+		}
+		for _, set := range []labels.Set{nil, {"team": "a"}, {"team": "b", "tier": "web"}, {"team": "a", "legacy": "yes"}} {
+			if got := selects(&p, Applier{Labels: set}); got != selector.Matches(set) {
+				t.Errorf("%s selects %v: %t", flag, set, got)
+			}
+		}
+	}
+}
+
+func TestAPolicyThatHoldsGetsANewRepositoryOnlyByItsURL(t *testing.T) {
+	held := standardPolicy().policy.HoldPolicy
+	d := &Draft{policy: &policy{HoldPolicy: held}, old: held}
+	token := Credential{Data: map[string][]byte{"password": []byte("token")}}
+	var listed, added Applier
+	listed.Source.URL, added.Source.URL = fleet, fleet+"-of-a-team"
+	if !d.takesCredential(listed, token) || d.takesCredential(added, token) {
+		t.Error("a renewed token must go to the listed repository, and to no other")
+	}
+	if token.URL = added.Source.URL; !d.takesCredential(added, token) {
+		t.Error("--url must add a repository")
+	}
+}

@@ -1,0 +1,103 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/check"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+)
+
+const (
+	// sharersLast is how long an answer counts. A search builds each folder of the repository, and a shared folder stays shared.
+	sharersLast = 5 * time.Minute
+
+	// searchSharersWithin bounds one search with its fetch.
+	searchSharersWithin = 5 * time.Minute
+
+	// searchedFiles is how many parsed files a search remembers.
+	searchedFiles = 10_000
+)
+
+// Sharers finds the other appliers that a repository declares for a folder, also those of other clusters.
+type Sharers struct {
+	secrets client.Reader
+	dir     string
+	options gitstore.Options
+	build   func(team string) render.Build
+	found   *cache.Expiring // []string, by sharersKey
+}
+
+// NewSharers returns a Sharers that fetches into dir, which it empties. options limit the hosts and the size of a fetch.
+func NewSharers(secrets client.Reader, dir string, options gitstore.Options, build func(team string) render.Build) (*Sharers, error) {
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
+		return nil, fmt.Errorf("make the folder for the searches of policies: %w", err)
+	}
+	return &Sharers{secrets: secrets, dir: dir, options: options, build: build, found: cache.NewExpiring()}, nil
+}
+
+func sharersKey(a *adopt.Adoption) string {
+	return strings.Join([]string{a.Applier, a.Repository, a.Branch, a.Folder}, " ")
+}
+
+// find sets SharedWith of the adoptions, which have one branch.
+func (s *Sharers) find(ctx context.Context, g *v1alpha1.GitProvider, adoptions []*adopt.Adoption) error {
+	var unknown []*adopt.Adoption
+	for _, a := range adoptions {
+		if names, known := s.found.Get(sharersKey(a)); known {
+			a.SharedWith = names.([]string)
+		} else {
+			unknown = append(unknown, a)
+		}
+	}
+	if len(unknown) == 0 {
+		return nil
+	}
+	sharedWith, err := s.search(ctx, g, unknown[0].Branch)
+	if err != nil {
+		return err
+	}
+	for _, a := range unknown {
+		a.SharedWith = sharedWith(a.Applier, a.Layout())
+		s.found.Set(sharersKey(a), a.SharedWith, sharersLast)
+	}
+	return nil
+}
+
+// search reads the tip of a branch in a store of its own, so that it disturbs no branch worker.
+func (s *Sharers) search(ctx context.Context, g *v1alpha1.GitProvider, branch string) (func(string, adopt.Layout) []string, error) {
+	ctx, cancel := context.WithTimeout(ctx, searchSharersWithin)
+	defer cancel()
+	dir, err := os.MkdirTemp(s.dir, "")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // the next start empties the folder
+	options := s.options
+	options.Depth = 1
+	options.Credentials = func(ctx context.Context) (gitstore.Credentials, error) { return Credentials(ctx, s.secrets, g) }
+	repository, err := gitstore.Open(filepath.Join(dir, "store"), g.Spec.URL, options)
+	if err != nil {
+		return nil, err
+	}
+	tip, err := repository.Fetch(ctx, branch)
+	if err != nil {
+		return nil, err
+	}
+	commit, err := repository.Tree(tip, ".")
+	if err != nil {
+		return nil, err
+	}
+	return check.Of(ctx, commit, g.Spec.URL).SharedWith(render.New(searchedFiles, s.build(g.Namespace)))
+}
