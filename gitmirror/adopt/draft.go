@@ -151,7 +151,7 @@ func labelSelector(selector labels.Selector) (out metav1.LabelSelector, _ error)
 	}
 	requirements, _ := selector.Requirements()
 	for _, one := range requirements {
-		values := one.Values().List()
+		values := one.ValuesUnsorted()
 		switch operator := one.Operator(); {
 		case operator == selection.Equals, operator == selection.DoubleEquals:
 			metav1.AddLabelToSelector(&out, one.Key(), values[0])

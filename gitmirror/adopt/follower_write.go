@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -194,14 +193,22 @@ func (f *following) keep(ctx context.Context, wanted client.Object, owners ...cl
 		return fmt.Errorf("%s %w", describe(old), errForeign)
 	}
 	wanted.SetUID(old.GetUID())
-	next, err := withContentOf(old, wanted)
-	if err == nil && !equality.Semantic.DeepEqual(old, next) {
-		err = f.Client.Patch(ctx, next, client.MergeFromWithOptions(old, client.MergeFromWithOptimisticLock{}), client.FieldOwner(policyManager))
-	}
-	if err != nil {
+	if err := f.change(ctx, old, wanted); err != nil {
 		return fmt.Errorf("change %s: %w", describe(old), err)
 	}
 	return nil
+}
+
+// change sends no request if the object is as it should be.
+func (f *following) change(ctx context.Context, old, wanted client.Object) error {
+	next, err := withContentOf(old, wanted)
+	if err != nil {
+		return err
+	}
+	if difference, err := client.MergeFrom(old).Data(next); err != nil || string(difference) == "{}" {
+		return err
+	}
+	return f.Client.Patch(ctx, next, client.MergeFromWithOptions(old, client.MergeFromWithOptimisticLock{}), client.FieldOwner(policyManager))
 }
 
 // withContentOf returns a copy of wanted that has the status and the metadata of old, with the labels, annotations and owners of wanted.

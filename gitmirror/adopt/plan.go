@@ -192,7 +192,7 @@ func (p *planner) plan(a *Adoption) {
 		case p.policy != nil && !p.policy.keeps(t):
 			a.end(Skipped, a.notOwned(t, v1alpha1.KindOf(t)))
 			return
-		case p.policy != nil && !p.Watch:
+		case p.policy != nil && (!p.Watch || p.policy.rivalFor(applier) != ""): // followPolicy decides
 		case p.Watch && held && !p.Export:
 			a.Outcome = Held
 			return

@@ -95,6 +95,10 @@ func TestAPolicyTakesOnlyWhatItWasGranted(t *testing.T) {
 		{"a listed repository", func(*declared) {}, "Pending Progressing"},
 		{"another repository", func(d *declared) { d.g.Spec.URL = "https://git.example/team/own" }, "LeftOut UnknownRepository"},
 		{"a second policy", func(d *declared) { d.policy.others = []v1alpha1.HoldPolicy{{ObjectMeta: ofPolicy("", "b")}} }, "LeftOut PolicyConflict"},
+		{"a second policy holds what this one would watch", func(d *declared) {
+			d.pass(t)
+			d.policy.Spec.Mode, d.policy.others = v1alpha1.HoldPolicyWatch, []v1alpha1.HoldPolicy{{ObjectMeta: ofPolicy("", "b")}}
+		}, "LeftOut PolicyConflict"},
 		{"a credential that is not checked yet", func(d *declared) { d.Providers = nil }, "Pending Progressing gitmirror has not checked"},
 		{"a user's trigger", func(d *declared) { d.pass(t); d.Triggers[0].SetLabels(nil) }, "LeftOut NotOwned"},
 		{"a user's GitTarget", func(d *declared) { d.pass(t); d.Targets[0].Labels = nil }, "LeftOut NotOwned"},

@@ -182,6 +182,16 @@ var _ = Describe("A HoldPolicy", Label("daytwo", "policy"), func() {
 		Expect(fieldOf(ctx, e.home, "kustomizations", "{.items[?(@.spec.suspend==true)].metadata.name}")).To(BeEmpty())
 	})
 
+	It("does not hold again during the hand-back of an uninstall", Label("alone", "soak"), storyBound, func(ctx SpecContext) {
+		e, web := newEstate(ctx, "leaving", false)
+		e.policy(ctx, "apps", "repositories: [{REPOSITORY}]")
+		e.awaitHeld(ctx, web)
+		said := holdfast(ctx, cluster.Admin, "release", "--all", "--yes", "--delete-policies")
+		Expect(said.code).To(BeZero(), said.errs)
+		Eventually(e.kept, followBound).WithArguments(ctx, "").Should(BeEmpty())
+		Expect(fieldOf(ctx, e.home, "kustomizations", "{.items[?(@.spec.suspend==true)].metadata.name}")).To(BeEmpty())
+	})
+
 	It("takes an edit that waits to the branch that its applier has moved to", storyBound, func(ctx SpecContext) {
 		e, web := newEstate(ctx, "waiting-move", false)
 		e.policy(ctx, "apps", "repositories: [{REPOSITORY}]")
