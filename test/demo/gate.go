@@ -21,7 +21,7 @@ func (s *story) gate() error {
 			s.team.Gate(s.ctx, "safety: {allow: [Create, Update, Delete], prune: true, protectedResources: [PersistentVolumeClaim/*]}")); err != nil {
 			return err
 		}
-		say("The administrator has added the GitOpsSource web, which protects claims from now on (docs/guides/gate.md).")
+		say("The administrator has added the GitOpsSource team-a, which protects claims from now on (docs/guides/gate.md).")
 		bad, err := push("Tidy up", "")
 		if err != nil {
 			return err
@@ -31,7 +31,7 @@ func (s *story) gate() error {
 			return err
 		}
 		say("commit %.10s: %s", bad, plan.Message)
-		see("kubectl -n team-a get events --field-selector reason=ApplyBlocked")
+		see("kubectl -n %s get events --field-selector reason=ApplyBlocked", s.home())
 		revert, err := push(`Revert "Tidy up"`, scene.Claim)
 		if err != nil {
 			return err

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 
@@ -57,7 +56,7 @@ func (s helmStory) install() error {
 			return err
 		}
 		s.team, err = scene.New(s.ctx, s.world, scene.Options{
-			Name: "team-a", Quiet: quiet, Prompt: true, Gentle: true, Suspend: v1alpha1.OnSuspendPause, Wait: true, Idle: time.Second, NoHold: true, Helm: true, Deadline: 2 * time.Minute,
+			Name: "team-a", Wait: true, NoHold: true,
 			Files: map[string]string{"apps/charts.yaml": scene.HelmRepository(s.charts.URL), "apps/release.yaml": scene.WaitingRelease(scene.FromHelmRepository + scene.Values)},
 		})
 		if err != nil {
@@ -158,7 +157,7 @@ func (s helmStory) refuse() error {
 		if _, err := s.world.Kubectl(s.ctx, cluster.Alice, "-n", s.team.Name, "patch", "deployment/web", "-p", patch); err != nil {
 			return err
 		}
-		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonEditRefused, "web")
+		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonEditRefused, s.team.Name)
 		if err != nil {
 			return err
 		}

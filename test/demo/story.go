@@ -31,6 +31,8 @@ type story struct {
 	applier string // Flux or Argo CD
 	trigger string // the kind of the trigger, as kubectl takes it
 
+	receiver string // where gitmirror takes the webhooks of the Git host
+
 	replicas *scene.Witness // of the Deployment
 	had      []string       // every value they may have had so far
 }
@@ -94,11 +96,7 @@ func (s *story) furnish() error {
 	return s.timed("A team has a repository, which "+s.applier+" applies", func() (err error) {
 		files := scene.Web("team-a")
 		files["apps/data.yaml"] = scene.Claim
-		s.team, err = scene.New(s.ctx, s.world, scene.Options{
-			Files: files, Deadline: 2 * time.Minute,
-			Name: "team-a", Quiet: quiet, Prompt: true, Gentle: true, Suspend: v1alpha1.OnSuspendPause, Drift: v1alpha1.DriftCorrectionEnabled, Idle: 5 * time.Second, NoHold: true, ArgoCD: s.argocd,
-			Editors: &v1alpha1.Editors{ServiceAccounts: []string{"argocd/argocd-server", "team-a/deployer"}},
-		})
+		s.team, err = scene.New(s.ctx, s.world, scene.Options{Name: "team-a", Files: files, NoHold: true, ArgoCD: s.argocd})
 		if err != nil {
 			return err
 		}
@@ -129,11 +127,9 @@ func (s *story) begin() error {
 		if err != nil {
 			return err
 		}
-		receiver, err := s.world.StartGitmirrorWithNotices(s.ctx, append(args, lease...)...)
-		if err != nil {
+		if s.receiver, err = s.world.StartGitmirrorWithNotices(s.ctx, append(args, lease...)...); err != nil {
 			return err
 		}
-		s.world.Git.SetWebhook(s.team.Webhook(receiver))
 		if err := s.world.Apply(s.ctx, scene.HolderAsController); err != nil {
 			return err
 		}
@@ -179,38 +175,6 @@ func (s *story) awaitAuthors() error {
 	})
 }
 
-func (s *story) hold() error {
-	return s.timed("Holdfast takes hold", func() error {
-		if err := s.team.Furnish(s.ctx); err != nil {
-			return err
-		}
-		if err := s.team.TakeNotices(s.ctx); err != nil {
-			return err
-		}
-		if err := s.team.AwaitHeld(s.ctx); err != nil {
-			return err
-		}
-		if err := s.awaitAuthors(); err != nil {
-			return err
-		}
-		if s.argocd {
-			say("Automated sync of the Application is off. The holder syncs one commit at a time.")
-			see("kubectl -n team-a get argocdtrigger web")
-			return nil
-		}
-		head, err := s.world.Git.Head(s.ctx, s.team.Name, "main")
-		if err != nil {
-			return err
-		}
-		if err := s.team.AwaitPassed(s.ctx, head); err != nil {
-			return err
-		}
-		say("The Kustomization is now suspended. It had applied the newest commit, so nothing ran.")
-		see("kubectl -n team-a get fluxtrigger web")
-		return s.checkNothingRan()
-	})
-}
-
 func (s *story) scale() error {
 	return s.timed("Alice scales the Deployment with kubectl, and her edit becomes her commit", func() error {
 		before, err := s.world.Git.Head(s.ctx, s.team.Name, "main")
@@ -252,7 +216,7 @@ func (s *story) notDeployed() error {
 
 // checkNothingRan returns an error if the trigger has ever had an operation.
 func (s *story) checkNothingRan() error {
-	reason, err := s.world.Field(s.ctx, s.team.Name, s.trigger+"/web", "{.status.operation.reason}")
+	reason, err := s.world.Field(s.ctx, s.home(), s.trigger+"/"+s.team.Name, "{.status.operation.reason}")
 	if reason != "" {
 		return fmt.Errorf("%s has run, with the reason %s", s.applier, reason)
 	}
@@ -304,12 +268,12 @@ func (s *story) resume() error {
 		}); err != nil {
 			return err
 		}
-		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonResumedElsewhere, "web")
+		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonResumedElsewhere, s.team.Name)
 		if err != nil {
 			return err
 		}
 		say("Event ResumedElsewhere: %s", message)
-		see("kubectl -n team-a get events --field-selector reason=ResumedElsewhere")
+		see("kubectl -n %s get events --field-selector reason=ResumedElsewhere", s.home())
 		return s.team.AwaitHeld(s.ctx)
 	})
 }
@@ -325,12 +289,12 @@ func (s *story) sync() error {
 		if _, err := s.world.Kubectl(s.ctx, cluster.Admin, "-n", cluster.ArgoCDNamespace, "patch", "application", s.team.Name, "--type=merge", "-p", operation); err != nil {
 			return err
 		}
-		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonSyncedElsewhere, "web")
+		message, err := s.team.AwaitEvent(s.ctx, v1alpha1.ReasonSyncedElsewhere, s.team.Name)
 		if err != nil {
 			return err
 		}
 		say("Event SyncedElsewhere: %s", message)
-		see("kubectl -n team-a get events --field-selector reason=SyncedElsewhere")
+		see("kubectl -n %s get events --field-selector reason=SyncedElsewhere", s.home())
 		return s.team.AwaitHeld(s.ctx)
 	})
 }
@@ -343,8 +307,8 @@ func (s *story) save() error {
 				return err
 			}
 		}
-		see("%s save team-a/web -m %q --apply", quoted(s.command), message)
-		if _, err := s.asAlice(s.ctx, s.command, "save", "team-a/web", "-m", message, "--apply"); err != nil {
+		see("%s save %s -m %q --apply", quoted(s.command), s.team.Adopted, message)
+		if _, err := s.asAlice(s.ctx, s.command, "save", s.team.Adopted.String(), "-m", message, "--apply"); err != nil {
 			return err
 		}
 		log, err := s.world.Git.Log(s.ctx, s.team.Name, "main")
@@ -382,7 +346,7 @@ func (s *story) awaitTip(author string, reason v1alpha1.ApplyReason) error {
 		return fmt.Errorf("the operation applied %s, want %s", op.AppliedRevision, tip.Hash)
 	}
 	say("operation %s: %s, applied %s", op.Reason, op.Phase, op.AppliedRevision)
-	see("kubectl -n team-a get %s web -o jsonpath='{.status.history[?(@.commit==\"%s\")]}'", s.trigger, op.Commit)
+	see("kubectl -n %s get %s team-a -o jsonpath='{.status.history[?(@.commit==\"%s\")]}'", s.home(), s.trigger, op.Commit)
 	return nil
 }
 
@@ -411,8 +375,7 @@ Everything keeps running until Ctrl-C. Try it yourself, in another terminal:
    holdfast -n team-a status
    holdfast -n team-a why deployment/web
    holdfast -n team-a undo deployment/web
-   kubectl -n team-a get %[10]ss,gittargets
-   kubectl -n team-a get %[10]ss -w
+   kubectl -n %[10]s get holdpolicy all -o yaml
    git clone %[4]s    # user %[5]s, password %[6]s
    git -C %[7]s/team-a.git log --format='%%h %%an %%s'
    the holder's page: %[11]s
@@ -421,7 +384,7 @@ Everything keeps running until Ctrl-C. Try it yourself, in another terminal:
    holdfast doctor checks an install of the chart. It fails here, because the demo has no pods.
 `, quoted(s.world.Kubeconfig(cluster.Alice)), s.world.Kubeconfig(cluster.Bob), quoted(quoted(s.world.KubectlPath())), s.world.Git.URL(s.team.Name),
 		cluster.GitBob, s.world.Git.Password(cluster.GitBob), quoted(s.world.Git.Dir()), s.world.LogDir(), s.world.Kubeconfig(cluster.Admin),
-		s.trigger, page, quoted(quoted(s.command)))
+		s.home(), page, quoted(quoted(s.command)))
 	if !s.argocd {
 		fmt.Println("The same story with Argo CD: make demo APPLIER=argocd")
 	}
