@@ -1,5 +1,5 @@
 {{- /*
-Deleting a HoldPolicy hands everything back, so the chart never deletes one, not even if it leaves the values.
+Deleting a HoldPolicy hands everything back, so an upgrade never deletes one, not even if it leaves the values.
 
 Helm checks that all kinds of a release exist before it creates the first object. So while the cluster lacks the kind, a policy is
 a hook, which Helm creates at the end. By default, Helm deletes an object before it creates it as a hook; hook-failed turns that
