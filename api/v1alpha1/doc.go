@@ -27,6 +27,7 @@ func AddToScheme(s *runtime.Scheme) error {
 		&ArgoCDTrigger{}, &ArgoCDTriggerList{},
 		&CommitRequest{}, &CommitRequestList{},
 		&GitOpsSource{}, &GitOpsSourceList{},
+		&HoldPolicy{}, &HoldPolicyList{},
 	)
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil

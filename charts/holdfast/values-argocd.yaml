@@ -15,3 +15,5 @@ kubeProvider:
     enabled: true
     # The Git credential stays in Argo CD's namespace, away from the teams.
     allowedGitTargets: [{namespace: argocd, sourceNamespaces: ["*"]}]
+holdPolicy:
+  namespaces: [argocd] # for holdfast adopt --follow

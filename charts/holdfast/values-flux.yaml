@@ -11,3 +11,5 @@ kubeProvider:
     enabled: true
     # The Git credential stays in Flux's namespace, away from the teams.
     allowedGitTargets: [{namespace: flux-system, sourceNamespaces: ["*"]}]
+holdPolicy:
+  namespaces: [flux-system] # for holdfast adopt --follow

@@ -267,6 +267,17 @@ kubeProvider:
     # the objects, such as Argo CD.
     hook: true
 
+holdPolicy:
+  # -- Namespaces in which gitmirror serves HoldPolicies, such as `[flux-system]`. Each must exist. gitmirror may then write
+  # Holdfast's kinds, Roles and RoleBindings there, and list the roles and bindings of the cluster.
+  namespaces: []
+  # -- HoldPolicies to create, each with `namespace`, `name` and `spec`. An upgrade never deletes one, because that would hand
+  # its appliers back.
+  policies: []
+  # -- Create them with a Helm hook while the cluster lacks their kind. Turn this off if another tool orders the objects, such
+  # as Argo CD.
+  hook: true
+
 gate:
   # -- Install the ValidatingAdmissionPolicy that checks who approves a blocked plan, and the ClusterRole holdfast-approve.
   # Without the policy, no approval counts.

@@ -89,7 +89,7 @@ Exit codes: 0 done, 1 a step or a check has failed, 2 wrong arguments.`,
 	flags.StringArrayVar(&f.setJSON, "set-json", nil, "value of the chart as `NAME=JSON`; can be repeated")
 	flags.BoolVar(&f.keepVersion, "keep-version", false, "apply the installed chart again, which puts back its objects")
 	flags.BoolVar(&f.wait, "wait", true, "wait for the pods; with false, only the release is applied, without the label, the restart and the checks")
-	flags.BoolVar(&f.export, "export", false, "print a HelmRelease or an Application for Git, and change nothing")
+	flags.BoolVar(&f.export, "export", false, "print a HelmRelease or an Application for Git, with the HoldPolicies of the cluster, and change nothing")
 	flags.StringVar(&f.chart, "chart", "", "address of the chart for --export, as `oci://REGISTRY/PATH` (default: charts/holdfast beside the image)")
 	cmd.MarkFlagsMutuallyExclusive("image", "keep-version")
 	appliers := []string{string(install.Flux), string(install.ArgoCD)}
@@ -143,7 +143,7 @@ func (f *installFlags) request(cmd *cobra.Command) (r install.Request, err error
 }
 
 func (f *installFlags) runExport(cmd *cobra.Command, target *install.Cluster, request install.Request) error {
-	plan, err := target.Plan(cmd.Context(), request)
+	plan, err := target.PlanExport(cmd.Context(), request)
 	if err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (f *installFlags) run(cmd *cobra.Command, c *cluster, target *install.Clust
 	if plan.Upgrades() {
 		printLine(out, "Holdfast is up to date.")
 	} else {
-		printLine(out, "Holdfast is installed. Next: holdfast adopt --all --watch")
+		printLine(out, "Holdfast is installed. Next: holdfast adopt --all --follow --watch")
 	}
 	return nil
 }

@@ -26,6 +26,8 @@ type releaseFlags struct {
 	timeout time.Duration
 	within  time.Duration
 	other   string
+
+	deletePolicies bool
 }
 
 func releaseCommand(c *cluster) *cobra.Command {
@@ -61,6 +63,7 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "how long a running holder may take for one Kustomization, before this command does it")
 	cmd.Flags().DurationVar(&f.within, "within", 0, "how long the whole command may take; it then names what is not handed back (default: no limit)")
+	cmd.Flags().BoolVar(&f.deletePolicies, "delete-policies", false, "with --all and --yes: first delete all HoldPolicies, as an uninstall must")
 	cmd.Flags().StringVar(&f.other, "applier-context", "", "context of another cluster with held appliers; needed only if no holder runs for it")
 	return cmd
 }
@@ -74,6 +77,8 @@ func (f releaseFlags) check(c *cluster, args []string) error {
 		return errors.New("--all hands back in all namespaces; leave --namespace out, or name the triggers")
 	case !f.all && len(args) == 0:
 		return errors.New("name triggers as [NAMESPACE/]NAME, or use --all")
+	case f.deletePolicies && (!f.all || !f.yes || f.dryRun || f.watched):
+		return errors.New("--delete-policies needs --all and --yes, and excludes --dry-run and --watched")
 	case f.timeout <= 0:
 		return errors.New("--timeout must be longer than 0s")
 	case f.within < 0:
@@ -113,6 +118,11 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 	}
 	r := release.New(reach, other, f.timeout)
 	r.Progress = func(line string) { printLine(cmd.ErrOrStderr(), line) }
+	if f.deletePolicies {
+		if err := r.DeletePolicies(ctx, out); err != nil {
+			return err
+		}
+	}
 	var work []release.Held
 	if f.all {
 		work, err = r.Everything(ctx)

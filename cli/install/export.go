@@ -1,6 +1,7 @@
 package install
 
 import (
+	"cmp"
 	_ "embed" // for export.tmpl
 	"errors"
 	"fmt"
@@ -31,6 +32,9 @@ type exported struct {
 	Values     releases.Values
 	Namespaces []string // that need the label
 	Restarts   []string // commands
+	Account    string   // of kustomize-controller
+	Policies   int
+	Secrets    []string // that the policies need
 }
 
 // Export writes the plan as objects for Git, for Flux if the plan serves both appliers. Without an address of the chart, it takes
@@ -49,11 +53,20 @@ func (p *Plan) Export(out io.Writer, chart string) error {
 	for _, c := range p.served {
 		if e.Applier != Flux {
 			e.Applier, e.Namespace = appliers[c.flavour], c.Namespace
+			e.Account = cmp.Or(c.Template.Spec.ServiceAccountName, "default")
 		}
 		if !slices.Contains(e.Namespaces, c.Namespace) {
 			e.Namespaces = append(e.Namespaces, c.Namespace)
 		}
 		e.Restarts = append(e.Restarts, fmt.Sprintf("kubectl -n %s rollout restart %s %s", c.Namespace, c.Ref(), remedy.LastingManager))
+	}
+	policies, err := policiesIn(e.Values)
+	if err != nil {
+		return err
+	}
+	e.Policies, e.Secrets = len(policies), secretsOf(policies)
+	if e.Applier == ArgoCD && e.Values.At(policyNamespacesPath) != nil {
+		e.Values = e.Values.With("holdPolicy.hook", false) // Argo CD creates a kind before its objects
 	}
 	if e.Applier == ArgoCD {
 		e.Values = e.Values.With("kubeProvider.default.hook", false) // Argo CD would run the hook at each sync

@@ -74,7 +74,9 @@ func (c *Cluster) list(ctx context.Context, kind schema.GroupVersionKind, option
 	return objects, nil
 }
 
-func isAdopted(o client.Object) bool { return o.GetLabels()[managedByLabel] == "holdfast-adopt" }
+func isAdopted(o client.Object) bool {
+	return o.GetLabels()[managedByLabel] == "holdfast-adopt" || o.GetLabels()[v1alpha1.PolicyLabel] != ""
+}
 
 // isGrant reports whether a role or a binding comes from holdfast adopt, or from a remedy that lets gitmirror read.
 func isGrant(o client.Object) bool {

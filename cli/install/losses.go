@@ -77,14 +77,14 @@ func editsNotInGit(target v1alpha1.GitTarget) string {
 
 // objectsInGit names the objects whose applier fails once their kind is gone.
 func (c *Cluster) objectsInGit(ctx context.Context) (lines []string, _ error) {
-	for _, kind := range []string{"FluxTrigger", "ArgoCDTrigger", "GitTarget", "WatchRule", "GitProvider", "KubeProvider", "GitOpsSource"} {
+	for _, kind := range []string{"FluxTrigger", "ArgoCDTrigger", "GitTarget", "WatchRule", "GitProvider", "KubeProvider", "GitOpsSource", "HoldPolicy"} {
 		objects, err := c.list(ctx, v1alpha1.GroupVersion.WithKind(kind))
 		if err != nil {
 			return nil, err
 		}
 		for _, o := range objects {
 			applier := release.AppliedBy(o)
-			if applier != "" && o.GetLabels()[nameLabel] != "holdfast" { // the chart's KubeProvider outlasts its HelmRelease
+			if applier != "" && o.GetLabels()[nameLabel] != "holdfast" { // the chart's KubeProvider and policies outlast its HelmRelease
 				lines = append(lines, fmt.Sprintf("%s applies %s, and would fail without its kind; remove it from Git", applier, describe(o)))
 			}
 		}

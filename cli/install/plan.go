@@ -81,6 +81,7 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 	if p.chosen, err = s.chooseValues(r); err != nil {
 		return nil, err
 	}
+	p.chosen = s.withPolicyNamespaces(p.chosen, r, chart == own)
 	values := s.kept().Merge(p.chosen).Merge(r.Values).Merge(image)
 	p.change = releases.Change{From: s.installed, Chart: chart, Values: values, Wait: r.Wait, Timeout: c.timeout}
 	if p.objects, err = chart.Render(ctx, c.name, values, c.kubernetes); err != nil {

@@ -139,6 +139,9 @@ func (c *Cluster) planHome(ctx context.Context, r *Removal, home *corev1.Namespa
 
 // Uninstall carries out a removal, and writes the results of the hand-back to out. Unless force is set, gitmirror first pushes its last edits.
 func (c *Cluster) Uninstall(ctx context.Context, out io.Writer, r *Removal, force bool) error {
+	if err := c.releaser().DeletePolicies(ctx, out); err != nil {
+		return err
+	}
 	held, err := c.releaser().Everything(ctx)
 	if len(held) > 0 {
 		err = c.releaser().UntilNothingIsHeld(ctx, out, held)

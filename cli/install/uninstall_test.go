@@ -41,6 +41,7 @@ func TestAnUninstallRemovesOnlyHoldfast(t *testing.T) {
 		&coordinationv1.Lease{ObjectMeta: named("a", "holdfast-holder-flux")}: false,
 		&coordinationv1.Lease{ObjectMeta: named("a", "kustomize-controller")}: true,
 		&v1alpha1.GitOpsSource{ObjectMeta: named("a", "without-a-trigger")}:   true,
+		&v1alpha1.HoldPolicy{ObjectMeta: named("a", "all")}:                   false,
 
 		crd("gittargets.holdfast.dev"):    false,
 		crd("gitopssources.holdfast.dev"): true,

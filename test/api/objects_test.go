@@ -14,6 +14,7 @@ import (
 
 // full is each kind with every field of its spec, and with a status that has every field that is not a condition's own.
 var full = map[string]string{
+	"HoldPolicy": fullHoldPolicy,
 	"KubeProvider": `
 spec:
   inCluster: true

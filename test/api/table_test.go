@@ -3,7 +3,7 @@ package api
 import "slices"
 
 // rules and immutable have a row for every rule of every field of every kind; TestEveryRuleHasARow sees to that.
-var rules = slices.Concat(clusterRules, spokeRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules, reviewRules, modeRules)
+var rules = slices.Concat(clusterRules, spokeRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules, reviewRules, modeRules, policyRules)
 
 var clusterRules = []row{
 	{"KubeProvider", "spec.inCluster", "inCluster must be true", true, false, "inCluster must be true"},

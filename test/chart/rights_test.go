@@ -84,8 +84,9 @@ func TestTheUninstallMayOnlyHandBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, rule := range role.Rules {
+		declaresHolds := slices.Equal(rule.Resources, []string{"fluxtriggers", "argocdtriggers"}) || slices.Equal(rule.Resources, []string{"holdpolicies"})
 		for _, verb := range rule.Verbs {
-			if !slices.Contains([]string{"get", "list", "delete", "patch"}, verb) || verb == "delete" && !slices.Equal(rule.Resources, []string{"fluxtriggers", "argocdtriggers"}) {
+			if !slices.Contains([]string{"get", "list", "delete", "patch"}, verb) || verb == "delete" && !declaresHolds {
 				t.Errorf("it may %s %v", verb, rule.Resources)
 			}
 		}

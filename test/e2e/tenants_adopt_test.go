@@ -115,9 +115,9 @@ func runQuickStart(ctx context.Context, t *scene.Team) string {
 	GinkgoHelper()
 	text, err := os.ReadFile(filepath.Join("..", "..", "README.md"))
 	Expect(err).NotTo(HaveOccurred())
-	script := regexp.MustCompile(`holdfast adopt --all --username .*`).FindString(string(text))
+	script := regexp.MustCompile(`holdfast adopt --all --follow --username .*`).FindString(string(text))
 	Expect(script).NotTo(BeEmpty())
 	dir := GinkgoT().TempDir()
 	Expect(os.WriteFile(filepath.Join(dir, "token"), []byte(world.Git.Password(cluster.GitHoldfast)), 0o600)).To(Succeed())
-	return shellIn(ctx, dir, strings.NewReplacer("--all", "kustomization/"+t.Name, "--username bot", "--username "+cluster.GitHoldfast).Replace(script))
+	return shellIn(ctx, dir, strings.NewReplacer("--all --follow", "kustomization/"+t.Name, "--username bot", "--username "+cluster.GitHoldfast).Replace(script))
 }

@@ -76,5 +76,5 @@ func (t *Team) AnyTrigger(ctx context.Context) (v1alpha1.Trigger, error) {
 		return t.Trigger(ctx)
 	}
 	a := &v1alpha1.ArgoCDTrigger{}
-	return a, t.Client.Get(ctx, t.In("web"), a)
+	return a, t.Client.Get(ctx, t.own(), a)
 }

@@ -194,7 +194,7 @@ func (t *Team) AwaitEvent(ctx context.Context, r v1alpha1.Reason, name string) (
 	message := ""
 	err := t.Await(ctx, "Event "+string(r), func(ctx context.Context) (bool, string, error) {
 		var events corev1.EventList
-		if err := t.Client.List(ctx, &events, client.InNamespace(t.Name)); err != nil && !apierrors.IsNotFound(err) {
+		if err := t.Client.List(ctx, &events, client.InNamespace(t.own().Namespace)); err != nil && !apierrors.IsNotFound(err) {
 			return false, "", err
 		}
 		saw := ""
@@ -202,7 +202,7 @@ func (t *Team) AwaitEvent(ctx context.Context, r v1alpha1.Reason, name string) (
 			if e.InvolvedObject.Name == name {
 				saw += e.Reason + " "
 			}
-			if e.Reason == string(r) && e.InvolvedObject.Name == name && e.InvolvedObject.Namespace == t.Name {
+			if e.Reason == string(r) && e.InvolvedObject.Name == name && e.InvolvedObject.Namespace == t.own().Namespace {
 				message = e.Message
 				return true, "", nil
 			}

@@ -26,13 +26,13 @@ func (t *Team) Gate(ctx context.Context, fields string) error {
 		return err
 	}
 	if err := t.World.Apply(ctx, fmt.Sprintf(`---
-{apiVersion: holdfast.dev/v1alpha1, kind: GitOpsSource, metadata: {name: web, namespace: %s}, spec: {applyTriggerRef: {kind: %s, name: web}, %s}}`,
-		t.Name, v1alpha1.KindOf(trigger), fields)); err != nil {
+{apiVersion: holdfast.dev/v1alpha1, kind: GitOpsSource, metadata: {name: %[1]s, namespace: %s}, spec: {applyTriggerRef: {kind: %s, name: %[1]s}, %[4]s}}`,
+		trigger.GetName(), trigger.GetNamespace(), v1alpha1.KindOf(trigger), fields)); err != nil {
 		return err
 	}
 	return t.Await(ctx, "the gate is enforced", func(ctx context.Context) (bool, string, error) {
 		var s v1alpha1.GitOpsSource
-		err := t.Client.Get(ctx, t.In("web"), &s)
+		err := t.Client.Get(ctx, t.own(), &s)
 		ready := status.Get(s.Status.Conditions, v1alpha1.ConditionReady)
 		return ready != nil && ready.ObservedGeneration == s.Generation && ready.Reason != string(v1alpha1.ReasonNotEnforced), fmt.Sprint(ready), err
 	})

@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,6 +63,9 @@ type Team struct {
 	Options
 	World  *cluster.World
 	Client client.Client // as the administrator
+
+	// Adopted names the trigger and the GitTarget, if holdfast adopt or a policy has made them. Default: web in the team's namespace.
+	Adopted types.NamespacedName
 
 	appliers client.Client // of the cluster with the Kustomization or Application
 	bound    time.Duration // limit of each wait
@@ -243,13 +247,13 @@ func (t *Team) GitRepository(ctx context.Context) (*sourcev1.GitRepository, erro
 // Trigger reads the team's FluxTrigger.
 func (t *Team) Trigger(ctx context.Context) (*v1alpha1.FluxTrigger, error) {
 	f := &v1alpha1.FluxTrigger{}
-	return f, t.Client.Get(ctx, t.In("web"), f)
+	return f, t.Client.Get(ctx, t.own(), f)
 }
 
 // Target reads the team's GitTarget.
 func (t *Team) Target(ctx context.Context) (*v1alpha1.GitTarget, error) {
 	g := &v1alpha1.GitTarget{}
-	return g, t.Client.Get(ctx, t.In("web"), g)
+	return g, t.Client.Get(ctx, t.own(), g)
 }
 
 // FluxName names the team's objects of Flux.
@@ -259,6 +263,9 @@ func (t *Team) FluxName() types.NamespacedName {
 	}
 	return types.NamespacedName{Namespace: cluster.FluxNamespace, Name: t.Name}
 }
+
+// own names the team's trigger and its GitTarget.
+func (t *Team) own() types.NamespacedName { return cmp.Or(t.Adopted, t.In("web")) }
 
 // In names an object in the team's namespace.
 func (t *Team) In(name string) types.NamespacedName {

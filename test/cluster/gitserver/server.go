@@ -37,6 +37,7 @@ type Server struct {
 	http *http.Server // nil: down
 
 	webhook atomic.Pointer[Webhook] // nil: there is none
+	guests  sync.Map                // passwords by name, from AddUser
 }
 
 // Start serves the repositories in dir (made when missing) on addr, "127.0.0.1:0" for any free port, to users, a
@@ -181,8 +182,14 @@ func (s *Server) DenyPush(name, user string) error {
 	return os.WriteFile(filepath.Join(s.path(name), readOnlyMark+user), nil, 0o600)
 }
 
+// AddUser admits a user with a chosen password, such as one that an encrypted file has.
+func (s *Server) AddUser(name, password string) { s.guests.Store(name, password) }
+
 func (s *Server) knows(user, password string) bool {
 	want, ok := s.users[user]
+	if added, isGuest := s.guests.Load(user); isGuest {
+		want, ok = added.(string), true
+	}
 	return ok && subtle.ConstantTimeCompare([]byte(want), []byte(password)) == 1
 }
 

@@ -20,5 +20,6 @@ var _ = Describe("On a real node", Ordered, ContinueOnFailure, Label("node"), fu
 	Describe("holdfast adopt", Label("adopt", "soak"), adoptStories)
 	Describe("the holder of Flux", Label("oncall"), missingHolderStories(fluxWorkload))
 	Describe("the holder of Argo CD", Label("oncall", "argocd", "soak"), missingHolderStories(argoCDWorkload))
+	Describe("a new cluster", Label("daytwo", "soak"), bootstrapStories)
 	Describe("the first hour, and the first bad day:", Label("firsthour"), firstHourStories) // last: Flux then applies itself
 })

@@ -69,6 +69,7 @@ rules:
   - gitopssources
   - gitproviders
   - gittargets
+  - holdpolicies
   - kubeproviders
   - watchrules
   verbs:
@@ -83,6 +84,7 @@ rules:
   - fluxtriggers/status
   - gitproviders/status
   - gittargets/status
+  - holdpolicies/status
   - kubeproviders/status
   - watchrules/status
   verbs:

@@ -1,5 +1,5 @@
 {{- if .Values.uninstall.handBack }}
-# Exactly the rights that `holdfast release --all` needs.
+# Exactly the rights that `holdfast release --all --delete-policies` needs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -9,6 +9,9 @@ rules:
   - apiGroups: [holdfast.dev]
     resources: [fluxtriggers, argocdtriggers]
     verbs: [get, list, delete, patch]
+  - apiGroups: [holdfast.dev]
+    resources: [holdpolicies]
+    verbs: [list, delete]
   - apiGroups: [kustomize.toolkit.fluxcd.io]
     resources: [kustomizations]
     verbs: [get, list, patch]

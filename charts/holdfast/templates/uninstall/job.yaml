@@ -32,7 +32,7 @@ spec:
           image: {{ include "holdfast.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [/holdfast]
-          args: [release, --all, --yes, --timeout={{ $v.timeout }}, --within={{ $v.within }}]
+          args: [release, --all, --yes, --delete-policies, --timeout={{ $v.timeout }}, --within={{ $v.within }}]
           resources:
             {{- toYaml $v.resources | nindent 12 }}
           securityContext:

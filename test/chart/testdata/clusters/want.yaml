@@ -589,6 +589,7 @@ rules:
     - gitopssources
     - gitproviders
     - gittargets
+    - holdpolicies
     - kubeproviders
     - watchrules
     verbs:
@@ -603,6 +604,7 @@ rules:
     - fluxtriggers/status
     - gitproviders/status
     - gittargets/status
+    - holdpolicies/status
     - kubeproviders/status
     - watchrules/status
     verbs:
@@ -1889,7 +1891,7 @@ spec:
         only gitmirror and the holders may write this status; an administrator can name another writer, such as a tool that
         restores backups, in statusPolicy.users of Holdfast's chart
 # ==== uninstall/clusterrole.yaml
-# Exactly the rights that `holdfast release --all` needs.
+# Exactly the rights that `holdfast release --all --delete-policies` needs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -1910,6 +1912,9 @@ rules:
   - apiGroups: [holdfast.dev]
     resources: [fluxtriggers, argocdtriggers]
     verbs: [get, list, delete, patch]
+  - apiGroups: [holdfast.dev]
+    resources: [holdpolicies]
+    verbs: [list, delete]
   - apiGroups: [kustomize.toolkit.fluxcd.io]
     resources: [kustomizations]
     verbs: [get, list, patch]
@@ -1998,7 +2003,7 @@ spec:
           image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
-          args: [release, --all, --yes, --timeout=1m, --within=4m]
+          args: [release, --all, --yes, --delete-policies, --timeout=1m, --within=4m]
           resources:
             limits:
               cpu: "1"

@@ -720,6 +720,7 @@ rules:
     - gitopssources
     - gitproviders
     - gittargets
+    - holdpolicies
     - kubeproviders
     - watchrules
     verbs:
@@ -734,6 +735,7 @@ rules:
     - fluxtriggers/status
     - gitproviders/status
     - gittargets/status
+    - holdpolicies/status
     - kubeproviders/status
     - watchrules/status
     verbs:
@@ -2600,7 +2602,7 @@ spec:
         only gitmirror and the holders may write this status; an administrator can name another writer, such as a tool that
         restores backups, in statusPolicy.users of Holdfast's chart
 # ==== uninstall/clusterrole.yaml
-# Exactly the rights that `holdfast release --all` needs.
+# Exactly the rights that `holdfast release --all --delete-policies` needs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -2623,6 +2625,9 @@ rules:
   - apiGroups: [holdfast.dev]
     resources: [fluxtriggers, argocdtriggers]
     verbs: [get, list, delete, patch]
+  - apiGroups: [holdfast.dev]
+    resources: [holdpolicies]
+    verbs: [list, delete]
   - apiGroups: [kustomize.toolkit.fluxcd.io]
     resources: [kustomizations]
     verbs: [get, list, patch]
@@ -2725,7 +2730,7 @@ spec:
           image: "registry.example.org/team/holdfast@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
           imagePullPolicy: Always
           command: [/holdfast]
-          args: [release, --all, --yes, --timeout=30s, --within=2m]
+          args: [release, --all, --yes, --delete-policies, --timeout=30s, --within=2m]
           resources:
             limits:
               cpu: "1"
