@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
@@ -18,6 +19,8 @@ type Mirrored struct {
 	remedy.Scope
 	kind     schema.GroupVersionKind
 	optional bool // it is only mirrored as an everyday kind or for a HelmRelease, so a missing right leaves it out
+
+	setUpOnly bool // the applier only sets up the namespace, so new objects there get no file
 }
 
 // everyday are the resources that people create with kubectl. Claims and Jobs are not among them: Git should neither prune the
@@ -46,6 +49,7 @@ var steering = []schema.GroupKind{
 // chooseKinds returns what to mirror for an applier, and names the resources that are left out, each with its reason.
 func chooseKinds(applied []AppliedKind, mapper meta.RESTMapper, o Options) (mirrored []Mirrored, leftOut []string) {
 	consider := func(m Mirrored) {
+		m.setUpOnly = onlySetsUp(applied, m.Namespace)
 		if why := leaveOut(m, o); why != "" {
 			leftOut = append(leftOut, m.GroupResource()+" ("+why+")")
 		} else if !hasScope(mirrored, m.Scope) {
@@ -67,7 +71,7 @@ func chooseKinds(applied []AppliedKind, mapper meta.RESTMapper, o Options) (mirr
 			}
 		}
 		for _, resource := range everyday {
-			if mapping, err := mappingOf(mapper, resource); err == nil && !isPlatform(namespace) {
+			if mapping, err := mappingOf(mapper, resource); err == nil && !isPlatform(namespace) && !onlySetsUp(applied, namespace) {
 				m := mirroredIn(namespace, mapping)
 				m.optional = true
 				consider(m)
@@ -79,6 +83,17 @@ func chooseKinds(applied []AppliedKind, mapper meta.RESTMapper, o Options) (mirr
 	})
 	slices.Sort(leftOut)
 	return mirrored, slices.Compact(leftOut)
+}
+
+// onlySetsUp reports whether an applier only prepares a namespace for another one, as a platform does for a tenant.
+func onlySetsUp(applied []AppliedKind, namespace string) bool {
+	var kinds []schema.GroupKind
+	for _, k := range applied {
+		if k.Namespace == namespace {
+			kinds = append(kinds, k.GroupKind)
+		}
+	}
+	return namespace != "" && binding.RoleOf(kinds) == binding.SetsUp
 }
 
 // mappingOf returns the mapping of a resource such as deployments.apps.

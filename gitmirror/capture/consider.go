@@ -102,7 +102,7 @@ func Consider(s Seen) (Candidate, Skip) {
 	switch gvk := obj.GroupVersionKind(); {
 	case gvk.Group == "" && gvk.Kind == "Secret":
 		return Candidate{}, SecretNotMirrored
-	case derived[gvk.GroupKind()], object.Controlled(obj.Object), inEachNamespace(s, gvk.GroupKind()), recordOfHelm(obj):
+	case derived[gvk.GroupKind()], object.Controlled(obj.Object), inEachNamespace(s, gvk.GroupKind()), recordOfHelm(obj), recordsHandBack(obj):
 		return Candidate{}, Derived
 	case s.Old == nil && hasOwner(obj):
 		return Candidate{}, Derived
@@ -156,6 +156,11 @@ func Consider(s Seen) (Candidate, Skip) {
 	}
 	c.writers, c.helm = writersBetween(s.Old, obj), s.Helm && ReleaseOf(s.Old).Name != ""
 	return c, ""
+}
+
+// recordsHandBack reports whether holdfast release has left obj. It must stay outside Git, or a commit could end the hand-back.
+func recordsHandBack(obj *unstructured.Unstructured) bool {
+	return obj.GetKind() == "ConfigMap" && obj.GetLabels()[v1alpha1.HandedBackLabel] != ""
 }
 
 // hasOwner reports whether obj belongs to another object. Not every operator marks itself as the controller.

@@ -240,8 +240,10 @@ func WaitsForSignature(t *v1alpha1.GitTarget) bool {
 }
 
 func pushFault(s TargetSeen) Fault {
-	unsigned, conflict := Unsigned(s), conflictFault(s)
+	left, unsigned, conflict := Left(s), Unsigned(s), conflictFault(s)
 	switch {
+	case !left.None():
+		return left
 	case s.Target.Spec.Suspend:
 		return Fault{Reason: v1alpha1.ReasonTargetSuspended, Message: fmt.Sprintf(
 			"nothing is written to Git, because spec.suspend is true; edits that wait: %d", s.Pending)}
@@ -286,9 +288,25 @@ func triggerCondition(l *list, s TargetSeen) Fault {
 		status.Clear(&l.conds, v1alpha1.ConditionApplyTriggerReady)
 		return Fault{}
 	}
+	if f := handedBack(s.Trigger); !f.None() { // Ready stays True, so that no health check fails in an emergency
+		l.set(v1alpha1.ConditionApplyTriggerReady, f, "")
+		return Fault{}
+	}
 	f := triggerFault(s)
 	l.set(v1alpha1.ConditionApplyTriggerReady, f, fmt.Sprintf("%s %q holds its applier", ref.Kind, ref.Name))
 	return f
+}
+
+// handedBack returns a fault if holdfast release keeps a trigger from holding. t may be nil.
+func handedBack(t v1alpha1.Trigger) Fault {
+	if t == nil {
+		return Fault{}
+	}
+	ready := status.Get(t.Reported().Conditions, v1alpha1.ConditionReady)
+	if ready == nil || ready.Reason != string(v1alpha1.ReasonReleased) {
+		return Fault{}
+	}
+	return Fault{Reason: v1alpha1.ReasonReleased, Message: ready.Message}
 }
 
 // editsCondition sets EditsApplied, and returns the fault for the target's Ready.

@@ -112,7 +112,7 @@ func (r *running) submit(out target.Effects) {
 			m.opts.Log.Info("found an edit that was made while gitmirror did not run", "target", r.name, "object", edit.Intent.Object.String(),
 				"author", edit.Author.Name, "field", r.guard().Message(field, field), "fields", len(edit.Intent.Changes))
 		case !edit.Confirmed:
-			edit.Intent = r.amongNeighbours(t, edit.Intent)
+			edit.Intent = r.amongNeighbours(t, edit)
 			m.opts.Metrics.edited(edit.Author)
 		}
 		if err := r.branch.worker.Submit(r.ctx, edit); err != nil {

@@ -61,6 +61,7 @@ func (m *Mirror) concerned(n news) (names []types.NamespacedName) {
 
 // look shows the core the target's folder, its branch and its watches.
 func (r *running) look(ctx context.Context) {
+	r.followMove() // first, so that no comparison finds these edits again, without their authors
 	r.readFolder()
 	checkable := r.checkable()
 	var out target.Effects

@@ -43,6 +43,9 @@ type running struct {
 
 	inspection inspection
 
+	passing sync.Mutex                  // keeps the order of the edits that passOnEdits sends
+	roles   atomic.Pointer[folderRoles] // the newest result of roleIn; may be nil
+
 	following atomic.Bool // tick is reading
 	fields    helm.Fields
 	checking  atomic.Bool // checkRefusals is reading, or pauses
@@ -70,6 +73,8 @@ type setup struct {
 	Target
 	repo *gitstore.Repository
 	subs map[target.Resource]*watch.Subscription
+
+	subscribedAt map[target.Resource]time.Time // of each of the subs
 }
 
 // newRunning starts a target without subscriptions.
@@ -191,14 +196,16 @@ func (r *running) set(t Target, repo *gitstore.Repository) {
 func (r *running) connect(t Target, repo *gitstore.Repository) {
 	old := r.target.Load()
 	subs := map[target.Resource]*watch.Subscription{}
+	subscribedAt := map[target.Resource]time.Time{}
 	for _, res := range t.Resources {
 		res = res.Watched()
 		subs[res] = cmp.Or(subs[res], old.subs[res])
 		if subs[res] == nil {
 			subs[res] = r.subscribe(res)
 		}
+		subscribedAt[res] = cmp.Or(old.subscribedAt[res], time.Now())
 	}
-	r.target.Store(&setup{Target: t, repo: repo, subs: subs}) // first, because a plan asks the watches for secrets
+	r.target.Store(&setup{Target: t, repo: repo, subs: subs, subscribedAt: subscribedAt}) // first, because a plan asks the watches for secrets
 	r.branch.worker.SetTarget(t.Name, r.settings(r.target.Load()))
 	if t.Fetcher != old.Fetcher {
 		r.follow(t.Fetcher)

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -44,6 +45,8 @@ type Target struct {
 func (t *Target) complete() {
 	t.ClusterUID, t.Reading.Schemas, t.Committer = t.Cluster.UID, t.Cluster.Schemas, t.Style.Committer
 	t.Charts, t.MayHaveSecrets = t.Applications != nil, t.applier().MayHaveSecrets()
+	t.Repository, _ = repourl.Key(t.URL)
+	t.Suspended = t.Suspended || t.Left
 	if !t.Watches {
 		t.Before.Watched = nil
 		return

@@ -30,6 +30,7 @@ type Spec struct {
 	Name       types.NamespacedName
 	Created    time.Time // when the GitTarget was created
 	ClusterUID string
+	Repository string        // as repourl.Key returns it
 	Folder     string        // from the repository's root; "." is the root
 	Committer  ledger.Author // the author of objects that existed before the start
 	Resources  []Resource    // that are watched
@@ -65,6 +66,7 @@ type Spec struct {
 	Charts         bool // the applier is an Application that may have a chart
 	MayHaveSecrets bool
 	Suspended      bool   // nothing is written to Git
+	Left           bool   // the held applier has moved to another repository, branch or folder; this implies Suspended
 	KeepDeleted    bool   // the documents of deleted objects stay
 	Confirmed      string // the value of the annotation confirm-deletions
 }
@@ -85,9 +87,12 @@ func (t Spec) idOfChange(c capture.Candidate) ledger.ID {
 
 // Mirrors reports whether the target mirrors the object of an intent.
 func (t Spec) Mirrors(in writeback.Intent) bool {
-	return slices.ContainsFunc(t.Resources, func(res Resource) bool {
-		return res.Group == in.Object.Group && res.Resource == in.Resource && (res.Namespace == "" || res.Namespace == in.Object.Namespace)
-	})
+	return slices.ContainsFunc(t.Resources, func(res Resource) bool { return res.Covers(in) })
+}
+
+// Covers reports whether a watch of the resource shows the object of an intent.
+func (res Resource) Covers(in writeback.Intent) bool {
+	return res.Group == in.Object.Group && res.Resource == in.Resource && (res.Namespace == "" || res.Namespace == in.Object.Namespace)
 }
 
 // MirrorsRendered reports whether the target mirrors an object of a snapshot.

@@ -64,14 +64,14 @@ type advice struct {
 func Warning(targets []Target, w capture.Write, now time.Time) string {
 	var decisive advice
 	for _, t := range targets {
-		if own := t.advise(w, now); own.outcome > decisive.outcome {
+		if own := t.advise(targets, w, now); own.outcome > decisive.outcome {
 			decisive = own
 		}
 	}
 	return decisive.text
 }
 
-func (t Target) advise(w capture.Write, now time.Time) advice {
+func (t Target) advise(all []Target, w capture.Write, now time.Time) advice {
 	id := capture.IdentityOf(cmp.Or(w.New, w.Old))
 	id.Group = w.Resource.Group // a Scale has another
 	if !t.Mirrors(writeback.Intent{Object: id, Resource: w.Resource.Resource}) {
@@ -98,6 +98,14 @@ func (t Target) advise(w capture.Write, now time.Time) advice {
 		return advice{lost, warnExcluded}
 	case skip != "":
 		return advice{}
+	}
+	switch t.ownerAmong(all, edit.Intent) {
+	case target.NoOwner:
+		return advice{lost, warnNoOwner}
+	case target.OtherOwner:
+		if edit.Intent.Made {
+			return advice{}
+		}
 	}
 	return t.adviseEdit(t.KeepingDeleted(edit.Intent), w, now)
 }
@@ -129,7 +137,7 @@ func (t Target) adviseEdit(in writeback.Intent, w capture.Write, now time.Time) 
 	case !known && in.Foreign:
 		return advice{outcome: maybeKept}
 	}
-	if text := warnDelayed(t.Suspended, b, w.By.Username, now); text != "" {
+	if text := warnDelayed(t.Spec, b, w.By.Username, now); text != "" {
 		return advice{delayed, text}
 	}
 	if b.Proposal != nil {

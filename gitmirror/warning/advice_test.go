@@ -31,7 +31,7 @@ func TestWhoIsWarnedWhilePushesFail(t *testing.T) {
 		if c.failing > 0 {
 			c.own.Err, c.own.ErrSince = errors.New("no answer"), now.Add(-c.failing)
 		}
-		got := warnDelayed(false, c.own, c.user, now)
+		got := warnDelayed(target.Spec{}, c.own, c.user, now)
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: %q, want %q", c.rule, got, c.want)
 		}

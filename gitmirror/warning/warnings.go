@@ -18,6 +18,7 @@ import (
 
 const (
 	warnExcluded = "the GitTarget leaves out your user; Git does not get your change"
+	warnNoOwner  = "no single held applier runs the workloads of this namespace; Git does not get your new object"
 	editWaits    = "; your edit waits and is not in Git yet"
 	seeStatus    = " (see holdfast status)"
 )
@@ -71,9 +72,11 @@ func notInGit(cause string, deletion bool) string {
 }
 
 // warnDelayed returns the warning for a user's edit that cannot be pushed now, or "".
-func warnDelayed(suspended bool, b target.Branch, username string, now time.Time) string {
+func warnDelayed(t target.Spec, b target.Branch, username string, now time.Time) string {
 	switch {
-	case suspended:
+	case t.Left:
+		return "the Kustomization or Application has moved to another branch, folder or repository" + editWaits
+	case t.Suspended:
 		return "the GitTarget is suspended" + editWaits
 	case b.Rejected != nil && b.Rejected.Author.User == username:
 		return "the Git server rejects pushes" + editWaits

@@ -1,0 +1,102 @@
+package controller
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// maxNamedEdits is how many abandoned edits an Event names. The log names all.
+const maxNamedEdits = 5
+
+// remember keeps what a reconcile has seen and written, for stopMirroring.
+func (r *GitTargetReconciler) remember(name types.NamespacedName, seen conditions.TargetSeen, status v1alpha1.GitTargetStatus) {
+	target := *seen.Target
+	target.Status = status
+	r.lastSeen.Store(name, conditions.TargetSeen{Target: &target, Provider: seen.Provider})
+}
+
+// stopIfReplaced stops mirroring an earlier GitTarget of the same name, if its applier has left it.
+func (r *GitTargetReconciler) stopIfReplaced(ctx context.Context, name types.NamespacedName, uid types.UID) error {
+	if last, known := r.lastSeen.Load(name); !known || last.(conditions.TargetSeen).Target.UID == uid {
+		return nil
+	}
+	_, err := r.abandonIfLeft(ctx, name)
+	return err
+}
+
+// stopMirroring removes a target from the mirror. Its waiting edits are still pushed, unless its applier has left it.
+func (r *GitTargetReconciler) stopMirroring(ctx context.Context, name types.NamespacedName) error {
+	abandoned, err := r.abandonIfLeft(ctx, name)
+	if err == nil && !abandoned {
+		r.Mirror.Remove(name)
+	}
+	return err
+}
+
+// abandonIfLeft ends a target without a push if its applier has left it, and reports whether it did. It reads the trigger again,
+// because a policy deletes the GitTarget within a moment of the move.
+func (r *GitTargetReconciler) abandonIfLeft(ctx context.Context, name types.NamespacedName) (bool, error) {
+	stored, known := r.lastSeen.Load(name)
+	if !known {
+		return false, nil
+	}
+	last := stored.(conditions.TargetSeen)
+	seen, err := r.observe(ctx, last.Target)
+	if err != nil {
+		return false, err
+	}
+	r.lastSeen.Delete(name)
+	seen.Provider = cmp.Or(seen.Provider, last.Provider)
+	if conditions.Left(seen).None() {
+		return false, nil
+	}
+	r.reportAbandoned(ctx, last.Target, r.Mirror.Abandon(name))
+	return true, nil
+}
+
+// reportAbandoned writes an Event for the edits and the pull requests that end with a GitTarget.
+func (r *GitTargetReconciler) reportAbandoned(ctx context.Context, t *v1alpha1.GitTarget, edits []ledger.Edit) {
+	log := ctrl.LoggerFrom(ctx)
+	var lost []lostEdit
+	for _, edit := range edits {
+		entry := lostEdit{edit.Intent.Object.String(), edit.Author.Name}
+		if !slices.Contains(lost, entry) {
+			lost = append(lost, entry)
+			log.Info("an edit is not pushed, because the applier has left its GitTarget", "object", entry.object, "author", entry.author)
+		}
+	}
+	var parts []string
+	if len(lost) > 0 {
+		parts = append(parts, "No other GitTarget has taken the edits of "+remedy.ListFirst(lost, maxNamedEdits))
+	}
+	for _, request := range t.Status.OpenPullRequests() {
+		parts = append(parts, request.String()+" is still open against the old place")
+	}
+	if len(parts) == 0 {
+		return
+	}
+	note := fmt.Sprintf("the applier has left folder %s of branch %s, and this GitTarget has ended. %s. Make these changes in Git, or the next apply undoes them",
+		t.Spec.Path, t.Spec.Branch, strings.Join(parts, ". "))
+	ctx, cancel := context.WithTimeout(ctx, eventBound)
+	defer cancel()
+	if err := warn(ctx, r.Client, rand.Text(), "GitTarget", t, v1alpha1.ReasonEditsNotPushed, note, nil); err != nil {
+		log.Error(err, "an Event could not be written", "reason", v1alpha1.ReasonEditsNotPushed, "note", note)
+	}
+}
+
+// lostEdit is an edit as an Event names it.
+type lostEdit struct{ object, author string }
+
+func (e lostEdit) String() string { return e.object + " by " + e.author }

@@ -1,0 +1,62 @@
+package mirror
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
+)
+
+// leftWithEdit returns a target that its applier has left, in which an edit by alice waits.
+func leftWithEdit(s *stage) Target {
+	s.put("web", "1", "1")
+	old := s.target()
+	old.Applier.Name, old.Created, old.Left = "web", time.Unix(1, 0), true
+	s.set(old)
+	s.until("the streams to run", func(st core.Report) bool { return !st.Blind })
+	s.facts.say("web", "2", "alice")
+	s.put("web", "2", "2")
+	s.until("the edit to wait", func(st core.Report) bool { return st.Pending == 2 }) // the first is the object from before the start
+	return old
+}
+
+func TestAnEditThatWaitsFollowsItsApplier(t *testing.T) {
+	t.Parallel()
+	for _, row := range []struct{ place, branch, folder string }{{"a branch", "next", "apps"}, {"a folder", "main", "shop"}} {
+		t.Run(row.place, func(t *testing.T) {
+			s := begin(t)
+			successor := leftWithEdit(s)
+			s.server.Push("main", "bob", "copy the folder", map[string]string{"shop/web.yaml": manifestOf("web", "1")})
+			s.server.Git("branch", "next", "main")
+			successor.Name.Name, successor.Created, successor.Left = "successor", time.Unix(2, 0), false
+			successor.Branch, successor.Folder = row.branch, row.folder
+			s.set(successor)
+			s.eventually("the commit", func() bool {
+				return strings.Contains(s.server.Git("show", row.branch+":"+row.folder+"/web.yaml"), `value: "2"`)
+			})
+			if author := s.server.Git("log", "-1", "--format=%an", row.branch); author != "alice" {
+				t.Errorf("the commit is by %s", author)
+			}
+			if lost := s.mirror.Abandon(apps); len(lost) > 0 {
+				t.Errorf("%d edits count as lost", len(lost))
+			}
+			s.ends()
+			if got := s.server.Git("show", "main:apps/web.yaml"); strings.Contains(got, `value: "2"`) {
+				t.Errorf("the old place has\n%s", got)
+			}
+		})
+	}
+}
+
+func TestAnEditWithoutASuccessorIsReturnedAndNeverPushed(t *testing.T) {
+	s := begin(t)
+	leftWithEdit(s)
+	if lost := s.mirror.Abandon(apps); len(lost) != 1 || lost[0].Author.Name != "alice" {
+		t.Errorf("lost: %+v", lost)
+	}
+	s.ends()
+	if s.authors() != "bob" {
+		t.Errorf("commits by %s", s.authors())
+	}
+}
