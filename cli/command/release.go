@@ -23,6 +23,7 @@ type releaseFlags struct {
 	yes     bool
 	dryRun  bool
 	watched bool
+	lasting bool
 	timeout time.Duration
 	within  time.Duration
 	other   string
@@ -38,6 +39,7 @@ func releaseCommand(c *cluster) *cobra.Command {
 		Long: `Deletes triggers and hands their Kustomizations and Applications back: each applies on its own again. An Application gets its
 automated sync back as it was.
 A running holder does this. Without a holder, the command does it with your own rights. You can run it again at any time.
+The hand-back lasts until holdfast adopt: a ConfigMap beside the trigger keeps it from holding if Git or a policy creates it again.
 A GitTarget that names a deleted trigger still writes to Git, but asks for no apply.
 With --watched, it hands nothing back, and deletes what holdfast adopt --watch has created. The names are then those of GitTargets.
 
@@ -59,6 +61,7 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 	}
 	cmd.Flags().BoolVar(&f.all, "all", false, "hand back everything, also Kustomizations whose trigger does not exist any more")
 	cmd.Flags().BoolVar(&f.watched, "watched", false, "stop watching instead; what is held stays held")
+	cmd.Flags().BoolVar(&f.lasting, "lasting", true, "keep a trigger that comes back from holding, until holdfast adopt; set it to false for an uninstall")
 	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before --all, and go on although a commit is blocked or edits are in review")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "how long a running holder may take for one Kustomization, before this command does it")
@@ -117,6 +120,7 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 		}
 	}
 	r := release.New(reach, other, f.timeout)
+	r.Lasting = f.lasting
 	r.Progress = func(line string) { printLine(cmd.ErrOrStderr(), line) }
 	if f.deletePolicies {
 		if err := r.DeletePolicies(ctx, out); err != nil {

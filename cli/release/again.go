@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,7 +16,7 @@ import (
 const looks = 3
 
 // UntilNothingIsHeld hands everything back and then checks again. If a trigger is in Git or in a chart, it may be
-// created again as soon as the Kustomization applies, and a running holder then holds again.
+// created again as soon as the Kustomization applies, and a running holder then holds again, unless the hand-back lasts.
 func (r *Releaser) UntilNothingIsHeld(ctx context.Context, out io.Writer, work []Held) error {
 	for look := 1; ; look++ {
 		if err := r.HandBackAll(ctx, out, work); err != nil || len(work) == 0 {
@@ -25,6 +26,7 @@ func (r *Releaser) UntilNothingIsHeld(ctx context.Context, out io.Writer, work [
 		if err != nil {
 			return fmt.Errorf("look again: %w", err)
 		}
+		again = slices.DeleteFunc(again, func(h Held) bool { return r.staysHandedBack(ctx, h) })
 		if len(again) == 0 {
 			return nil
 		}
@@ -43,14 +45,6 @@ func (r *Releaser) UntilNothingIsHeld(ctx context.Context, out io.Writer, work [
 func (h Held) madeBy() string {
 	if by := AppliedBy(h.Trigger); by != "" {
 		return " (" + by + ")"
-	}
-	return ""
-}
-
-// warning says that the trigger will be created again, unless the user removes it at its origin.
-func (h Held) warning() string {
-	if by := AppliedBy(h.Trigger); by != "" {
-		return "; its trigger is applied by " + by + ", which creates it again unless you remove it there"
 	}
 	return ""
 }

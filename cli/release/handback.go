@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -44,6 +45,8 @@ const (
 type Releaser struct {
 	// Progress gets the cause of a long hand-back. It may be nil.
 	Progress func(line string)
+	// Lasting makes each hand-back last until holdfast adopt, although Git or a policy creates the trigger again.
+	Lasting bool
 
 	client  client.Client
 	applier applier.Applier
@@ -110,6 +113,9 @@ func (r *Releaser) HandBackAll(ctx context.Context, out io.Writer, work []Held) 
 		}
 		fmt.Fprintf(out, "%s: %s\n", h, o.line)
 	}
+	if r.Progress != nil && slices.ContainsFunc(begun, func(p *progress) bool { return p.lasts }) {
+		r.Progress("The hand-back lasts until holdfast adopt, or: kubectl delete configmaps -A -l " + v1alpha1.HandedBackLabel)
+	}
 	return total(out, work, failed, "not handed back")
 }
 
@@ -146,6 +152,7 @@ func (r *Releaser) begin(ctx context.Context, p *progress) error {
 		return p.Err
 	}
 	p.repeated = p.Trigger.GetName() != "" && !p.Trigger.GetDeletionTimestamp().IsZero()
+	r.makeLasting(ctx, p)
 	r.markReleased(ctx, p.Trigger)
 	if p.afar() || p.Trigger.GetName() == "" {
 		return nil
@@ -226,6 +233,9 @@ type progress struct {
 	repeated  bool                    // the trigger was being deleted when the command found it
 	alone     bool                    // this command handed the Kustomization back, and not a holder
 	left      *kustomizev1.Kustomization
+
+	lasts      bool  // the hand-back is recorded
+	notLasting error // why that has failed; may be nil
 
 	unlabelled bool   // unlabel has run
 	labelsLeft string // what to add to the summary about that
