@@ -27,7 +27,7 @@ func cell[T string | float64](c columns, name string) (value T) {
 	return value
 }
 
-// overviewRow is a trigger with its GitTargets, or a GitTarget without a trigger.
+// overviewRow is a trigger with its GitTargets, a GitTarget without a trigger, or an applier without either.
 type overviewRow struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
@@ -54,6 +54,8 @@ type overviewRow struct {
 	// Watches is true for a GitTarget in the mode Watch, and Watched are its newest edits.
 	Watches bool                   `json:"watches,omitempty"`
 	Watched []v1alpha1.WatchedEdit `json:"watched,omitempty"`
+
+	watchedNamespace string // of the applier that it watches
 }
 
 // overviewProblem is what the Ready condition of a trigger or of a GitTarget has to report.
@@ -116,7 +118,8 @@ func triggerRow(kind, applier string, t columns) overviewRow {
 		if own.Reason == v1alpha1.ReasonGitmirrorAbsent { // each reports the other, and either may be back
 			row.Problems = append(row.Problems, own)
 		}
-	case cell[string](t, "Ready") != string(metav1.ConditionTrue), own.Reason == v1alpha1.ReasonNotReferenced, own.Reason == v1alpha1.ReasonGitmirrorAbsent:
+	case cell[string](t, "Ready") != string(metav1.ConditionTrue), own.Reason == v1alpha1.ReasonReleased,
+		own.Reason == v1alpha1.ReasonNotReferenced, own.Reason == v1alpha1.ReasonGitmirrorAbsent:
 		row.Problems = []overviewProblem{own}
 	}
 	return row

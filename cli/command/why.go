@@ -138,22 +138,29 @@ func (q *inquiry) run(ctx context.Context, c *cluster) (_ why.Answer, err error)
 	case <-time.After(question.Patience(time.Now())):
 	}
 	mirrors, err := q.mirrors(ctx, &question)
+	seesAll := !question.Partial && !apierrors.IsForbidden(err)
 	var shared []why.Mirror
-	if question.Partial || apierrors.IsForbidden(err) {
+	if !seesAll {
 		var errShared error
 		shared, errShared = q.sharedMirrors(ctx)
 		if errShared != nil {
 			return why.Answer{}, errShared
 		}
 	}
+	answer := why.Explain(question, mirrors).With(why.FromStatus(question, shared...))
 	if len(mirrors) == 0 && len(shared) > 0 {
-		return why.FromStatus(question, shared...), nil
+		answer, err = why.FromStatus(question, shared...), nil
+	}
+	if (err == nil || apierrors.IsForbidden(err)) && question.LacksMirror(answer, slices.Concat(mirrors, shared)) {
+		if unheld, is := q.unheld(ctx, question, seesAll); is {
+			return unheld, nil
+		}
 	}
 	if question.Partial && len(shared) == 0 {
 		q.warn("you may not list WatchRules in all namespaces, so only GitTargets of %s are considered; --target names another; %s",
 			q.name.Namespace, adoptAgain)
 	}
-	return why.Explain(question, mirrors).With(why.FromStatus(question, shared...)), err
+	return answer, err
 }
 
 // sharedMirrors returns the GitTargets of this cluster that the caller may read by name, for the object's namespace.

@@ -15,6 +15,7 @@ type Code string
 // Codes that only this package gives.
 const (
 	NamespaceNotWatched Code = "NamespaceNotWatched" // no WatchRule covers the namespace
+	NotHeld             Code = "NotHeld"             // no trigger holds the applier of the object
 	KindNotWatched      Code = "KindNotWatched"      // WatchRules cover the namespace, and none names the resource
 	WatchRuleNotReady   Code = "WatchRuleNotReady"   // a WatchRule names the resource, and gitmirror refuses the rule
 	GitTargetNotReady   Code = "GitTargetNotReady"   // the GitTarget mirrors nothing, or cannot reach Git
@@ -39,6 +40,7 @@ const (
 // remedies says for each code what the user can do.
 var remedies = map[Code]string{
 	NamespaceNotWatched: "run holdfast adopt for the applier of this object, or create a GitTarget and a WatchRule",
+	NotHeld:             "make the change in Git, or ask an administrator: holdfast status -A has the reason. If you became an editor after holdfast adopt, it must run again",
 	KindNotWatched:      "add the resource to a WatchRule, and let gitmirror list and watch it",
 	WatchRuleNotReady:   "correct the WatchRule as its message says",
 	GitTargetNotReady:   "correct what the message names; holdfast doctor checks the installation",

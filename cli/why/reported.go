@@ -105,6 +105,9 @@ func (q Question) addTrigger(trigger v1alpha1.Trigger, f *Finding) {
 	if absence := presence.Absence(st); absence != nil {
 		f.Notes = append(f.Notes, *GitmirrorAbsent.because(absence.Message))
 	}
+	if note := notHeld(trigger); note != nil {
+		f.Notes = append(f.Notes, *note)
+	}
 	if st.Kept == nil || slices.Contains(st.Kept.Failed, q.Object) {
 		return
 	}

@@ -20,6 +20,9 @@ func arrange(appliers []Applier) (recent []edit, cards []*card) {
 		if a.State == stateWatched {
 			own.ID += "/watched" // a trigger may have the name of the GitTarget
 		}
+		if a.Trigger.Name == "" {
+			own.ID = a.Applier.String() + "/unheld"
+		}
 		cards = append(cards, own)
 		for _, e := range editsOf(a) {
 			e.Card = own

@@ -59,7 +59,7 @@ func (s server) events(w http.ResponseWriter, r *http.Request) {
 		}
 		name, leadership := "beat", s.leadership()
 		event.At, event.Leads = s.now().UTC(), leadership.Leads
-		if version := etag(triggers, targets, leadership, ""); version != event.Version {
+		if version := etag(triggers, targets, nil, leadership, ""); version != event.Version {
 			name, event.Version, event.Counts = "change", version, Build(event.At, triggers, leadership, targets...).Counts
 		}
 		data, _ := json.Marshal(event) // these types cannot fail

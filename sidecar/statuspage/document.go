@@ -28,6 +28,9 @@ type Status struct {
 	// Appliers has one entry for each trigger, sorted by the trigger's namespace and name.
 	Appliers []Applier `json:"appliers"`
 
+	// Unheld are the appliers without a trigger or a watch. Total and Counts leave them out.
+	Unheld []Unheld `json:"unheld,omitempty"`
+
 	watched []Applier // have no trigger, and are only on the page
 }
 

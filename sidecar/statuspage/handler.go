@@ -20,9 +20,9 @@ import (
 const readTimeout = 5 * time.Second
 
 // Handler serves the page at / and the document at /status, to peers on the loopback interface only. It reads GitTargets
-// and triggers from cached, the triggers into the lists that newList returns.
-func Handler(cached client.Reader, newList func() v1alpha1.TriggerList, leadership func() Leadership, now func() time.Time) http.Handler {
-	s := server{cached, newList, leadership, now}
+// and triggers from cached, the triggers into the lists that newList returns. The page also shows those of the appliers that have no trigger.
+func Handler(cached client.Reader, newList func() v1alpha1.TriggerList, leadership func() Leadership, now func() time.Time, appliers ...Lister) http.Handler {
+	s := server{cached, newList, leadership, now, appliers}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", s.page)
 	mux.HandleFunc("GET /status", s.document)
@@ -33,11 +33,30 @@ func Handler(cached client.Reader, newList func() v1alpha1.TriggerList, leadersh
 	return guarded(mux)
 }
 
+// Lister lists Kustomizations or Applications.
+type Lister func(context.Context) ([]Candidate, error)
+
 type server struct {
 	cached     client.Reader
 	newList    func() v1alpha1.TriggerList
 	leadership func() Leadership
 	now        func() time.Time
+	appliers   []Lister
+}
+
+// unheld returns the appliers without a trigger. If they cannot be listed, the answer still has the triggers.
+func (s server) unheld(r *http.Request, triggers []v1alpha1.Trigger, targets []v1alpha1.GitTarget) []Unheld {
+	ctx, cancel := context.WithTimeout(r.Context(), readTimeout)
+	defer cancel()
+	var all []Candidate
+	for _, list := range s.appliers {
+		listed, err := list(ctx)
+		if err != nil {
+			log.FromContext(ctx).Error(err, "the status page lacks the appliers without a trigger")
+		}
+		all = append(all, listed...)
+	}
+	return withoutTrigger(all, triggers, targets)
 }
 
 // objects returns the triggers and the GitTargets in the cache. If it cannot, it answers the request itself and returns false.
@@ -62,7 +81,9 @@ func (s server) document(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
 	out := json.NewEncoder(w)
 	out.SetIndent("", "  ")
-	_ = out.Encode(Build(s.now(), triggers, s.leadership(), targets...)) // fails only if the client is gone
+	document := Build(s.now(), triggers, s.leadership(), targets...)
+	document.Unheld = s.unheld(r, triggers, targets)
+	_ = out.Encode(document) // fails only if the client is gone
 }
 
 // page answers 304 Not Modified if the page would be the same as before, so that an open page costs little.
@@ -72,18 +93,21 @@ func (s server) page(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	leadership := s.leadership()
-	tag := etag(triggers, targets, leadership, r.URL.RawQuery)
+	unheld := s.unheld(r, triggers, targets)
+	tag := etag(triggers, targets, unheld, leadership, r.URL.RawQuery)
 	w.Header().Set("ETag", tag)
 	if r.Header.Get("If-None-Match") == tag {
 		w.WriteHeader(http.StatusNotModified)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_ = writePage(w, Build(s.now(), triggers, leadership, targets...), filterOf(r.URL.Query())) // fails only if the client is gone
+	document := Build(s.now(), triggers, leadership, targets...)
+	document.Unheld = unheld
+	_ = writePage(w, document, filterOf(r.URL.Query())) // fails only if the client is gone
 }
 
-// etag returns a value that changes with each trigger and GitTarget, with the leadership and with the query.
-func etag(triggers []v1alpha1.Trigger, targets []v1alpha1.GitTarget, leadership Leadership, query string) string {
+// etag returns a value that changes with each trigger and GitTarget, with the unheld appliers, with the leadership and with the query.
+func etag(triggers []v1alpha1.Trigger, targets []v1alpha1.GitTarget, unheld []Unheld, leadership Leadership, query string) string {
 	versions := make([]string, len(triggers))
 	for i, t := range triggers {
 		versions[i] = string(t.GetUID()) + "/" + t.GetResourceVersion()
@@ -92,5 +116,5 @@ func etag(triggers []v1alpha1.Trigger, targets []v1alpha1.GitTarget, leadership 
 		versions = append(versions, string(targets[i].UID)+"/"+targets[i].ResourceVersion)
 	}
 	slices.Sort(versions) // the cache returns them in any order
-	return fmt.Sprintf(`"%x"`, sha256.Sum256(fmt.Append(nil, versions, leadership, query)))
+	return fmt.Sprintf(`"%x"`, sha256.Sum256(fmt.Append(nil, versions, unheld, leadership, query)))
 }

@@ -35,7 +35,7 @@ var labels = map[State]string{
 
 // writePage writes s as HTML, with the appliers that fit f. Appliers that need attention come first, then those under way.
 func writePage(w io.Writer, s Status, f filter) error {
-	s = withWatched(s)
+	s = withAllAppliers(s)
 	rows := slices.DeleteFunc(slices.Clone(s.Appliers), func(a Applier) bool { return !f.fits(a) })
 	slices.SortStableFunc(rows, func(a, b Applier) int { return cmp.Compare(rank(a), rank(b)) })
 	recent, cards := arrange(rows)

@@ -41,11 +41,15 @@ func watchedAppliers(targets []v1alpha1.GitTarget) []Applier {
 	return all
 }
 
-// withWatched returns s as the page shows it, where watched appliers count as not held.
-func withWatched(s Status) Status {
-	s.Appliers = slices.Concat(s.Appliers, s.watched)
+// withAllAppliers returns s as the page shows it, where appliers without a trigger count as not held.
+func withAllAppliers(s Status) Status {
+	others := slices.Clone(s.watched)
+	for _, u := range s.Unheld {
+		others = append(others, u.entry())
+	}
+	s.Appliers = slices.Concat(s.Appliers, others)
 	s.Total = len(s.Appliers)
-	for _, a := range s.watched {
+	for _, a := range others {
 		s.Counts.add(a)
 	}
 	return s

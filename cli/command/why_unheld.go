@@ -1,0 +1,38 @@
+package command
+
+import (
+	"context"
+	"strings"
+
+	authenticationv1 "k8s.io/api/authentication/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/why"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+)
+
+// unheld answers for an object whose applier has no GitTarget that the caller can see. It reports false if the applier is held
+// or gone. seesAll reports whether the caller may list all WatchRules.
+func (q *inquiry) unheld(ctx context.Context, question why.Question, seesAll bool) (why.Answer, bool) {
+	placedBy := question.PlacedBy()
+	isAnother := func(applier v1alpha1.ApplierReference) bool { return !capture.NamesApplier(question.Live, applier) }
+	found, _ := adopt.FindUnheld(ctx, q.client, placedBy.Namespace, isAnother) // the caller needs no right to appliers
+	if len(found) == 0 {
+		return question.UnheldForEditor(), !seesAll && q.isPerson(ctx)
+	}
+	cause := found[0].Why
+	advice := cause.Remedy
+	if len(cause.Lines) == 1 {
+		advice += ": " + cause.Lines[0]
+	}
+	return question.Unheld(found[0].ApplierReference, cause.Message, advice), true
+}
+
+// isPerson reports whether the caller is known to be no service account. holdfast adopt lets only listed service accounts read a
+// GitTarget, so their missing right shows nothing.
+func (q *inquiry) isPerson(ctx context.Context) bool {
+	var review authenticationv1.SelfSubjectReview
+	err := q.client.Create(ctx, &review)
+	return err == nil && !strings.HasPrefix(review.Status.UserInfo.Username, "system:serviceaccount:")
+}

@@ -1,0 +1,62 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// readUnheld notes each Kustomization and Application that is not held, with the reason.
+func (g gatherer) readUnheld(ctx context.Context) error {
+	var named []v1alpha1.ApplierReference
+	for _, list := range []v1alpha1.TriggerList{&v1alpha1.FluxTriggerList{}, &v1alpha1.ArgoCDTriggerList{}} {
+		if err := g.client.List(ctx, list); client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
+			return fmt.Errorf("list the triggers: %w", err)
+		}
+		for _, t := range list.Triggers() {
+			named = append(named, t.Applier())
+			if why := whyNotHolding(t); why != nil {
+				g.noteUnheld(t.Applier(), *why)
+			}
+		}
+	}
+	for _, t := range g.Targets {
+		if ref := t.Spec.ApplierRef; ref != nil {
+			named = append(named, ref.Applier())
+			g.noteUnheld(ref.Applier(), *remedy.Problemf("it is only watched").Mend("to hold it, run holdfast adopt without --watch"))
+		}
+	}
+	unheld, err := adopt.FindUnheld(ctx, g.client, "", func(applier v1alpha1.ApplierReference) bool { return slices.Contains(named, applier) })
+	for _, u := range unheld {
+		g.noteUnheld(u.ApplierReference, u.Why)
+	}
+	return err
+}
+
+// whyNotHolding returns why a trigger does not hold its applier, or nil.
+func whyNotHolding(t v1alpha1.Trigger) *remedy.Problem {
+	conditions := t.Reported().Conditions
+	if status.IsTrue(conditions, v1alpha1.ConditionHeld) {
+		return nil
+	}
+	ready := cmp.Or(status.Get(conditions, v1alpha1.ConditionReady), &metav1.Condition{Message: "no holder has seen it yet"})
+	return remedy.Problemf("%s %s/%s: %s", v1alpha1.KindOf(t), t.GetNamespace(), t.GetName(), ready.Message)
+}
+
+func (f *Facts) noteUnheld(applier v1alpha1.ApplierReference, why remedy.Problem) {
+	why.Message = applier.String() + " is not held: " + why.Message
+	f.Unheld = append(f.Unheld, why)
+}
+
+// held warns of the appliers that are not held. Some are left out on purpose, so that fails no install.
+func (f Facts) held() Check { return Check{Verdict: Warning, Problems: f.Unheld} }

@@ -1,0 +1,90 @@
+package adopt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+)
+
+// Unheld is a Kustomization or an Application that no trigger names.
+type Unheld struct {
+	v1alpha1.ApplierReference
+	// Why has the reason, in words that follow "is not held:", and the remedy.
+	Why remedy.Problem
+}
+
+// FindUnheld returns the appliers of a namespace that no trigger names. An empty namespace means all. isKnown reports whether the
+// caller has found a trigger or a watch for an applier. A kind that the user may not list is left out.
+func FindUnheld(ctx context.Context, c client.Client, namespace string, isKnown func(v1alpha1.ApplierReference) bool) ([]Unheld, error) {
+	byNamespace := map[string][]v1alpha1.ApplierReference{}
+	for _, kind := range []schema.GroupVersionKind{
+		kustomizev1.GroupVersion.WithKind(Kustomization), {Group: "argoproj.io", Version: "v1alpha1", Kind: Application},
+	} {
+		var listed metav1.PartialObjectMetadataList
+		listed.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
+		if err := list(ctx, c, &listed, namespace); err != nil && !apierrors.IsForbidden(err) {
+			return nil, fmt.Errorf("list %ss: %w", kind.Kind, err)
+		}
+		for _, o := range listed.Items {
+			ref := reference(kind.Kind, o.Namespace, o.Name)
+			if o.DeletionTimestamp == nil && o.Annotations[v1alpha1.TriggerAnnotation] == "" && !isKnown(ref) {
+				byNamespace[o.Namespace] = append(byNamespace[o.Namespace], ref)
+			}
+		}
+	}
+	var all []Unheld
+	for namespace, refs := range byNamespace {
+		all = append(all, explainUnheld(ctx, c, namespace, refs)...)
+	}
+	slices.SortFunc(all, func(a, b Unheld) int { return strings.Compare(a.String(), b.String()) })
+	return all, nil
+}
+
+// explainUnheld finds the reasons for the appliers of one namespace. What the user may not read gives no reason.
+func explainUnheld(ctx context.Context, c client.Client, namespace string, refs []v1alpha1.ApplierReference) []Unheld {
+	appliers, _, _ := Find(ctx, c, Selection{Namespace: namespace, Selector: labels.Everything()})
+	plans, _ := Plan(appliers, Cluster{Mapper: c.RESTMapper()}, Options{DryRun: true})
+	records, _ := HandBacks(ctx, c, namespace)
+	all := make([]Unheld, len(refs))
+	for i, ref := range refs {
+		all[i] = Unheld{ref, whyUnheld(ref, plans, records)}
+	}
+	return all
+}
+
+func whyUnheld(ref v1alpha1.ApplierReference, plans []*Adoption, handBacks []corev1.ConfigMap) remedy.Problem {
+	command := "holdfast adopt -n " + ref.Namespace + " " + strings.ToLower(ref.Kind) + "/" + ref.Name
+	for _, record := range handBacks {
+		if binding.HandsBack(&record, ref) {
+			return *remedy.Problemf("holdfast release has handed it back").Mend("hold it again", command)
+		}
+	}
+	for _, a := range plans {
+		if a.applier.ApplierReference == ref && a.Outcome == Skipped {
+			return *a.Problem
+		}
+	}
+	return *remedy.Problemf("no trigger names it, so its next apply undoes live edits").Mend("adopt it", command)
+}
+
+// HandBacks returns the records that holdfast release has left in a namespace. An empty namespace means all.
+func HandBacks(ctx context.Context, c client.Client, namespace string) ([]corev1.ConfigMap, error) {
+	var records corev1.ConfigMapList
+	if err := c.List(ctx, &records, client.InNamespace(namespace), client.HasLabels{v1alpha1.HandedBackLabel}); err != nil {
+		return nil, fmt.Errorf("look for earlier hand-backs: %w", err)
+	}
+	return records.Items, nil
+}

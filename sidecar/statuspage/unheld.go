@@ -1,0 +1,50 @@
+package statuspage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// Unheld is a Kustomization or an Application that no trigger names, and that no GitTarget watches.
+type Unheld struct {
+	Applier Name `json:"applier"`
+
+	// Reason says to a person why it is not held. Its wording may change.
+	Reason string `json:"reason"`
+}
+
+// Candidate is a Kustomization or an Application of the holder's controller.
+type Candidate struct {
+	v1alpha1.ApplierReference
+	Obstacle string // why it is left out, or cannot be held; "" if no cause is known
+}
+
+// withoutTrigger returns the candidates that neither a trigger nor a watch names, sorted.
+func withoutTrigger(candidates []Candidate, triggers []v1alpha1.Trigger, targets []v1alpha1.GitTarget) (all []Unheld) {
+	named := map[Name]bool{}
+	for _, t := range triggers {
+		ref := t.Applier()
+		named[Name{ref.Kind, ref.Namespace, ref.Name}] = true
+	}
+	for i := range targets {
+		if ref := targets[i].Spec.ApplierRef; ref != nil {
+			named[Name{ref.Kind, ref.Namespace, ref.Name}] = true
+		}
+	}
+	for _, c := range candidates {
+		if name := (Name{c.Kind, c.Namespace, c.Name}); !named[name] {
+			all = append(all, Unheld{name, cmp.Or(status.Redact(c.Obstacle), "no trigger names it; holdfast status -A says what it needs")})
+		}
+	}
+	slices.SortFunc(all, func(a, b Unheld) int { return cmp.Compare(a.Applier.String(), b.Applier.String()) })
+	return all
+}
+
+// entry returns the applier as the page shows it.
+func (u Unheld) entry() Applier {
+	return Applier{Applier: u.Applier, State: StateNotHeld, Sentence: fmt.Sprintf("Its next apply undoes live edits: %s.", u.Reason)}
+}
