@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	application "github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	"github.com/holdfast-gitops/holdfast/sidecar/controller"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
@@ -22,10 +24,17 @@ func (h *holder) candidates(ctx context.Context) ([]statuspage.Candidate, error)
 	if h.provider != "" {
 		return nil, nil
 	}
+	list := h.applications
 	if _, ofFlux := h.kind.(*controller.Flux); ofFlux {
-		return h.kustomizations(ctx)
+		list = h.kustomizations
 	}
-	return h.applications(ctx)
+	all, err := list(ctx)
+	var policies v1alpha1.HoldPolicyList
+	_ = h.triggers.List(ctx, &policies, client.UnsafeDisableDeepCopy) // the cluster may lack the kind
+	for i, c := range all {
+		all[i].Obstacle = cmp.Or(status.LeftOutByPolicy(policies.Items, c.ApplierReference), c.Obstacle)
+	}
+	return all, err
 }
 
 func (h *holder) kustomizations(ctx context.Context) (all []statuspage.Candidate, _ error) {

@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
@@ -52,6 +53,9 @@ func (r *Releaser) staysHandedBack(ctx context.Context, h Held) bool {
 // warning says what becomes of a trigger that Git or a policy creates again. It is empty for another trigger.
 func (p *progress) warning() string {
 	by := AppliedBy(p.Trigger)
+	if policy := p.Trigger.GetLabels()[v1alpha1.PolicyLabel]; policy != "" {
+		by = "HoldPolicy " + p.Trigger.GetNamespace() + "/" + policy
+	}
 	switch {
 	case by == "":
 		return ""

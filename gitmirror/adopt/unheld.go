@@ -17,6 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Unheld is a Kustomization or an Application that no trigger names.
@@ -58,23 +59,30 @@ func explainUnheld(ctx context.Context, c client.Client, namespace string, refs 
 	appliers, _, _ := Find(ctx, c, Selection{Namespace: namespace, Selector: labels.Everything()})
 	plans, _ := Plan(appliers, Cluster{Mapper: c.RESTMapper()}, Options{DryRun: true})
 	records, _ := HandBacks(ctx, c, namespace)
+	var policies v1alpha1.HoldPolicyList
+	_ = list(ctx, c, &policies, namespace)
 	all := make([]Unheld, len(refs))
 	for i, ref := range refs {
-		all[i] = Unheld{ref, whyUnheld(ref, plans, records)}
+		all[i] = Unheld{ref, whyUnheld(ref, policies.Items, plans, records)}
 	}
 	return all
 }
 
-func whyUnheld(ref v1alpha1.ApplierReference, plans []*Adoption, handBacks []corev1.ConfigMap) remedy.Problem {
+func whyUnheld(ref v1alpha1.ApplierReference, policies []v1alpha1.HoldPolicy, plans []*Adoption, handBacks []corev1.ConfigMap) remedy.Problem {
 	command := "holdfast adopt -n " + ref.Namespace + " " + strings.ToLower(ref.Kind) + "/" + ref.Name
 	for _, record := range handBacks {
 		if binding.HandsBack(&record, ref) {
 			return *remedy.Problemf("holdfast release has handed it back").Mend("hold it again", command)
 		}
 	}
+	if why := status.LeftOutByPolicy(policies, ref); why != "" {
+		return remedy.Problem{Message: why}
+	}
 	for _, a := range plans {
 		if a.applier.ApplierReference == ref && a.Outcome == Skipped {
-			return *a.Problem
+			problem := *a.Problem
+			problem.Remedy = strings.ReplaceAll(problem.Remedy, "run this again", "run holdfast adopt")
+			return problem
 		}
 	}
 	return *remedy.Problemf("no trigger names it, so its next apply undoes live edits").Mend("adopt it", command)

@@ -17,6 +17,7 @@ func ownerSteps() {
 		selected := map[string]string{"story": "red-owner"} // the other steps have appliers too
 		tenant := red.applied(ctx, scene.Options{Name: "red-owner", Labels: selected})
 		kubectl(ctx, cluster.Admin, "-n", tenant.Name, "create", "rolebinding", "platform", "--clusterrole=admin", "--serviceaccount=flux-system:default")
+		kubectl(ctx, cluster.Admin, "-n", tenant.Name, "create", "rolebinding", "alice", "--clusterrole=edit", "--user="+cluster.Alice)
 		platform := team(ctx, scene.Options{Name: "owner-platform", NoHold: true, Files: map[string]string{"apps/README.md": "Tenants\n"}, Labels: selected})
 		patched(ctx, cluster.FluxNamespace, "kustomization", platform.Name, `{"spec":{"targetNamespace":null}}`)
 		account := fmt.Sprintf("{apiVersion: v1, kind: ServiceAccount, metadata: {name: deployer, namespace: %s}}\n", tenant.Name)
