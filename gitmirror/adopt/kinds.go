@@ -20,7 +20,7 @@ type Mirrored struct {
 	kind     schema.GroupVersionKind
 	optional bool // it is only mirrored as an everyday kind or for a HelmRelease, so a missing right leaves it out
 
-	setUpOnly bool // the applier only sets up the namespace, so new objects there get no file
+	setUpOnly bool // the applier only sets up the namespace, so new objects of this kind get no file
 }
 
 // everyday are the resources that people create with kubectl. Claims and Jobs are not among them: Git should neither prune the
@@ -49,7 +49,7 @@ var steering = []schema.GroupKind{
 // chooseKinds returns what to mirror for an applier, and names the resources that are left out, each with its reason.
 func chooseKinds(applied []AppliedKind, mapper meta.RESTMapper, o Options) (mirrored []Mirrored, leftOut []string) {
 	consider := func(m Mirrored) {
-		m.setUpOnly = onlySetsUp(applied, m.Namespace)
+		m.setUpOnly = m.Namespace != "" && !binding.AcceptsAlone(kindsIn(applied, m.Namespace), m.kind.GroupKind())
 		if why := leaveOut(m, o); why != "" {
 			leftOut = append(leftOut, m.GroupResource()+" ("+why+")")
 		} else if !hasScope(mirrored, m.Scope) {
@@ -87,13 +87,16 @@ func chooseKinds(applied []AppliedKind, mapper meta.RESTMapper, o Options) (mirr
 
 // onlySetsUp reports whether an applier only prepares a namespace for another one, as a platform does for a tenant.
 func onlySetsUp(applied []AppliedKind, namespace string) bool {
-	var kinds []schema.GroupKind
+	return namespace != "" && binding.RoleOf(kindsIn(applied, namespace)) == binding.SetsUp
+}
+
+func kindsIn(applied []AppliedKind, namespace string) (kinds []schema.GroupKind) {
 	for _, k := range applied {
 		if k.Namespace == namespace {
 			kinds = append(kinds, k.GroupKind)
 		}
 	}
-	return namespace != "" && binding.RoleOf(kinds) == binding.SetsUp
+	return kinds
 }
 
 // mappingOf returns the mapping of a resource such as deployments.apps.

@@ -11,20 +11,21 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// Left returns a fault if a held applier has left the repository, the branch or the folder of a GitTarget. The fault lasts until the
-// GitTarget binds its trigger again. So it outlasts a hand-back, which must not send the waiting edits to the old place.
-func Left(s TargetSeen) Fault {
+// SourceMismatch returns a fault if a held applier has left the repository, the branch or the folder of a GitTarget, or may have. The
+// fault lasts until the GitTarget binds its trigger again. So it outlasts a hand-back, which must not push the waiting edits to a
+// branch that nothing applies.
+func SourceMismatch(s TargetSeen) Fault {
 	if s.Target.Spec.ApplyTriggerRef == nil {
 		return Fault{}
 	}
-	var before Fault
-	if HasLeft(s.Target) {
-		before = Fault{Reason: v1alpha1.ReasonSourceMismatch, Message: status.Get(s.Target.Status.Conditions, v1alpha1.ConditionPushed).Message}
+	var lastReported Fault
+	if ReportsSourceMismatch(s.Target) {
+		lastReported = Fault{Reason: v1alpha1.ReasonSourceMismatch, Message: status.Get(s.Target.Status.Conditions, v1alpha1.ConditionPushed).Message}
 	}
 	if s.Trigger == nil {
-		return before
+		return lastReported
 	}
-	verdict := Binds(s.Trigger, s.Target, s.Provider, binding.Providers{Mirrored: s.KubeProvider, Applier: s.ApplierIn})
+	verdict := s.Binding()
 	if verdict.Bound {
 		return Fault{}
 	}
@@ -33,23 +34,32 @@ func Left(s TargetSeen) Fault {
 	refusal := v1alpha1.Reason(configured.Reason)
 	switch {
 	case s.Trigger.Reported().AtRest == nil:
-		return before
+		return lastReported
 	case verdict.Reason == v1alpha1.ReasonSourceMismatch:
-		return leftBecause(s, verdict.Message)
-	case refusal == v1alpha1.ReasonSourceMismatch, refusal == v1alpha1.ReasonUnsupportedSource:
-		return leftBecause(s, configured.Message)
+		return s.mismatch("no longer applies", verdict.Message)
+	case refusal == v1alpha1.ReasonSourceMismatch:
+		return s.mismatch("no longer applies", configured.Message)
+	case refusal == v1alpha1.ReasonUnsupportedSource:
+		return s.mismatch("is not known to apply", configured.Message)
+	case refusal == v1alpha1.ReasonNotBound && Validate(s).None(): // the fault of another GitTarget can hide a mismatch of this one
+		return s.mismatch("is not known to apply", configured.Message)
 	}
-	return before
+	return lastReported
 }
 
-func leftBecause(s TargetSeen, cause string) Fault {
+// Binding returns whether the GitTarget binds its trigger, by the source in the trigger's status. The trigger must exist.
+func (s TargetSeen) Binding() binding.Verdict {
+	return Binds(s.Trigger, s.Target, s.Provider, binding.Providers{Mirrored: s.KubeProvider, Applier: s.ApplierIn})
+}
+
+func (s TargetSeen) mismatch(verb, cause string) Fault {
 	return Fault{Reason: v1alpha1.ReasonSourceMismatch, Message: fmt.Sprintf(
-		"edits wait, because %s no longer applies folder %s of branch %s in this repository: %s",
-		s.Trigger.Applier(), s.Target.Spec.Path, s.Target.Spec.Branch, cause)}
+		"edits wait, because %s %s folder %s of branch %s in this repository: %s",
+		s.Trigger.Applier(), verb, s.Target.Spec.Path, s.Target.Spec.Branch, cause)}
 }
 
-// HasLeft reports whether the status of a GitTarget says that its applier has left it.
-func HasLeft(t *v1alpha1.GitTarget) bool {
+// ReportsSourceMismatch reports whether the status of a GitTarget has the fault that SourceMismatch returns.
+func ReportsSourceMismatch(t *v1alpha1.GitTarget) bool {
 	pushed := status.Get(t.Status.Conditions, v1alpha1.ConditionPushed)
 	return pushed != nil && pushed.Reason == string(v1alpha1.ReasonSourceMismatch)
 }

@@ -240,10 +240,10 @@ func WaitsForSignature(t *v1alpha1.GitTarget) bool {
 }
 
 func pushFault(s TargetSeen) Fault {
-	left, unsigned, conflict := Left(s), Unsigned(s), conflictFault(s)
+	mismatch, unsigned, conflict := SourceMismatch(s), Unsigned(s), conflictFault(s)
 	switch {
-	case !left.None():
-		return left
+	case !mismatch.None():
+		return mismatch
 	case s.Target.Spec.Suspend:
 		return Fault{Reason: v1alpha1.ReasonTargetSuspended, Message: fmt.Sprintf(
 			"nothing is written to Git, because spec.suspend is true; edits that wait: %d", s.Pending)}
@@ -349,7 +349,7 @@ func triggerFault(s TargetSeen) Fault {
 		}
 		return f
 	}
-	if bound := Binds(s.Trigger, s.Target, s.Provider, binding.Providers{Mirrored: s.KubeProvider, Applier: s.ApplierIn}); bound.Reason == v1alpha1.ReasonSourceMismatch {
+	if bound := s.Binding(); bound.Reason == v1alpha1.ReasonSourceMismatch {
 		return Fault{Reason: bound.Reason, Message: fmt.Sprintf("%s %q: %s", ref.Kind, ref.Name, bound.Message)}
 	}
 	if missing != nil {

@@ -59,7 +59,7 @@ func (r *GitTargetReconciler) abandonIfLeft(ctx context.Context, name types.Name
 	}
 	r.lastSeen.Delete(name)
 	seen.Provider = cmp.Or(seen.Provider, last.Provider)
-	if conditions.Left(seen).None() {
+	if conditions.SourceMismatch(seen).None() {
 		return false, nil
 	}
 	r.reportAbandoned(ctx, last.Target, r.Mirror.Abandon(name))
@@ -82,12 +82,13 @@ func (r *GitTargetReconciler) reportAbandoned(ctx context.Context, t *v1alpha1.G
 		parts = append(parts, "No other GitTarget has taken the edits of "+remedy.ListFirst(lost, maxNamedEdits))
 	}
 	for _, request := range t.Status.OpenPullRequests() {
-		parts = append(parts, request.String()+" is still open against the old place")
+		parts = append(parts, request.String()+" is still open against branch "+t.Spec.Branch)
 	}
 	if len(parts) == 0 {
 		return
 	}
-	note := fmt.Sprintf("the applier has left folder %s of branch %s, and this GitTarget has ended. %s. Make these changes in Git, or the next apply undoes them",
+	note := fmt.Sprintf("gitmirror has stopped mirroring this GitTarget while its edits waited for Flux or Argo CD to apply folder %s of branch %s again. "+
+		"%s. Make these changes in Git, or the next apply undoes them",
 		t.Spec.Path, t.Spec.Branch, strings.Join(parts, ". "))
 	ctx, cancel := context.WithTimeout(ctx, eventBound)
 	defer cancel()

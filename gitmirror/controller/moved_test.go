@@ -1,8 +1,13 @@
 package controller
 
 import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 )
 
@@ -10,4 +15,34 @@ func (m *fakeMirror) Abandon(name types.NamespacedName) []ledger.Edit {
 	m.Pause(name)
 	m.Remove(name)
 	return nil
+}
+
+func TestOnlyAGitTargetThatBindsItsTriggerIsComparedWithTheAppliedCommit(t *testing.T) {
+	const url = "https://git.example/shop"
+	for _, row := range []struct {
+		rule   string
+		source *v1alpha1.TriggerSource
+		want   bool
+	}{
+		{"the applier applies its folder", &v1alpha1.TriggerSource{URL: url, Branch: "main", Path: "apps"}, true},
+		{"another GitTarget binds the trigger", &v1alpha1.TriggerSource{URL: url, Branch: "next", Path: "apps"}, false},
+		{"no GitTarget binds it, and the holder applies at the deadline", nil, false},
+	} {
+		trigger := &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Name: "web"}, Status: v1alpha1.TriggerStatus{
+			Source: row.source, AtRest: &v1alpha1.Rest{},
+			Conditions: []metav1.Condition{{Type: string(v1alpha1.ConditionHeld), Status: metav1.ConditionTrue}},
+			Operation:  &v1alpha1.Operation{Phase: v1alpha1.OperationSucceeded, Commit: "c1", AppliedRevision: "main@sha1:c1"},
+		}}
+		got := mirrored(conditions.TargetSeen{
+			Trigger: trigger, KubeProvider: &v1alpha1.KubeProvider{},
+			Provider: &v1alpha1.GitProvider{Spec: v1alpha1.GitProviderSpec{URL: url, AllowedBranches: []string{"main"}}},
+			Target: &v1alpha1.GitTarget{Spec: v1alpha1.GitTargetSpec{
+				Branch: "main", Path: "apps", ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: "web"},
+				Commit: v1alpha1.GitTargetCommit{IdleTimeout: &metav1.Duration{}, MaxDuration: &metav1.Duration{}},
+			}},
+		}, nil, nil)
+		if got.Compare != row.want || (got.Applied != "") != row.want || got.Unheld == row.want {
+			t.Errorf("%s: Compare is %t, Applied is %q, Unheld is %t", row.rule, got.Compare, got.Applied, got.Unheld)
+		}
+	}
 }

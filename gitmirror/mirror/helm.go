@@ -71,7 +71,7 @@ func (r *running) trace(t *setup, q target.ValuesSearch) {
 // tracedElsewhere reports whether another target of the cluster gets the edit, and has its HelmRelease.
 func (r *running) tracedElsewhere(q target.ValuesSearch) bool {
 	return slices.ContainsFunc(r.mirror.all(), func(other *running) bool {
-		if other == r || !r.mayLeaveTo(other) {
+		if other == r || !r.target.Load().MayLeaveTo(other.target.Load().Spec) {
 			return false
 		}
 		return other.asNeighbour(other.target.Load()).WritesValuesFor(q)

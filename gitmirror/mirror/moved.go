@@ -2,13 +2,11 @@ package mirror
 
 import (
 	"context"
-	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // Abandon is Remove for a target that its applier has left. It pushes nothing, and returns the waiting edits that no successor has got.
@@ -19,7 +17,7 @@ func (m *Mirror) Abandon(name types.NamespacedName) []ledger.Edit {
 	}
 	r.own(func() {
 		t := *r.target.Load()
-		t.Left = true
+		t.SourceMismatch = true
 		t.Suspended = true
 		r.set(t.Target, t.repo)
 	})
@@ -41,7 +39,7 @@ func (m *Mirror) Abandon(name types.NamespacedName) []ledger.Edit {
 // followMove passes on the edits that wait in this target, or in the targets that it succeeds.
 func (r *running) followMove() {
 	t := r.target.Load()
-	if t.Left {
+	if t.SourceMismatch {
 		r.passOnEdits()
 		return
 	}
@@ -64,10 +62,12 @@ func (r *running) passOnEdits() {
 			if !t.Succeeds(old) || !t.Mirrors(edit.Intent) {
 				continue
 			}
-			if t.Missed(old, edit, t.watchedSince(edit.Intent)) {
+			if !t.wasWatching(edit) {
 				successor.send(target.Inherited{Edit: edit})
 			}
-			r.send(target.PassedOn{Edit: edit})
+			if successor.ctx.Err() == nil { // a target that has ended takes no edit
+				r.send(target.PassedOn{Edit: edit})
+			}
 		}
 	}
 }
@@ -80,12 +80,12 @@ func (r *running) unpushed() (edits []ledger.Edit) {
 	return edits
 }
 
-// watchedSince returns when the target began to watch the object of an intent.
-func (t *setup) watchedSince(in writeback.Intent) time.Time {
-	for res, at := range t.subscribedAt {
-		if res.Covers(in) {
-			return at
+// wasWatching reports whether the target watched the object of an edit when that was made, and so has the edit itself.
+func (t *setup) wasWatching(edit ledger.Edit) bool {
+	for res, since := range t.subscribedAt {
+		if res.Covers(edit.Intent) && !edit.At.Before(since) && !edit.Seen.Before(since) {
+			return true
 		}
 	}
-	return time.Time{}
+	return false
 }

@@ -12,7 +12,7 @@ import (
 func leftWithEdit(s *stage) Target {
 	s.put("web", "1", "1")
 	old := s.target()
-	old.Applier.Name, old.Created, old.Left = "web", time.Unix(1, 0), true
+	old.Applier.Name, old.Created, old.SourceMismatch = "web", time.Unix(1, 0), true
 	s.set(old)
 	s.until("the streams to run", func(st core.Report) bool { return !st.Blind })
 	s.facts.say("web", "2", "alice")
@@ -23,13 +23,20 @@ func leftWithEdit(s *stage) Target {
 
 func TestAnEditThatWaitsFollowsItsApplier(t *testing.T) {
 	t.Parallel()
-	for _, row := range []struct{ place, branch, folder string }{{"a branch", "next", "apps"}, {"a folder", "main", "shop"}} {
+	for _, row := range []struct {
+		place, branch, folder string
+		created               int64 // of the successor; the other target has 1
+	}{
+		{"a branch", "next", "apps", 2},
+		{"a folder", "main", "shop", 2},
+		{"back to an older GitTarget that did not watch", "next", "apps", 0},
+	} {
 		t.Run(row.place, func(t *testing.T) {
 			s := begin(t)
 			successor := leftWithEdit(s)
 			s.server.Push("main", "bob", "copy the folder", map[string]string{"shop/web.yaml": manifestOf("web", "1")})
 			s.server.Git("branch", "next", "main")
-			successor.Name.Name, successor.Created, successor.Left = "successor", time.Unix(2, 0), false
+			successor.Name.Name, successor.Created, successor.SourceMismatch = "successor", time.Unix(row.created, 0), false
 			successor.Branch, successor.Folder = row.branch, row.folder
 			s.set(successor)
 			s.eventually("the commit", func() bool {

@@ -5,49 +5,49 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// amongNeighbours returns the intent of an edit with what follows from the other targets that mirror its object, in the same cluster.
+// maxUnownedAtStart is how many objects from before the start get an Event because they have no owner. The log names all.
+const maxUnownedAtStart = 20
+
+// amongNeighbours returns the intent of an edit with what follows from the other targets that mirror its object.
 func (r *running) amongNeighbours(t *setup, edit ledger.Edit) writeback.Intent {
 	var neighbours []target.Neighbour
 	for _, other := range r.mirror.all() {
-		if theirs := other.target.Load(); r.mayLeaveTo(other) && theirs.Mirrors(edit.Intent) {
+		if theirs := other.target.Load(); theirs.Mirrors(edit.Intent) {
 			neighbours = append(neighbours, other.asNeighbour(theirs))
 		}
 	}
 	in, notice := r.asNeighbour(t).PlaceAmong(neighbours, edit.Intent)
-	if notice != nil {
+	if notice == nil {
+		return in
+	}
+	r.mirror.opts.Log.Info("an object gets no file, because it has no owner", "target", r.name, "object", in.Object.String())
+	if !edit.Initial || r.unownedAtStart.Add(1) <= maxUnownedAtStart {
 		r.notify(r.ctx, []target.Notice{*notice})
 	}
 	return in
-}
-
-// mayLeaveTo reports whether another target can take an edit in this one's place. A target that only watches would lose it.
-func (r *running) mayLeaveTo(other *running) bool {
-	loses := other.watches() && !r.watches()
-	return other.cluster.UID == r.cluster.UID && !loses
 }
 
 func (r *running) asNeighbour(t *setup) target.Neighbour {
 	return target.Neighbour{
 		Spec: t.Spec,
 		Has: func(id object.Identity) bool {
-			docs, err := r.commits(t).Documents(r.firstHead(), []object.Identity{id})
+			docs, err := r.commits(t).Documents(r.awaitHead(), []object.Identity{id})
 			return err == nil && len(docs) > 0
 		},
 		OnlyCharts: func() bool {
-			folder, err := r.commits(t).Render(r.firstHead())
+			folder, err := r.commits(t).Render(r.awaitHead())
 			return err == nil && folder.OnlyCharts()
 		},
-		Role: func(namespace string) binding.Role { return r.roleIn(t, namespace) },
+		Contents: func() *target.Contents { return r.contentsOf(t) },
 	}
 }
 
-// firstHead returns the newest commit. Just after the start, it waits for the first fetch. It returns "" if that fails or takes long.
-func (r *running) firstHead() string {
+// awaitHead returns the newest commit. Just after the start, it waits for the first fetch. It returns "" if that fails or takes long.
+func (r *running) awaitHead() string {
 	ctx, cancel := context.WithTimeout(r.ctx, handOver)
 	defer cancel()
 	_ = await(ctx, func() bool { // the caller then knows no document
@@ -57,31 +57,30 @@ func (r *running) firstHead() string {
 	return r.branchState().Head()
 }
 
-// folderRoles is what the roles of an applier follow from. A new target can have hundreds of objects without a file, and renders
-// its folder once for all of them.
-type folderRoles struct {
-	key      string // the commit, and how it was rendered
-	objects  []object.Identity
-	hasChart bool
+// knownContents is a result of contentsOf. A new target can have hundreds of objects without a file, and renders its folder once
+// for all of them.
+type knownContents struct {
+	key string // the commit, and how it was rendered
+	target.Contents
 }
 
-// roleIn returns what the applier does in a namespace, by the newest commit.
-func (r *running) roleIn(t *setup, namespace string) binding.Role {
-	head := r.firstHead()
+// contentsOf returns what the applier applies through the folder in the newest commit, or nil if that cannot be rendered.
+func (r *running) contentsOf(t *setup) *target.Contents {
+	head := r.awaitHead()
 	key := head + " " + t.Folder + " " + t.Reading.Key()
-	known := r.roles.Load()
-	if known == nil || known.key != key {
-		folder, err := r.commits(t).Render(head)
-		if err != nil {
-			return binding.Absent
-		}
-		known = &folderRoles{key: key, hasChart: len(folder.Releases) > 0}
-		for _, o := range folder.Objects {
-			if o.PassesThrough(folder.Folder) {
-				known.objects = append(known.objects, o.Identity)
-			}
-		}
-		r.roles.Store(known)
+	if known := r.contents.Load(); known != nil && known.key == key {
+		return &known.Contents
 	}
-	return target.RoleIn(namespace, known.objects, known.hasChart)
+	folder, err := r.commits(t).Render(head)
+	if err != nil {
+		return nil
+	}
+	contents := target.Contents{HasChart: len(folder.Releases) > 0}
+	for _, o := range folder.Objects {
+		if o.PassesThrough(folder.Folder) {
+			contents.Objects = append(contents.Objects, o.Identity)
+		}
+	}
+	r.contents.Store(&knownContents{key, contents})
+	return &contents
 }

@@ -43,8 +43,9 @@ type running struct {
 
 	inspection inspection
 
-	passing sync.Mutex                  // keeps the order of the edits that passOnEdits sends
-	roles   atomic.Pointer[folderRoles] // the newest result of roleIn; may be nil
+	passing        sync.Mutex                    // keeps the order of the edits that passOnEdits sends
+	contents       atomic.Pointer[knownContents] // the newest result of contentsOf; may be nil
+	unownedAtStart atomic.Int32                  // how many objects from before the start have no owner
 
 	following atomic.Bool // tick is reading
 	fields    helm.Fields

@@ -46,7 +46,7 @@ func (t *Target) complete() {
 	t.ClusterUID, t.Reading.Schemas, t.Committer = t.Cluster.UID, t.Cluster.Schemas, t.Style.Committer
 	t.Charts, t.MayHaveSecrets = t.Applications != nil, t.applier().MayHaveSecrets()
 	t.Repository, _ = repourl.Key(t.URL)
-	t.Suspended = t.Suspended || t.Left
+	t.Suspended = t.Suspended || t.SourceMismatch
 	if !t.Watches {
 		t.Before.Watched = nil
 		return

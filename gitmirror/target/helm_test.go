@@ -10,7 +10,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -66,16 +65,16 @@ func TestWhichNeighbourTracesAnEdit(t *testing.T) {
 func TestANewObjectGoesToANeighbourWithManifests(t *testing.T) {
 	neighbour := func(name string, onlyCharts bool) Neighbour {
 		n := Neighbour{Has: func(object.Identity) bool { return false }, OnlyCharts: func() bool { return onlyCharts }}
-		n.Role = func(string) binding.Role { return binding.Runs }
+		n.Contents = func() *Contents { return &Contents{HasChart: true} }
 		n.Name.Name, n.Applier.Name, n.Charts, n.Resources = name, name, true, []Resource{configMaps}
 		return n
 	}
 	older, newer, created := neighbour("a", true), neighbour("b", false), editOfWeb
 	created.Create = true
-	if older.OwnerAmong([]Neighbour{newer}, created) != OtherOwner || newer.OwnerAmong([]Neighbour{older}, created) != ThisOwner {
+	if older.OwnerAmong([]Neighbour{newer}, created) != OwnedByOtherTarget || newer.OwnerAmong([]Neighbour{older}, created) != OwnedByThisTarget {
 		t.Error("the target of a chart takes the object")
 	}
-	if older.OwnerAmong([]Neighbour{neighbour("c", true)}, created) != ThisOwner {
+	if older.OwnerAmong([]Neighbour{neighbour("c", true)}, created) != OwnedByThisTarget {
 		t.Error("no target refuses the object")
 	}
 }

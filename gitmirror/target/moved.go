@@ -1,27 +1,19 @@
 package target
 
 import (
-	"time"
-
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 // When an applier moves to another repository, branch or folder, the edits of its old target wait. They go to the target that writes
-// the new place, the successor.
+// what the applier applies now, the successor.
 
 // Succeeds reports whether a target may get the waiting edits of another one, which its applier has left.
 func (t Spec) Succeeds(old Spec) bool {
 	sameApplier := t.Applier.Name != "" && t.Applier == old.Applier && t.ClusterUID == old.ClusterUID
-	return old.Left && !t.Left && !t.Watches && sameApplier && t.Name.Namespace == old.Name.Namespace
-}
-
-// Missed reports whether a successor lacks a waiting edit of the old target. It has watched the object of that edit since a time.
-func (t Spec) Missed(old Spec, edit ledger.Edit, since time.Time) bool {
-	if t.Created.Before(old.Created) {
-		return false
-	}
-	return edit.At.Before(since) || edit.Seen.Before(since)
+	return old.SourceMismatch && !t.SourceMismatch && !t.Watches && sameApplier && t.Name.Namespace == old.Name.Namespace
 }
 
 // Unpushed returns the edits that wait, oldest first. It leaves out the objects from before the start, which each target finds itself.
@@ -42,11 +34,55 @@ func (e Inherited) fold(s *State) {
 	if own := s.Ledger.Find(edit.Intent.Object, edit.ID); own != nil && !own.Initial {
 		return
 	}
+	for _, own := range s.Ledger.Of(edit.Intent.Object) {
+		if own.Initial || !own.At.After(edit.At) {
+			continue
+		}
+		var remains bool
+		if edit.Intent, remains = withoutOverwritten(edit.Intent, own.Intent); !remains {
+			return
+		}
+	}
 	edit.ID = ledger.NewID(string(edit.ID), s.spec.Name.String()) // the object in this target's first list may have the old ID
 	edit.Target = s.spec.Name
 	edit.Resumed = true // this target did not see the branch then, and a later push must win
 	s.enqueue(edit)
 	s.out.News = true
+}
+
+// withoutOverwritten returns the part of an older intent that may be committed after a newer one, and whether there is such a part.
+// Example: alice scales to 3, and the successor sees bob scale to 5 before it inherits her edit. Git must keep 5.
+func withoutOverwritten(older, newer writeback.Intent) (rest writeback.Intent, remains bool) {
+	if older.Gone || newer.Gone || newer.Made {
+		return older, false
+	}
+	if len(newer.Changes) == 0 { // a record from the status has no values
+		return older, true
+	}
+	rest = older
+	rest.Whole = newer.Whole
+	rest.Changes = nil
+	for _, change := range older.Changes {
+		if object.ChangedPaths(newer.Changes).Overlaps(change.Path) {
+			value, exists := object.Lookup(newer.Whole, change.Path)
+			if !exists || replacesAll(newer.Changes, change.Path) {
+				continue
+			}
+			change.Value = value // the newer edit has changed only a part of it
+		}
+		rest.Changes = append(rest.Changes, change)
+	}
+	return rest, len(rest.Changes) > 0 || len(older.Changes) == 0
+}
+
+// replacesAll reports whether one of the changes sets a field, or a parent of it.
+func replacesAll(changes []object.Change, field object.Path) bool {
+	for _, change := range changes {
+		if len(change.Path) <= len(field) && change.Path.Overlaps(field) {
+			return true
+		}
+	}
+	return false
 }
 
 // PassedOn says that a successor has a waiting edit now.

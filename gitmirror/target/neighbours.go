@@ -16,8 +16,14 @@ type Neighbour struct {
 	Has func(object.Identity) bool
 	// OnlyCharts reports whether the applier reads no document in the folder. It is asked only if Spec.Charts is set.
 	OnlyCharts func() bool
-	// Role returns what the applier does in a namespace.
-	Role func(namespace string) binding.Role
+	// Contents returns what the applier applies through the folder, or nil if that cannot be read.
+	Contents func() *Contents
+}
+
+// Contents is what an applier applies through a folder.
+type Contents struct {
+	Objects  []object.Identity
+	HasChart bool // the applier is an Application with a chart
 }
 
 // Owner says which target gets the document of a new object.
@@ -25,13 +31,13 @@ type Owner int
 
 // Values of Owner.
 const (
-	ThisOwner Owner = iota
-	OtherOwner
-	NoOwner
+	OwnedByThisTarget Owner = iota
+	OwnedByOtherTarget
+	Unowned
 )
 
 // PlaceAmong adjusts an intent of n to the other targets that mirror its object. The intent creates no document unless n owns the
-// object. Its Others are the folders of the targets that have n's applier. The Notice is nil unless a new object has no owner.
+// object. Its Others are the folders of the targets that have n's applier. The Notice is nil unless the object has no owner.
 func (n Neighbour) PlaceAmong(neighbours []Neighbour, in writeback.Intent) (writeback.Intent, *Notice) {
 	for _, other := range n.rivals(neighbours, in) {
 		if other.Applier == n.Applier && other.Name.Namespace == n.Name.Namespace {
@@ -39,74 +45,99 @@ func (n Neighbour) PlaceAmong(neighbours []Neighbour, in writeback.Intent) (writ
 		}
 	}
 	owner := n.OwnerAmong(neighbours, in)
-	if owner != ThisOwner {
+	if owner != OwnedByThisTarget {
 		in.Create, in.Foreign = false, true
 	}
-	if owner != NoOwner || !in.Made {
+	if owner != Unowned {
 		return in, nil
 	}
 	return in, new(notice(in.Object, v1alpha1.ReasonEditRefused,
-		"%s gets no file, because no single held applier runs the workloads of its namespace; add it in Git, to the folder that should have it", in.Object))
+		"%s gets no file, because it is not clear which Kustomization or Application should own it; add it to the right folder in Git", in.Object))
 }
 
-// rivals returns the neighbours that mirror the object of an intent for an applier. It leaves out those that their applier has left.
+// MayLeaveTo reports whether another target can take an edit in this one's place. A target that only watches would lose it.
+func (t Spec) MayLeaveTo(other Spec) bool {
+	loses := other.Watches && !t.Watches
+	return other.ClusterUID == t.ClusterUID && !loses
+}
+
+// rivals returns the neighbours that can commit an intent in the place of n. A successor stands in for the target that it succeeds.
 func (n Neighbour) rivals(neighbours []Neighbour, in writeback.Intent) (rivals []Neighbour) {
 	for _, other := range neighbours {
-		if n.Applier.Name != "" && other.Applier.Name != "" && other.Name != n.Name && !other.Left && other.Mirrors(in) {
+		switch {
+		case n.Applier.Name == "", other.Applier.Name == "", other.Name == n.Name:
+		case !n.MayLeaveTo(other.Spec), !other.Mirrors(in), other.successorAmong(neighbours, in) != nil:
+		default:
 			rivals = append(rivals, other)
 		}
 	}
 	return rivals
 }
 
+// successorAmong returns the neighbour that gets an intent which waits in n, or nil.
+func (n Neighbour) successorAmong(neighbours []Neighbour, in writeback.Intent) *Neighbour {
+	for _, other := range neighbours {
+		if other.Succeeds(n.Spec) && other.Mirrors(in) {
+			return &other
+		}
+	}
+	return nil
+}
+
 // OwnerAmong returns which target gets the document that an intent would create. Two documents would make one applier fail, and two
-// appliers would prune the object when either document is removed.
+// appliers would prune the object when either document is removed. The neighbours include n.
 //
 // A target that has a document keeps it. Otherwise the applier with the greatest role in the object's namespace gets it, unless
 // that only sets the namespace up. Of equal targets, the oldest gets it if they belong to one team, and otherwise none does.
+// A target whose edits wait stays a candidate until it has a successor.
 func (n Neighbour) OwnerAmong(neighbours []Neighbour, in writeback.Intent) Owner {
-	if !in.Create || n.Applier.Name == "" || n.Left { // a successor decides for itself
-		return ThisOwner
+	if !in.Create || n.Applier.Name == "" {
+		return OwnedByThisTarget
 	}
-	var others []Neighbour
+	if successor := n.successorAmong(neighbours, in); successor != nil {
+		return successor.OwnerAmong(neighbours, in)
+	}
+	var candidates []Neighbour
 	for _, other := range n.rivals(neighbours, in) {
 		if !other.takesNoDocument() {
-			others = append(others, other)
+			candidates = append(candidates, other)
 		}
 	}
-	namespace := in.Object.Namespace
-	if len(others) == 0 && (namespace == n.Name.Namespace || n.roleIn(namespace) != binding.SetsUp) {
-		return ThisOwner
+	if len(candidates) == 0 && n.acceptsAlone(in.Object) {
+		return OwnedByThisTarget
 	}
 	if n.Has(in.Object) { // its deletion may still be on the way
-		return ThisOwner
+		return OwnedByThisTarget
 	}
-	for _, other := range others {
+	for _, other := range candidates {
 		if other.Has(in.Object) {
-			return OtherOwner
+			return OwnedByOtherTarget
 		}
 	}
 	if !n.takesNoDocument() {
-		others = append(others, n)
+		candidates = append(candidates, n)
 	}
-	switch owner := ownerOf(namespace, others); {
+	switch owner := ownerOf(in.Object, candidates); {
 	case owner == nil:
-		return NoOwner
+		return Unowned
 	case owner.Name == n.Name:
-		return ThisOwner
+		return OwnedByThisTarget
 	}
-	return OtherOwner
+	return OwnedByOtherTarget
 }
 
-// ownerOf returns the candidate that gets the new objects of a namespace, or nil.
-func ownerOf(namespace string, candidates []Neighbour) *Neighbour {
+// ownerOf returns the candidate that gets a new object, or nil.
+func ownerOf(id object.Identity, candidates []Neighbour) *Neighbour {
+	if len(candidates) == 1 && candidates[0].acceptsAlone(id) {
+		return &candidates[0]
+	}
 	byRole, greatest := map[binding.Role][]Neighbour{}, binding.SetsUp
 	for _, c := range candidates {
-		role := c.roleIn(namespace)
+		role := c.roleIn(id.Namespace)
 		byRole[role] = append(byRole[role], c)
 		greatest = max(greatest, role)
 	}
-	if greatest == binding.SetsUp {
+	if greatest == binding.SetsUp || greatest == binding.Unknown {
 		return nil
 	}
 	oldest := byRole[greatest][0]
@@ -121,29 +152,43 @@ func ownerOf(namespace string, candidates []Neighbour) *Neighbour {
 	return &oldest
 }
 
+// acceptsAlone reports whether n gets a new object if it has no rival. It does if its folder cannot be read, so that the object
+// waits like any edit while Git is down.
+func (n Neighbour) acceptsAlone(id object.Identity) bool {
+	if id.Namespace == "" || id.Namespace == n.Name.Namespace {
+		return true
+	}
+	contents := n.Contents()
+	if contents == nil || contents.HasChart {
+		return true
+	}
+	return binding.AcceptsAlone(contents.kindsIn(id.Namespace), schema.GroupKind{Group: id.Group, Kind: id.Kind})
+}
+
 // roleIn returns the role of the applier. A GitTarget in the namespace itself belongs to that team, whatever its folder has yet.
 func (n Neighbour) roleIn(namespace string) binding.Role {
-	switch namespace {
-	case "":
+	if namespace == "" {
 		return binding.Absent
-	case n.Name.Namespace:
-		return max(n.Role(namespace), binding.Configures)
 	}
-	return n.Role(namespace)
+	switch contents := n.Contents(); {
+	case contents == nil:
+		return binding.Unknown
+	case contents.HasChart:
+		return binding.Runs
+	case namespace == n.Name.Namespace:
+		return max(binding.RoleOf(contents.kindsIn(namespace)), binding.Configures)
+	default:
+		return binding.RoleOf(contents.kindsIn(namespace))
+	}
 }
 
 func (n Neighbour) takesNoDocument() bool { return n.Charts && n.OnlyCharts() }
 
-// RoleIn returns the role in a namespace of an applier whose folder has these objects. A chart of an Application counts as a workload.
-func RoleIn(namespace string, objects []object.Identity, hasChart bool) binding.Role {
-	if hasChart {
-		return binding.Runs
-	}
-	var kinds []schema.GroupKind
-	for _, id := range objects {
+func (c *Contents) kindsIn(namespace string) (kinds []schema.GroupKind) {
+	for _, id := range c.Objects {
 		if id.Namespace == namespace {
 			kinds = append(kinds, schema.GroupKind{Group: id.Group, Kind: id.Kind})
 		}
 	}
-	return binding.RoleOf(kinds)
+	return kinds
 }

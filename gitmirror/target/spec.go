@@ -66,7 +66,7 @@ type Spec struct {
 	Charts         bool // the applier is an Application that may have a chart
 	MayHaveSecrets bool
 	Suspended      bool   // nothing is written to Git
-	Left           bool   // the held applier has moved to another repository, branch or folder; this implies Suspended
+	SourceMismatch bool   // the held applier may apply another repository, ref or folder now; this implies Suspended
 	KeepDeleted    bool   // the documents of deleted objects stay
 	Confirmed      string // the value of the annotation confirm-deletions
 }

@@ -100,9 +100,9 @@ func (t Target) advise(all []Target, w capture.Write, now time.Time) advice {
 		return advice{}
 	}
 	switch t.ownerAmong(all, edit.Intent) {
-	case target.NoOwner:
+	case target.Unowned:
 		return advice{lost, warnNoOwner}
-	case target.OtherOwner:
+	case target.OwnedByOtherTarget:
 		if edit.Intent.Made {
 			return advice{}
 		}

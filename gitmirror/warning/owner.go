@@ -2,14 +2,14 @@ package warning
 
 import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
-// ownerAmong returns which target will get the document that an intent would create. It returns ThisOwner while a folder is not read yet.
+// ownerAmong returns which target will get the document that an intent would create. A warning must not wait for Git, so it
+// reads the forecasts. While one of them is missing, it takes t for the owner.
 func (t Target) ownerAmong(all []Target, in writeback.Intent) target.Owner {
 	if !in.Create {
-		return target.ThisOwner
+		return target.OwnedByThisTarget
 	}
 	var own target.Neighbour
 	var neighbours []target.Neighbour
@@ -19,14 +19,14 @@ func (t Target) ownerAmong(all []Target, in writeback.Intent) target.Owner {
 		}
 		_, o := other.Look()
 		if o == nil {
-			return target.ThisOwner
+			return target.OwnedByThisTarget
 		}
 		f := o.Forecast
 		n := target.Neighbour{
 			Spec:       other.Spec,
 			Has:        f.Applies,
 			OnlyCharts: func() bool { return f.Charts && len(f.Objects) == 0 },
-			Role:       func(namespace string) binding.Role { return target.RoleIn(namespace, f.Objects, f.Charts) },
+			Contents:   func() *target.Contents { return &target.Contents{Objects: f.Objects, HasChart: f.Charts} },
 		}
 		neighbours = append(neighbours, n)
 		if other.Name == t.Name {

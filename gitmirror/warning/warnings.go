@@ -18,7 +18,7 @@ import (
 
 const (
 	warnExcluded = "the GitTarget leaves out your user; Git does not get your change"
-	warnNoOwner  = "no single held applier runs the workloads of this namespace; Git does not get your new object"
+	warnNoOwner  = "it is not clear which folder should own it, so Git does not get your new object; add it in Git"
 	editWaits    = "; your edit waits and is not in Git yet"
 	seeStatus    = " (see holdfast status)"
 )
@@ -74,8 +74,8 @@ func notInGit(cause string, deletion bool) string {
 // warnDelayed returns the warning for a user's edit that cannot be pushed now, or "".
 func warnDelayed(t target.Spec, b target.Branch, username string, now time.Time) string {
 	switch {
-	case t.Left:
-		return "the Kustomization or Application has moved to another branch, folder or repository" + editWaits
+	case t.SourceMismatch:
+		return "gitmirror cannot confirm that Flux or Argo CD still applies the GitTarget's folder" + editWaits
 	case t.Suspended:
 		return "the GitTarget is suspended" + editWaits
 	case b.Rejected != nil && b.Rejected.Author.User == username:

@@ -19,6 +19,8 @@ const (
 	Configures
 	// Runs means that it has a workload or a Helm release there.
 	Runs
+	// Unknown means that its folder cannot be read. It is the greatest value, so that no other applier wins in doubt.
+	Unknown
 )
 
 // The kinds are listed without their groups, because operators reuse these names for the same purposes.
@@ -51,4 +53,19 @@ func RoleOf(kinds []schema.GroupKind) Role {
 		return SetsUp
 	}
 	return role
+}
+
+// AcceptsAlone reports whether an applier with objects of these kinds in a namespace gets a new object there, if it has no rival.
+// A folder of NetworkPolicies gets another NetworkPolicy, and no ConfigMap. A folder that gives the namespace to a tenant's
+// Kustomization gets neither.
+func AcceptsAlone(kinds []schema.GroupKind, added schema.GroupKind) bool {
+	if RoleOf(kinds) != SetsUp {
+		return true
+	}
+	for _, k := range kinds {
+		if slices.Contains(applierKinds, k.Kind) {
+			return false
+		}
+	}
+	return slices.Contains(kinds, added)
 }

@@ -16,11 +16,13 @@ func ownerSteps() {
 	It("a tenant's new object reaches only the tenant's repository, after an adoption of all", Label("daytwo"), storyBound, func(ctx SpecContext) {
 		selected := map[string]string{"story": "red-owner"} // the other steps have appliers too
 		tenant := red.applied(ctx, scene.Options{Name: "red-owner", Labels: selected})
-		kubectl(ctx, cluster.Admin, "-n", tenant.Name, "create", "rolebinding", "platform", "--clusterrole=admin", "--serviceaccount=flux-system:default")
+		kubectl(ctx, cluster.Admin, "-n", tenant.Name, "create", "rolebinding", "platform", "--clusterrole=cluster-admin", "--serviceaccount=flux-system:default")
 		kubectl(ctx, cluster.Admin, "-n", tenant.Name, "create", "rolebinding", "alice", "--clusterrole=edit", "--user="+cluster.Alice)
 		platform := team(ctx, scene.Options{Name: "owner-platform", NoHold: true, Files: map[string]string{"apps/README.md": "Tenants\n"}, Labels: selected})
 		patched(ctx, cluster.FluxNamespace, "kustomization", platform.Name, `{"spec":{"targetNamespace":null}}`)
 		account := fmt.Sprintf("{apiVersion: v1, kind: ServiceAccount, metadata: {name: deployer, namespace: %s}}\n", tenant.Name)
+		account += fmt.Sprintf("---\n{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: more, namespace: %s},\n"+
+			"  spec: {suspend: true, interval: 1h, prune: false, sourceRef: {kind: GitRepository, name: %[1]s}}}\n", tenant.Name)
 		setUp := push(ctx, platform, "Add a tenant", map[string]string{"apps/account.yaml": account})
 		fetched(ctx, platform, setUp)
 		awaitField(ctx, cluster.FluxNamespace, "kustomization/"+platform.Name, "{.status.lastAppliedRevision}", setUp)
@@ -54,7 +56,7 @@ func ownerSteps() {
 		By("kubectl and doctor say why an edit waits after a move")
 		patched(ctx, tenant.Name, "kustomization", tenant.Name, `{"spec":{"path":"./moved"}}`)
 		Expect(tenant.AwaitWarning(ctx, "scale", "deployment/web", "--replicas=2")).To(Succeed())
-		Expect(warningsOf(ctx, tenant, red.Editor, "scale deployment/web --replicas=2")).To(ConsistOf(ContainSubstring("has moved to another branch")))
+		Expect(warningsOf(ctx, tenant, red.Editor, "scale deployment/web --replicas=2")).To(ConsistOf(ContainSubstring("cannot confirm that Flux or Argo CD still applies")))
 		Expect(holdfast(ctx, cluster.Admin, "doctor").out).To(ContainSubstring("writes folder apps (spec.path), but the Kustomization applies folder moved"))
 	})
 }
