@@ -54,8 +54,6 @@ type overviewRow struct {
 	// Watches is true for a GitTarget in the mode Watch, and Watched are its newest edits.
 	Watches bool                   `json:"watches,omitempty"`
 	Watched []v1alpha1.WatchedEdit `json:"watched,omitempty"`
-
-	watchedNamespace string // of the applier that it watches
 }
 
 // overviewProblem is what the Ready condition of a trigger or of a GitTarget has to report.

@@ -78,7 +78,7 @@ Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 
 				printLine(cmd.ErrOrStderr(), "warning: edits of kinds that are not mirrored may be missing: "+err.Error())
 			}
 			if only.Name == "" {
-				unheld, err := unheldRows(cmd.Context(), reach, only.Namespace, rows)
+				unheld, err := unheldRows(cmd.Context(), reach, only.Namespace)
 				if err != nil {
 					printLine(cmd.ErrOrStderr(), "warning: appliers that are not held may be missing: "+err.Error())
 				}

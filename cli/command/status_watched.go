@@ -32,7 +32,6 @@ func (r *overviewRow) readWatched(ctx context.Context, c client.Client) error {
 	}
 	if ref := target.Spec.ApplierRef; ref != nil {
 		r.Applier = ref.Kind + "/" + ref.Name
-		r.watchedNamespace = ref.Namespace
 	}
 	r.Watched = target.Status.Watched
 	return nil

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,13 +18,11 @@ import (
 
 // readUnheld notes each Kustomization and Application that is not held, with the reason.
 func (g gatherer) readUnheld(ctx context.Context) error {
-	var named []v1alpha1.ApplierReference
 	for _, list := range []v1alpha1.TriggerList{&v1alpha1.FluxTriggerList{}, &v1alpha1.ArgoCDTriggerList{}} {
 		if err := g.client.List(ctx, list); client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
 			return fmt.Errorf("list the triggers: %w", err)
 		}
 		for _, t := range list.Triggers() {
-			named = append(named, t.Applier())
 			if why := whyNotHolding(t); why != nil {
 				g.noteUnheld(t.Applier(), *why)
 			}
@@ -32,13 +30,16 @@ func (g gatherer) readUnheld(ctx context.Context) error {
 	}
 	for _, t := range g.Targets {
 		if ref := t.Spec.ApplierRef; ref != nil {
-			named = append(named, ref.Applier())
 			g.noteUnheld(ref.Applier(), *remedy.Problemf("it is only watched").Mend("to hold it, run holdfast adopt without --watch"))
 		}
 	}
-	unheld, err := adopt.FindUnheld(ctx, g.client, "", func(applier v1alpha1.ApplierReference) bool { return slices.Contains(named, applier) })
+	unheld, err := adopt.FindUnheld(ctx, g.client, "", nil)
 	for _, u := range unheld {
-		g.noteUnheld(u.ApplierReference, u.Why)
+		if u.SelfManaged {
+			g.SelfManaged = append(g.SelfManaged, u.String())
+		} else {
+			g.noteUnheld(u.ApplierReference, u.Why)
+		}
 	}
 	return err
 }
@@ -58,5 +59,17 @@ func (f *Facts) noteUnheld(applier v1alpha1.ApplierReference, why remedy.Problem
 	f.Unheld = append(f.Unheld, why)
 }
 
-// held warns of the appliers that are not held. Some are left out on purpose, so that fails no install.
-func (f Facts) held() Check { return Check{Verdict: Warning, Problems: f.Unheld} }
+// held warns of the appliers that are not held. Some are left out on purpose, so that fails no install. An applier that manages
+// Flux or Argo CD itself is named, and causes no warning.
+func (f Facts) held() (c Check) {
+	if len(f.SelfManaged) > 0 {
+		c.Summary = "as usual, what manages Flux, Argo CD or Holdfast is not held: " + strings.Join(f.SelfManaged, ", ")
+	}
+	for _, problem := range f.Unheld {
+		c.warn(&problem)
+	}
+	if len(c.Problems) > 0 && c.Summary != "" { // a check with problems shows no summary
+		c.add(&remedy.Problem{Message: c.Summary})
+	}
+	return c
+}

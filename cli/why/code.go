@@ -40,7 +40,7 @@ const (
 // remedies says for each code what the user can do.
 var remedies = map[Code]string{
 	NamespaceNotWatched: "run holdfast adopt for the applier of this object, or create a GitTarget and a WatchRule",
-	NotHeld:             "make the change in Git, or ask an administrator: holdfast status -A has the reason. If you became an editor after holdfast adopt, it must run again",
+	NotHeld:             "make the change in Git, or ask an administrator: holdfast status -A has the reason. If it is held, an administrator must run holdfast adopt again, so that you may read its GitTarget",
 	KindNotWatched:      "add the resource to a WatchRule, and let gitmirror list and watch it",
 	WatchRuleNotReady:   "correct the WatchRule as its message says",
 	GitTargetNotReady:   "correct what the message names; holdfast doctor checks the installation",

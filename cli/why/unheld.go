@@ -56,8 +56,8 @@ func (q Question) UnheldForEditor() Answer {
 	if applier.Namespace == "" {
 		name = applier.Kind + " " + applier.Name
 	}
-	reason := NotHeld.because(name + " applies it, and no GitTarget that you may read is for that applier. " +
-		"Unless your rights are out of date, it is not held: Git does not get an edit, and the next apply undoes it")
+	reason := NotHeld.because(name + " applies it, and no GitTarget that you may read is for it. " +
+		"So it is probably not held: Git does not get an edit, and the next apply undoes it")
 	return Answer{q.Object, []Finding{{State: NotMirrored, Reason: reason}}}
 }
 

@@ -25,11 +25,17 @@ type Unheld struct {
 	v1alpha1.ApplierReference
 	// Why has the reason, in words that follow "is not held:", and the remedy.
 	Why remedy.Problem
+	// SelfManaged reports whether it manages Flux, Argo CD or Holdfast. It is normal that such an applier is not held.
+	SelfManaged bool
 }
 
-// FindUnheld returns the appliers of a namespace that no trigger names. An empty namespace means all. isKnown reports whether the
-// caller has found a trigger or a watch for an applier. A kind that the user may not list is left out.
-func FindUnheld(ctx context.Context, c client.Client, namespace string, isKnown func(v1alpha1.ApplierReference) bool) ([]Unheld, error) {
+// FindUnheld returns the appliers of a namespace that no trigger and no watch names. An empty namespace means all. It leaves out a
+// kind that the user may not list, and the appliers for which skip is true. skip may be nil.
+func FindUnheld(ctx context.Context, c client.Client, namespace string, skip func(v1alpha1.ApplierReference) bool) ([]Unheld, error) {
+	named, err := namedAppliers(ctx, c, namespace)
+	if err != nil {
+		return nil, err
+	}
 	byNamespace := map[string][]v1alpha1.ApplierReference{}
 	for _, kind := range []schema.GroupVersionKind{
 		kustomizev1.GroupVersion.WithKind(Kustomization), {Group: "argoproj.io", Version: "v1alpha1", Kind: Application},
@@ -41,7 +47,10 @@ func FindUnheld(ctx context.Context, c client.Client, namespace string, isKnown 
 		}
 		for _, o := range listed.Items {
 			ref := reference(kind.Kind, o.Namespace, o.Name)
-			if o.DeletionTimestamp == nil && o.Annotations[v1alpha1.TriggerAnnotation] == "" && !isKnown(ref) {
+			isMarked := o.Annotations[v1alpha1.TriggerAnnotation] != "" // the user may have no right to list that trigger
+			switch {
+			case o.DeletionTimestamp != nil, isMarked, named[ref]:
+			case skip == nil || !skip(ref):
 				byNamespace[o.Namespace] = append(byNamespace[o.Namespace], ref)
 			}
 		}
@@ -54,6 +63,33 @@ func FindUnheld(ctx context.Context, c client.Client, namespace string, isKnown 
 	return all, nil
 }
 
+// namedAppliers returns the appliers that a trigger or a watch names. These may be in any namespace. If the user may not list all
+// of them, it reads those of one namespace.
+func namedAppliers(ctx context.Context, c client.Client, namespace string) (map[v1alpha1.ApplierReference]bool, error) {
+	var flux v1alpha1.FluxTriggerList
+	var argoCD v1alpha1.ArgoCDTriggerList
+	var targets v1alpha1.GitTargetList
+	for _, into := range []client.ObjectList{&flux, &argoCD, &targets} {
+		err := list(ctx, c, into, "")
+		if apierrors.IsForbidden(err) {
+			err = list(ctx, c, into, namespace)
+		}
+		if err != nil && !apierrors.IsForbidden(err) {
+			return nil, fmt.Errorf("list the triggers and GitTargets: %w", err)
+		}
+	}
+	named := map[v1alpha1.ApplierReference]bool{}
+	for _, t := range slices.Concat(flux.Triggers(), argoCD.Triggers()) {
+		named[t.Applier()] = true
+	}
+	for _, t := range targets.Items {
+		if ref := t.Spec.ApplierRef; ref != nil {
+			named[ref.Applier()] = true
+		}
+	}
+	return named, nil
+}
+
 // explainUnheld finds the reasons for the appliers of one namespace. What the user may not read gives no reason.
 func explainUnheld(ctx context.Context, c client.Client, namespace string, refs []v1alpha1.ApplierReference) []Unheld {
 	appliers, _, _ := Find(ctx, c, Selection{Namespace: namespace, Selector: labels.Everything()})
@@ -63,7 +99,12 @@ func explainUnheld(ctx context.Context, c client.Client, namespace string, refs 
 	_ = list(ctx, c, &policies, namespace)
 	all := make([]Unheld, len(refs))
 	for i, ref := range refs {
-		all[i] = Unheld{ref, whyUnheld(ref, policies.Items, plans, records)}
+		all[i] = Unheld{ApplierReference: ref, Why: whyUnheld(ref, policies.Items, plans, records)}
+		for _, a := range appliers {
+			if a.ApplierReference == ref {
+				all[i].SelfManaged = a.Manages != ""
+			}
+		}
 	}
 	return all
 }

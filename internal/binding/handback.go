@@ -31,7 +31,8 @@ func HandBackRecord(t v1alpha1.Trigger) *corev1.ConfigMap {
 			Namespace: t.GetNamespace(),
 			Name:      fmt.Sprintf("holdfast-handed-back-%s-%x", shortName, hash[:4]),
 			Labels:    map[string]string{v1alpha1.HandedBackLabel: "true"},
-			// If a commit adds a ConfigMap of this name and removes it again, the applier must neither replace nor prune this one.
+			// If a commit adds a ConfigMap of this name and removes it again, the applier should not prune this one. Flux leaves
+			// it alone. Argo CD does so unless that manifest overwrites its annotation.
 			Annotations: map[string]string{
 				"kustomize.toolkit.fluxcd.io/reconcile": "disabled",
 				"kustomize.toolkit.fluxcd.io/prune":     "disabled",

@@ -20,8 +20,9 @@ import (
 const readTimeout = 5 * time.Second
 
 // Handler serves the page at / and the document at /status, to peers on the loopback interface only. It reads GitTargets
-// and triggers from cached, the triggers into the lists that newList returns. The page also shows those of the appliers that have no trigger.
-func Handler(cached client.Reader, newList func() v1alpha1.TriggerList, leadership func() Leadership, now func() time.Time, appliers ...Lister) http.Handler {
+// and triggers from cached, the triggers into the lists that newList returns.
+// The page also shows the appliers that have no trigger, unless appliers is nil.
+func Handler(cached client.Reader, newList func() v1alpha1.TriggerList, leadership func() Leadership, now func() time.Time, appliers Lister) http.Handler {
 	s := server{cached, newList, leadership, now, appliers}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", s.page)
@@ -41,20 +42,19 @@ type server struct {
 	newList    func() v1alpha1.TriggerList
 	leadership func() Leadership
 	now        func() time.Time
-	appliers   []Lister
+	appliers   Lister
 }
 
 // unheld returns the appliers without a trigger. If they cannot be listed, the answer still has the triggers.
 func (s server) unheld(r *http.Request, triggers []v1alpha1.Trigger, targets []v1alpha1.GitTarget) []Unheld {
+	if s.appliers == nil {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(r.Context(), readTimeout)
 	defer cancel()
-	var all []Candidate
-	for _, list := range s.appliers {
-		listed, err := list(ctx)
-		if err != nil {
-			log.FromContext(ctx).Error(err, "the status page lacks the appliers without a trigger")
-		}
-		all = append(all, listed...)
+	all, err := s.appliers(ctx)
+	if err != nil {
+		log.FromContext(ctx).Error(err, "the status page lacks the appliers without a trigger")
 	}
 	return withoutTrigger(all, triggers, targets)
 }

@@ -42,7 +42,7 @@ func ask(h http.Handler, method, path string, change func(*http.Request)) *httpt
 }
 
 func TestOnlyTheLoopbackInterfaceGetsTheStatus(t *testing.T) {
-	h := Handler(cluster(t).Build(), fluxTriggers, func() Leadership { return Leadership{} }, clock)
+	h := Handler(cluster(t).Build(), fluxTriggers, func() Leadership { return Leadership{} }, clock, nil)
 	for name, row := range map[string]struct {
 		peer, host string
 		want       int
@@ -74,7 +74,7 @@ func TestOnlyTheLoopbackInterfaceGetsTheStatus(t *testing.T) {
 }
 
 func TestTheStatusIsReadOnly(t *testing.T) {
-	h := Handler(cluster(t).Build(), fluxTriggers, func() Leadership { return Leadership{} }, clock)
+	h := Handler(cluster(t).Build(), fluxTriggers, func() Leadership { return Leadership{} }, clock, nil)
 	for _, path := range []string{"/", "/status"} {
 		if w := ask(h, http.MethodPost, path, nil); w.Code != http.StatusMethodNotAllowed {
 			t.Errorf("POST %s: got %d", path, w.Code)
@@ -94,7 +94,7 @@ func TestACacheThatCannotBeReadIsNotAnEmptyStatus(t *testing.T) {
 		},
 	}).Build()
 	for _, path := range []string{"/", "/status"} {
-		if w := ask(Handler(cached, fluxTriggers, func() Leadership { return Leadership{} }, clock), http.MethodGet, path, nil); w.Code != http.StatusServiceUnavailable {
+		if w := ask(Handler(cached, fluxTriggers, func() Leadership { return Leadership{} }, clock, nil), http.MethodGet, path, nil); w.Code != http.StatusServiceUnavailable {
 			t.Errorf("%s: got %d %s", path, w.Code, w.Body)
 		}
 	}
@@ -102,7 +102,7 @@ func TestACacheThatCannotBeReadIsNotAnEmptyStatus(t *testing.T) {
 
 func TestThePageIsSentAgainOnlyAfterAChange(t *testing.T) {
 	cached, leads, path, tag := cluster(t).Build(), false, "/", ""
-	h := Handler(cached, fluxTriggers, func() Leadership { return Leadership{Leads: leads} }, clock)
+	h := Handler(cached, fluxTriggers, func() Leadership { return Leadership{Leads: leads} }, clock, nil)
 	for _, row := range []struct {
 		after  string
 		change func()

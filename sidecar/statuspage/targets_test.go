@@ -55,7 +55,7 @@ func TestTheEditsOfItsGitTargetsAreInTheSentenceOfAnApplier(t *testing.T) {
 
 func TestThePageFollowsWaitingAndRefusedEdits(t *testing.T) {
 	cached := cluster(t).Build()
-	h := Handler(cached, fluxTriggers, func() Leadership { return Leadership{} }, clock)
+	h := Handler(cached, fluxTriggers, func() Leadership { return Leadership{} }, clock, nil)
 	tag := ask(h, http.MethodGet, "/", nil).Header().Get("ETag")
 	target := gitTarget(v1alpha1.GitTargetStatus{
 		RefusedCount: 3, Refused: []v1alpha1.RefusedEdit{{Object: "ConfigMap team/login", Author: "<b>bob", Code: "Remote", Reason: "see https://u:hunter2@git.example/base", At: at(-5)}},

@@ -20,7 +20,7 @@ type Unheld struct {
 // Candidate is a Kustomization or an Application of the holder's controller.
 type Candidate struct {
 	v1alpha1.ApplierReference
-	Obstacle string // why it is left out, or cannot be held; "" if no cause is known
+	Obstacle string // why a HoldPolicy leaves it out; may be empty
 }
 
 // withoutTrigger returns the candidates that neither a trigger nor a watch names, sorted.
