@@ -195,6 +195,9 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 	if !f.Named && s.Namespace != *c.flags.Namespace && s.Namespace != "" {
 		printLine(cmd.ErrOrStderr(), "Only the namespace "+s.Namespace+" of the context is searched; -A searches all.")
 	}
+	if err := f.endHandBacks(cmd, reach, appliers); err != nil {
+		return err
+	}
 	adopter := adopt.Adopter{Client: reach, Options: f.Options, Progress: func(line string) { printLine(cmd.ErrOrStderr(), line) }}
 	var all []*adopt.Adoption
 	var drafts []*adopt.Draft

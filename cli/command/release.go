@@ -23,7 +23,6 @@ type releaseFlags struct {
 	yes     bool
 	dryRun  bool
 	watched bool
-	lasting bool
 	timeout time.Duration
 	within  time.Duration
 	other   string
@@ -61,12 +60,11 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 	}
 	cmd.Flags().BoolVar(&f.all, "all", false, "hand back everything, also Kustomizations whose trigger does not exist any more")
 	cmd.Flags().BoolVar(&f.watched, "watched", false, "stop watching instead; what is held stays held")
-	cmd.Flags().BoolVar(&f.lasting, "lasting", true, "keep a trigger that comes back from holding, until holdfast adopt; set it to false for an uninstall")
 	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before --all, and go on although a commit is blocked or edits are in review")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print what would be done, and do nothing")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "how long a running holder may take for one Kustomization, before this command does it")
 	cmd.Flags().DurationVar(&f.within, "within", 0, "how long the whole command may take; it then names what is not handed back (default: no limit)")
-	cmd.Flags().BoolVar(&f.deletePolicies, "delete-policies", false, "with --all and --yes: first delete all HoldPolicies, as an uninstall must")
+	cmd.Flags().BoolVar(&f.deletePolicies, "delete-policies", false, "with --all and --yes: for an uninstall, first delete all HoldPolicies, and leave no ConfigMap that makes the hand-back last")
 	cmd.Flags().StringVar(&f.other, "applier-context", "", "context of another cluster with held appliers; needed only if no holder runs for it")
 	return cmd
 }
@@ -120,7 +118,7 @@ func (f releaseFlags) run(cmd *cobra.Command, c *cluster, names []types.Namespac
 		}
 	}
 	r := release.New(reach, other, f.timeout)
-	r.Lasting = f.lasting
+	r.Lasting = !f.deletePolicies // after an uninstall, nothing can bring a trigger back
 	r.Progress = func(line string) { printLine(cmd.ErrOrStderr(), line) }
 	if f.deletePolicies {
 		if err := r.DeletePolicies(ctx, out); err != nil {

@@ -37,6 +37,9 @@ type Facts struct {
 	Branches []remedy.BranchAnswer // one for each GitTarget
 	Trial    *remedy.Trial         // nil unless the user has asked for one
 
+	Unheld      []remedy.Problem // one for each applier that is not held, apart from those in SelfManaged
+	SelfManaged []string         // the appliers that are not held and manage Flux, Argo CD or Holdfast
+
 	KubeProviders []v1alpha1.KubeProvider
 	GitProviders  []v1alpha1.GitProvider
 	Targets       []v1alpha1.GitTarget

@@ -41,6 +41,7 @@ func (c *Cluster) leftovers(ctx context.Context) (found []client.Object, _ error
 		matches func(client.Object) bool
 	}{
 		{corev1.SchemeGroupVersion.WithKind("Secret"), isAdopted},
+		{corev1.SchemeGroupVersion.WithKind("ConfigMap"), isHandBack},
 		{rbacv1.SchemeGroupVersion.WithKind("RoleBinding"), isGrant},
 		{rbacv1.SchemeGroupVersion.WithKind("Role"), isGrant},
 		{rbacv1.SchemeGroupVersion.WithKind("ClusterRoleBinding"), isGrant},
@@ -77,6 +78,8 @@ func (c *Cluster) list(ctx context.Context, kind schema.GroupVersionKind, option
 func isAdopted(o client.Object) bool {
 	return o.GetLabels()[managedByLabel] == "holdfast-adopt" || o.GetLabels()[v1alpha1.PolicyLabel] != ""
 }
+
+func isHandBack(o client.Object) bool { return o.GetLabels()[v1alpha1.HandedBackLabel] != "" }
 
 // isGrant reports whether a role or a binding comes from holdfast adopt, or from a remedy that lets gitmirror read.
 func isGrant(o client.Object) bool {

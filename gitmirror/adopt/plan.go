@@ -154,6 +154,8 @@ type planner struct {
 	providers []*provider
 	loans     []missingLoan
 	places    map[string]int // GitTargets, existing or planned, by repository
+
+	credentialNamespace string // that the user's credential is meant for; "" if that is not known
 }
 
 // Plan decides what becomes of each applier. It returns an error if a credential would reach more than the user can have meant,
@@ -164,7 +166,7 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 			return nil, fmt.Errorf("--include %s: %w", resource, err)
 		}
 	}
-	p := &planner{Cluster: c, Options: o, places: c.targetsPerRepository()}
+	p := &planner{Cluster: c, Options: o, places: c.targetsPerRepository(), credentialNamespace: o.namespaceOfCredential(appliers)}
 	all := make([]*Adoption, len(appliers))
 	for _, i := range parentsFirst(appliers) {
 		a := &Adoption{Applier: appliers[i].String(), Outcome: Planned, applier: appliers[i]}
@@ -236,7 +238,7 @@ func (p *planner) plan(a *Adoption) {
 		a.makeOptional(p.Mapper, p.Options)
 		a.WritesValues = len(applier.Released) > 0 && i < 0
 		p.planValues(a)
-		problem = cmp.Or(a.nothingMirrored(), p.followPolicy(a), p.collision(a))
+		problem = cmp.Or(a.nothingMirrored(), p.followPolicy(a), p.collision(a), p.beyondCredential(a))
 	}
 	if problem == nil {
 		problem = p.takePlace(a)

@@ -243,8 +243,11 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"does not widen a user's GitProvider", func(s *setting) { s.ownProvider("main") }, []string{"Failed", "may push to branch prod"}},
 		{"pushes no unsigned commit", func(s *setting) { s.g.Spec.Verification = &sourcev1.GitRepositoryVerification{Mode: "HEAD"} }, []string{"Failed", "signingKey"}},
 		{"sends a credential to one host", func(s *setting) { s.another("flux-system", "b", "https://other.example/b") }, []string{"error", "several hosts"}},
-		{"stores a credential in one namespace", func(s *setting) { s.another("tenant", "b", fleet) }, []string{"error", "several namespaces"}},
-		{"stores it in no team's namespace in a second run", func(s *setting) { s.secondRun("tenant", fleet) }, []string{"error", "several namespaces"}},
+		{"stores a credential in one namespace", func(s *setting) { s.k.Namespace = "shop"; s.another("tenant", "b", fleet) }, []string{"error", "several namespaces"}},
+		{"stores it in no team's namespace in a second run", func(s *setting) {
+			s.secondRun("tenant", fleet)
+			s.k.Namespace, s.Providers[0].Namespace = "shop", "shop"
+		}, []string{"error", "several namespaces"}},
 		{"unless the user has named the appliers", func(s *setting) { s.secondRun("tenant", fleet); s.Named = true }, []string{"reusing"}},
 		{"sends it to no team's host in a second run", func(s *setting) { s.secondRun("flux-system", "https://other.example/b") }, []string{"error", "several hosts"}},
 		{"unless --url names that host", func(s *setting) {

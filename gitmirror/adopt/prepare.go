@@ -202,7 +202,7 @@ func (r Adopter) findNewFiles(ctx context.Context, all []*Adoption, c Cluster) {
 			byEarlier := func(b *Adoption) bool {
 				return b.Outcome == Planned && b.Namespace == a.Namespace && hasScope(b.Mirrored, m.Scope)
 			}
-			if slices.ContainsFunc(c.Targets, byTarget) || slices.ContainsFunc(all[:i], byEarlier) {
+			if m.setUpOnly && m.Namespace != a.Namespace || slices.ContainsFunc(c.Targets, byTarget) || slices.ContainsFunc(all[:i], byEarlier) {
 				continue
 			}
 			var live unstructured.UnstructuredList

@@ -215,7 +215,7 @@ func (p *planner) checkReach() error {
 	}
 	var hosts, namespaces []string
 	for _, g := range p.providers {
-		if g.exists && p.Named {
+		if g.exists && (p.Named || p.isOutsideCredentialNamespace(g.Namespace)) {
 			continue
 		}
 		key, _ := repourl.Key(g.Spec.URL)

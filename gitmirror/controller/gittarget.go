@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -38,6 +39,8 @@ type Mirror interface {
 	Set(t mirror.Target) error
 	// Remove stops mirroring a target. Edits that were captured before are still pushed.
 	Remove(name types.NamespacedName)
+	// Abandon stops mirroring a target that its applier has left. It returns the waiting edits that no successor has got.
+	Abandon(name types.NamespacedName) []ledger.Edit
 	// Pause keeps the edits of a target out of Git until the next Set.
 	Pause(name types.NamespacedName)
 	// State returns the state of a target, and false if it is not mirrored.
@@ -73,6 +76,8 @@ type GitTargetReconciler struct {
 
 	specs *cache.Expiring // see recentSpecs
 	rules resolvedRules
+
+	lastSeen sync.Map // see remember
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gittargets,verbs=get;list;watch
@@ -89,8 +94,10 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		return ctrl.Result{}, err
 	}
 	if apierrors.IsNotFound(err) || !t.DeletionTimestamp.IsZero() {
-		r.Mirror.Remove(req.NamespacedName)
-		return ctrl.Result{}, nil
+		return ctrl.Result{}, r.stopMirroring(ctx, req.NamespacedName)
+	}
+	if err := r.stopIfReplaced(ctx, req.NamespacedName, t.UID); err != nil {
+		return ctrl.Result{}, err
 	}
 	seen, err := r.observe(ctx, &t)
 	if err != nil {
@@ -144,7 +151,9 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		fault.Reason == v1alpha1.ReasonGitProviderReadOnly:
 		r.Mirror.Pause(req.NamespacedName) // the provider may be back in a moment
 	default:
-		r.Mirror.Remove(req.NamespacedName)
+		if err := r.stopMirroring(ctx, req.NamespacedName); err != nil {
+			return ctrl.Result{}, err
+		}
 	}
 	state, isMirrored := r.Mirror.State(req.NamespacedName)
 	if isMirrored && t.Watches() && !state.Watches { // it cannot watch yet, and must not go on mirroring
@@ -160,6 +169,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		retry.RequeueAfter = rereadAfter
 	}
 	next := conditions.Target(seen)
+	r.remember(req.NamespacedName, seen, next)
 	result, err := again(writeStatus(ctx, r.Client, "GitTarget", &t, t.Status, next))
 	if err == nil && result.IsZero() {
 		result = retry

@@ -38,6 +38,7 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []core.Res
 			Triggered:       spec.ApplyTriggerRef != nil || s.Target.Watches(),
 			Watches:         s.Target.Watches(),
 			Suspended:       spec.Suspend || !conditions.Unsigned(s).None(),
+			SourceMismatch:  !conditions.SourceMismatch(s).None(),
 			KeepDeleted:     spec.Deletions == v1alpha1.DeletionKeep,
 			Confirmed:       s.Target.Annotations[v1alpha1.ConfirmDeletionsAnnotation],
 			Helm:            spec.Helm,
@@ -67,7 +68,7 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []core.Res
 	t.Unheld = s.Trigger == nil
 	if s.Trigger != nil {
 		t.Settings = binding.EffectiveSettings(s.Trigger)
-		lastApply(s.Trigger, &t)
+		lastApply(s.Trigger, s.Binding().Bound, &t)
 	}
 	t.Spoke = spoke(s)
 	return t
@@ -116,10 +117,14 @@ func beganWithoutRun(t v1alpha1.Trigger) bool {
 	return st.Operation == nil && st.AtRest != nil && st.AtRest.Commit != "" && binding.SettingsOf(t).RunsOnlyIfNeeded()
 }
 
-// lastApply adds to a target whether the trigger holds its applier, and what its last operation has applied.
-func lastApply(trigger v1alpha1.Trigger, t *mirror.Target) {
+// lastApply adds to a target whether the trigger holds its applier, and what its last operation has applied. Neither counts
+// unless the GitTarget binds the trigger, because the holder may apply another branch or folder.
+func lastApply(trigger v1alpha1.Trigger, bound bool, t *mirror.Target) {
 	st := *trigger.Reported()
 	op, held := st.Operation, status.IsTrue(st.Conditions, v1alpha1.ConditionHeld)
+	if !bound {
+		op, held = nil, false
+	}
 	// Flux has corrected older edits before a hold, but not since one that is only interrupted. Argo CD may have left them.
 	t.Unheld = (t.Applier.Kind == "Application" || st.AtRest != nil) && !op.InFlight() && !held
 	switch {

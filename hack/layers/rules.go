@@ -149,6 +149,7 @@ var Holdfast = Rules{
 		"sidecar/statuspage/stages.go",
 		"sidecar/statuspage/state.go",
 		"sidecar/statuspage/targets.go",
+		"sidecar/statuspage/unheld.go",
 		"sidecar/statuspage/watched.go",
 		"sidecar/statuspage/words.go",
 	},

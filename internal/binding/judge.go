@@ -32,6 +32,8 @@ type Candidate struct {
 
 	Providers Providers
 	Barred    bool // its KubeProvider does not admit its namespace
+
+	HandedBack bool // holdfast release keeps its trigger from beginning a hold
 }
 
 // Verdict says whether a trigger may act. The zero Verdict says that it may not, for an unknown reason.
@@ -48,6 +50,9 @@ type Verdict struct {
 	// Refused reports whether a user must change something before a GitTarget can bind the trigger. It is false while a
 	// GitTarget cannot be judged yet.
 	Refused bool
+
+	// HandedBack reports whether holdfast release keeps the trigger from beginning a hold. Reason is NotReferenced then.
+	HandedBack bool
 
 	// Message names each GitTarget that names the trigger, and what is wrong with it.
 	Message string
@@ -75,6 +80,9 @@ func Judge(trigger v1alpha1.Trigger, source *Source, candidates []Candidate) Ver
 	for _, c := range candidates {
 		if !Names(&c.Target, trigger) || !c.Target.DeletionTimestamp.IsZero() {
 			continue
+		}
+		if c.HandedBack {
+			return handedBack(trigger)
 		}
 		suspended = suspended || c.Target.Spec.Suspend
 		for _, request := range c.Target.Status.OpenPullRequests() {

@@ -62,9 +62,16 @@ func (r *Reconciler) candidates(ctx context.Context, trigger v1alpha1.Trigger) (
 	if err != nil {
 		return nil, fmt.Errorf("list GitTargets of %s %s/%s: %w", v1alpha1.KindOf(trigger), trigger.GetNamespace(), trigger.GetName(), err)
 	}
+	if len(targets.Items) == 0 {
+		return nil, nil
+	}
+	handedBack, err := r.handedBack(ctx, trigger)
+	if err != nil {
+		return nil, err
+	}
 	candidates := make([]binding.Candidate, 0, len(targets.Items))
 	for _, t := range targets.Items {
-		c := binding.Candidate{Target: t}
+		c := binding.Candidate{Target: t, HandedBack: handedBack}
 		key := types.NamespacedName{Namespace: t.Namespace, Name: t.Spec.GitProviderRef.Name}
 		if c.Provider, err = get(ctx, r.Client, key, &v1alpha1.GitProvider{}); err != nil {
 			return nil, err

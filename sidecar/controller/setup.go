@@ -35,7 +35,7 @@ import (
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=fluxtriggers;argocdtriggers,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=holdfast.dev,resources=fluxtriggers/status;argocdtriggers/status,verbs=patch
-// +kubebuilder:rbac:groups=holdfast.dev,resources=gittargets;gitproviders;kubeproviders,verbs=get;list;watch
+// +kubebuilder:rbac:groups=holdfast.dev,resources=gittargets;gitproviders;holdpolicies;kubeproviders,verbs=get;list;watch
 // +kubebuilder:rbac:groups=kustomize.toolkit.fluxcd.io,resources=kustomizations,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=source.toolkit.fluxcd.io,resources=gitrepositories,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=argoproj.io,resources=applications,verbs=get;list;watch;patch

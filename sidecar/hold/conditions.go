@@ -21,6 +21,8 @@ func (s State) configured(r Report) claim {
 	switch {
 	case r.Forbidden != "":
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonForbidden, r.Forbidden}
+	case s.Binding.HandedBack:
+		return claim{metav1.ConditionUnknown, v1alpha1.ReasonReleased, s.Binding.Message}
 	case s.unreferenced():
 		return claim{metav1.ConditionUnknown, v1alpha1.ReasonNotReferenced, s.Binding.Message}
 	case refusal == nil && s.Unfit != nil:
@@ -112,7 +114,7 @@ func (s State) ready(r Report, configured, held claim) claim {
 	due, _ := s.due(r)
 	unapplied := s.unapplied(r, held)
 	switch {
-	case configured.reason == v1alpha1.ReasonNotReferenced:
+	case configured.reason == v1alpha1.ReasonNotReferenced, configured.reason == v1alpha1.ReasonReleased:
 		return claim{metav1.ConditionTrue, configured.reason, configured.message}
 	case configured.status != metav1.ConditionTrue:
 		return configured

@@ -2,11 +2,15 @@ package hold
 
 import (
 	"fmt"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
+
+// recheckHandedBack is how often the holder looks whether a lasting hand-back has ended.
+const recheckHandedBack = 10 * time.Second
 
 // Leaving reports whether the trigger has no reason to hold any more: it is being deleted, or no GitTarget names it.
 func (s State) Leaving() bool { return !s.Trigger.DeletionTimestamp.IsZero() || s.unreferenced() }
@@ -55,6 +59,8 @@ func (s State) HandBack() Action {
 		return Action{Reason: v1alpha1.ReasonReleasing, Report: r}
 	case s.Adopted():
 		return Action{Verb: RemoveFinalizer, Reason: v1alpha1.ReasonReleased}
+	case s.Binding.HandedBack: // the holder does not watch ConfigMaps
+		return Action{Reason: v1alpha1.ReasonNotReferenced, Report: r, Recheck: recheckHandedBack}
 	case s.unreferenced():
 		return Action{Reason: v1alpha1.ReasonNotReferenced, Report: r}
 	}

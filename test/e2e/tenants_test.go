@@ -37,6 +37,7 @@ var _ = Describe("Between two tenants under Flux's lockdown,", Label("tenants", 
 
 	providerSteps()
 	adoptSteps()
+	ownerSteps()
 	editSteps()
 	burstSteps()
 	secretSteps()

@@ -115,7 +115,7 @@ func (h *holder) start() {
 	h.address = listener.Addr().String()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.server = &http.Server{ReadHeaderTimeout: time.Minute, Handler: statuspage.Handler(h.client, newList, h.leadership, clock)}
+	h.server = &http.Server{ReadHeaderTimeout: time.Minute, Handler: statuspage.Handler(h.client, newList, h.leadership, clock, nil)}
 	go func() { _ = h.server.Serve(listener) }()
 }
 

@@ -87,6 +87,7 @@ rules:
   - gitopssources
   - gitproviders
   - gittargets
+  - holdpolicies
   - kubeproviders
   verbs:
   - get
