@@ -196,7 +196,7 @@ webhooks: [{name: inject.holdfast.dev, clientConfig: {caBundle: `+caBundle+`}}]
 		By("after which the kinds are left, what was made of them, and the volume")
 		Expect(run(ctx, "get", "kubeprovider", "default", "-o", "name")).NotTo(BeEmpty())
 		Expect(run(ctx, "-n", cluster.HoldfastNamespace, "get", "persistentvolumeclaim", "holdfast-gitmirror", "-o", "name")).NotTo(BeEmpty())
-		Expect(strings.Count(run(ctx, "get", "crd", "-o", "name"), ".holdfast.dev")).To(Equal(8))
+		Expect(strings.Count(run(ctx, "get", "crd", "-o", "name"), ".holdfast.dev")).To(Equal(9))
 		Expect(run(ctx, "get", "clusterrole,clusterrolebinding,mutatingwebhookconfiguration,validatingadmissionpolicy,validatingadmissionpolicybinding",
 			"-l", "app.kubernetes.io/part-of=holdfast", "-o", "name")).To(BeEmpty())
 		Expect(run(ctx, "get", "deployment,service,configmap,serviceaccount,role,rolebinding,networkpolicy,job,poddisruptionbudget", "-A",
