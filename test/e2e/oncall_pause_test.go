@@ -141,8 +141,8 @@ var _ = Describe("A pause", Label("oncall"), func() {
 	// flux migrate writes the objects of all teams, and for a minute explains the first suspend of its user.
 	It("does not begin with flux migrate, and begins with a suspend just after it", Label("flux", "alone"), storyBound, func(ctx SpecContext) {
 		t := pausableTeam(ctx, "pause-migrate")
-		kubectl(ctx, cluster.Admin, "label", "--overwrite", "app.kubernetes.io/part-of=flux",
-			"crd/gitrepositories.source.toolkit.fluxcd.io", "crd/kustomizations.kustomize.toolkit.fluxcd.io") // as flux install does
+		kubectl(ctx, cluster.Admin, "label", "--overwrite", "crd/gitrepositories.source.toolkit.fluxcd.io",
+			"crd/kustomizations.kustomize.toolkit.fluxcd.io", "app.kubernetes.io/part-of=flux") // as flux install does
 		Expect(world.Flux(ctx, cluster.Admin, "migrate")).To(ContainSubstring("Kustomization/flux-system/pause-migrate migrated"))
 		Expect(pauserOf(ctx, t)).To(BeEmpty())
 		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "debug"))).Error().NotTo(HaveOccurred())
