@@ -164,6 +164,7 @@ rules:
     - gitopssources
     - gitproviders
     - gittargets
+    - holdpolicies
     - kubeproviders
     verbs:
     - get
@@ -1005,6 +1006,7 @@ rules:
     - gitopssources
     - gitproviders
     - gittargets
+    - holdpolicies
     - kubeproviders
     verbs:
     - get
@@ -1437,7 +1439,7 @@ webhooks:
     failurePolicy: Fail
     reinvocationPolicy: Never
     matchPolicy: Equivalent
-    sideEffects: None
+    sideEffects: NoneOnDryRun
     timeoutSeconds: 5
     rules:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
@@ -1461,6 +1463,34 @@ webhooks:
           oldObject.?spec.?suspend.orValue(false) == true
           ? manager in ['', 'kubectl-patch'] && object == oldObject && !('holdfast.dev/paused-by' in oldObject.metadata.annotations)
           : !manager.startsWith('holdfast'))
+  # flux migrate sends the same empty patch as flux suspend, but to the sources first. This webhook notes that, and changes nothing.
+  - name: migration.holdfast.dev
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        namespace: "holdfast-system"
+        name: holdfast-injector
+        path: /migration
+        port: 443
+    failurePolicy: Ignore
+    reinvocationPolicy: Never
+    matchPolicy: Equivalent
+    sideEffects: NoneOnDryRun
+    timeoutSeconds: 5
+    rules:
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [gitrepositories, helmrepositories]}
+    matchConditions:
+      - name: by-a-person-or-a-listed-account
+        expression: >-
+          !request.userInfo.username.startsWith('system:serviceaccount:')
+      - name: by-the-command-flux
+        expression: "!has(request.options.fieldManager) && !request.dryRun"
+      # A migration may change the managed fields. flux reconcile changes an annotation, and flux suspend leaves a source suspended.
+      - name: changes-nothing
+        expression: >-
+          object.spec == oldObject.spec && object.?spec.?suspend.orValue(false) == false &&
+          object.metadata.?labels.orValue({}) == oldObject.metadata.?labels.orValue({}) &&
+          object.metadata.?annotations.orValue({}) == oldObject.metadata.?annotations.orValue({})
 # ==== injector/poddisruptionbudget.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
