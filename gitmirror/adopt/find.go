@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -35,7 +37,7 @@ type Selection struct {
 
 // Find returns the selected appliers, by namespace and name. unseen says why a kind of applier could not be listed, or is "".
 func Find(ctx context.Context, c client.Client, s Selection) (selected []Applier, unseen string, _ error) {
-	all, unseen, err := findAll(ctx, c, s.Namespace)
+	all, unseen, err := findAll(ctx, invalidAsMissing{c}, s.Namespace)
 	if err != nil {
 		return nil, "", err
 	}
@@ -101,6 +103,26 @@ func (n Name) selects(a Applier) bool {
 	}
 	return a.Kind == n.Kind && a.Name == n.Name
 }
+
+// invalidAsMissing is a client for names that teams write, such as the project of an Application. client-go refuses to ask for a
+// name like team/shop, and that error would stop the work for all appliers. No object can have such a name, so it counts as missing.
+type invalidAsMissing struct{ client.Client }
+
+func (c invalidAsMissing) Get(ctx context.Context, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+	if isInvalidName(key.Namespace) || isInvalidName(key.Name) {
+		return apierrors.NewNotFound(schema.GroupResource{Resource: kindOf(o)}, key.Name)
+	}
+	return c.Client.Get(ctx, key, o, options...)
+}
+
+func (c invalidAsMissing) List(ctx context.Context, into client.ObjectList, options ...client.ListOption) error {
+	if isInvalidName(new(client.ListOptions).ApplyOptions(options).Namespace) {
+		return nil
+	}
+	return c.Client.List(ctx, into, options...)
+}
+
+func isInvalidName(name string) bool { return len(rest.IsValidPathSegmentName(name)) > 0 }
 
 // list is List, for a kind that the cluster may lack.
 func list(ctx context.Context, c client.Client, into client.ObjectList, namespace string) error {

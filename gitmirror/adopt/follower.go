@@ -32,7 +32,7 @@ type Follower struct {
 	// FindSharers sets SharedWith of adoptions that have one branch, from what the repository declares.
 	FindSharers func(ctx context.Context, g *v1alpha1.GitProvider, adoptions []*Adoption) error
 
-	// TellOpenRequests reports the open pull requests of a GitTarget that was deleted after its trigger.
+	// TellOpenRequests reports the open pull requests of a GitTarget that was deleted although its applier has not moved.
 	TellOpenRequests func(ctx context.Context, t *v1alpha1.GitTarget)
 }
 
@@ -65,6 +65,7 @@ func noRightsIn(namespace string) *remedy.Problem {
 // Follow brings the objects of a policy in line, and returns its status. The status is nil if the cluster could not be read.
 // An error means that the caller must try again.
 func (f Follower) Follow(ctx context.Context, p *v1alpha1.HoldPolicy, now time.Time) (*v1alpha1.HoldPolicyStatus, error) {
+	f.Client = invalidAsMissing{f.Client}
 	pass := &following{Follower: f, policy: &policy{HoldPolicy: p}, now: now}
 
 	// 1. Check what all appliers need. After a fault here, nothing is changed.
@@ -112,6 +113,7 @@ func checkPolicy(p *v1alpha1.HoldPolicy) *remedy.Problem {
 
 // read reads the appliers of the policy's namespace, their projects, and the other policies.
 func (p *policy) read(ctx context.Context, c client.Client) ([]Applier, error) {
+	c = invalidAsMissing{c}
 	var policies v1alpha1.HoldPolicyList
 	if err := list(ctx, c, &policies, p.Namespace); err != nil {
 		return nil, fmt.Errorf("list HoldPolicies: %w", err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
@@ -47,23 +49,27 @@ func isOwnedByPolicy(o metav1.Object) bool {
 }
 
 // retire deletes the objects that no applier needs. The trigger goes first, because the holder needs the GitTarget for the last
-// edits. retire returns the appliers that stay held because of a gate or a pause.
+// edits. retire returns the appliers whose triggers stay because of a gate or a pause.
 func (f *following) retire(ctx context.Context) (kept []v1alpha1.PolicyApplier, _ error) {
 	var failures []error
 	for _, t := range f.home.Triggers {
-		if !f.keeps(t) || t.GetDeletionTimestamp() != nil {
+		// holdfast adopt labels a trigger before it writes the policy that asks for it. So a label alone must not end a hold.
+		if !f.keeps(t) || !isOwnedByPolicy(t) || t.GetDeletionTimestamp() != nil {
 			continue
 		}
-		switch standing, err := f.standingOf(ctx, t.Applier(), t); {
+		switch demand, err := f.demandFor(ctx, t.Applier(), t); {
 		case err != nil:
 			failures = append(failures, err)
-		case standing == needed:
-		case standing == unwanted && (f.isGated(t) || t.Common().Suspend):
-			kept = append(kept, v1alpha1.PolicyApplier{
-				Kind: t.Applier().Kind, Name: t.Applier().Name, State: v1alpha1.PolicyApplierHeld, Reason: v1alpha1.ReasonHoldKept,
-				Message: "the HoldPolicy no longer asks for its hold, but it has a gate or a pause; to hand it back, run: holdfast release " +
-					t.GetNamespace() + "/" + t.GetName(),
-			})
+		case demand == needed:
+		case demand == unwanted && (f.isGated(t) || t.Common().Suspend):
+			kept = append(kept, holdKept(t, v1alpha1.PolicyApplierHeld,
+				"the HoldPolicy no longer asks for its hold, but it has a gate or a pause; to hand it back, run: holdfast release "+
+					t.GetNamespace()+"/"+t.GetName()))
+		case demand == orphaned && (f.hasCustomGate(t) || t.Common().Suspend):
+			kept = append(kept, holdKept(t, v1alpha1.PolicyApplierLeftOut, fmt.Sprintf(
+				"it is gone, and its trigger keeps a gate or a pause in case it comes back; if it is gone for good, run: kubectl -n %s delete %s %s",
+				t.GetNamespace(), strings.ToLower(v1alpha1.KindOf(t)), t.GetName())))
+			failures = append(failures, f.keepOnlyTriggerAndGate(ctx, t))
 		default:
 			failures = append(failures, f.delete(ctx, t))
 		}
@@ -78,17 +84,45 @@ func (f *following) retire(ctx context.Context) (kept []v1alpha1.PolicyApplier, 
 	return kept, errors.Join(append(failures, f.deleteUnusedProviders(ctx))...)
 }
 
-// standing says what an object of a policy is still good for.
-type standing int
+func holdKept(t v1alpha1.Trigger, state v1alpha1.PolicyApplierState, message string) v1alpha1.PolicyApplier {
+	return v1alpha1.PolicyApplier{Kind: t.Applier().Kind, Name: t.Applier().Name, State: state, Reason: v1alpha1.ReasonHoldKept, Message: message}
+}
+
+// hasCustomGate reports whether a trigger has a gate that the policy would delete, and would not create again as it is.
+func (f *following) hasCustomGate(t v1alpha1.Trigger) bool {
+	return slices.ContainsFunc(f.home.Gates, func(g v1alpha1.GitOpsSource) bool {
+		return g.Gates(t) && f.hasLabel(&g) && (!f.Spec.Gate || g.Generation > 1)
+	})
+}
+
+// keepOnlyTriggerAndGate deletes the GitTargets of an applier that is gone, because a renamed applier needs their folder. The
+// trigger becomes the only owner of its gate, so that Kubernetes deletes both together.
+func (f *following) keepOnlyTriggerAndGate(ctx context.Context, t v1alpha1.Trigger) error {
+	var failures []error
+	for _, g := range f.home.Gates {
+		if g.Gates(t) && f.hasLabel(&g) {
+			failures = append(failures, f.keep(ctx, g.DeepCopy(), t))
+		}
+	}
+	for _, target := range f.home.Targets {
+		if binding.Names(&target, t) && f.hasLabel(&target) {
+			failures = append(failures, f.deleteTarget(ctx, &target))
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// demand says whether an object of a policy is still needed.
+type demand int
 
 const (
-	needed   standing = iota // by this policy or by another one
-	unwanted                 // its applier exists, and no policy asks for the object
-	orphaned                 // its applier is gone
+	needed   demand = iota // by this policy or by another one
+	unwanted               // its applier exists, and no policy asks for the object
+	orphaned               // its applier is gone
 )
 
-// standingOf judges the trigger or the watching GitTarget of an applier.
-func (f *following) standingOf(ctx context.Context, name v1alpha1.ApplierReference, o client.Object) (standing, error) {
+// demandFor judges the trigger or the watching GitTarget of an applier.
+func (f *following) demandFor(ctx context.Context, name v1alpha1.ApplierReference, o client.Object) (demand, error) {
 	i := slices.IndexFunc(f.appliers, func(a Applier) bool { return a.ApplierReference == name })
 	_, isTrigger := o.(v1alpha1.Trigger)
 	switch {
@@ -122,8 +156,8 @@ func (f *following) needsTarget(ctx context.Context, t *v1alpha1.GitTarget) (boo
 	case !f.hasLabel(t):
 		return true, nil
 	case t.Watches():
-		standing, err := f.standingOf(ctx, t.Spec.ApplierRef.Applier(), t)
-		return standing == needed, err
+		demand, err := f.demandFor(ctx, t.Spec.ApplierRef.Applier(), t)
+		return demand == needed, err
 	}
 	isPlanned := func(a *Adoption) bool { return binding.Names(t, a.trigger()) && (!f.watches() || a.Outcome == Planned) }
 	return f.hasTrigger(t) || slices.ContainsFunc(f.adoptions, isPlanned), nil
@@ -150,13 +184,12 @@ func (f *following) deleteLastTarget(ctx context.Context, t *v1alpha1.GitTarget)
 			return fmt.Errorf("remove %s %s: %w", kindOf(o), key, err)
 		}
 	}
-	if err := f.deleteTarget(ctx, t); err != nil {
-		return err
-	}
-	if len(t.Status.OpenPullRequests()) > 0 {
-		f.TellOpenRequests(ctx, t)
-	}
-	return nil
+	return f.deleteTarget(ctx, t)
+}
+
+// awaitsReview reports whether a GitTarget has open pull requests against a place that its applier has not left.
+func awaitsReview(t *v1alpha1.GitTarget) bool {
+	return len(t.Status.OpenPullRequests()) > 0 && !conditions.ReportsSourceMismatch(t)
 }
 
 // deleteTarget deletes a GitTarget after its WatchRules, so that an interrupted call can be repeated.
@@ -169,7 +202,13 @@ func (f *following) deleteTarget(ctx context.Context, t *v1alpha1.GitTarget) err
 			return err
 		}
 	}
-	return f.delete(ctx, t)
+	if err := f.delete(ctx, t); err != nil {
+		return err
+	}
+	if awaitsReview(t) { // after a move, the reconciler of the GitTarget names the requests, together with the waiting edits
+		f.TellOpenRequests(ctx, t)
+	}
+	return nil
 }
 
 func (f *following) deleteUnusedProviders(ctx context.Context) error {

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
@@ -25,7 +26,7 @@ import (
 // ended. A GitProvider has no owner, because the last edits need it. gitmirror deletes it when no GitTarget names it.
 
 // errForeign means that an object of another owner has a name that the policy needs.
-var errForeign = errors.New("exists for another purpose; delete it")
+var errForeign = errors.New("has a name that the HoldPolicy needs, but the policy did not create it; rename or delete it")
 
 // writeAll writes the GitProviders, and then the objects of each planned adoption. One that fails does not stop the others.
 func (f *following) writeAll(ctx context.Context) error {
@@ -96,7 +97,7 @@ func (f *following) write(ctx context.Context, a *Adoption) error {
 			return err
 		}
 	}
-	return f.deleteReplaced(ctx, a, func(old v1alpha1.GitTarget) bool { return !old.Watches() && a.hasTakenOver() })
+	return f.deleteReplaced(ctx, a, func(old v1alpha1.GitTarget) bool { return !old.Watches() && !awaitsReview(&old) && a.hasTakenOver() })
 }
 
 // hasTakenOver reports whether the current GitTarget sees all edits, and the holder has reported the applier's present place. gitmirror
@@ -104,6 +105,9 @@ func (f *following) write(ctx context.Context, a *Adoption) error {
 func (a *Adoption) hasTakenOver() bool {
 	current := a.followed.current
 	if current == nil || a.oldTrigger == nil || !status.IsTrue(current.Status.Conditions, v1alpha1.ConditionStreamsRunning) {
+		return false
+	}
+	if conditions.ReportsSourceMismatch(current) { // it takes over no edits yet
 		return false
 	}
 	seen, source := binding.Published(a.oldTrigger), a.applier.Source

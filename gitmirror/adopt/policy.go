@@ -148,7 +148,7 @@ func (p *planner) followPolicy(a *Adoption) *remedy.Problem {
 	}
 	if rival := p.policy.rivalFor(a.applier); rival != "" {
 		return a.refuse(v1alpha1.ReasonPolicyConflict, remedy.Problemf("the HoldPolicy %s selects it too", rival).
-			Mend("change spec.selector of one of them, or delete one"))
+			Mend("change spec.selector of one of them. Deleting a policy hands back its appliers, and ends their gates and the pauses of their triggers"))
 	}
 	r := p.policy.repositoryOf(a.applier.Source.URL)
 	if r == nil {
@@ -214,7 +214,7 @@ func (a Applier) isServedBy(t *v1alpha1.GitTarget, trigger v1alpha1.Trigger) boo
 }
 
 // fitsPlace reports whether a GitTarget has the mode and the place of an adoption. One that was given to the policy may have
-// any GitProvider, except that of another policy.
+// any GitProvider, except that of another policy. Open pull requests cannot move to a successor, so with those any GitProvider fits.
 func (p *planner) fitsPlace(t v1alpha1.GitTarget, a *Adoption) bool {
 	if t.Watches() != p.Watch || t.Spec.Path != a.Folder || t.Spec.Branch != a.Branch && a.Branch != binding.Head {
 		return false
@@ -223,7 +223,10 @@ func (p *planner) fitsPlace(t v1alpha1.GitTarget, a *Adoption) bool {
 		return true
 	}
 	g := p.providerOf(t)
-	return g != nil && repourl.Same(g.Spec.URL, a.applier.Source.URL) && slices.Contains([]string{"", p.policy.Name}, g.Labels[v1alpha1.PolicyLabel])
+	if g == nil || !repourl.Same(g.Spec.URL, a.applier.Source.URL) {
+		return false
+	}
+	return slices.Contains([]string{"", p.policy.Name}, g.Labels[v1alpha1.PolicyLabel]) || awaitsReview(&t)
 }
 
 // chooseProviders gives each repository of the policy the GitProvider that it has, or plans one.

@@ -196,12 +196,17 @@ func (p *policy) findsOnlyEdits(a *Adoption, now time.Time) bool {
 }
 
 // followedTrigger returns the trigger of an adoption. A field that the old one has set keeps its value, so the policy ends no pause.
+// Only the parent follows the plan, because the GitTarget writes the parent's folder.
 func (a *Adoption) followedTrigger() (v1alpha1.Trigger, error) {
 	next := a.trigger()
 	if a.oldTrigger == nil {
 		return next, nil
 	}
-	text, err := json.Marshal(a.oldTrigger)
+	old := a.oldTrigger.DeepCopyObject()
+	if ofArgoCD, ok := old.(*v1alpha1.ArgoCDTrigger); ok && a.Parent != nil {
+		ofArgoCD.Spec.ParentRef = a.Parent
+	}
+	text, err := json.Marshal(old)
 	if err == nil {
 		err = json.Unmarshal(text, next)
 	}

@@ -21,7 +21,11 @@ const (
 )
 
 // policyWords turns the planner's remedies, which name the flags of holdfast adopt, into remedies for the owner of a policy.
-var policyWords = strings.NewReplacer(
+var policyWords = strings.NewReplacer(policyPhrases...)
+
+// policyPhrases has each phrase of the planner, followed by its replacement.
+var policyPhrases = []string{
+	"you may not list", "gitmirror may not list",
 	", and run this again", "",
 	"Run adopt again after", "They are mirrored after",
 	"add --self-managed, which gives its trigger spec.selfManaged: Allow", "name it in spec.accept.selfManaged of the HoldPolicy",
@@ -30,7 +34,7 @@ var policyWords = strings.NewReplacer(
 	"--rbac", "spec.resources.rbac",
 	"--cluster-scoped", "spec.resources.clusterScoped",
 	"--watch ends no hold", "the watch begins after its hand-back",
-)
+}
 
 // statusText returns a problem with its remedy as one message.
 func statusText(p *remedy.Problem) string {

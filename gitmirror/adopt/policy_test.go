@@ -133,6 +133,10 @@ func TestAPolicyFollowsAndKeepsWhatOthersHaveSet(t *testing.T) {
 		d.Targets[0].Spec.PullRequest = &v1alpha1.GitTargetPullRequest{Reviewers: []string{"bob"}}
 		d.Rules[0].Spec.Rules[0].Resources = append(d.Rules[0].Spec.Rules[0].Resources, "persistentvolumeclaims")
 	}
+	older := func(d *declared) {
+		spec := &d.Triggers[0].(*v1alpha1.FluxTrigger).Spec
+		spec.Deadline, spec.OnSuspend = nil, ""
+	}
 	inReview := func(d *declared) {
 		d.Targets[0].Status.PullRequest = &v1alpha1.PullRequest{State: v1alpha1.ReviewOpen}
 		takesBack(d)
@@ -163,6 +167,7 @@ func TestAPolicyFollowsAndKeepsWhatOthersHaveSet(t *testing.T) {
 		{"and end after it", []step{reviews, inReview, takesBack}, `!"pullRequest"`},
 		{"a pause stays", []step{func(d *declared) { d.Triggers[0].Common().Suspend = true }}, `"suspend":true`},
 		{"a trigger from an older adopt gets new settings", []step{func(d *declared) { d.Triggers[0].Common().OnEdit = "" }}, `"onEdit":"RunIfNeeded"`},
+		{"a trigger from an older adopt gets a deadline and pauses", []step{older}, `"deadline":"2m0s"|"onSuspend":"Pause"`},
 	} {
 		d := standardPolicy()
 		d.pass(t)

@@ -1,0 +1,208 @@
+package adopt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
+)
+
+// clientWith returns a client that refuses a slash in a name or a namespace, as client-go does.
+func clientWith(t *testing.T, objects ...client.Object) client.Client {
+	t.Helper()
+	kinds := runtime.NewScheme()
+	if err := errors.Join(scheme.AddToScheme(kinds), v1alpha1.AddToScheme(kinds), argocd.AddToScheme(kinds), kustomizev1.AddToScheme(kinds)); err != nil {
+		t.Fatal(err)
+	}
+	errSlash := errors.New("may not contain '/'")
+	return fake.NewClientBuilder().WithScheme(kinds).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+			if strings.Contains(key.Namespace+key.Name, "/") {
+				return errSlash
+			}
+			return c.Get(ctx, key, o, options...)
+		},
+		List: func(ctx context.Context, c client.WithWatch, into client.ObjectList, options ...client.ListOption) error {
+			if strings.Contains(new(client.ListOptions).ApplyOptions(options).Namespace, "/") {
+				return errSlash
+			}
+			return c.List(ctx, into, options...)
+		},
+	}).Build()
+}
+
+// follow writes and retires the objects of the setting. It returns those that are left, what is kept, and the Events.
+func (d *declared) follow(t *testing.T) string {
+	t.Helper()
+	f := &following{policy: &d.policy, now: noon}
+	var objects []client.Object
+	for _, trigger := range d.Triggers {
+		objects = append(objects, trigger)
+	}
+	for i := range d.Targets {
+		objects = append(objects, &d.Targets[i])
+	}
+	for i := range d.Gates {
+		objects = append(objects, &d.Gates[i])
+	}
+	for i := range d.Rules {
+		objects = append(objects, &d.Rules[i])
+	}
+	f.Client = clientWith(t, objects...)
+	var events, said []string
+	f.TellOpenRequests = func(context.Context, *v1alpha1.GitTarget) { events = append(events, "Event") }
+	if d.k.Name != "" {
+		f.appliers = []Applier{OfKustomization(&d.k, nil, &d.g)}
+	}
+	var err error
+	if f.adoptions, err = Plan(f.appliers, d.Cluster, d.policy.options()); err != nil {
+		t.Fatal(err)
+	}
+	f.index(d.Cluster, grants{})
+	for _, a := range planned(f.adoptions) {
+		err = errors.Join(err, f.write(t.Context(), a))
+	}
+	kept, errRetire := f.retire(t.Context())
+	var left Cluster
+	if err := errors.Join(err, errRetire, Adopter{Client: f.Client, Options: d.policy.options()}.readNamespace(t.Context(), "", &left)); err != nil {
+		t.Fatal(err)
+	}
+	for range left.Triggers {
+		said = append(said, "trigger")
+	}
+	for _, g := range left.Gates {
+		said = append(said, "gate of "+metav1.GetControllerOf(&g).Kind)
+	}
+	for _, target := range left.Targets {
+		said = append(said, target.Spec.Path+" by "+target.Spec.GitProviderRef.Name)
+	}
+	for _, entry := range kept {
+		said = append(said, fmt.Sprint(entry.State, " ", entry.Reason))
+	}
+	return strings.Join(append(said, events...), ", ")
+}
+
+func TestAPolicyDeletesNoHoldGateOrRequestThatIsStillNeeded(t *testing.T) {
+	type step = func(*declared)
+	owned := []metav1.OwnerReference{{Kind: "HoldPolicy", Name: "all", Controller: new(true)}}
+	mismatch := metav1.Condition{Type: "Pushed", Status: metav1.ConditionFalse, Reason: "SourceMismatch"}
+	watches := func(d *declared) { d.policy.Spec.Mode = v1alpha1.HoldPolicyWatch }
+	onlyLabelled := func(d *declared) { d.Triggers[0].SetOwnerReferences(nil) }
+	removed := func(d *declared) { d.k.Name = "" }
+	released := func(d *declared) { d.Triggers = nil }
+	paused := func(d *declared) { d.Triggers[0].Common().Suspend = true }
+	gated := func(d *declared) {
+		g := v1alpha1.GitOpsSource{ObjectMeta: ofPolicy("flux-system", "web")}
+		g.Generation, g.OwnerReferences, g.Spec.ApplyTriggerRef = 1, owned, d.Targets[0].Spec.ApplyTriggerRef
+		d.Gates = []v1alpha1.GitOpsSource{g}
+	}
+	gatesAll := func(d *declared) { d.policy.Spec.Gate = true }
+	changedGate := func(d *declared) { d.Gates[0].Generation++ }
+	oldest := func(d *declared) *v1alpha1.GitTarget { return &d.Targets[len(d.Targets)-1] }
+	inReview := func(d *declared) { oldest(d).Status.PullRequest = &v1alpha1.PullRequest{State: v1alpha1.ReviewOpen} }
+	isLeft := func(d *declared) { oldest(d).Status.Conditions = []metav1.Condition{mismatch} }
+	fromPolicyA := func(d *declared) {
+		g := d.Providers[0].DeepCopy()
+		g.Name, g.Labels[v1alpha1.PolicyLabel] = "a", "a"
+		d.Providers, d.Targets[0].Spec.GitProviderRef.Name = append(d.Providers, *g), "a"
+	}
+	movesTo := func(folder string) step {
+		return func(d *declared) {
+			d.k.Spec.Path = folder
+			d.pass(t)
+			d.Targets[0].Status.Conditions = []metav1.Condition{{Type: "StreamsRunning", Status: metav1.ConditionTrue}}
+			d.Triggers[0].Reported().Source = &v1alpha1.TriggerSource{URL: fleet, Branch: "prod", Path: folder}
+		}
+	}
+	successorWaits := func(d *declared) { d.Targets[0].Status.Conditions = append(d.Targets[0].Status.Conditions, mismatch) }
+	for _, row := range []struct {
+		rule  string
+		steps []step
+		want  string
+	}{
+		{"the mode Watch hands back", []step{watches}, "apps by fleet"},
+		{"a trigger that adopt has only labelled is not handed back", []step{watches, onlyLabelled}, "trigger, apps by fleet"},
+		{"a removed applier loses its trigger first", []step{removed}, "apps by fleet"},
+		{"a removed applier keeps its pause", []step{paused, removed}, "trigger, LeftOut HoldKept"},
+		{"a removed applier keeps the gate from adopt", []step{gated, removed}, "trigger, gate of FluxTrigger, LeftOut HoldKept"},
+		{"a removed applier keeps a changed gate", []step{gatesAll, gated, changedGate, removed}, "trigger, gate of FluxTrigger, LeftOut HoldKept"},
+		{"the policy's own gate keeps no trigger", []step{gatesAll, gated, removed}, "gate of HoldPolicy, apps by fleet"},
+		{"an applier from another policy gets a successor", []step{fromPolicyA}, "trigger, apps by a, apps by fleet"},
+		{"an open request postpones that successor", []step{fromPolicyA, inReview}, "trigger, apps by a"},
+		{"a successor replaces the GitTarget", []step{movesTo("shop")}, "trigger, shop by fleet"},
+		{"a successor that takes no edits yet replaces nothing", []step{movesTo("shop"), successorWaits}, "trigger, apps by fleet, shop by fleet"},
+		{"a request against a folder that is still applied keeps its GitTarget", []step{movesTo("."), inReview}, "trigger, apps by fleet, . by fleet"},
+		{"a request against a folder that was left does not", []step{movesTo("shop"), inReview, isLeft}, "trigger, shop by fleet"},
+		{"an Event names the request of a removed applier", []step{inReview, removed, released}, "Event"},
+		{"the policy adds no Event to that about a move", []step{inReview, isLeft, removed, released}, ""},
+	} {
+		d := standardPolicy()
+		d.pass(t)
+		d.Triggers[0].SetOwnerReferences(owned)
+		for _, change := range row.steps {
+			change(d)
+		}
+		if got := d.follow(t); got != row.want {
+			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
+		}
+	}
+}
+
+func TestAnInvalidNameInOneApplicationStopsNoPolicy(t *testing.T) {
+	for field, change := range map[string]func(*argocd.Application){
+		"project":             func(app *argocd.Application) { app.Spec.Project = "team/shop" },
+		"controllerNamespace": func(app *argocd.Application) { app.Status.ControllerNamespace = "a/b" },
+	} {
+		d := standardPolicy()
+		d.underArgoCD()
+		change(d.app)
+		if appliers, err := d.policy.read(t.Context(), clientWith(t, d.app)); err != nil || len(appliers) != 1 || len(d.policy.projects) > 0 {
+			t.Errorf("%s: got %d appliers, the projects %v, and %v", field, len(appliers), d.policy.projects, err)
+		}
+	}
+}
+
+func TestATriggerFollowsARenamedParent(t *testing.T) {
+	a := &Adoption{Parent: &v1alpha1.NamespacedReference{Name: "root"}, applier: Applier{ApplierReference: reference(Application, "argocd", "web")}}
+	a.oldTrigger = a.trigger()
+	a.Parent = &v1alpha1.NamespacedReference{Name: "platform"}
+	next, err := a.followedTrigger()
+	if got := next.(*v1alpha1.ArgoCDTrigger).Spec.ParentRef.Name; err != nil || got != "platform" {
+		t.Errorf("got the parent %s, and %v", got, err)
+	}
+}
+
+func TestEachPhraseThatAPolicyRewordsIsStillInUse(t *testing.T) {
+	files, _ := filepath.Glob("*.go")
+	var code []byte
+	for _, name := range files {
+		if name == "policy_status.go" || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		code = append(code, text...)
+	}
+	for pair := range slices.Chunk(policyPhrases, 2) {
+		if !strings.Contains(string(code), pair[0]) {
+			t.Errorf("no message has %q any more; reword it in policyPhrases too", pair[0])
+		}
+	}
+}
