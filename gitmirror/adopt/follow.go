@@ -21,8 +21,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// verdictLasts is how long the status of a policy must refuse an applier for that to be final. gitmirror first tries a new credential.
-const verdictLasts = 10 * time.Second
+// refusalFinalAfter is how long the status of a policy must refuse an applier for that to be final. gitmirror first tries a new credential.
+const refusalFinalAfter = 10 * time.Second
 
 // Follow writes a policy and its Secrets, and gives it the objects of an earlier adopt. It then waits until each planned adoption is
 // Held, Watched or Failed. If ctx ends before, an adoption stays Planned, with the problem that it waits for.
@@ -40,7 +40,7 @@ func (r Adopter) Follow(ctx context.Context, d *Draft) error {
 			return err
 		}
 	}
-	if err := r.give(ctx, d); err != nil {
+	if err := r.labelForPolicy(ctx, d); err != nil {
 		return err
 	}
 	if err := d.write(ctx, r.Client); err != nil {
@@ -81,9 +81,9 @@ func (d *Draft) write(ctx context.Context, c client.Client) (err error) {
 	return access.Advise("write", "holdpolicies", d.Namespace, err)
 }
 
-// give labels the objects that an earlier adopt has made for the planned appliers. Nothing else changes, so no run starts. A
+// labelForPolicy labels the objects that an earlier adopt has made for the planned appliers. Nothing else changes, so no run starts. A
 // GitProvider is given only if the policy has all of its GitTargets.
-func (r Adopter) give(ctx context.Context, d *Draft) error {
+func (r Adopter) labelForPolicy(ctx context.Context, d *Draft) error {
 	var home Cluster
 	if err := r.readNamespace(ctx, d.Namespace, &home); err != nil {
 		return err
@@ -154,11 +154,11 @@ func (r Adopter) awaitPolicy(ctx context.Context, d *Draft) {
 				delete(refusedSince, a)
 			case refusedSince[a].IsZero():
 				a.Problem, refusedSince[a] = problem, time.Now()
-			case time.Since(refusedSince[a]) > verdictLasts:
+			case time.Since(refusedSince[a]) > refusalFinalAfter:
 				a.end(Failed, problem)
 			}
 		}
-		if r.Progress != nil && time.Since(began) > verdictLasts+quietFor {
+		if r.Progress != nil && time.Since(began) > refusalFinalAfter+quietFor {
 			waiting.showWaits(shown)
 		}
 		return len(planned(d.adoptions)) == 0, nil

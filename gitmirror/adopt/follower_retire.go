@@ -101,7 +101,7 @@ func (f *following) keepOnlyTriggerAndGate(ctx context.Context, t v1alpha1.Trigg
 	var failures []error
 	for _, g := range f.home.Gates {
 		if g.Gates(t) && f.hasLabel(&g) {
-			failures = append(failures, f.keep(ctx, g.DeepCopy(), t))
+			failures = append(failures, f.ensure(ctx, g.DeepCopy(), t))
 		}
 	}
 	for _, target := range f.home.Targets {

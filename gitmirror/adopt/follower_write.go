@@ -64,7 +64,7 @@ func (f *following) writeProvider(ctx context.Context, r *repository) error {
 	if at := f.Annotations[v1alpha1.RequestedAtAnnotation]; at != "" { // a new value makes gitmirror try the credential at once
 		metav1.SetMetaDataAnnotation(&g.ObjectMeta, v1alpha1.RequestedAtAnnotation, at)
 	}
-	return f.keep(ctx, g.GitProvider)
+	return f.ensure(ctx, g.GitProvider)
 }
 
 // write keeps the objects of one applier. The GitTarget comes after its WatchRules, so that it never runs without them.
@@ -87,11 +87,11 @@ func (f *following) write(ctx context.Context, a *Adoption) error {
 		return err
 	}
 	target := f.followedTarget(a, f.now)
-	if err := f.keep(ctx, target, owners...); err != nil {
+	if err := f.ensure(ctx, target, owners...); err != nil {
 		return err
 	}
 	if a.editors != nil {
-		if err := errors.Join(f.keep(ctx, a.editorsRole(), target), f.keep(ctx, a.editors, target)); isLasting(err) {
+		if err := errors.Join(f.ensure(ctx, a.editorsRole(), target), f.ensure(ctx, a.editors, target)); isLasting(err) {
 			a.Warnings = append(a.Warnings, "its editors may not read the GitTarget: "+err.Error())
 		} else if err != nil {
 			return err
@@ -133,14 +133,14 @@ func (f *following) writeTrigger(ctx context.Context, a *Adoption) (v1alpha1.Tri
 	if err != nil {
 		return nil, fmt.Errorf("copy the trigger: %w", err)
 	}
-	if err := f.keep(ctx, trigger, f.HoldPolicy); err != nil {
+	if err := f.ensure(ctx, trigger, f.HoldPolicy); err != nil {
 		return nil, err
 	}
 	switch {
 	case a.oldGate != nil && f.keeps(a.oldGate):
-		err = f.keep(ctx, a.oldGate.DeepCopy(), f.HoldPolicy, trigger)
+		err = f.ensure(ctx, a.oldGate.DeepCopy(), f.HoldPolicy, trigger)
 	case f.Spec.Gate && !f.isGated(trigger):
-		err = f.keep(ctx, a.gate(), f.HoldPolicy, trigger)
+		err = f.ensure(ctx, a.gate(), f.HoldPolicy, trigger)
 	}
 	return trigger, err
 }
@@ -157,7 +157,7 @@ func (f *following) writeRules(ctx context.Context, a *Adoption) error {
 	}
 	var names []string
 	for _, rule := range a.followedRules() {
-		if err := f.keep(ctx, rule, owners...); err != nil {
+		if err := f.ensure(ctx, rule, owners...); err != nil {
 			return err
 		}
 		names = append(names, rule.Name)
@@ -173,8 +173,8 @@ func (f *following) writeRules(ctx context.Context, a *Adoption) error {
 	return nil
 }
 
-// keep creates an object, or gives the existing one its content and owners. Afterwards, wanted has the object's uid.
-func (f *following) keep(ctx context.Context, wanted client.Object, owners ...client.Object) error {
+// ensure creates an object, or gives the existing one its content and owners. Afterwards, wanted has the object's uid.
+func (f *following) ensure(ctx context.Context, wanted client.Object, owners ...client.Object) error {
 	var references []metav1.OwnerReference
 	for _, owner := range owners {
 		references = append(references, metav1.OwnerReference{
