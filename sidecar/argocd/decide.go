@@ -62,7 +62,9 @@ func (s State) takeBack() hold.Action {
 	return hold.Action{
 		Verb: hold.Suspend, Token: s.FreshToken, ResumedBy: "a client that turned automated sync on",
 		Reason: v1alpha1.ReasonResumedElsewhere, Report: s.Report(),
-		Event: hold.Warn(v1alpha1.ReasonResumedElsewhere, "automated sync of %s was turned on while it was held; turned off again. To stop holding it, delete this ArgoCDTrigger", s.Applier.Name),
+		Event: hold.Warn(v1alpha1.ReasonResumedElsewhere, "automated sync of %s was turned on while it was held; turned off again. "+
+			"To stop holding it, run holdfast release %s/%s, or delete this ArgoCDTrigger if no HoldPolicy would create it again",
+			s.Applier.Name, s.Trigger.Namespace, s.Trigger.Name),
 	}
 }
 

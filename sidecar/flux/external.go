@@ -67,7 +67,8 @@ func (s State) tellResumed(by string) *hold.Event {
 	if s.Applier.Suspend {
 		what = "was resumed for a moment by %s, and may have applied something; suspended again"
 	}
-	return hold.Warn(v1alpha1.ReasonResumedElsewhere, "%s "+what+". To stop holding it, delete this FluxTrigger", s.Applier.Name, by)
+	return hold.Warn(v1alpha1.ReasonResumedElsewhere, "%s "+what+". To stop holding it, run holdfast release %s/%s, "+
+		"or delete this FluxTrigger if no HoldPolicy would create it again", s.Applier.Name, by, s.Trigger.Namespace, s.Trigger.Name)
 }
 
 // otherResumer returns the client that resumed the Kustomization during op, or "". The newest suspend may have taken that
