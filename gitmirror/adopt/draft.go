@@ -42,20 +42,7 @@ func (r Adopter) Draft(ctx context.Context, appliers []Applier, selector labels.
 	if err != nil {
 		return nil, nil, err
 	}
-	var candidates []Applier
-	for _, a := range r.findAnonymous(ctx, appliers) {
-		if len(drafts) == 0 || drafts[len(drafts)-1].Namespace != a.Namespace {
-			d, err := r.beginDraft(ctx, a.Namespace, selector)
-			if err != nil {
-				return nil, nil, err
-			}
-			drafts = append(drafts, d)
-		}
-		if drafts[len(drafts)-1].takesCredential(a, r.Credential) {
-			candidates = append(candidates, a)
-		}
-	}
-	credited, err := r.planCredentials(candidates, cluster)
+	drafts, credited, err := r.creditAppliers(ctx, r.findAnonymous(ctx, appliers), selector, cluster)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -67,6 +54,27 @@ func (r Adopter) Draft(ctx context.Context, appliers []Applier, selector labels.
 		all = append(all, d.adoptions...)
 	}
 	return slices.DeleteFunc(drafts, func(d *Draft) bool { return len(planned(d.adoptions)) == 0 }), all, nil
+}
+
+// creditAppliers begins a draft for each namespace, and returns which appliers would get which credential.
+func (r Adopter) creditAppliers(ctx context.Context, appliers []Applier, selector labels.Selector, c Cluster) ([]*Draft, []*Adoption, error) {
+	var drafts []*Draft
+	var candidates []Applier
+	for _, a := range appliers {
+		if len(drafts) == 0 || drafts[len(drafts)-1].Namespace != a.Namespace {
+			d, err := r.beginDraft(ctx, a.Namespace, selector)
+			if err != nil {
+				return nil, nil, err
+			}
+			drafts = append(drafts, d)
+		}
+		if d := drafts[len(drafts)-1]; d.takesCredential(a, r.Credential) {
+			a.Source.URL = d.addressFor(a.Source.URL, appliers)
+			candidates = append(candidates, a)
+		}
+	}
+	credited, err := r.planCredentials(candidates, c)
+	return drafts, credited, err
 }
 
 // withinRights separates the appliers of namespaces in which gitmirror may serve no policy. If the user may not ask that, the status
@@ -114,6 +122,9 @@ func (r Adopter) beginDraft(ctx context.Context, namespace string, selector labe
 	}
 	if r.Watch && d.held() {
 		return nil, fmt.Errorf("the HoldPolicy %s/%s holds already, and --watch ends no hold; to hand its appliers back, set its spec.mode to Watch", namespace, d.Name)
+	}
+	if d.held() && len(d.Spec.Repositories) > 1 && r.Credential.given() && r.Credential.URL == "" {
+		return nil, fmt.Errorf("the HoldPolicy %s/%s lists several repositories; name the one that the credential is for with --url", namespace, d.Name)
 	}
 	spec := &d.Spec
 	spec.Mode = v1alpha1.HoldPolicyHold
@@ -172,6 +183,23 @@ func (d *Draft) takesCredential(a Applier, c Credential) bool {
 	}
 	isListed := slices.ContainsFunc(d.Spec.Repositories, func(r v1alpha1.PolicyRepository) bool { return repourl.Same(r.URL, a.Source.URL) })
 	return (c.given() || c.Copy) && (isListed || c.URL != "")
+}
+
+// addressFor returns the address of a repository that gets the credential, unless --url names one. A team chooses the URL of its
+// applier, and http:// would send the token unencrypted. So a policy that holds keeps its address, and otherwise HTTPS comes first.
+func (d *Draft) addressFor(url string, appliers []Applier) string {
+	for _, listed := range d.Spec.Repositories {
+		if d.held() && repourl.Same(listed.URL, url) {
+			return listed.URL
+		}
+	}
+	hasScheme := func(address, scheme string) bool { return strings.HasPrefix(strings.ToLower(address), scheme+":") }
+	for _, other := range appliers {
+		if hasScheme(url, "http") && hasScheme(other.Source.URL, "https") && repourl.Same(other.Source.URL, url) {
+			return other.Source.URL
+		}
+	}
+	return url
 }
 
 // planCredentials plans the appliers as if none were adopted yet, only to learn which repository gets which credential.
