@@ -196,6 +196,9 @@ func (r Adopter) findNewFiles(ctx context.Context, all []*Adoption, c Cluster) {
 			continue
 		}
 		for _, m := range a.Mirrored {
+			if !a.Watch && a.followed.mirrors(m.Scope) { // a policy would otherwise search all WatchRules for each resource, each minute
+				continue
+			}
 			byTarget := func(t v1alpha1.GitTarget) bool {
 				return t.Namespace == a.Namespace && !t.Watches() && c.mirrorsAny(t, []Mirrored{m})
 			}
