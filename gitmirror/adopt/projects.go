@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
@@ -14,7 +15,19 @@ import (
 // Under Argo CD, teams share a namespace, and a team that may create an Application chooses its folder and writes its status. Only
 // the AppProject is decided by an administrator. So a policy lists the folders of each project.
 
-func (a Applier) projectName() string { return cmp.Or(a.project, "default") }
+// defaultProject is the project of Argo CD that belongs to no team.
+const defaultProject = "default"
+
+func (a Applier) projectName() string { return cmp.Or(a.project, defaultProject) }
+
+// projectOfFolder returns the project that owns the folder of an Application. A child writes into the folder of its parent. If the
+// child's project got that folder, each other Application of that project could write there too.
+func (a Applier) projectOfFolder() string {
+	if a.layout.Parent != nil {
+		return cmp.Or(a.parentProject, defaultProject)
+	}
+	return a.projectName()
+}
 
 // checkProject returns why the project of an Application may not write its folder or mirror its namespaces, or nil.
 func (p *policy) checkProject(a *Adoption, r *repository) *remedy.Problem {
@@ -22,10 +35,8 @@ func (p *policy) checkProject(a *Adoption, r *repository) *remedy.Problem {
 		return nil
 	}
 	name := a.applier.projectName()
-	willBeListed := p.isDraft && len(r.Projects) == 0
-	if !willBeListed && !r.allows(name, a.Folder) {
-		return remedy.Problemf("the HoldPolicy does not let project %s write folder %s of %s", name, a.Folder, a.Repository).
-			Mend("if the folder belongs to that project, add both to projects of that entry in spec.repositories")
+	if problem := p.checkFolder(a, r); problem != nil {
+		return problem
 	}
 	project := p.projects[name]
 	if project == nil {
@@ -38,6 +49,30 @@ func (p *policy) checkProject(a *Adoption, r *repository) *remedy.Problem {
 		}
 	}
 	return nil
+}
+
+// checkFolder returns why an Application may not write its folder, or nil.
+func (p *policy) checkFolder(a *Adoption, r *repository) *remedy.Problem {
+	if r.allows(a.applier.projectName(), a.Folder) {
+		return nil
+	}
+	owner := a.applier.projectOfFolder()
+	if owner != a.applier.projectName() && !p.mayApply(owner, a.applier) { // any team can list a child in the status of its Application
+		return remedy.Problemf("%s lists it, and AppProject %s does not permit Applications in %s", a.applier.Parent, owner, a.applier.Namespace).
+			Mend("correct that parent or its project")
+	}
+	willBeListed := p.isDraft && len(r.Projects) == 0
+	if willBeListed || r.allows(owner, a.Folder) {
+		return nil
+	}
+	return remedy.Problemf("the HoldPolicy does not let project %s write folder %s of %s", owner, a.Folder, a.Repository).
+		Mend("if the folder belongs to that project, add both to projects of that entry in spec.repositories")
+}
+
+// mayApply reports whether a project permits its Applications to apply the manifest of a child.
+func (p *policy) mayApply(project string, child Applier) bool {
+	manifest := v1alpha1.ObjectReference{Group: argocd.GroupVersion.Group, Kind: Application, Namespace: child.Namespace, Name: child.Name}
+	return p.projects[project] != nil && p.projects[project].PermitsObject(manifest)
 }
 
 func (r *repository) allows(project, folder string) bool {
@@ -54,45 +89,63 @@ func proposeProjects(url string, adoptions []*Adoption, all []Applier) []v1alpha
 	folders := map[string][]string{}
 	for _, a := range adoptions {
 		if a.applier.Kind == Application && repourl.Same(a.applier.Source.URL, url) {
-			folders[a.applier.projectName()] = append(folders[a.applier.projectName()], a.Folder)
+			owner := a.applier.projectOfFolder()
+			folders[owner] = append(folders[owner], a.Folder)
 		}
 	}
 	var projects []v1alpha1.PolicyProject
 	for name, own := range folders {
 		var foreign []string
 		for _, other := range all {
-			if other.Kind == Application && other.projectName() != name && repourl.Same(other.Source.URL, url) {
+			if other.Kind == Application && other.projectOfFolder() != name && repourl.Same(other.Source.URL, url) {
 				foreign = append(foreign, other.layout.Folder)
 			}
 		}
-		projects = append(projects, v1alpha1.PolicyProject{Name: name, Folders: widenFolders(own, foreign)})
+		project := v1alpha1.PolicyProject{Name: name, Folders: joinFolders(own, foreign)}
+		if name == defaultProject {
+			project.Folders = widenFolders(own, foreign)
+		}
+		projects = append(projects, project)
 	}
 	slices.SortFunc(projects, func(x, y v1alpha1.PolicyProject) int { return cmp.Compare(x.Name, y.Name) })
 	return projects
 }
 
-// widenFolders returns folders that also cover the next apps of a project: apps for apps/web and apps/db. It never widens to the root,
-// or to a folder that has one of another project.
+// joinFolders replaces the folders of two apps by their common folder if that is free: apps for apps/web and apps/db. A lone folder
+// such as teams/shop stays, because the folders beside it may belong to teams that deploy only to other clusters.
+func joinFolders(own, foreign []string) []string {
+	var joined []string
+	for _, folder := range own {
+		widest := folder
+		for _, other := range own {
+			common := widest
+			for !binding.Contains(common, other) && common != path.Dir(common) {
+				common = path.Dir(common)
+			}
+			if isFreeFolder(common, foreign) {
+				widest = common
+			}
+		}
+		joined = append(joined, widest)
+	}
+	slices.Sort(joined)
+	return slices.Compact(joined)
+}
+
+// widenFolders returns folders that also cover the next apps of the default project, even if it has only one: apps for apps/web.
 func widenFolders(own, foreign []string) []string {
-	isFree := func(folder string) bool {
-		return folder != "." && !slices.ContainsFunc(foreign, func(other string) bool { return binding.Contains(folder, other) })
-	}
-	common := path.Dir(own[0])
-	for _, folder := range own {
-		for !binding.Contains(common, folder) {
-			common = path.Dir(common)
+	widened := slices.Clone(own)
+	for i, folder := range own {
+		if isFreeFolder(path.Dir(folder), foreign) {
+			widened[i] = path.Dir(folder)
 		}
 	}
-	if isFree(common) {
-		return []string{common}
-	}
-	var widened []string
-	for _, folder := range own {
-		if isFree(path.Dir(folder)) {
-			folder = path.Dir(folder)
-		}
-		widened = append(widened, folder)
-	}
-	slices.Sort(widened)
-	return slices.Compact(widened)
+	return joinFolders(widened, foreign)
+}
+
+// isFreeFolder reports whether a folder is not the root, and neither contains a folder of another project nor is inside one.
+func isFreeFolder(folder string, foreign []string) bool {
+	return folder != "." && !slices.ContainsFunc(foreign, func(other string) bool {
+		return binding.Contains(folder, other) || binding.Contains(other, folder)
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
@@ -24,8 +25,14 @@ import (
 var HelmRelease = schema.GroupKind{Group: "helm.toolkit.fluxcd.io", Kind: "HelmRelease"}
 
 // releasedKinds returns the kinds that the HelmReleases of a Kustomization have installed, as far as the user may read them.
-func releasedKinds(ctx context.Context, c client.Client, k *kustomizev1.Kustomization) (all []AppliedKind, _ error) {
-	for _, o := range ownership.Inventory(k) {
+//
+// A team can write the spec and the status of a HelmRelease in its namespace, and so name any other namespace. vouched has the kinds
+// that do not depend on a team's word: all of a HelmRelease beside the Kustomization, and of any other HelmRelease those in the
+// namespaces that the Kustomization itself creates or has objects in.
+func releasedKinds(ctx context.Context, c client.Client, k *kustomizev1.Kustomization) (all, vouched []AppliedKind, _ error) {
+	inventory := ownership.Inventory(k)
+	namespaces := namespacesIn(inventory)
+	for _, o := range inventory {
 		if o.Group != HelmRelease.Group || o.Kind != HelmRelease.Kind || k.Spec.KubeConfig != nil {
 			continue
 		}
@@ -33,12 +40,31 @@ func releasedKinds(ctx context.Context, c client.Client, k *kustomizev1.Kustomiz
 		release.SetGroupVersionKind(HelmRelease.WithVersion(o.Version))
 		switch err := c.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Name}, release); {
 		case err == nil:
-			all = append(all, kindsOfRelease(release)...)
+			for _, kind := range kindsOfRelease(release) {
+				all = append(all, kind)
+				if o.Namespace == k.Namespace || namespaces[kind.Namespace] {
+					vouched = append(vouched, kind)
+				}
+			}
 		case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
-			return nil, fmt.Errorf("read HelmRelease %s/%s: %w", o.Namespace, o.Name, err)
+			return nil, nil, fmt.Errorf("read HelmRelease %s/%s: %w", o.Namespace, o.Name, err)
 		}
 	}
-	return all, nil
+	return all, vouched, nil
+}
+
+// namespacesIn returns the namespaces that an inventory lists, or in which it lists an object.
+func namespacesIn(inventory []v1alpha1.InventoryObject) map[string]bool {
+	namespaces := map[string]bool{}
+	for _, o := range inventory {
+		switch {
+		case o.Namespace != "":
+			namespaces[o.Namespace] = true
+		case o.Group == "" && o.Kind == "Namespace":
+			namespaces[o.Name] = true
+		}
+	}
+	return namespaces
 }
 
 // kindsOfRelease returns the kinds in the inventory of a HelmRelease. Before Flux 2.8, it has none. Then a Deployment stands for its
