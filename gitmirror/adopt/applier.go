@@ -45,6 +45,8 @@ type Applier struct {
 	alone               *withoutParent // nil unless it is a child
 	hasChild            bool
 	releases            []v1alpha1.NamespacedReference // the HelmReleases of a Kustomization
+	vouched             []AppliedKind                  // those of Released that count under a HoldPolicy
+	parentProject       string                         // of the parent of a child
 	writesValues        bool                           // a new GitTarget gets spec.helm.writeValues
 	controllerNamespace string                         // of Argo CD
 	servers             []string                       // the accounts that make the edits of Argo CD's UI, as namespace/name

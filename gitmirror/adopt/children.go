@@ -92,6 +92,7 @@ func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
 		return a
 	}
 	a.Parent = reference(Application, parent.Namespace, parent.Name)
+	a.parentProject = parent.Spec.Project
 	a.alone = &withoutParent{source: a.Source, layout: a.layout, obstacle: a.Obstacle}
 	if a.ParentDecides {
 		a.alone.holdObstacle = parentProblem(a, regexp.QuoteMeta(a.Name))

@@ -154,7 +154,7 @@ func kustomizations(ctx context.Context, c client.Client, namespace string) (all
 		if client.IgnoreNotFound(err) != nil {
 			a.Obstacle = remedy.Problemf("its GitRepository cannot be read: %v", err)
 		}
-		a.Released, err = releasedKinds(ctx, c, &k)
+		a.Released, a.vouched, err = releasedKinds(ctx, c, &k)
 		if err != nil && a.Obstacle == nil {
 			a.Obstacle = remedy.Problemf("%v", err)
 		}

@@ -235,6 +235,7 @@ func (p *planner) plan(a *Adoption) {
 	problem := p.obstacle(a)
 	if problem == nil {
 		a.Mirrored, a.LeftOut = chooseKinds(slices.Concat(applier.Applied, applier.Released), p.Mapper, p.Options)
+		p.limitToPolicy(a)
 		a.makeOptional(p.Mapper, p.Options)
 		a.WritesValues = len(applier.Released) > 0 && i < 0
 		p.planValues(a)
