@@ -272,7 +272,7 @@ holdPolicy:
   # Holdfast's kinds, Roles and RoleBindings there, and list the roles and bindings of the cluster.
   namespaces: []
   # -- HoldPolicies to create, each with `namespace`, `name` and `spec`. An upgrade never deletes one, because that would hand
-  # its appliers back.
+  # its appliers back. An uninstall deletes them.
   policies: []
   # -- Create them with a Helm hook while the cluster lacks their kind. Turn this off if another tool orders the objects, such
   # as Argo CD.

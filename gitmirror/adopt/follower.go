@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -213,7 +212,7 @@ func (f *following) leaveOutNewFiles(ctx context.Context, adopter Adopter, clust
 		}
 		adopter.findNewFiles(ctx, []*Adoption{a}, cluster)
 		if a.Outcome == Planned && len(a.NewFiles) > 0 {
-			a.leaveOutForRisk(v1alpha1.ReasonNewFiles, "newFiles", remedy.Problemf("live objects would become files: %s", firstOf(a.NewFiles)))
+			a.leaveOutForRisk(v1alpha1.ReasonNewFiles, "newFiles", remedy.Problemf("live objects would become files: %s", remedy.ListFirst(a.NewFiles, namesShown)))
 		}
 	}
 }
@@ -237,7 +236,7 @@ func (f *following) leaveOutSharedFolders(ctx context.Context, cluster Cluster) 
 			switch {
 			case len(a.SharedWith) > 0:
 				a.leaveOutForRisk(v1alpha1.ReasonSharedFolder, "sharedFolder",
-					remedy.Problemf("an edit in folder %s can also be applied by %s", a.Folder, firstOf(a.SharedWith)))
+					remedy.Problemf("an edit in folder %s can also be applied by %s", a.Folder, remedy.ListFirst(a.SharedWith, namesShown)))
 			case err != nil:
 				a.leaveOutForRisk(v1alpha1.ReasonSharedFolder, "sharedFolder",
 					remedy.Problemf("it is not known whether other clusters apply folder %s too (%v)", a.Folder, err))
@@ -246,14 +245,8 @@ func (f *following) leaveOutSharedFolders(ctx context.Context, cluster Cluster) 
 	}
 }
 
-// firstOf names the first few of a list for a message.
-func firstOf(names []string) string {
-	const shown = 3
-	if len(names) <= shown {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s, and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
-}
+// namesShown is how many objects or appliers a message names.
+const namesShown = 3
 
 // index keeps the objects of the policy's namespace.
 func (f *following) index(c Cluster, granted grants) {

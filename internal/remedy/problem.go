@@ -88,10 +88,10 @@ func AllowOtherAppliers(p *v1alpha1.KubeProvider) string {
 }
 
 // ListFirst names the first items for a message, and counts the others: "a, b, and 3 more".
-func ListFirst[T fmt.Stringer](items []T, limit int) string {
+func ListFirst[T any](items []T, limit int) string {
 	var names []string
 	for _, item := range items[:min(len(items), limit)] {
-		names = append(names, item.String())
+		names = append(names, fmt.Sprint(item))
 	}
 	if more := len(items) - limit; more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))

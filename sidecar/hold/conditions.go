@@ -91,7 +91,8 @@ func (s State) left() string {
 	case a.Manager != "":
 		return fmt.Sprintf("%s is left %s, because field manager %s decides that", a.Name, a.Halted, a.Manager)
 	}
-	return fmt.Sprintf("%s is left %s and applies nothing; correct what Configured says, or delete this trigger to hand it back", a.Name, a.Halted)
+	return fmt.Sprintf("%s is left %s and applies nothing; correct what Configured says, or delete this trigger to hand it back. "+
+		"If a HoldPolicy or Git has the trigger, hand it back with holdfast release", a.Name, a.Halted)
 }
 
 // progress says what the holder waits for. It is empty if a user must act, or if there is nothing to do.
