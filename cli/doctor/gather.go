@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/dryrun"
 	"github.com/holdfast-gitops/holdfast/cli/githost"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/access"
@@ -207,7 +208,7 @@ func (g gatherer) tryHolders(ctx context.Context) {
 		}
 		pod := c.Template.DeepCopy()
 		pod.Namespace, pod.GenerateName = c.Namespace, string(c.Flavour)+"-"
-		g.Controllers[i].Refusal = access.HolderRefusal(ctx, g.client, pod, *g.Policy)
+		g.Controllers[i].Refusal = dryrun.HolderRefusal(ctx, g.client, pod, *g.Policy)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/cli/dryrun"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -32,7 +33,7 @@ func (c *Cluster) conflictsOf(ctx context.Context, objects []*unstructured.Unstr
 		switch {
 		case apierrors.IsConflict(err):
 			found = append(found, conflictsIn(err, id)...)
-		case access.Gone(err), access.IsDenied(err), apierrors.IsInternalError(err):
+		case access.Gone(err), dryrun.IsDenied(err), apierrors.IsInternalError(err):
 			// The release may bring what this object needs. For example, a field that the installed CRD lacks is an internal error.
 			// Otherwise Helm gets the same answer, and reports it.
 		case err != nil:

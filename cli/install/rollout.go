@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/dryrun"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
@@ -61,7 +62,7 @@ func (c *Cluster) awaitInjector(ctx context.Context, of controller, image string
 		pod := of.newPod()
 		err = c.client.Create(ctx, pod, client.DryRunAll)
 		switch {
-		case access.IsDenied(err):
+		case dryrun.IsDenied(err):
 			return nil // the rollout shows whether the workload's pods are refused too
 		case err == nil && !inject.RunsHolder(*pod, image):
 			return fmt.Errorf("new pods in %s get no holder yet; the API server must reach the injector's pods, "+

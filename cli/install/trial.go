@@ -10,14 +10,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/dryrun"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
-	"github.com/holdfast-gitops/holdfast/internal/access"
 )
 
 // checkAdmission returns an error if the cluster would refuse the pod of a controller that the plan restarts, because of its holder.
 func (c *Cluster) checkAdmission(ctx context.Context, p *Plan) error {
 	for _, of := range p.restarts {
-		if refusal := access.HolderRefusal(ctx, c.client, of.newPod(), p.policy); refusal != "" {
+		if refusal := dryrun.HolderRefusal(ctx, c.client, of.newPod(), p.policy); refusal != "" {
 			return fmt.Errorf("the cluster refuses a pod of %s with a holder: %s. Let that policy accept the container %s with the image %s, "+
 				"or change the values holder.image and holder.resources", of, refusal, v1alpha1.HolderContainer, p.policy.Image)
 		}
@@ -31,7 +31,7 @@ func (c *Cluster) tryImage(ctx context.Context, beside controller, policy inject
 	pod := trialPod(beside, policy)
 	lasting := context.WithoutCancel(ctx) // Ctrl-C must not leave the pod behind
 	err := c.client.Create(lasting, pod)
-	if access.IsDenied(err) { // a cluster can refuse the pods of a user, and accept those of a workload
+	if dryrun.IsDenied(err) { // a cluster can refuse the pods of a user, and accept those of a workload
 		c.progress("  skipped: " + err.Error())
 		return nil
 	}

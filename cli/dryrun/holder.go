@@ -1,4 +1,5 @@
-package access
+// Package dryrun finds out whether the policies of a cluster accept a pod with a holder. It creates nothing.
+package dryrun
 
 import (
 	"context"
