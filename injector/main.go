@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/program"
@@ -109,6 +110,7 @@ func run(ctx context.Context, config *rest.Config, s settings) error {
 		return fmt.Errorf("set up: %w", err)
 	}
 	mgr.GetWebhookServer().Register(keepPath, &webhook.Admission{Handler: keeping})
+	mgr.GetWebhookServer().Register(gitSuspendPath, &webhook.Admission{Handler: admission.HandlerFunc(showGitSuspend)})
 	migrating := migrations{client: mgr.GetClient(), live: mgr.GetAPIReader(), namespace: s.namespace, now: time.Now}
 	mgr.GetWebhookServer().Register(migrationPath, &webhook.Admission{Handler: migrating})
 	mgr.GetWebhookServer().Register(pausePath, &webhook.Admission{Handler: pauses{migrating}})

@@ -22,9 +22,9 @@ type pauses struct{ migrations migrations }
 
 // Handle adds the user's name to the write, which makes it a pause.
 func (p pauses) Handle(ctx context.Context, req admission.Request) admission.Response {
-	var written, stored unstructured.Unstructured
-	if written.UnmarshalJSON(req.Object.Raw) != nil || stored.UnmarshalJSON(req.OldObject.Raw) != nil { // the error would quote the object
-		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector cannot pause: the request has no object"))
+	var stored unstructured.Unstructured
+	if stored.UnmarshalJSON(req.OldObject.Raw) != nil { // the decoder's error would quote the object
+		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector cannot pause: the request has no stored object"))
 	}
 	if wasSuspended, _, _ := unstructured.NestedBool(stored.Object, "spec", "suspend"); wasSuspended && !ptr.Deref(req.DryRun, false) {
 		isMigration, err := p.migrations.explains(ctx, req, stored.GetUID())
@@ -35,15 +35,26 @@ func (p pauses) Handle(ctx context.Context, req admission.Request) admission.Res
 			return admission.Allowed("")
 		}
 	}
-	err := unstructured.SetNestedField(written.Object, req.UserInfo.Username, "metadata", "annotations", v1alpha1.PausedByAnnotation)
-	if err != nil {
-		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector cannot pause: the object's annotations are not a map"))
-	}
-	paused, err := written.MarshalJSON()
-	if err != nil {
-		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("holdfast-injector cannot pause: %w", err))
+	answer := withAnnotation(req, v1alpha1.PausedByAnnotation, req.UserInfo.Username)
+	if !answer.Allowed {
+		return answer
 	}
 	// A kubectl patch that changes nothing looks like a suspend, whatever it has sent. So its user must hear of the pause.
-	warning := fmt.Sprintf("holdfast: deploys are paused. To go on, run: flux resume kustomization %s -n %s", req.Name, req.Namespace)
-	return admission.PatchResponseFromRaw(req.Object.Raw, paused).WithWarnings(warning)
+	return answer.WithWarnings(fmt.Sprintf("holdfast: deploys are paused. To go on, run: flux resume kustomization %s -n %s", req.Name, req.Namespace))
+}
+
+// withAnnotation returns the answer that adds an annotation to the object of a write.
+func withAnnotation(req admission.Request, key, value string) admission.Response {
+	var written unstructured.Unstructured
+	if written.UnmarshalJSON(req.Object.Raw) != nil { // the decoder's error would quote the object
+		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector: the request has no object"))
+	}
+	if unstructured.SetNestedField(written.Object, value, "metadata", "annotations", key) != nil {
+		return admission.Errored(http.StatusBadRequest, errors.New("holdfast-injector: the object's annotations are not a map"))
+	}
+	annotated, err := written.MarshalJSON()
+	if err != nil {
+		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("holdfast-injector: %w", err))
+	}
+	return admission.PatchResponseFromRaw(req.Object.Raw, annotated)
 }

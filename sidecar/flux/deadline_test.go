@@ -125,6 +125,19 @@ func TestWhenTheHolderAppliesByItself(t *testing.T) {
 	}
 }
 
+func TestAnObstacleOfGitmirrorDoesNotHideTheDeadline(t *testing.T) {
+	appliedByHolder := op(func(o *v1alpha1.Operation) { o.Origin = v1alpha1.OriginDeadline })
+	for says, change := range map[string]edit{
+		"will apply the push by itself at 2026-03-01T10:06:00Z": hasArtifact(c2),
+		"has applied commit " + c1 + " by itself":               appliedByHolder,
+	} {
+		st := Decide(seen(withDeadline, obstructed(v1alpha1.ReasonFetchFailed), change)).Status
+		if ready := status.Get(st.Conditions, v1alpha1.ConditionReady); !strings.Contains(ready.Message, says) {
+			t.Errorf("Ready does not say %q: %s", says, ready.Message)
+		}
+	}
+}
+
 func TestThePauseOfATriggerDoesNotCountForItsDeadline(t *testing.T) {
 	s := seen(withDeadline, hasArtifact(c2), decided)
 	s.Trigger.Spec.Suspend = true

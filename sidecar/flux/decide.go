@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -133,6 +134,9 @@ func (s State) refuse(refusal hold.Refusal) hold.Action {
 	c := status.Get(s.Trigger.Status.Conditions, v1alpha1.ConditionConfigured)
 	if refusal.Reason == v1alpha1.ReasonSuspendOwnedElsewhere && (c == nil || c.Reason != string(refusal.Reason)) {
 		act.Event = hold.Warn(refusal.Reason, "%s", refusal.Message)
+	}
+	if s.HeldByThis() && ownership.Note(s.Seen.Kustomization) != "" { // the holder neither deploys nor pauses now; its next suspend brings the note back
+		act.Verb = RemoveNote
 	}
 	return act
 }

@@ -63,6 +63,10 @@ func (s State) external(by string) v1alpha1.Operation {
 
 // tellResumed returns the Event about a resume by another client.
 func (s State) tellResumed(by string) *hold.Event {
+	if s.Trigger.Status.Pause != "" && !s.Trigger.Suspend { // this resume has just ended a pause
+		message := fmt.Sprintf("%s was resumed by %s, so Flux applies it once. After that, Holdfast deploys its pushes again", s.Applier.Name, by)
+		return &hold.Event{Reason: v1alpha1.ReasonResumedElsewhere, Message: message}
+	}
 	what := "was resumed by %s; suspended again"
 	if s.Applier.Suspend {
 		what = "was resumed for a moment by %s, and may have applied something; suspended again"

@@ -17,6 +17,9 @@ const (
 	// Unpause removes PausedByAnnotation.
 	Unpause hold.Verb = "Unpause"
 
+	// RemoveNote removes NoteAnnotation.
+	RemoveNote hold.Verb = "RemoveNote"
+
 	// KeepSuspended replaces PausedByAnnotation by a suspend that the holder does not own, and so outlasts the hand-back.
 	KeepSuspended hold.Verb = "KeepSuspended"
 )

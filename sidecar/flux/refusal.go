@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier/artifact"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -83,6 +84,9 @@ func (s State) ownedElsewhere() *hold.Refusal {
 		return hold.Refuse(v1alpha1.ReasonSuspendOwnedElsewhere, "%s is still paused by an earlier flux suspend. To go on, run: %s", s.Applier.Name, s.fluxCommand("resume"))
 	}
 	message := fmt.Sprintf("field manager %s applies spec.suspend of %s; remove the field from what it applies", s.Applier.Manager, s.Applier.Name)
+	if s.Applier.Suspend && s.Applier.Manager == writers.KustomizeController {
+		message = "deploys are paused by suspend: true in Git, so " + message
+	}
 	if k := s.Seen.Kustomization; s.Applier.Suspend {
 		message += fmt.Sprintf(". If this Kustomization applies itself, push the change to Git, wait until its source has the commit, and run: flux resume kustomization %s -n %s", k.Name, k.Namespace)
 	}

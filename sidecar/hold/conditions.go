@@ -129,6 +129,9 @@ func (s State) ready(r Report, configured, held claim) claim {
 		return *unapplied
 	case last != nil && last.Phase == v1alpha1.OperationFailed:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, sentence(*last)}
+	case due == v1alpha1.ApplySpecChanged && s.Trigger.Suspend:
+		message := fmt.Sprintf("the spec or an input of %s changed, and waits, because %s", s.Applier.Name, s.Trigger.pauseMessage())
+		return claim{metav1.ConditionFalse, v1alpha1.ReasonSpecNotApplied, message}
 	case due == v1alpha1.ApplySpecChanged:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSpecNotApplied, fmt.Sprintf(
 			"the spec or an input of %s changed, and is applied at the next quiet moment. To apply it now: %s", s.Applier.Name, s.Trigger.ApplyCommand())}

@@ -223,8 +223,8 @@ func (s State) tellObstacle(next *v1alpha1.Deadline) *Event {
 	return Warn(next.Obstacle.Reason, "%s: %s", s.Applier.Name, next.Obstacle.Message)
 }
 
-// withDeadline adds to the condition Ready what happened at the last deadline: why nothing was applied, or that a commit was applied
-// without gitmirror. The latter stays until gitmirror asks again.
+// withDeadline adds to the condition Ready when the next deadline is, or what happened at the last one: why nothing was applied, or
+// that a commit was applied without gitmirror. The latter stays until gitmirror asks again.
 func (s State) withDeadline(ready claim, r Report, clock *v1alpha1.Deadline) claim {
 	if clock != nil && clock.Obstacle != nil && r.following() == nil {
 		switch {
@@ -237,8 +237,15 @@ func (s State) withDeadline(ready claim, r Report, clock *v1alpha1.Deadline) cla
 	}
 	last, request := r.lastFinished(), s.Trigger.Status.Request
 	ranWithout := last != nil && last.Origin == v1alpha1.OriginDeadline && last.Phase == v1alpha1.OperationSucceeded
-	if ranWithout && ready.status == metav1.ConditionTrue && (request == nil || request.RequestedAt.Before(&last.RequestedAt)) {
+	ranWithout = ranWithout && (request == nil || request.RequestedAt.Before(&last.RequestedAt))
+	switch isObstructed := ready.status != metav1.ConditionTrue && s.GitmirrorReports(ready.reason); {
+	case ranWithout && ready.status == metav1.ConditionTrue:
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonAppliedWithoutGitmirror, last.Message}
+	case isObstructed && clock != nil:
+		ready.message = fmt.Sprintf("the holder will apply the push by itself at %s. Until then: %s",
+			clock.Since.Add(s.allowance()).UTC().Format(time.RFC3339), ready.message)
+	case isObstructed && ranWithout:
+		ready.message = fmt.Sprintf("the holder has applied commit %s by itself, because %s", last.Commit, ready.message)
 	}
 	return ready
 }

@@ -21,3 +21,14 @@ func endPause(ctx context.Context, c client.Client, trigger v1alpha1.Trigger) er
 	}
 	return nil
 }
+
+// removeNote removes the note of an applier. It sends a patch, because the holder's apply would also write spec.suspend.
+func removeNote(ctx context.Context, c client.Client, applier client.Object) error {
+	next := applier.DeepCopyObject().(client.Object)
+	delete(next.GetAnnotations(), v1alpha1.NoteAnnotation)
+	patch := client.MergeFromWithOptions(applier, client.MergeFromWithOptimisticLock{})
+	if err := c.Patch(ctx, next, patch, client.FieldOwner(v1alpha1.HolderFieldManager)); err != nil {
+		return fmt.Errorf("remove the note of %s: %w", client.ObjectKeyFromObject(applier), err)
+	}
+	return nil
+}

@@ -33,6 +33,8 @@ func Action(ctx context.Context, c client.Client, to applier.Applier, s flux.See
 		return endPause(ctx, c, s.Trigger)
 	case flux.Unpause:
 		return to.Unpause(ctx, target(s.Kustomization, a))
+	case flux.RemoveNote:
+		return removeNote(ctx, c, s.Kustomization)
 	case flux.KeepSuspended:
 		return to.KeepSuspended(ctx, target(s.Kustomization, a))
 	case hold.Suspend:

@@ -43,7 +43,8 @@ func (w *World) startKeeping(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	configuration, err := w.webhookConfiguration(keep.Webhook, fmt.Sprintf("https://localhost:%d", ports[0]), "pause.holdfast.dev", "migration.holdfast.dev")
+	configuration, err := w.webhookConfiguration(keep.Webhook, fmt.Sprintf("https://localhost:%d", ports[0]), "pause.holdfast.dev", "migration.holdfast.dev",
+		"git-suspend.holdfast.dev")
 	if err != nil {
 		return err
 	}

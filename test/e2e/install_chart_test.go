@@ -119,7 +119,7 @@ webhooks: [{name: inject.holdfast.dev, clientConfig: {caBundle: `+caBundle+`}}]
 		run(ctx, "patch", "mutatingwebhookconfiguration", "holdfast-injector", "--field-manager=holdfast-injector",
 			"-p", `{"webhooks":[{"name":"keep.holdfast.dev","clientConfig":{"caBundle":"`+caBundle+`"}}]}`)
 		helm(ctx, "upgrade", chart, "--reuse-values", "--set", "injector.keepFields=false")
-		Expect(run(ctx, "get", "mutatingwebhookconfiguration", "holdfast-injector", "-o", "jsonpath={.webhooks[*].name}")).To(Equal("inject.holdfast.dev pause.holdfast.dev migration.holdfast.dev"))
+		Expect(run(ctx, "get", "mutatingwebhookconfiguration", "holdfast-injector", "-o", "jsonpath={.webhooks[*].name}")).To(Equal("inject.holdfast.dev pause.holdfast.dev migration.holdfast.dev git-suspend.holdfast.dev"))
 		helm(ctx, "upgrade", append([]string{chart}, everything...)...)
 	})
 

@@ -138,6 +138,37 @@ var _ = Describe("A pause", Label("oncall"), func() {
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
+	It("by suspend: true in Git stops a push, and ends with that line", Label("flux"), storyBound, func(ctx SpecContext) {
+		t := settledTeam(ctx, scene.Options{Name: "pause-git", Prompt: true})
+		const source = "sourceRef: {kind: GitRepository, name: pause-git}"
+		declare := func(lines string) {
+			GinkgoHelper()
+			child := "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: pause-git, namespace: flux-system}\n" +
+				"spec:\n  path: ./apps\n  interval: 1h0m0s\n  prune: true\n  " + source + "\n" + lines
+			fetched(ctx, t, push(ctx, t, "Declare the app", map[string]string{"cluster/app.yaml": child}))
+		}
+		declare("")
+		Expect(world.Apply(ctx, `---
+{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: pause-git-parent, namespace: flux-system},
+  spec: {interval: 1h, prune: false, path: cluster, `+source+`}}`)).To(Succeed())
+		DeferCleanup(func(ctx SpecContext) {
+			kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "delete", "kustomization/pause-git-parent")
+		})
+		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "wait", "--for=condition=Ready", "--timeout=60s", "kustomization/pause-git-parent")
+		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "warn"))).Error().NotTo(HaveOccurred())
+
+		declare("  suspend: true\n")
+		Expect(t.AwaitReason(ctx, trigger(ctx, t), v1alpha1.ConditionConfigured, v1alpha1.ReasonSuspendOwnedElsewhere)).
+			To(HavePrefix("deploys are paused by suspend: true in Git"))
+		pushed(ctx, t, "debug")
+		staysAtLevel(ctx, t, "warn")
+		Expect(fmt.Sprint(kustomization(ctx, t).Annotations)).NotTo(Or(ContainSubstring("still deploys"), ContainSubstring("suspend-in-git")))
+
+		declare("")
+		reachesLevel(ctx, t, "debug")
+		Expect(t.AwaitHeld(ctx)).To(Succeed())
+	})
+
 	// flux migrate writes the objects of all teams, and for a minute explains the first suspend of its user.
 	It("does not begin with flux migrate, and begins with a suspend just after it", Label("flux", "alone"), storyBound, func(ctx SpecContext) {
 		t := pausableTeam(ctx, "pause-migrate")
