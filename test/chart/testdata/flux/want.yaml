@@ -1045,6 +1045,34 @@ webhooks:
           object.spec == oldObject.spec && object.?spec.?suspend.orValue(false) == false &&
           object.metadata.?labels.orValue({}) == oldObject.metadata.?labels.orValue({}) &&
           object.metadata.?annotations.orValue({}) == oldObject.metadata.?annotations.orValue({})
+  # A commit that adds or removes `suspend: true` changes no value of a held Kustomization, so its parent would skip it.
+  # This webhook changes only the result of the parent's dry run.
+  - name: git-suspend.holdfast.dev
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        namespace: "holdfast-system"
+        name: holdfast-injector
+        path: /git-suspend
+        port: 443
+    # If the injector does not answer, the parent's next run brings the change.
+    failurePolicy: Ignore
+    reinvocationPolicy: Never
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 5
+    rules:
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
+    matchConditions:
+      - name: a-dry-run-of-a-parent
+        expression: request.dryRun && has(request.options.fieldManager) && request.options.fieldManager == 'kustomize-controller'
+      - name: is-held
+        expression: has(oldObject.metadata.annotations) && 'holdfast.dev/held-by' in oldObject.metadata.annotations
+      - name: the-parent-sets-suspend-in-only-one-of-both
+        expression: >-
+          [object, oldObject].exists_one(version, version.metadata.managedFields.exists(entry,
+          entry.manager == 'kustomize-controller' && entry.operation == 'Apply' &&
+          'f:spec' in entry.fieldsV1 && 'f:suspend' in entry.fieldsV1['f:spec']))
 # ==== injector/poddisruptionbudget.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
