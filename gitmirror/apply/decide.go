@@ -48,6 +48,8 @@ type Branch struct {
 	TakeBack run.TakeBack // the newest; zero if there is none
 	Review   Review       // of all targets
 
+	Edited string // names an object with an edit that waits or is in review; "" if there is none
+
 	FetchErr string // why gitmirror cannot fetch; "" if it can
 	OfSource bool   // Tip is the commit of the applier's own source, which gitmirror has not fetched
 }

@@ -1,10 +1,13 @@
 package apply
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // Fold returns the state of a branch that several GitTargets write. The branch is busy if a target may have an edit in
@@ -39,8 +42,20 @@ func Fold(bound, others []target.Report, patience time.Time) Branch {
 	}
 	for _, t := range slices.Concat(bound, others) {
 		b = b.withReview(t, own)
+		b.Edited = cmp.Or(b.Edited, editOffTheBranch(t))
 	}
 	return b
+}
+
+// editOffTheBranch names an object of the target with an edit that is not pushed, or is pushed only to a review branch.
+func editOffTheBranch(t target.Report) string {
+	if len(t.Unpushed) > 0 {
+		return object.Referred(t.Unpushed[0].Object).String()
+	}
+	if i := slices.IndexFunc(t.Trail.Committed, v1alpha1.CommittedEdit.InReview); i >= 0 {
+		return object.Referred(t.Trail.Committed[i].Object).String()
+	}
+	return ""
 }
 
 func later(a, b time.Time) time.Time {

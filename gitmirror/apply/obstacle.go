@@ -46,11 +46,11 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 	editsInTheWay := edits && (!s.HasDeadline || isDue && !s.keepsEdits() && !b.Suspended)
 	switch {
 	case !s.Held, d.Ask != nil:
-	case b.FetchErr != "" && editsInTheWay && s.HasDeadline && s.Protection != nil:
+	case b.FetchErr != "" && editsInTheWay && s.HasDeadline && s.editInTheWay() != "":
 		return obstacle(v1alpha1.ReasonWaitingForEdits,
 			"commit %s waits for an edit that is not in Git: %s. To deploy anyway, which may undo the edit, run: %s. "+
 				"The wait ends when gitmirror can fetch again, and the status of the GitProvider has the remedy: %s",
-			b.Tip, s.Protection.Obstacle, s.DeployAnyway, b.FetchErr), 0
+			b.Tip, s.editInTheWay(), s.DeployAnyway, b.FetchErr), 0
 	case b.FetchErr != "" && editsInTheWay:
 		return obstacle(v1alpha1.ReasonFetchFailed,
 			"gitmirror asks for no new push, because that could undo edits that wait for Git. To deploy anyway, run: %s. It cannot fetch the branch: %s",
@@ -82,6 +82,18 @@ func Explain(s Seen, d Decision) (_ *v1alpha1.Obstacle, wait time.Duration) {
 			b.Tip, s.Protection.Obstacle, s.MaxWait), 0
 	}
 	return nil, 0
+}
+
+// editInTheWay names the edit that a run could undo. There is no Protection if the fetches began to fail between the push of an
+// edit to its review branch and the next look at that branch.
+func (s Seen) editInTheWay() string {
+	switch {
+	case s.Protection != nil && s.Protection.Obstacle != "":
+		return s.Protection.Obstacle
+	case s.Branch.Edited != "":
+		return "the apply could undo the edit of " + s.Branch.Edited
+	}
+	return ""
 }
 
 func obstacle(reason v1alpha1.Reason, format string, args ...any) *v1alpha1.Obstacle {

@@ -64,6 +64,8 @@ func TestTroubleWithGit(t *testing.T) {
 		{"it is an obstacle to a run for a dependent, which the holder would start", due(unfetched(true), deadline, stuck("why"),
 			askedFor(v1alpha1.OutcomeSucceeded, 0, noon), func(s *Seen) { s.Due = v1alpha1.ApplyDependency }), Decision{}, v1alpha1.ReasonWaitingForEdits},
 		{"an edit without a verdict makes the push wait", due(unfetched(true), deadline, editing), Decision{}, v1alpha1.ReasonFetchFailed},
+		{"it is named if the ledger knows its object", due(unfetched(true), deadline, editing,
+			func(s *Seen) { s.Branch.Edited = "apps/Deployment shop/web" }), Decision{}, v1alpha1.ReasonWaitingForEdits},
 		{"not before it has looked for edits", due(unfetched(true), blind), Decision{}, v1alpha1.ReasonFetchFailed},
 
 		{"says that a GitTarget is suspended", due(func(s *Seen) { s.Branch.Suspended = true }), Decision{}, v1alpha1.ReasonTargetSuspended},
