@@ -191,6 +191,7 @@ var _ = Describe("A pause", Label("oncall"), func() {
 		Expect(fmt.Sprint(k.Annotations, k.Finalizers)).NotTo(ContainSubstring("holdfast.dev"))
 
 		pushed(ctx, t, "debug")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "delete", "configmaps", "--selector=holdfast.dev/handed-back")
 		Expect(t.Furnish(ctx)).To(Succeed())
 		Expect(t.AwaitReason(ctx, trigger(ctx, t), v1alpha1.ConditionConfigured, v1alpha1.ReasonSuspendOwnedElsewhere)).
 			To(ContainSubstring("flux resume kustomization pause-back"))
