@@ -184,9 +184,14 @@ func intent(resource string, obj *unstructured.Unstructured) writeback.Intent {
 	return writeback.Intent{
 		Object:   IdentityOf(obj),
 		Resource: resource,
-		Whole:    withoutAutoscaled(object.Sanitize(obj.Object), obj),
+		Whole:    Whole(obj),
 		Create:   !placed(obj),
 	}
+}
+
+// Whole returns a live object as a new file would have it.
+func Whole(obj *unstructured.Unstructured) map[string]any {
+	return withoutAutoscaled(object.Sanitize(obj.Object), obj)
 }
 
 // IdentityOf returns the identity of obj.

@@ -2,6 +2,8 @@ package mirror
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -51,12 +53,12 @@ func (r *running) followMove() {
 }
 
 // passOnEdits gives each waiting edit to the successors that mirror its object. The branch worker keeps its copy, and pushes that
-// only if the applier comes back.
+// only if the applier comes back. The successors also get the edits that were pushed just before the applier left.
 func (r *running) passOnEdits() {
 	r.passing.Lock()
 	defer r.passing.Unlock()
 	old, all := r.target.Load().Spec, r.mirror.all()
-	for _, edit := range r.unpushed() {
+	for _, edit := range slices.Concat(r.justPushed(), r.unpushed()) {
 		for _, successor := range all {
 			t := successor.target.Load()
 			if !t.Succeeds(old) || !t.Mirrors(edit.Intent) {
@@ -70,6 +72,15 @@ func (r *running) passOnEdits() {
 			}
 		}
 	}
+}
+
+func (r *running) justPushed() (edits []ledger.Edit) {
+	live := target.World{Live: r.target.Load().live}.Lookup()
+	r.own(func() {
+		r.followBranch()
+		edits = r.state.Ledger.JustPushed(live, time.Now())
+	})
+	return edits
 }
 
 func (r *running) unpushed() (edits []ledger.Edit) {

@@ -56,6 +56,52 @@ func TestAnEditThatWaitsFollowsItsApplier(t *testing.T) {
 	}
 }
 
+// Flux acts on a push that switches the branch only at its next interval. Until then, edits go to the old branch.
+func TestAnEditThatWasPushedJustBeforeTheSwitchFollowsItsApplier(t *testing.T) {
+	t.Parallel()
+	for _, row := range []struct {
+		rule    string
+		cutLate bool
+		authors string // of the commits of the new branch that the old one lacks
+	}{
+		{"the new branch gets the edit that it lacks, under its author", false, "alice"},
+		{"a new branch that has the edit gets no commit", true, ""},
+	} {
+		t.Run(row.rule, func(t *testing.T) {
+			s := begin(t)
+			s.put("web", "1", "1")
+			old := s.target()
+			old.Applier.Name, old.Created = "web", time.Unix(1, 0)
+			s.set(old)
+			s.until("the streams to run", func(st core.Report) bool { return !st.Blind })
+			s.server.Git("branch", "next", "main")
+			s.facts.say("web", "2", "alice")
+			s.put("web", "2", "2")
+			s.until("the push", func(st core.Report) bool { return len(st.Trail.Committed) == 1 && !st.Busy })
+			if row.cutLate {
+				s.server.Git("branch", "--force", "next", "main")
+			}
+
+			successor := old
+			successor.Name.Name, successor.Created, successor.Branch = "successor", time.Unix(2, 0), "next"
+			old.SourceMismatch = true
+			s.set(old)
+			s.set(successor)
+			s.mirror.Abandon(apps)
+			s.eventually("the successor to have no edit in hand", func() bool {
+				st, _ := s.mirror.State(successor.Name)
+				return st.Ready && !st.Blind && !st.Busy && st.Pending == 0
+			})
+			if got := s.server.Git("show", "next:apps/web.yaml"); !strings.Contains(got, `value: "2"`) {
+				t.Errorf("the new branch has\n%s", got)
+			}
+			if got := s.server.Git("log", "--format=%an", "main..next"); got != row.authors {
+				t.Errorf("the new branch has commits by %q", got)
+			}
+		})
+	}
+}
+
 func TestAnEditWithoutASuccessorIsReturnedAndNeverPushed(t *testing.T) {
 	s := begin(t)
 	leftWithEdit(s)

@@ -85,11 +85,10 @@ func replacesAll(changes []object.Change, field object.Path) bool {
 	return false
 }
 
-// PassedOn says that a successor has a waiting edit now.
+// PassedOn says that a successor has an edit now.
 type PassedOn struct{ Edit ledger.Edit }
 
 func (e PassedOn) fold(s *State) {
-	s.Ledger.Forget(e.Edit, v1alpha1.EditFindingValues)
-	s.Ledger.Forget(e.Edit, v1alpha1.EditWaiting)
+	s.Ledger.NotePassedOn(e.Edit)
 	s.out.News = true
 }
