@@ -37,7 +37,7 @@ func (f Facts) teams() Check {
 		c.warn(f.putBack(remedy.Problemf("the ValidatingAdmissionPolicy %s is missing or refuses nothing, so an administrator of a namespace can hold the appliers of other teams",
 			statusPolicy), "statusPolicy.enabled=true"))
 	}
-	switch grants := f.Access.grantsOf("gitproviders"); {
+	switch grants := f.grantsOf("gitproviders"); {
 	case f.Gitmirror.flag("allowed-hosts") != "":
 		c.Summary = "statuses are protected, and gitmirror contacts only listed hosts"
 	case len(grants) > 0:
@@ -51,8 +51,8 @@ func (f Facts) teams() Check {
 
 // warnOfCrossNamespace warns of each grant in spec.allowCrossNamespace that teams can use.
 func (f Facts) warnOfCrossNamespace(c *Check) {
-	triggers := f.Access.grantsOf("fluxtriggers", "argocdtriggers")
-	rules := f.Access.grantsOf("watchrules")
+	triggers := f.grantsOf("fluxtriggers", "argocdtriggers")
+	rules := f.grantsOf("watchrules")
 	for _, p := range f.KubeProviders {
 		if p.Spec.AllowCrossNamespace.Appliers && len(triggers) > 0 {
 			c.warn(remedy.Problemf("KubeProvider %s lets triggers hold appliers of other namespaces, and teams may create triggers (%s)", p.Name, firstAndCount(triggers)).
@@ -83,20 +83,26 @@ func (a Access) protectsStatuses() bool {
 
 // grantsOf names the bindings that let teams create one of these resources. The right to all API groups in all namespaces is
 // that of a cluster administrator, and does not count.
-func (a Access) grantsOf(resources ...string) (bindings []string) {
+func (f Facts) grantsOf(resources ...string) (bindings []string) {
+	a := f.Access
 	for _, b := range a.RoleBindings {
 		rules := remedy.RulesOf(b.RoleRef, b.Namespace, a.Roles, a.ClusterRoles)
-		if len(b.Subjects) > 0 && createsAny(rules, resources, v1alpha1.GroupVersion.Group, rbacv1.APIGroupAll) {
+		if slices.ContainsFunc(b.Subjects, f.isTeam) && createsAny(rules, resources, v1alpha1.GroupVersion.Group, rbacv1.APIGroupAll) {
 			bindings = append(bindings, "RoleBinding "+b.Namespace+"/"+b.Name)
 		}
 	}
 	for _, b := range a.ClusterRoleBindings {
 		rules := remedy.RulesOf(b.RoleRef, "", nil, a.ClusterRoles)
-		if len(b.Subjects) > 0 && createsAny(rules, resources, v1alpha1.GroupVersion.Group) {
+		if slices.ContainsFunc(b.Subjects, f.isTeam) && createsAny(rules, resources, v1alpha1.GroupVersion.Group) {
 			bindings = append(bindings, "ClusterRoleBinding "+b.Name)
 		}
 	}
 	return bindings
+}
+
+// isTeam reports whether a subject is anybody but gitmirror, which creates the objects of a HoldPolicy.
+func (f Facts) isTeam(s rbacv1.Subject) bool {
+	return s.Kind != rbacv1.ServiceAccountKind || s.Namespace != f.Gitmirror.Namespace || s.Name != f.Gitmirror.Template.Spec.ServiceAccountName
 }
 
 // createsAny reports whether a rule for one of these API groups allows creating one of the resources.

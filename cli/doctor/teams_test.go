@@ -48,6 +48,10 @@ func TestWhatLetsATeamReachTooFarIsAWarning(t *testing.T) {
 		{"a role for teams in all namespaces", bind("", "ClusterRole", "holdfast-teams"), Warning, "gitmirror.allowedHosts"},
 		{"a role of the namespace", bind("a", "Role", "own"), Warning, "RoleBinding a/team"},
 		{"a role of that name in another namespace", bind("b", "Role", "own"), OK, ""},
+		{"gitmirror is no team", func(f *Facts) {
+			tenant(f)
+			f.Access.RoleBindings[0].Subjects = []rbacv1.Subject{{Kind: "ServiceAccount", Namespace: f.Gitmirror.Namespace, Name: f.Gitmirror.Template.Spec.ServiceAccountName}}
+		}, OK, "no team may"},
 		{"a role that only reads", bind("a", "ClusterRole", "reads"), OK, ""},
 		{"a tenant, and open appliers", opened(tenant, true, false), Warning, "allowCrossNamespace.appliers"},
 		{"a tenant, and open sources", opened(tenant, false, true), Warning, "allowCrossNamespace.sources"},
