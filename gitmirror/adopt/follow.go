@@ -178,7 +178,7 @@ func (a *Adoption) outcomeIn(p *v1alpha1.HoldPolicy) (Outcome, *remedy.Problem) 
 			return Planned, remedy.Problemf("%s", entry.Message).Mend(goesOn, "holdfast doctor")
 		case entry.Reason != "":
 			return Failed, remedy.Problemf("%s: %s", entry.Reason, entry.Message).
-				Mend("the HoldPolicy stays, and goes on by itself once the cause is gone. To replace its credential, run this again")
+				Mend("the HoldPolicy stays, and goes on by itself once the cause is gone. To replace its credential, run this again with -n " + p.Namespace)
 		case a.Watch:
 			return Watched, nil
 		default:

@@ -58,7 +58,8 @@ func rightsOfPolicy(namespace string) []remedy.Right {
 
 func noRightsIn(namespace string) *remedy.Problem {
 	return remedy.Problemf("gitmirror has no rights for a HoldPolicy in %s", namespace).
-		Mend("an administrator adds " + namespace + " to the value holdPolicy.namespaces of Holdfast's chart")
+		Mend("an administrator adds "+namespace+" to the value holdPolicy.namespaces of Holdfast's chart. That replaces the list, so LISTED must be the namespaces that it has",
+			`holdfast install --set "holdPolicy.namespaces={$LISTED,`+namespace+`}"`)
 }
 
 // Follow brings the objects of a policy in line, and returns its status. The status is nil if the cluster could not be read.
