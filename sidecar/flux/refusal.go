@@ -85,7 +85,7 @@ func (s State) ownedElsewhere() *hold.Refusal {
 	}
 	message := fmt.Sprintf("field manager %s applies spec.suspend of %s; remove the field from what it applies", s.Applier.Manager, s.Applier.Name)
 	if s.Applier.Suspend && s.Applier.Manager == writers.KustomizeController {
-		message = "deploys are paused by suspend: true in Git. To go on, remove spec.suspend from the manifest of " + s.Applier.Name
+		message = "deploys are paused by suspend: true in Git: " + message
 	}
 	if k := s.Seen.Kustomization; s.Applier.Suspend {
 		message += fmt.Sprintf(". If this Kustomization applies itself, push the change to Git, wait until its source has the commit, and run: flux resume kustomization %s -n %s", k.Name, k.Namespace)
