@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"fmt"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -57,6 +58,8 @@ func ownerSteps() {
 		patched(ctx, tenant.Name, "kustomization", tenant.Name, `{"spec":{"path":"./moved"}}`)
 		Expect(tenant.AwaitWarning(ctx, "scale", "deployment/web", "--replicas=2")).To(Succeed())
 		Expect(warningsOf(ctx, tenant, red.Editor, "scale deployment/web --replicas=2")).To(ConsistOf(ContainSubstring("cannot confirm that Flux or Argo CD still applies")))
-		Expect(holdfast(ctx, cluster.Admin, "doctor").out).To(ContainSubstring("writes folder apps (spec.path), but the Kustomization applies folder moved"))
+		Expect(scene.PlayPods(ctx, world, "holdfast-system")).To(Succeed()) // doctor believes a status only while gitmirror has a ready pod
+		Eventually(ctx, func() string { return holdfast(ctx, cluster.Admin, "doctor").out }).WithTimeout(time.Minute).WithPolling(time.Second).
+			Should(ContainSubstring("writes folder apps (spec.path), but the Kustomization applies folder moved"))
 	})
 }
