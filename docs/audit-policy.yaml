@@ -6,6 +6,16 @@ omitStages: [RequestReceived]
 rules:
 - level: None
   verbs: [get, list, watch]
+# The Events of argocd-server name the users of Argo CD. If its account has another name, put that here.
+- level: RequestResponse
+  users:
+  - system:serviceaccount:argocd:argocd-server
+  - system:serviceaccount:argocd:argocd-argocd-server
+  - system:serviceaccount:openshift-gitops:openshift-gitops-argocd-server
+  verbs: [create]
+  resources:
+  - group: ""
+    resources: [events]
 - level: None
   resources:
   - group: coordination.k8s.io

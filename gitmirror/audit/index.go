@@ -29,6 +29,9 @@ const (
 // Index keeps the facts of one cluster until their changes have arrived. It is limited in number and in time; the least
 // recently used fact is dropped first. It is safe for concurrent use.
 type Index struct {
+	// ArgoCD has the requests of argocd-server.
+	ArgoCD ArgoCDLog
+
 	*lagMeter
 	facts *expirable.LRU[fact.Key, entry]
 
@@ -87,6 +90,9 @@ func (x *Index) Add(readings []fact.Reading, now time.Time) (repeated int) {
 		}
 		added = true
 		x.keepPatch(keptPatch{r, now})
+		if r.ArgoCD != nil {
+			x.ArgoCD.Add(*r.ArgoCD)
+		}
 		if r.Creates {
 			x.facts.Add(fact.CreationOf(r.Key.UID), entry{fact: r.Fact})
 		}

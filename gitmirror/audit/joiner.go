@@ -45,6 +45,10 @@ type Joiner[P any] struct {
 	// Name returns the name of a change's object. Objects of one name keep their order. Set it before Run; it may be nil.
 	Name func(P) string
 
+	// Delays reports whether more evidence follows a fact. Its change then waits as long as one without a fact, and for Grace if
+	// that fact is known at once. Set it before Run; it may be nil.
+	Delays func(fact.Fact) bool
+
 	facts    Facts
 	grace    time.Duration
 	in       chan observed[P]
@@ -106,9 +110,23 @@ func (j *Joiner[P]) Finish() { close(j.finished) }
 func (j *Joiner[P]) Run(ctx context.Context, deliver func(P, *fact.Fact)) {
 	go j.join(ctx)
 	for a := range j.out {
-		deliver(a.Payload.payload, cmp.Or(a.Fact, a.Payload.admitted))
+		deliver(a.Payload.payload, cmp.Or(a.Fact, j.delayedFact(a), a.Payload.admitted))
 	}
 }
+
+// delayedFact returns the fact about a change that has waited because of Delays, or nil.
+func (j *Joiner[P]) delayedFact(a Attributed[observed[P]]) *fact.Fact {
+	if a.Fact != nil || a.Payload.nameless {
+		return nil
+	}
+	if f, ok := j.facts.Lookup(a.Payload.key); ok && j.delays(&f) {
+		return &f
+	}
+	return nil
+}
+
+// delays reports whether a change waits although it has this fact. f may be nil.
+func (j *Joiner[P]) delays(f *fact.Fact) bool { return f != nil && j.Delays != nil && j.Delays(*f) }
 
 func (j *Joiner[P]) join(ctx context.Context) {
 	defer close(j.out)
@@ -178,7 +196,7 @@ func (j *Joiner[P]) lag(o observed[P]) time.Duration {
 // prove looks up the facts about the waiting changes, and returns the changes that go on.
 func (j *Joiner[P]) prove(line *waitingLine[observed[P]]) (out []Attributed[observed[P]]) {
 	for _, key := range line.awaited() {
-		if f, ok := j.facts.Lookup(key); ok {
+		if f, ok := j.facts.Lookup(key); ok && !j.delays(&f) {
 			out = append(out, line.prove(key, f)...)
 		}
 	}
@@ -191,10 +209,13 @@ func (j *Joiner[P]) observe(line *waitingLine[observed[P]], o observed[P]) []Att
 	if o.nameless {
 		return line.observe(now, o.key, o, nil, 0)
 	}
-	if f, ok := j.facts.Lookup(o.key); ok {
+	f, known := j.facts.Lookup(o.key)
+	switch {
+	case known && !j.delays(&f):
 		return line.observe(now, o.key, o, &f, 0)
-	}
-	if j.facts.Expected() {
+	case known, j.delays(o.admitted):
+		return line.observe(now, o.key, o, nil, max(j.grace, Grace))
+	case j.facts.Expected():
 		return line.observe(now, o.key, o, nil, max(j.grace, o.until.Sub(now)))
 	}
 	return line.observe(now, o.key, o, nil, 0)

@@ -42,6 +42,9 @@ type Receiver struct {
 	// replaced. If it is empty, the server or the Routes have checked the caller.
 	TokenFile string
 
+	// ArgoCDServer is the username of argocd-server. Optional; without it, no Event names a user of Argo CD.
+	ArgoCDServer string
+
 	// Metrics counts batches and events. Required.
 	Metrics *Metrics
 
@@ -87,7 +90,7 @@ func (r *Receiver) receive(req *http.Request) (int, error) {
 	}
 	done := r.Index.Arriving(r.now())
 	defer done()
-	readings, err := fact.Decode(req.Body)
+	readings, err := fact.Decode(req.Body, r.ArgoCDServer)
 	r.count(readings, r.Index.Add(readings, r.now()))
 	if r.Added != nil {
 		r.Added(readings)

@@ -30,6 +30,8 @@ type Options struct {
 	Secret      string    // the name of the Secret for Share; may be empty
 	Peers       []Replica // all replicas, this one too; empty if there is only one
 	PeerAddress string    // where this replica listens for the others
+
+	argoCDServer string // the username of argocd-server, or ""; see SetArgoCDServer
 }
 
 // Ports receive the evidence of all clusters, and have the Source of each.
@@ -59,17 +61,21 @@ type clusterSource struct {
 	receiver *audit.Receiver
 }
 
+func newSource(index *audit.Index, o Options) *Source {
+	return &Source{Audit: index, Wait: o.Wait, argoCDServer: o.argoCDServer, audited: &index.ArgoCD}
+}
+
 // Listen opens the ports.
 func Listen(o Options, metrics prometheus.Registerer, log logr.Logger) (*Ports, error) {
 	index := audit.NewIndex(audit.DefaultIndexSize, audit.DefaultIndexTTL)
 	index.Expect(o.Audit.Address != "")
-	p := &Ports{Own: &Source{Audit: index, Wait: o.Wait}, options: o, log: log, counts: audit.NewMetrics(),
+	p := &Ports{Own: newSource(index, o), options: o, log: log, counts: audit.NewMetrics(),
 		started: time.Now(), notices: make(chan Notice, maxNotices), routed: map[string]message{},
 		sources: map[string]*clusterSource{}, hooks: map[*admission.Hook]struct{}{}}
 	p.routes = &audit.Routes{Metrics: p.counts}
 	own := o.Audit
 	own.Log = log.WithName("audit")
-	receiver := &audit.Receiver{Index: index, TokenFile: o.TokenFile, Metrics: p.counts, Log: own.Log}
+	receiver := &audit.Receiver{Index: index, TokenFile: o.TokenFile, ArgoCDServer: o.argoCDServer, Metrics: p.counts, Log: own.Log}
 	own.Handler = receiver
 	p.sources[ownCluster] = &clusterSource{p.Own, receiver}
 	others := own
@@ -91,6 +97,7 @@ func Listen(o Options, metrics prometheus.Registerer, log logr.Logger) (*Ports, 
 			return nil, errListen
 		}
 		p.admission, p.Own.Admission, p.servers = server, server.Own, append(p.servers, server)
+		server.Own.TrustArgoCD(o.argoCDServer)
 		err = errors.Join(err, metrics.Register(server.Own.Calls))
 	}
 	if err != nil {
@@ -116,7 +123,8 @@ func (p *Ports) source(cluster string) *clusterSource {
 	if p.sources[cluster] == nil {
 		index := audit.NewIndex(remoteIndexSize, audit.DefaultIndexTTL)
 		index.Expect(p.options.RemoteAudit != "")
-		s := &clusterSource{&Source{Audit: index, Wait: p.options.Wait}, &audit.Receiver{Index: index, Metrics: p.counts, Log: p.log.WithName("audit")}}
+		receiver := &audit.Receiver{Index: index, ArgoCDServer: p.options.argoCDServer, Metrics: p.counts, Log: p.log.WithName("audit")}
+		s := &clusterSource{newSource(index, p.options), receiver}
 		var others admission.Witnesses
 		if p.shared != nil {
 			w := witnesses{ports: p, cluster: cluster}
@@ -126,6 +134,9 @@ func (p *Ports) source(cluster string) *clusterSource {
 		}
 		if p.admission != nil {
 			s.Admission = p.admission.Add(cluster, others)
+		}
+		if s.Admission != nil {
+			s.Admission.TrustArgoCD(p.options.argoCDServer)
 		}
 		p.sources[cluster] = s
 	}

@@ -30,6 +30,9 @@ type Source struct {
 	Wait      time.Duration       // how long a change waits for its audit event
 
 	shared *peer.Log // nil if the process shares no evidence
+
+	argoCDServer string           // the username of argocd-server, or ""
+	audited      *audit.ArgoCDLog // its requests in the audit events
 }
 
 // Answer is what is known about the author of one request.

@@ -60,6 +60,9 @@ type Reading struct {
 
 	// Deleted is the object of a deletion; else it is empty.
 	Deleted Ref
+
+	// ArgoCD is nil unless argocd-server has written an object, or has created the Event that reports such a write.
+	ArgoCD *ArgoCDRequest `json:",omitempty"`
 }
 
 // Ref names an object as a request does.
@@ -153,7 +156,7 @@ func (l *lenient[T]) UnmarshalJSON(b []byte) error {
 }
 
 // read returns what the event proves. The first matching rule wins.
-func (i *item) read() Reading {
+func (i *item) read(argoCDServer string) Reading {
 	switch {
 	case i.bad:
 		return Reading{Outcome: Malformed}
@@ -177,6 +180,13 @@ func (i *item) read() Reading {
 	r.Creates = i.Verb == "create" || i.ResponseStatus.Code == 201 // a server-side apply may create too
 	if i.Verb == "delete" && i.ObjectRef != nil {
 		r.Deleted = i.ObjectRef.Ref
+	}
+	if fact.SentBy(argoCDServer) && i.ObjectRef != nil {
+		var created []byte // a user of Argo CD may be able to patch an Event through argocd-server
+		if i.Verb == "create" {
+			created = i.RequestObject
+		}
+		r.ArgoCD = ReadArgoCDRequest(key, fact.Received, i.ObjectRef.Ref, created)
 	}
 	return r
 }

@@ -197,7 +197,7 @@ func FuzzDecodeProvesNothingWithoutAUserAndAUID(f *testing.F) {
 	})
 }
 
-func decode(body []byte) ([]Reading, error) { return Decode(bytes.NewReader(body)) }
+func decode(body []byte) ([]Reading, error) { return Decode(bytes.NewReader(body), argoCDServer) }
 
 func TestADeletedCollectionProvesTheDeletionOfEachObject(t *testing.T) {
 	collection := []string{`"patch"`, `"deletecollection"`, `,"name":"web"}`, `}`,

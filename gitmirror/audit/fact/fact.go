@@ -1,6 +1,7 @@
 package fact
 
 import (
+	"cmp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -29,6 +30,10 @@ type Fact struct {
 	// Impersonator is the user who impersonated Username. Empty if there was no impersonation.
 	Impersonator string
 
+	// ArgoCDUser is the user of Argo CD for whom argocd-server has made the request. It is empty without proof. Kubernetes does not
+	// know this name, so it is only for the author of a commit. All rights are those of Username.
+	ArgoCDUser string `json:",omitempty"`
+
 	// Subject is Username with the groups. It is empty for the control plane.
 	Subject Subject
 
@@ -49,6 +54,11 @@ type Fact struct {
 
 	// Received is when the API server got the request, and At when it answered, UTC. Zero if unknown.
 	Received, At time.Time
+}
+
+// SentBy reports whether a user has sent the request, perhaps in the name of another one. It returns false for an empty username.
+func (f Fact) SentBy(username string) bool {
+	return username != "" && cmp.Or(f.Impersonator, f.Username) == username
 }
 
 // Evidence names what a fact comes from, for the trailer of a commit.

@@ -32,13 +32,17 @@ type batch struct {
 	readings []Reading
 	patches  *Budget // bytes
 	skipped  bool    // an event was too large
+
+	argoCDServer string
 }
 
 // Decode reads an EventList of audit.k8s.io/v1 of any size. It returns one Reading for each event, in order, and one for
 // each object of a deleted collection. An event that cannot be read gives Malformed and does not affect the others. A body
 // that is not an EventList is an error. With ErrTooLarge, it returns the readings of the other events.
-func Decode(body io.Reader) ([]Reading, error) {
-	b := batch{body: &io.LimitedReader{R: body, N: MaxEventBytes}, patches: NewBudget(maxPatchBytes)}
+//
+// argoCDServer is the username of argocd-server, or "".
+func Decode(body io.Reader, argoCDServer string) ([]Reading, error) {
+	b := batch{body: &io.LimitedReader{R: body, N: MaxEventBytes}, patches: NewBudget(maxPatchBytes), argoCDServer: argoCDServer}
 	b.decoder = kjson.NewDecoderCaseSensitivePreserveInts(b.body)
 	var kind, version string
 	err := b.each('{', func() error {
@@ -100,7 +104,7 @@ func (b *batch) event() error {
 		return err
 	}
 	for _, one := range i.byObject() {
-		r := one.read()
+		r := one.read(b.argoCDServer)
 		if !b.patches.Take(r.Namespace, len(r.Patch)) {
 			r.Patch = nil
 		}

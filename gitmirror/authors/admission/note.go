@@ -43,6 +43,7 @@ const (
 	requestNote  NoteKind = "Request"
 	deletingNote NoteKind = "Deleting" // the request has deleted an object that waits for finalizers
 	applierNote  NoteKind = "Applier"  // the user has sent the field manager of an applier
+	argoCDNote   NoteKind = "ArgoCD"   // argocd-server has written an object, or has reported a write
 )
 
 // Note is something that a Receiver knows, in the form that is sent and stored.
@@ -58,6 +59,8 @@ type Note struct {
 	Scales    bool         `json:"scales,omitempty"`
 	Replicas  int64        `json:"replicas,omitempty"`
 	Hash      []byte       `json:"hash,omitempty"`
+
+	ArgoCD *fact.ArgoCDRequest `json:"argoCD,omitempty"`
 }
 
 func (r request) note(kind NoteKind, from state) Note {
@@ -82,6 +85,10 @@ func (r *Receiver) Learn(n Note) {
 		r.requests.record(state{UID: n.UID, ResourceVersion: n.Version}, made)
 	case deletingNote:
 		r.requests.noteDeletion(n.UID, made)
+	case argoCDNote:
+		if n.ArgoCD != nil {
+			r.requests.argoCD.Add(*n.ArgoCD)
+		}
 	case applierNote:
 		if known, _ := r.requests.applying.Peek(n.User); n.At.After(known.At) {
 			r.requests.applying.Add(n.User, n)

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
@@ -80,6 +81,9 @@ type requestLog struct {
 	doubtUntil map[string]time.Time
 
 	backlog Span // see Witnesses.Backlog
+
+	argoCDServer string // the username of argocd-server, or ""
+	argoCD       audit.ArgoCDLog
 }
 
 func newRequestLog() *requestLog {

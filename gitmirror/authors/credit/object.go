@@ -37,6 +37,7 @@ type Field struct {
 type Author struct {
 	Username     string        `json:"Username"`
 	Impersonator string        `json:"Impersonator,omitempty"`
+	ArgoCDUser   string        `json:"ArgoCDUser,omitempty"`
 	Evidence     fact.Evidence `json:"Evidence"`
 	At           time.Time     `json:"At"`
 }
@@ -48,7 +49,10 @@ func (a Author) and(other Author) Author {
 	switch {
 	case a.Username != other.Username, a.Impersonator != other.Impersonator:
 		return Author{}
-	case other.At.After(a.At):
+	case a.ArgoCDUser != other.ArgoCDUser: // the value is still by argocd-server
+		a.ArgoCDUser, other.ArgoCDUser = "", ""
+	}
+	if other.At.After(a.At) {
 		return other
 	}
 	return a
@@ -58,7 +62,7 @@ func (a Author) fact() *fact.Fact {
 	if !a.isKnown() {
 		return nil
 	}
-	return &fact.Fact{Username: a.Username, Impersonator: a.Impersonator, Admitted: a.Evidence == fact.ByAdmission, At: a.At}
+	return &fact.Fact{Username: a.Username, Impersonator: a.Impersonator, ArgoCDUser: a.ArgoCDUser, Admitted: a.Evidence == fact.ByAdmission, At: a.At}
 }
 
 func (o Object) hasAuthor() bool {
