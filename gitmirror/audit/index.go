@@ -29,9 +29,6 @@ const (
 // Index keeps the facts of one cluster until their changes have arrived. It is limited in number and in time; the least
 // recently used fact is dropped first. It is safe for concurrent use.
 type Index struct {
-	// ArgoCD has the requests of argocd-server.
-	ArgoCD ArgoCDLog
-
 	*lagMeter
 	facts *expirable.LRU[fact.Key, entry]
 
@@ -41,6 +38,7 @@ type Index struct {
 	patchRoom  *fact.Budget // bytes
 	deletions  map[fact.Ref]fact.Fact
 	kept       []keptPatch // those two, oldest first
+	argoCD     fact.ArgoCDLog
 	unexpected bool
 	unread     []time.Time // when each batch began to arrive that is still being read
 	listeners  map[chan struct{}]struct{}
@@ -91,7 +89,7 @@ func (x *Index) Add(readings []fact.Reading, now time.Time) (repeated int) {
 		added = true
 		x.keepPatch(keptPatch{r, now})
 		if r.ArgoCD != nil {
-			x.ArgoCD.Add(*r.ArgoCD)
+			x.argoCD.Add(*r.ArgoCD)
 		}
 		if r.Creates {
 			x.facts.Add(fact.CreationOf(r.Key.UID), entry{fact: r.Fact})
@@ -222,6 +220,13 @@ func (x *Index) Deletion(object fact.Ref) (fact.Fact, bool) {
 	defer x.mu.Unlock()
 	f, known := x.deletions[object]
 	return f, known
+}
+
+// ArgoCDUser returns the user of Argo CD who has asked for a write of argocd-server, or "".
+func (x *Index) ArgoCDUser(w fact.ArgoCDWrite) string {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.argoCD.UserOf(w)
 }
 
 // Received reports whether an audit event has proven a write since gitmirror started.

@@ -43,7 +43,7 @@ func (s *Source) WithArgoCDUser(f *fact.Fact, id object.Identity, applier v1alph
 	if f.Admitted {
 		named.ArgoCDUser = s.Admission.ArgoCDUser(write)
 	} else {
-		named.ArgoCDUser = s.audited.UserOf(write)
+		named.ArgoCDUser = s.audited.ArgoCDUser(write)
 	}
 	return &named
 }

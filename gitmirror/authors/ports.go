@@ -62,7 +62,7 @@ type clusterSource struct {
 }
 
 func newSource(index *audit.Index, o Options) *Source {
-	return &Source{Audit: index, Wait: o.Wait, argoCDServer: o.argoCDServer, audited: &index.ArgoCD}
+	return &Source{Audit: index, Wait: o.Wait, argoCDServer: o.argoCDServer, audited: index}
 }
 
 // Listen opens the ports.

@@ -31,8 +31,8 @@ type Source struct {
 
 	shared *peer.Log // nil if the process shares no evidence
 
-	argoCDServer string           // the username of argocd-server, or ""
-	audited      *audit.ArgoCDLog // its requests in the audit events
+	argoCDServer string       // the username of argocd-server, or ""
+	audited      *audit.Index // has its requests
 }
 
 // Answer is what is known about the author of one request.

@@ -2,6 +2,7 @@ package fact
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,14 +101,31 @@ func TestWhoIsNamedForAWriteOfArgoCDServer(t *testing.T) {
 		{"a write that is heard twice counts once", "0 w; 1 w; 5 e alice", "alice"},
 		{"the clock of another replica may be behind", "-50 w; -45 e alice; 0 w; 5 e alice", "alice"},
 	} {
-		var near []ArgoCDRequest
-		for _, r := range requestsOf(write.At, row.requests) {
-			if write.IsNear(r) {
-				near = append(near, r)
-			}
+		var log ArgoCDLog
+		for _, r := range slices.Backward(requestsOf(write.At, row.requests)) { // the order of arrival does not count
+			log.Add(r)
 		}
-		if got := write.User(near); got != row.want {
+		if got := log.UserOf(write); got != row.want {
 			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
 		}
+	}
+}
+
+func TestAFullArgoCDLogNamesNoUserForTheTimeThatItHasDropped(t *testing.T) {
+	var log ArgoCDLog
+	write := ArgoCDWrite{Kind: "Service", Name: "web", At: time.Now()}
+	report := func(user string, after time.Duration) {
+		log.Add(ArgoCDRequest{Name: "web", At: write.At.Add(after), Report: &ArgoCDReport{User: user, Kind: "Service"}})
+	}
+	report("alice", 0)
+	for range maxArgoCDRequests - 1 {
+		log.Add(ArgoCDRequest{Name: "other", At: write.At})
+	}
+	if got := log.UserOf(write); got != "alice" {
+		t.Fatalf("before the log drops a request, the user is %q", got)
+	}
+	report("bob", time.Second)
+	if got := log.UserOf(write); got != "" {
+		t.Errorf("without alice's Event, the user is %q", got)
 	}
 }

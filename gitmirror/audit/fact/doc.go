@@ -5,7 +5,7 @@
 // object's name or the time of a request would be a guess, and an author needs proof.
 //
 // The user behind a write of argocd-server is the one exception. The server's own Event names that user, and has only the name of
-// the object. ArgoCDWrite.User decides when that is enough.
+// the object. ArgoCDLog decides when that is enough.
 //
 // It reads no other content of an object, because that comes from the watch. If the API server cut off the bodies of an
 // event, the author may be lost, but never the edit.

@@ -30,6 +30,8 @@ func (r *Receiver) ArgoCDUser(w fact.ArgoCDWrite) string {
 	if r == nil {
 		return ""
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	return r.requests.argoCD.UserOf(w)
 }
 
@@ -48,8 +50,9 @@ func (r *Receiver) noteArgoCD(call *admissionv1.AdmissionRequest, now time.Time)
 	}
 	object := fact.Ref{Group: call.Resource.Group, Resource: call.Resource.Resource, Name: call.Name}
 	if request := fact.ReadArgoCDRequest(from, now, object, created); request != nil {
-		r.requests.argoCD.Add(*request)
-		r.Witnesses.Tell(Note{Kind: argoCDNote, At: now, ArgoCD: request})
+		note := Note{Kind: argoCDNote, At: now, ArgoCD: request}
+		r.Learn(note)
+		r.Witnesses.Tell(note)
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/audit"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 )
@@ -83,7 +82,7 @@ type requestLog struct {
 	backlog Span // see Witnesses.Backlog
 
 	argoCDServer string // the username of argocd-server, or ""
-	argoCD       audit.ArgoCDLog
+	argoCD       fact.ArgoCDLog
 }
 
 func newRequestLog() *requestLog {

@@ -8,25 +8,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 )
 
-func TestAFullArgoCDLogNamesNoUserForTheTimeThatItHasDropped(t *testing.T) {
-	var log ArgoCDLog
-	write := fact.ArgoCDWrite{Kind: "Service", Name: "web", At: time.Now()}
-	report := func(user string, after time.Duration) {
-		log.Add(fact.ArgoCDRequest{Name: "web", At: write.At.Add(after), Report: &fact.ArgoCDReport{User: user, Kind: "Service"}})
-	}
-	report("alice", 0)
-	for range maxArgoCDRequests - 1 {
-		log.Add(fact.ArgoCDRequest{Name: "other", At: write.At})
-	}
-	if got := log.UserOf(write); got != "alice" {
-		t.Fatalf("before the log drops a request, the user is %q", got)
-	}
-	report("bob", time.Second)
-	if got := log.UserOf(write); got != "" {
-		t.Errorf("without alice's Event, the user is %q", got)
-	}
-}
-
 func TestADelayedChangeKeepsItsFactAndHoldsUpNoOtherObject(t *testing.T) {
 	for source, hear := range map[string]func(*book) (admitted *fact.Fact){
 		"an audit event before the change": func(b *book) *fact.Fact {
