@@ -36,6 +36,7 @@ func addAuthorFlags(o *authors.Options) {
 	flag.Func("admission-namespaces", "the only namespaces for which the webhook is called, with commas between (default: all that are mirrored)", list(&o.Admission.Bounds.Namespaces))
 	flag.Func("admission-resources", "the only such resources, as configmaps,deployments.apps (default: all that are mirrored)", list(&o.Admission.Bounds.Resources))
 	flag.BoolVar(&o.Admission.Bounds.WarnOfSecrets, "admission-warn-of-secrets", false, "also warn a person who edits a Secret that comes from Git; the API server then sends gitmirror the Secrets that people write")
+	flag.Func("argocd-server-account", "service account of argocd-server, as NAMESPACE/NAME; its Events then name the authors of edits that are made through Argo CD (default: none)", o.SetArgoCDServer)
 	flag.StringVar(&o.Secret, "witness-secret", "", "existing Secret in --namespace that keeps the webhook's certificate authority and the evidence of authors across restarts; required with --peers (default: none)")
 	flag.StringVar(&o.PeerAddress, "peer-bind-address", ":9446", "address for the other replicas, over mutual TLS; used only with --peers")
 	flag.Func("peers", "all replicas by their --identity, this one too, as NAME=HOST:PORT,NAME=HOST:PORT (default: there is one)", func(text string) (err error) {

@@ -66,6 +66,12 @@ argocd:
   namespace: ""
   # -- ServiceAccount of the application-controller. The default depends on `argocd.flavour`.
   serviceAccount: ""
+  # -- Make the user of Argo CD the author of an edit that is made through Argo CD. If false, the author is the
+  # ServiceAccount of argocd-server.
+  authors: true
+  # -- ServiceAccount of argocd-server, in `argocd.namespace`. Only its Events name a user. The default depends on
+  # `argocd.flavour`.
+  serverServiceAccount: ""
 
 holder:
   # -- Image of the holder, with its tag or digest. Default: the image above.

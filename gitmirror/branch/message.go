@@ -142,7 +142,10 @@ var emptyLines = regexp.MustCompile(`\n{3,}`)
 func trailers(w Write, plan writeback.Result) string {
 	var lines []string
 	if w.Author.User != "" {
-		lines = append(lines, trailer.User.With(ledger.Printable(w.Author.User)))
+		lines = append(lines, trailer.User.With(ledger.Printable(cmp.Or(w.Author.Via, w.Author.User))))
+	}
+	if w.Author.Via != "" {
+		lines = append(lines, trailer.Author.With(ledger.Printable(w.Author.User)))
 	}
 	for _, user := range w.Impersonators {
 		by := ledger.AuthorOf(user)

@@ -83,7 +83,8 @@ func (g proposalGit) Ahead(branch, head, tip string) ([]pullrequest.Commit, stri
 	for _, logged := range log {
 		c := pullrequest.Commit{Hash: logged.Hash, Personal: !own[logged.Hash], Write: trailer.Write.Of(logged.Message)}
 		if !c.Personal && c.Write != "" && len(logged.Parents) == 1 {
-			c.Author, c.At, c.Message = trailer.User.Of(logged.Message), logged.Author.When, logged.Message
+			c.Author, c.At, c.Message = trailer.AuthorOf(logged.Message), logged.Author.When, logged.Message
+			c.ViaArgoCD = trailer.Author.Of(logged.Message) != ""
 			c.Name, c.Email, c.Reason = logged.Author.Name, logged.Author.Email, savedText(logged.Message)
 			c.Parts, err = g.between(span{logged.Parents[0], logged.Hash}, proposedObjects(logged.Message))
 			if err != nil {

@@ -46,7 +46,7 @@ func (p *performer) committedEarlier(w Write) map[ledger.ID]v1alpha1.CommittedEd
 		}
 		if written, ok := byCommit[commit][w.Intents[i].Object]; ok {
 			logged, _ := p.repo.Log(commit) // writtenIn has read it
-			written.Commit, written.Author = commit, trailer.User.Of(logged.Message)
+			written.Commit, written.Author = commit, trailer.AuthorOf(logged.Message)
 			earlier[id] = written
 		}
 	}

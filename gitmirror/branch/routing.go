@@ -12,7 +12,7 @@ import (
 
 // fix returns what decides the pull request of a write.
 func (w Write) fix() pullrequest.Fix {
-	fix := pullrequest.Fix{Author: loggedUser(w.Author), At: w.Made}
+	fix := pullrequest.Fix{Author: loggedUser(w.Author), ViaArgoCD: w.Author.Via != "", At: w.Made}
 	for _, in := range w.Intents {
 		fix.Objects = append(fix.Objects, in.InGit().Object.Reference())
 	}

@@ -64,3 +64,13 @@ func TestAnApplierOfAnotherClusterNeedsNoServiceAccount(t *testing.T) {
 		}
 	}
 }
+
+func TestAUserOfArgoCDIsOnlyTheAuthorOfOneRequest(t *testing.T) {
+	by := &fact.Fact{Username: "system:serviceaccount:argocd:argocd-server", ArgoCDUser: "alice"}
+	for replayed, want := range map[bool]string{false: "alice", true: ""} {
+		c, _ := Consider(Seen{Old: parsed(t, web), New: parsed(t, web, pairs(scaled, byKubectl)...), Replayed: replayed})
+		if edit, _ := Decide(c, by); edit.ArgoCDUser != want || edit.Username != by.Username {
+			t.Errorf("replayed %t: the edit is by %q for %q", replayed, edit.Username, edit.ArgoCDUser)
+		}
+	}
+}

@@ -24,6 +24,9 @@ type Edit struct {
 	// Impersonator is the user who made the request as Username. It is empty without impersonation.
 	Impersonator string
 
+	// ArgoCDUser is the user of Argo CD for whom Username has made the request. It may be empty, and gives no rights.
+	ArgoCDUser string
+
 	// Subject is Username with the groups. It may be empty.
 	Subject fact.Subject
 
@@ -53,7 +56,11 @@ func Decide(c Candidate, f *fact.Fact) (Edit, Skip) {
 	case f == nil || c.mixed(f):
 		return Edit{Intent: c.intent}, ""
 	}
-	return Edit{Intent: c.intent, Username: f.Username, Subject: f.Subject, Impersonator: f.Impersonator, Made: f.At, Evidence: f.Evidence()}, ""
+	edit := Edit{Intent: c.intent, Username: f.Username, Subject: f.Subject, Impersonator: f.Impersonator, Made: f.At, Evidence: f.Evidence()}
+	if !c.replayed { // all users of Argo CD have one field manager, so a replayed change may be by several
+		edit.ArgoCDUser = f.ArgoCDUser
+	}
+	return edit, ""
 }
 
 // Deletion returns the edit that a deletion is. The document stays unless a user asked for the deletion: controllers and the garbage
@@ -70,7 +77,7 @@ func Deletion(in writeback.Intent, f *fact.Fact) (Edit, Skip) {
 	case ofControlPlane(f.Username), strings.HasPrefix(AccountOf(f.Username), "kube-system/"):
 		in.Kept = f.Username + " deleted it, and no user"
 	}
-	return Edit{Intent: in, Username: f.Username, Impersonator: f.Impersonator, Made: f.At, Evidence: f.Evidence()}, ""
+	return Edit{Intent: in, Username: f.Username, Impersonator: f.Impersonator, ArgoCDUser: f.ArgoCDUser, Made: f.At, Evidence: f.Evidence()}, ""
 }
 
 // byApplier reports whether only appliers made the change. A person who uses the field manager of an applier stays a person.

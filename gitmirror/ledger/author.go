@@ -9,7 +9,11 @@ import (
 type Author struct {
 	Name  string `json:"Name"`
 	Email string `json:"Email"`
-	User  string `json:"User,omitempty"` // as the API server knows them; "": this is no user
+	User  string `json:"User,omitempty"` // as the API server knows them, or argocd:NAME; "": this is no user
+
+	// Via is the Kubernetes user that has written for a user of Argo CD. It is empty for all other authors, so no Kubernetes user
+	// equals a user of Argo CD.
+	Via string `json:"Via,omitempty"`
 }
 
 // Unresolved is the author of an edit if no audit event names the user.
@@ -29,6 +33,16 @@ func AuthorOf(username string) Author {
 		return Author{Name: name, Email: username, User: username}
 	}
 	return Author{Name: name, Email: Escape(username) + "@users.holdfast.invalid", User: username}
+}
+
+// ArgoCDAuthor returns the author for a user of Argo CD. via is the Kubernetes user of the write. If the name is no address, the
+// e-mail address has another domain than that of a Kubernetes user with the same name.
+func ArgoCDAuthor(name, via string) Author {
+	author := Author{Name: Printable(name), Email: name, User: "argocd:" + name, Via: via}
+	if !isAddress(name) {
+		author.Email = Escape(name) + "@argocd.holdfast.invalid"
+	}
+	return author
 }
 
 // isAddress reports whether s is a bare mail address that Git can carry as it is.

@@ -40,3 +40,14 @@ func FuzzAuthorOfIsAlwaysSafeForGit(f *testing.F) {
 		}
 	})
 }
+
+func TestAUserOfArgoCDEqualsNoKubernetesUser(t *testing.T) {
+	for name, email := range map[string]string{
+		"alice@example.org": "alice@example.org", "alice": "alice@argocd.holdfast.invalid", "eve\n<a@b>": "eve=0A=3Ca=40b=3E@argocd.holdfast.invalid",
+	} {
+		got := ArgoCDAuthor(name, "server")
+		if got.Email != email || strings.ContainsAny(got.Name, "\n<>") || got == AuthorOf(name) || got == AuthorOf(got.User) {
+			t.Errorf("the author for %q is %+v", name, got)
+		}
+	}
+}

@@ -100,7 +100,7 @@ func (m *Mirror) newRunning(t Target, b *owned, marks bookmark.Set) *running {
 			f()
 		}
 	}()
-	r.carry(func() { r.queue.Run(r.ctx, r.attributed) })
+	r.carry(r.runQueue)
 	m.workers.Go(r.inspect)
 	return r
 }

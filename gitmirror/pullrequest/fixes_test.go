@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/pullrequest"
+	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
 func withGrace(w *world) { w.settings.GracePeriod = nil }
@@ -153,5 +154,21 @@ func TestARequestNamesWhoseEditIsSupersededAndWhetherItsBranchStillHasIt(t *test
 		if authors != "[alice] [bob]" || strings.Contains(body, "Revert that edit") != personal {
 			t.Errorf("with a person's commit: %v; the authors are %s, and the text is\n%s", personal, authors, body)
 		}
+	}
+}
+
+func TestAUserOfArgoCDSharesNoRequestWithAKubernetesUserOfThatName(t *testing.T) {
+	const name = "argocd:alice"
+	hers := pullrequest.Commit{Write: "w1", Author: name, ViaArgoCD: true, Parts: make([]writeback.Transition, 1)}
+	s := pullrequest.State{Next: "new", Open: []pullrequest.Request{
+		{PullRequest: v1alpha1.PullRequest{Branch: "hers"}, Edited: make([]pullrequest.Object, 1), Commits: []pullrequest.Commit{hers}},
+	}}
+	for viaArgoCD, want := range map[bool]string{true: "hers", false: "new"} {
+		if got := s.Route(v1alpha1.GroupingPerFix, pullrequest.Fix{Author: name, ViaArgoCD: viaArgoCD}).Branch; got != want {
+			t.Errorf("via Argo CD %t: the fix goes to %s", viaArgoCD, got)
+		}
+	}
+	if got := s.OfSave("w2", name); got != nil {
+		t.Errorf("the save of the Kubernetes user goes to %s", got.Branch)
 	}
 }

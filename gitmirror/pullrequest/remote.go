@@ -33,6 +33,8 @@ type Commit struct {
 	Email   string
 	Reason  string // the message without gitmirror's trailers, if a save has given it
 	Parts   []writeback.Transition
+
+	ViaArgoCD bool // Author is a user of Argo CD, and not the Kubernetes user of that name
 }
 
 // Git is the repository, as the applier of one GitTarget reads it.

@@ -16,6 +16,8 @@ type Fix struct {
 	Author  string // the username; "" if it is not known
 	At      time.Time
 	Objects []v1alpha1.ObjectReference // whose documents change
+
+	ViaArgoCD bool // Author is a user of Argo CD, and not the Kubernetes user of that name
 }
 
 // Route returns the request for a fix. The first matching rule wins:
@@ -49,7 +51,7 @@ func (r Request) takesOthers() bool { return len(r.Edited) > 0 && r.ClosedAt.IsZ
 
 func (f Fix) continues(commits []Commit) bool {
 	return slices.ContainsFunc(commits, func(c Commit) bool {
-		return len(c.Parts) > 0 && c.Author == f.Author && f.At.Sub(c.At) < fixLasts
+		return len(c.Parts) > 0 && c.Author == f.Author && c.ViaArgoCD == f.ViaArgoCD && f.At.Sub(c.At) < fixLasts
 	})
 }
 
@@ -63,7 +65,7 @@ func (s State) OfSave(write, author string) (found *Request) {
 	var newest time.Time
 	for i, r := range s.Open {
 		for _, c := range r.Commits {
-			if len(c.Parts) > 0 && c.Author == author && !c.At.Before(newest) {
+			if len(c.Parts) > 0 && c.Author == author && !c.ViaArgoCD && !c.At.Before(newest) {
 				found, newest = &s.Open[i], c.At
 			}
 		}

@@ -141,6 +141,9 @@ func (s *State) submit(edit ledger.Edit, decided capture.Edit, skip capture.Skip
 	}
 	edit.Target, edit.At = s.spec.Name, cmp.Or(decided.Made, s.now.UTC())
 	edit.Author, edit.Impersonator, edit.Evidence = ledger.AuthorOf(decided.Username), decided.Impersonator, decided.Evidence
+	if decided.ArgoCDUser != "" {
+		edit.Author = ledger.ArgoCDAuthor(decided.ArgoCDUser, decided.Username)
+	}
 	if decided.Resync {
 		edit.Author = s.spec.Committer
 	}

@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -154,11 +155,13 @@ func (c Choice) refusedLast(ref v1alpha1.ObjectReference) *ledger.Record {
 // withdrawal is Plan for edits that are not in Git.
 func (c Choice) withdrawal(edits []ledger.Record) (Undo, string, error) {
 	var intents []writeback.Intent
+	var authors []ledger.Author // a user of Argo CD may have the name of a Kubernetes user
 	var names []string
 	for _, r := range edits {
 		intents = append(intents, r.Intent)
-		if !slices.Contains(names, r.Author.Name) {
-			names = append(names, r.Author.Name)
+		if !slices.Contains(authors, r.Author) {
+			authors = append(authors, r.Author)
+			names = append(names, cmp.Or(r.Author.User, r.Author.Name))
 		}
 	}
 	undone, changed := Withdrawal(intents)

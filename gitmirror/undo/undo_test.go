@@ -103,3 +103,13 @@ func TestAnUndoTakesBack(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUndoDiscardsNoWaitingEditOfANamesakeInArgoCD(t *testing.T) {
+	c := choiceAfter("stuck stuck")
+	edits := c.Records[web.Reference()]
+	edits[0].Author, edits[1].Author = ledger.ArgoCDAuthor("alice", "server"), ledger.AuthorOf("alice")
+	_, refusal, err := c.Plan(v1alpha1.UndoRequest{Object: new(web.Reference())}, true)
+	if err != nil || !strings.Contains(refusal, "by argocd:alice and alice are not pushed yet") {
+		t.Errorf("the refusal is %q, %v", refusal, err)
+	}
+}

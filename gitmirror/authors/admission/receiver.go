@@ -102,6 +102,7 @@ func (r *Receiver) ServeHTTP(w http.ResponseWriter, call *http.Request) {
 // Hear records a request, and returns the warnings for its user.
 func (r *Receiver) Hear(call *admissionv1.AdmissionRequest) []string {
 	r.Calls.WithLabelValues(string(r.record(call, time.Now()))).Inc()
+	r.noteArgoCD(call, time.Now())
 	r.first.Do(func() { close(r.called) })
 	return r.warnings(call)
 }

@@ -18,7 +18,8 @@ type Key string
 const (
 	Write        Key = "Holdfast-Write: "     // the write that the commit was made for
 	Edits        Key = "Holdfast-Edits: "     // the ids of its edits, with spaces between
-	User         Key = "Kubernetes-User: "    // the author, as the API server knows them
+	User         Key = "Kubernetes-User: "    // the user of the write, as the API server knows them
+	Author       Key = "Holdfast-Author: "    // the user of Argo CD for whom that user has written, as argocd:NAME
 	Impersonator Key = "Impersonated-By: "    // a user who acted in the author's name
 	Saved        Key = "Holdfast-Saved: "     // "true" if a save has given the message of a commit in review
 	Evidence     Key = "Holdfast-Evidence: "  // what proves the user
@@ -34,6 +35,9 @@ func (t Key) With(value string) string { return string(t) + value }
 
 // Of returns the value of the trailer in a commit message, or "".
 func (t Key) Of(message string) string { return cmp.Or(t.All(message)...) }
+
+// AuthorOf returns the user who is the author of a commit, or "".
+func AuthorOf(message string) string { return cmp.Or(Author.Of(message), User.Of(message)) }
 
 // All is Of for a trailer that may be repeated.
 func (t Key) All(message string) (values []string) {

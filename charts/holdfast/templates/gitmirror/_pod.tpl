@@ -94,6 +94,9 @@ spec:
         - --admission-resources={{ join "," . }}
         {{- end }}
         {{- end }}
+        {{- with include "holdfast.argocd.serverAccount" . }}
+        - --argocd-server-account={{ . }}
+        {{- end }}
         - --log-level={{ $v.logLevel }}
         {{- range $v.extraArgs }}
         - {{ quote . }}
