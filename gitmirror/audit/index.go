@@ -38,6 +38,7 @@ type Index struct {
 	patchRoom  *fact.Budget // bytes
 	deletions  map[fact.Ref]fact.Fact
 	kept       []keptPatch // those two, oldest first
+	argoCD     fact.ArgoCDLog
 	unexpected bool
 	unread     []time.Time // when each batch began to arrive that is still being read
 	listeners  map[chan struct{}]struct{}
@@ -87,6 +88,9 @@ func (x *Index) Add(readings []fact.Reading, now time.Time) (repeated int) {
 		}
 		added = true
 		x.keepPatch(keptPatch{r, now})
+		if r.ArgoCD != nil {
+			x.argoCD.Add(*r.ArgoCD)
+		}
 		if r.Creates {
 			x.facts.Add(fact.CreationOf(r.Key.UID), entry{fact: r.Fact})
 		}
@@ -216,6 +220,13 @@ func (x *Index) Deletion(object fact.Ref) (fact.Fact, bool) {
 	defer x.mu.Unlock()
 	f, known := x.deletions[object]
 	return f, known
+}
+
+// ArgoCDUser returns the user of Argo CD who has asked for a write of argocd-server, or "".
+func (x *Index) ArgoCDUser(w fact.ArgoCDWrite) string {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.argoCD.UserOf(w)
 }
 
 // Received reports whether an audit event has proven a write since gitmirror started.

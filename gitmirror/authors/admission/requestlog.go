@@ -80,6 +80,9 @@ type requestLog struct {
 	doubtUntil map[string]time.Time
 
 	backlog Span // see Witnesses.Backlog
+
+	argoCDServer string // the username of argocd-server, or ""
+	argoCD       fact.ArgoCDLog
 }
 
 func newRequestLog() *requestLog {
