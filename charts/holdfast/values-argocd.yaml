@@ -3,6 +3,7 @@ flux:
   enabled: false
 argocd:
   enabled: true
+  authors: true # an edit in Argo CD's UI is committed under its user
 gate:
   fence: true # keeps a commit from bypassing a gate, once you have one
 gitmirror:

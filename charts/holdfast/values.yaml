@@ -67,8 +67,8 @@ argocd:
   # -- ServiceAccount of the application-controller. The default depends on `argocd.flavour`.
   serviceAccount: ""
   # -- Make the user of Argo CD the author of an edit that is made through Argo CD. If false, the author is the
-  # ServiceAccount of argocd-server.
-  authors: true
+  # ServiceAccount of argocd-server. The recommended values for Argo CD turn it on.
+  authors: false
   # -- ServiceAccount of argocd-server, in `argocd.namespace`. Only its Events name a user. The default depends on
   # `argocd.flavour`.
   serverServiceAccount: ""
