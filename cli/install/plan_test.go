@@ -45,7 +45,7 @@ func TestTheFirstPlanFitsTheCluster(t *testing.T) {
 		{"Flux's policies", has{fluxIn("a"), deployment("a", "source-controller"), policy("a", "Ingress")}, "", "networkPolicy.charts=true"},
 		{"never the first policy", has{fluxIn("a"), deployment("a", "source-controller"), policy("a", "Egress")}, "", "plan:|!networkPolicy"},
 		{"a closed namespace", has{fluxIn("a"), policy("holdfast-system", "Ingress")}, "", "networkPolicy.enabled=true"},
-		{"Argo CD", has{argoCD(), app}, "", `flux.enabled=false|restartMissing=true|Account="default"|chartHosts=["charts.example"]|restart statefulset/`},
+		{"Argo CD", has{argoCD(), app}, "", `flux.enabled=false|restartMissing=true|argocd.authors=true|Account="default"|chartHosts=["charts.example"]|restart statefulset/`},
 		{"OpenShift", has{openShift, argoCD()}, "", "runAsUser=false"},
 		{"both", has{fluxIn("a"), argoCD()}, "", `label namespace a|label namespace cd|[{"namespace":"a"|,{"namespace":"cd"`},
 		{"the user's values win", has{fluxIn("a"), argoCD()}, "argocd.enabled=false,gitmirror.replicas=1", "replicas=1|!Argo CD"},
