@@ -48,18 +48,29 @@ func Main() {
 func rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "holdfast",
-		Short:         "Command line of Holdfast",
+		Short:         "Commit live edits to Git, and keep Flux or Argo CD from undoing them",
 		Version:       program.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
 	root.SetVersionTemplate(program.VersionLine("holdfast") + "\n")
 	c := newCluster(root)
-	root.AddCommand(installCommand(c), uninstallCommand(c))
-	root.AddCommand(saveCommand(c), planCommand(c), approveCommand(c), releaseCommand(c), checkCommand(), gitopsCommand(c), injectCommand())
-	root.AddCommand(statusCommand(c), uiCommand(c), whyCommand(c), applyCommand(c), suspendCommand(c), resumeCommand(c))
-	root.AddCommand(undoCommand(c), adoptCommand(c), doctorCommand(c), versionCommand())
+	addGroup(root, "Setup", checkCommand(), installCommand(c), adoptCommand(c), doctorCommand(c), uninstallCommand(c))
+	addGroup(root, "Everyday", statusCommand(c), whyCommand(c), uiCommand(c), saveCommand(c), undoCommand(c))
+	addGroup(root, "Incident", applyCommand(c), suspendCommand(c), resumeCommand(c), releaseCommand(c))
+	addGroup(root, "Gate", planCommand(c), approveCommand(c))
+	root.AddCommand(gitopsCommand(c), injectCommand(), versionCommand())
 	return root
+}
+
+// addGroup adds commands that the help lists under one heading, such as "Setup Commands:". The generator of the reference
+// finds the commands by the last word of that heading.
+func addGroup(root *cobra.Command, task string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: task, Title: task + " Commands:"})
+	for _, command := range commands {
+		command.GroupID = task
+		root.AddCommand(command)
+	}
 }
 
 // runAs runs the command with args, which do not include the program's name, and returns the exit code.
