@@ -123,11 +123,14 @@ func typeOf(s schema) string {
 
 // rules returns the messages with which the API server refuses a value.
 func rules(s schema) string {
-	var text string
+	var quoted []string
 	for _, rule := range s.XValidations {
 		if rule.Message != "" {
-			text += " Rule: " + prose(rule.Message) + "."
+			quoted = append(quoted, `"`+prose(rule.Message)+`"`)
 		}
 	}
-	return text
+	if len(quoted) == 0 {
+		return ""
+	}
+	return " The API server rejects a mistake with the message " + strings.Join(quoted, ", or ") + "."
 }

@@ -35,7 +35,7 @@ properties:
 | 'first.b' | integer |  |
 | 'first.c' | time |  |
 | 'history[]' | list of object | More. It has the fields of 'first'. |
-| 'mode' | 'Keep' or 'Mirror', required, default 'Keep' | a\|b, or \*. Rule: it cannot change. |
+| 'mode' | 'Keep' or 'Mirror', required, default 'Keep' | a\|b, or \*. The API server rejects a mistake with the message "it cannot change". |
 `
 	if diff := cmp.Diff(strings.ReplaceAll(want, "'", "`"), got.rows.String()); diff != "" {
 		t.Error(diff)
