@@ -18,6 +18,24 @@ type stage struct {
 	Took string // time since the last stage that has a time
 }
 
+// stageMeanings explains each stage by its name.
+var stageMeanings = map[string]string{
+	"recorded":       "The holder has noted in the trigger's status that it begins this apply.",
+	"noticed":        "The holder has found an apply that it did not start.",
+	"resumed":        "The Kustomization is resumed, so that Flux applies the commit.",
+	"sync asked for": "Argo CD was asked to sync the commit.",
+	"pruned":         "Flux has deleted or left the objects, as the deleted Kustomization says.",
+	"started":        "Flux has begun to apply.",
+	"suspended":      "The Kustomization is suspended again. That does not stop this apply.",
+	"handled":        "Flux has finished, and has seen that the Kustomization is suspended.",
+	"verdict":        "The holder reports whether the apply has succeeded.",
+	"succeeded":      "The apply has succeeded.",
+	"failed":         "The apply has failed.",
+}
+
+// Meaning returns the tooltip of the stage.
+func (s stage) Meaning() string { return stageMeanings[s.Name] }
+
 // stages returns how far op is, an operation on an applier of that kind. The trigger's status has three times: of the record, the resume and the end. Whether a run
 // started follows from what the holder did next: it suspends the applier once it has seen a run start.
 func stages(op v1alpha1.Operation, kind string) []stage {

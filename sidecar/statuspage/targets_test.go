@@ -132,7 +132,7 @@ func TestTheApplyOfAnUndoIsNotCalledARefusal(t *testing.T) {
 	if err := writePage(&page, s, filterOf(nil)); err != nil {
 		t.Fatal(err)
 	}
-	if text := page.String(); strings.Contains(text, "Refusal") || !strings.Contains(text, "to take back a live edit") {
+	if text := page.String(); strings.Contains(text, "Refusal") || !strings.Contains(text, "to undo a live edit") {
 		t.Error(text)
 	}
 }

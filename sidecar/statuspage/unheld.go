@@ -37,7 +37,7 @@ func withoutTrigger(candidates []Candidate, triggers []v1alpha1.Trigger, targets
 	}
 	for _, c := range candidates {
 		if name := (Name{c.Kind, c.Namespace, c.Name}); !named[name] {
-			all = append(all, Unheld{name, cmp.Or(status.Redact(c.Obstacle), "no trigger names it; holdfast status -A says what it needs")})
+			all = append(all, Unheld{name, cmp.Or(status.Redact(c.Obstacle), "it has no trigger; holdfast status -A says what it needs")})
 		}
 	}
 	slices.SortFunc(all, func(a, b Unheld) int { return cmp.Compare(a.Applier.String(), b.Applier.String()) })

@@ -92,16 +92,16 @@ func state(a Applier) string {
 		return "Not held: " + a.Held.Message
 	}
 	if a.HolderAvailable != nil && a.HolderAvailable.Status == metav1.ConditionFalse {
-		return "No holder acts for this trigger. The last report was: " + cmp.Or(a.Held.Message, "none")
+		return "No holder is running to start the applies of this app. The last report was: " + cmp.Or(a.Held.Message, "none")
 	}
-	return "The holder has not reported yet whether the applier is held"
+	return "The holder has not reported yet whether this app is held"
 }
 
 // applying describes an operation that is under way. authors have edits that are not applied yet.
 func applying(op v1alpha1.Operation, authors []string) string {
 	switch {
 	case op.Origin == v1alpha1.OriginDeletion:
-		return upper(cmp.Or(op.Message, "the applier is being deleted"))
+		return upper(cmp.Or(op.Message, "the Kustomization is being deleted"))
 	case op.Reason == v1alpha1.ApplyPublish && len(authors) > 0:
 		return "Applying commit " + short(op.Commit) + ", after edits by " + strings.Join(authors, ", ")
 	}
@@ -114,7 +114,7 @@ func because(op v1alpha1.Operation) string {
 	case v1alpha1.OriginExternal:
 		return "which " + cmp.Or(op.By, "another client") + " started outside Holdfast"
 	case v1alpha1.OriginDeletion:
-		return "because the applier is being deleted"
+		return "because the Kustomization is being deleted"
 	case v1alpha1.OriginManual:
 		return "because a user asked for it"
 	case v1alpha1.OriginDeadline:
@@ -131,7 +131,7 @@ func purpose(reason v1alpha1.ApplyReason) string {
 	case v1alpha1.ApplyRepair:
 		return "to bring back an edit that an apply had overwritten"
 	case v1alpha1.ApplyRefusal:
-		return "to take back a live edit"
+		return "to undo a live edit"
 	case v1alpha1.ApplyForeignCommit:
 		return "after a push"
 	case v1alpha1.ApplyPublish:
@@ -139,9 +139,9 @@ func purpose(reason v1alpha1.ApplyReason) string {
 	case v1alpha1.ApplyCatchUp:
 		return "to catch up with the branch"
 	case v1alpha1.ApplySpecChanged:
-		return "after a change of the spec or of an input"
+		return "after a change of its spec, or of a ConfigMap, Secret or chart that it uses"
 	case v1alpha1.ApplyDependency:
-		return "because another Kustomization depends on it, or its last run left it not Ready"
+		return "because another Kustomization depends on it, or its last apply left it not Ready"
 	case v1alpha1.ApplyDrift:
 		return "to correct drift"
 	}

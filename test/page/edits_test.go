@@ -123,7 +123,7 @@ func TestWatchedEditsAreShownWithoutATrigger(t *testing.T) {
 		"1 Need attention 0 Under way 0 Held 2 Not held",
 		"Watched bob@example.org edited apps/Deployment team-web/blog (spec.replicas)",
 		"Would be written to apps/blog.yaml:7",
-		"Undone by the applier alice@example.org",
+		"Undone by an apply alice@example.org",
 		"the value comes from a variable",
 		"GitTarget team-web/blog only watches",
 		"SourceMismatch: another folder",

@@ -158,7 +158,7 @@ func TestFiltersAreInTheAddress(t *testing.T) {
 	b.await("the same after a load", `shown.textContent === "1 of 15 shown" && q.value === "checkout" && document.querySelector('[aria-current]').dataset.show === "held"`)
 	b.live()
 	h.change("team-shop", "checkout", func(f *v1alpha1.FluxTrigger) { set(f, "Held", "False", "Releasing", "it is being handed back") })
-	b.await("that what fits no longer goes", `shown.textContent === "0 of 15 shown" && none.textContent === "No applier fits."`)
+	b.await("that what fits no longer goes", `shown.textContent === "0 of 15 shown" && none.textContent === "No app matches."`)
 }
 
 func TestWithoutJavaScriptThePageIsWhole(t *testing.T) {

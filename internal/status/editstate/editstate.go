@@ -35,17 +35,17 @@ var All = []Words{
 	{v1alpha1.EditInReview, Underway, "In review", "only a review branch has the edit",
 		"have the request merged; the edit stays live until it is merged or closed"},
 	{v1alpha1.EditCommitted, Underway, "Not applied yet", "the branch has the edit", ""},
-	{v1alpha1.EditNotDeployed, Underway, "Live and in Git", "the edit needs no run, and is deployed when the applier would run alone", ""},
+	{v1alpha1.EditNotDeployed, Underway, "Live and in Git", "the edit is live and in Git, so it needs no apply of its own", ""},
 	{v1alpha1.EditUpgrading, Underway, "Upgrading", "helm-controller has the values, and has not deployed them yet", ""},
-	{v1alpha1.EditApplied, Finished, "Applied", "the applier has applied a commit with the edit", ""},
+	{v1alpha1.EditApplied, Finished, "Applied", "Flux or Argo CD has applied a commit with the edit", ""},
 
 	{v1alpha1.EditRefused, Troubled, "Refused", "the edit is live, and cannot be written to Git", "make the change in Git"},
 	{v1alpha1.EditOvertaken, Underway, "Overtaken", "the apply of an older commit has undone the edit; the next apply brings it back", ""},
-	{v1alpha1.EditOverridden, Troubled, "Overridden", "the branch has the edit, and the applier sets another value",
+	{v1alpha1.EditOverridden, Troubled, "Overridden", "the branch has the edit, and the Kustomization or Application sets another value",
 		"change the images, patches or parameters of the Kustomization or Application"},
 	{v1alpha1.EditUpgradeFailed, Troubled, "Upgrade failed", "the upgrade with the values of the edit has failed",
-		"the HelmRelease says why; correct the values in Git, or take their last edit back"},
-	{v1alpha1.EditUndone, TakenBack, "Undone", "holdfast undo has taken the edit back", ""},
+		"the HelmRelease says why; correct the values in Git, or undo their last edit"},
+	{v1alpha1.EditUndone, TakenBack, "Undone", "holdfast undo has restored the values from before the edit", ""},
 	{v1alpha1.EditReverted, TakenBack, "Reverted", "a push has restored the values from before the edit", ""},
 	{v1alpha1.EditNotMerged, TakenBack, "Not merged", "the pull request was closed, or merged without the edit",
 		"the next apply or Helm upgrade undoes the edit; without onTakeBack: Remove, delete a created object yourself; to propose the edit again, make it again"},
@@ -56,7 +56,7 @@ var All = []Words{
 
 	{v1alpha1.EditWatched, Finished, "Watched", "the GitTarget only watches, so Git does not get the edit",
 		"to keep the edit, make it in Git; holdfast adopt turns mirroring on"},
-	{v1alpha1.EditWatchedUndone, Finished, "Undone by the applier", "the applier has undone a watched edit, or a part of it", ""},
+	{v1alpha1.EditWatchedUndone, Finished, "Undone by an apply", "Flux or Argo CD has undone a watched edit, or a part of it", ""},
 	{v1alpha1.EditWatchedReplaced, Finished, "Replaced", "a later write has replaced a watched edit", ""},
 }
 
