@@ -49,12 +49,12 @@ func (r ApplyReason) Explained() string {
 	meaning := map[ApplyReason]string{
 		ApplyManual:        "a user asked for it",
 		ApplyRepair:        "it brings back an edit that an apply or a restore has undone",
-		ApplyRefusal:       "it takes back an edit that was refused, or that a user has undone or dropped",
-		ApplyForeignCommit: "a new commit was pushed by others",
+		ApplyRefusal:       "it resets an edit that was refused, or that a user has undone or dropped",
+		ApplyForeignCommit: "a new commit was pushed to the branch",
 		ApplyPublish:       "gitmirror pushed live edits",
-		ApplyCatchUp:       "the first apply since the trigger holds",
-		ApplySpecChanged:   "the spec or an input of the applier changed",
-		ApplyDependency:    "another Kustomization depends on it, or its last run left it not Ready",
+		ApplyCatchUp:       "the first apply since the hold began",
+		ApplySpecChanged:   "the app's spec, or something that it refers to, has changed",
+		ApplyDependency:    "another Kustomization depends on it, or its last apply left it not Ready",
 		ApplyDrift:         "it corrects what differs from Git",
 	}
 	return string(r) + ": " + meaning[r]

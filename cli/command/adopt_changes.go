@@ -19,7 +19,7 @@ func askAboutChanges(ctx context.Context, in io.Reader, out io.Writer) v1alpha1.
 	switch {
 	case agrees(ctx, in, out, "Commit the changed fields, and the removed ones, to Git?"):
 		return v1alpha1.ExistingChangesCommit
-	case ctx.Err() == nil && agrees(ctx, in, out, "Discard them now, with a run of the applier?"):
+	case ctx.Err() == nil && agrees(ctx, in, out, "Discard them now, by applying what Git says?"):
 		return v1alpha1.ExistingChangesDiscard
 	}
 	return ""
@@ -37,7 +37,7 @@ func printChangesOfHeld(out io.Writer, all []*adopt.Adoption) {
 func describeChanged(c adopt.Changed) string {
 	switch {
 	case c.Unmirrored:
-		return c.Object + " (not mirrored; it stays until the applier would reset it alone)"
+		return c.Object + " (not mirrored; the change stays until Flux or Argo CD would reset it anyway)"
 	case len(c.Fields) == 0:
 		return c.Object
 	}
@@ -49,8 +49,8 @@ func describeChoice(choice v1alpha1.ExistingChanges) string {
 	case v1alpha1.ExistingChangesCommit:
 		return "are committed, with the removals of fields; holdfast status shows if one is refused"
 	case v1alpha1.ExistingChangesDiscard:
-		return "are discarded, by a run of the applier; a Helm upgrade also runs hooks and resets the release's Secrets"
+		return "are discarded, by an apply of what Git says; a Helm upgrade also runs hooks and resets the release's Secrets"
 	default:
-		return "stay until the applier runs; --existing-changes=commit or =discard decides, also later"
+		return "stay until the next apply; --existing-changes=commit or =discard decides, also later"
 	}
 }

@@ -26,7 +26,7 @@ func printDrafts(out io.Writer, drafts []*adopt.Draft) {
 		}
 		for _, r := range p.Spec.Repositories {
 			repository, _ := repourl.Key(r.URL)
-			line(verb, "each selected applier of "+p.Namespace+" that reads "+repository+", also later ones")
+			line(verb, "each selected app of "+p.Namespace+" that reads "+repository+", also later ones")
 			for _, project := range r.Projects {
 				line("project", project.Name+", only in and below "+strings.Join(project.Folders, ", "))
 			}

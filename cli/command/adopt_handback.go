@@ -33,7 +33,7 @@ func (f *adoptFlags) endHandBacks(cmd *cobra.Command, c client.Client, appliers 
 	if err != nil || len(records) == 0 {
 		return err
 	}
-	question := fmt.Sprintf("holdfast release has handed back %d of the appliers. Let them be held again?", len(records))
+	question := fmt.Sprintf("holdfast release has handed back %d of the apps. Let them be held again?", len(records))
 	if err := confirmChange(cmd, f.yes || f.Named, question); err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (f *adoptFlags) endHandBacks(cmd *cobra.Command, c client.Client, appliers 
 			return access.Advise("delete", "configmaps", record.Namespace, err)
 		}
 	}
-	printLine(cmd.ErrOrStderr(), fmt.Sprintf("The hand-back by holdfast release has ended for %d of the appliers.", len(records)))
+	printLine(cmd.ErrOrStderr(), fmt.Sprintf("The hand-back by holdfast release has ended for %d of the apps.", len(records)))
 	// The plan that follows names each trigger that does not hold in time.
 	_ = wait.PollUntilContextTimeout(ctx, access.PollEvery, holdsAgainWithin, true, func(ctx context.Context) (bool, error) {
 		return !slices.ContainsFunc(records, func(record corev1.ConfigMap) bool { return awaitsHold(ctx, c, record) }), nil

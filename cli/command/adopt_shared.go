@@ -39,7 +39,7 @@ func describeSharers(a *adopt.Adoption) (lines []string) {
 		}
 	}
 	if len(namesakes) > 0 {
-		lines = append(lines, "an edit can also be applied in another cluster; an applier of this name is in "+strings.Join(namesakes, " and in "))
+		lines = append(lines, "an edit can also be applied in another cluster; an app of this name is in "+strings.Join(namesakes, " and in "))
 	}
 	return lines
 }

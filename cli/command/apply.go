@@ -28,7 +28,7 @@ func applyCommand(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "apply [NAMESPACE/]TRIGGER...",
 		Short: "Apply the newest commit now, and wait for the result",
-		Long: `Asks the holder to apply the tip of the branch without a quiet period. Edits that gitmirror has collected are pushed first.
+		Long: `Makes Flux or Argo CD apply the newest commit of the branch, without waiting for the quiet period. Waiting edits are pushed first.
 If the apply would undo an edit that is in review, it fails and names the pull request.
 Several triggers are applied one after the other. You need the verbs get and patch on each.
 
@@ -67,7 +67,7 @@ func cannotApply(t v1alpha1.Trigger) error {
 	case reportedPause(t) != "":
 		return errors.New(reportedPause(t))
 	case missing != nil && presence.Absence(t.Reported()) == nil: // only gitmirror can say that the holder is back
-		return errors.New("no holder acts for it: " + missing.Message)
+		return errors.New("no holder is running for it: " + missing.Message)
 	case held != nil && held.Status == metav1.ConditionFalse && v1alpha1.Reason(held.Reason) != v1alpha1.ReasonSuspending:
 		return fmt.Errorf("it does not hold %s: %s", t.Applier(), held.Message)
 	}

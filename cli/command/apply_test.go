@@ -32,7 +32,7 @@ func TestApplyEndsWithTheAnswerToItsOwnRequest(t *testing.T) {
 		{"which it does not if there is nothing to approve", answer("now", "RequestFailed") + ", gate: {plan: {verdict: Blocked}}",
 			"error: RequestFailed: said; see holdfast plan shop/web"},
 		{"an older answer does not count", answer("before", "Succeeded"), "error: context canceled; the request stays"},
-		{"the holder is gone", `conditions: [{type: HolderAvailable, status: "False", message: no Lease}]`, "error: no holder acts for it: no Lease"},
+		{"the holder is gone", `conditions: [{type: HolderAvailable, status: "False", message: no Lease}]`, "error: no holder is running for it: no Lease"},
 		{"or back, unknown to an absent gitmirror", `conditions: [{type: HolderAvailable, status: "False"}, {type: Ready, reason: GitmirrorAbsent}]`, "error: context canceled"},
 		{"the applier is not held", `conditions: [{type: Held, status: "False", reason: NotConfigured}]`, "error: it does not hold Application argocd/web"},
 	} {

@@ -112,7 +112,7 @@ func triggerRow(kind, applier string, t columns) overviewRow {
 	switch own := readyOf(t); {
 	case row.Held == "" || cell[string](t, "Holder") == string(metav1.ConditionFalse): // the other conditions are out of date
 		row.Held, row.HeldReason = metav1.ConditionUnknown, v1alpha1.ReasonHolderMissing
-		row.Problems = []overviewProblem{{Reason: v1alpha1.ReasonHolderMissing, Message: "no holder acts for this trigger; run holdfast doctor"}}
+		row.Problems = []overviewProblem{{Reason: v1alpha1.ReasonHolderMissing, Message: "no holder is running beside Flux or Argo CD to start its applies; run holdfast doctor"}}
 		if own.Reason == v1alpha1.ReasonGitmirrorAbsent { // each reports the other, and either may be back
 			row.Problems = append(row.Problems, own)
 		}

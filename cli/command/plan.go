@@ -22,7 +22,7 @@ func planCommand(c *cluster) *cobra.Command {
 	var output format
 	cmd := &cobra.Command{
 		Use:               "plan [NAMESPACE/]TRIGGER",
-		Short:             "Print what the gate of a trigger has planned last, and what it blocks",
+		Short:             "Show what a commit would change, and what the gate blocks",
 		Example:           "  holdfast plan team-a/web",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: c.completeNames(fluxTriggerKind, argoCDTriggerKind, gitOpsSourceKind),
@@ -41,7 +41,7 @@ func approveCommand(c *cluster) *cobra.Command {
 	var digest string
 	cmd := &cobra.Command{
 		Use:   "approve [NAMESPACE/]TRIGGER",
-		Short: "Approve the blocked actions of a trigger's plan",
+		Short: "Approve the changes that the gate has blocked",
 		Long: `Prints the plan, and approves its blocked actions in your name. A later commit keeps the approval if it blocks and deletes the same.
 You need the verbs approve and patch on the trigger. For a GitOpsSource without a trigger, name the source.`,
 		Example:           "  holdfast approve team-a/web",

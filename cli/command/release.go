@@ -34,7 +34,7 @@ func releaseCommand(c *cluster) *cobra.Command {
 	var f releaseFlags
 	cmd := &cobra.Command{
 		Use:   "release ([NAMESPACE/]TRIGGER... | --all)",
-		Short: "Hand appliers back to Flux or Argo CD, with or without Holdfast running",
+		Short: "Let Flux or Argo CD apply on its own again, even if Holdfast is down",
 		Long: `Deletes triggers and hands their Kustomizations and Applications back: each applies on its own again. An Application gets its
 automated sync back as it was.
 A running holder does this. Without a holder, the command does it with your own rights. You can run it again at any time.
@@ -65,7 +65,7 @@ Exit codes: 0 all are handed back, 1 at least one is not, 2 wrong arguments.`,
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 2*time.Minute, "how long a running holder may take for one Kustomization, before this command does it")
 	cmd.Flags().DurationVar(&f.within, "within", 0, "how long the whole command may take; it then names what is not handed back (default: no limit)")
 	cmd.Flags().BoolVar(&f.deletePolicies, "delete-policies", false, "with --all and --yes: for an uninstall, first delete all HoldPolicies, and leave no ConfigMap that makes the hand-back last")
-	cmd.Flags().StringVar(&f.other, "applier-context", "", "context of another cluster with held appliers; needed only if no holder runs for it")
+	cmd.Flags().StringVar(&f.other, "applier-context", "", "context of another cluster with held apps; needed only if no holder runs for it")
 	return cmd
 }
 
@@ -174,7 +174,7 @@ func confirmed(ctx context.Context, in io.Reader, out io.Writer, n int) error {
 	if !isTerminal(in) {
 		return fmt.Errorf("nothing was handed back: %d would be, and there is no terminal to ask for confirmation; use --yes, or --dry-run to see them", n)
 	}
-	if !agrees(ctx, in, out, fmt.Sprintf("Hand back all held appliers (%d)? Each then applies on its own again; --dry-run lists them.", n)) {
+	if !agrees(ctx, in, out, fmt.Sprintf("Hand back all held apps (%d)? Flux or Argo CD then applies them on its own again; --dry-run lists them.", n)) {
 		return errors.New("nothing was handed back")
 	}
 	return nil

@@ -112,7 +112,7 @@ func warnUnwatched(ctx context.Context, c client.Reader, out io.Writer) {
 	found := access.Gitmirrors(ctx, c)
 	runs := slices.ContainsFunc(found, func(w remedy.Workload) bool { return w.Ready > 0 })
 	if len(found) > 0 && !runs {
-		printLine(out, "warning: gitmirror does not run. Edits that were made since it stopped are not in Git, and an applier that is handed back undoes them")
+		printLine(out, "warning: gitmirror does not run. Edits that were made since it stopped are not in Git, and an app that is handed back undoes them")
 	}
 }
 

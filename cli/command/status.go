@@ -30,7 +30,7 @@ func statusCommand(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [[NAMESPACE/]TRIGGER]",
 		Short: "List what is held, what is applied, and which edits and plans wait",
-		Long: `Prints a row for each trigger, and for each GitTarget without one: whether the applier is held, the applied commit, the edits
+		Long: `Prints a row for each trigger, and for each GitTarget without one: whether its app is held, the applied commit, the edits
 that wait or are refused, the verdict of the gate, and what is wrong. The messages of the problems follow the table.
 Each Kustomization and Application without a trigger gets a row too, with the reason why it is not held.
 A warning names live edits of kinds that holdfast adopt has left out. For a GitTarget that only watches, it lists the edits and
@@ -80,7 +80,7 @@ Exit codes: 0 the table is printed, whatever it says; 1 it could not be read; 2 
 			if only.Name == "" {
 				unheld, err := unheldRows(cmd.Context(), reach, only.Namespace)
 				if err != nil {
-					printLine(cmd.ErrOrStderr(), "warning: appliers that are not held may be missing: "+err.Error())
+					printLine(cmd.ErrOrStderr(), "warning: apps that are not held may be missing: "+err.Error())
 				}
 				rows = append(rows, unheld...)
 			}

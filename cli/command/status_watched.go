@@ -55,7 +55,7 @@ func printWatchedEdits(out io.Writer, edits []v1alpha1.WatchedEdit) {
 		switch {
 		case e.EndedAt == nil:
 		case e.State == v1alpha1.EditWatchedUndone:
-			printLine(out, "      the applier has undone it at "+utc(*e.EndedAt))
+			printLine(out, "      Flux or Argo CD has undone it at "+utc(*e.EndedAt))
 		default:
 			printLine(out, "      a later write has replaced it at "+utc(*e.EndedAt))
 		}

@@ -32,12 +32,12 @@ func suspendCommand(c *cluster) *cobra.Command {
 	f := &suspendFlags{}
 	cmd := switchCommand(c, f.suspend, &cobra.Command{
 		Use:   "suspend ([NAMESPACE/]TRIGGER... | --all)",
-		Short: "Stop all applies of a trigger; edits still become commits",
-		Long: `Sets spec.suspend of triggers, with your name and reason. Their appliers stay held, and nothing is applied until holdfast resume,
-or until the time of --for is over. An operation that is under way goes on to its end. --for does not limit an earlier pause that has no end.`,
+		Short: "Pause all applies of an app; edits still become commits",
+		Long: `Sets spec.suspend of triggers, with your name and reason. Their apps stay held, and nothing is applied until holdfast resume,
+or until the time of --for is over. An apply that is under way goes on to its end. --for does not limit an earlier pause that has no end.`,
 		Example: "  holdfast suspend team-a/web --reason 'the database is migrated' --for 2h\n  holdfast suspend --all -A",
 	})
-	cmd.Flags().StringVar(&f.reason, "reason", "", "why pushes must wait; holdfast status and the applier show it")
+	cmd.Flags().StringVar(&f.reason, "reason", "", "why pushes must wait; holdfast status and the Kustomization or Application show it")
 	cmd.Flags().DurationVar(&f.duration, "for", 0, "end the pause after this time, such as 30m or 2h")
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		switch {
@@ -54,7 +54,7 @@ or until the time of --for is over. An operation that is under way goes on to it
 func resumeCommand(c *cluster) *cobra.Command {
 	return switchCommand(c, resumeTrigger, &cobra.Command{
 		Use:   "resume ([NAMESPACE/]TRIGGER... | --all)",
-		Short: "Let a suspended trigger apply again",
+		Short: "End a pause, so that pushes are applied again",
 		Long: `Removes spec.suspend of triggers, and ends a pause by flux suspend. Commits that have waited are applied as usual; holdfast apply
 does not wait for the quiet period.`,
 		Example: "  holdfast resume team-a/web",

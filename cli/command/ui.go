@@ -18,7 +18,7 @@ func uiCommand(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ui",
 		Short: "Serve the status page on this computer",
-		Long: `Forwards a port of 127.0.0.1 to the status page of the acting holder, prints the address, and runs until Ctrl-C.
+		Long: `Forwards a port of 127.0.0.1 to the status page of the leading holder, prints the address, and runs until Ctrl-C.
 If the pod is replaced or another holder takes over, the page continues at the same address.
 
 You need the rights to list pods and to create pods/portforward in the namespace of Flux or Argo CD.

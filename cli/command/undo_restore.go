@@ -76,7 +76,7 @@ func undoInGit(r *v1alpha1.CommitRequest) string {
 	if merge := awaitedMerge(r); merge != "" {
 		return fmt.Sprintf("Commit %.10s proposes the undo: %s.", r.Status.Commit, merge)
 	}
-	return fmt.Sprintf("Commit %.10s has the undo.", r.Status.Commit)
+	return fmt.Sprintf("Commit %.10s undoes the edit in Git.", r.Status.Commit)
 }
 
 // holderTakesBack reports whether the holder of a GitTarget's trigger hands fields over and forces upgrades. It reports false if the

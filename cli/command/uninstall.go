@@ -19,7 +19,7 @@ func uninstallCommand(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "uninstall",
 		Short: "Hand everything back, and remove Holdfast from the cluster",
-		Long: `Prints a plan, and asks. It then hands all appliers back, uninstalls the Helm release, and restarts the controllers without their holders.
+		Long: `Prints a plan, and asks. It then hands all apps back, uninstalls the Helm release, and restarts the controllers without their holders.
 It deletes Holdfast's kinds with all their objects, the credentials and roles of holdfast adopt, and gitmirror's volumes.
 It deletes the namespace if holdfast install has created it, and it has only Holdfast's objects. You can run it again at any time.
 
@@ -38,7 +38,7 @@ Exit codes: 0 Holdfast is removed, 1 it is not, 2 wrong arguments.`,
 		},
 	}
 	f.addTo(cmd)
-	cmd.Flags().BoolVar(&f.force, "force", false, "go on although edits can be lost, a blocked commit is applied, or an applier fails")
+	cmd.Flags().BoolVar(&f.force, "force", false, "go on although edits can be lost, a blocked commit is applied, or an app cannot be handed back")
 	return cmd
 }
 

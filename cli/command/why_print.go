@@ -126,9 +126,12 @@ func progressOf(c why.Change, f why.Finding) string {
 	case e.Operation == nil || e.Operation.FinishedAt == nil:
 		return fmt.Sprintf("with %.10s", e.AppliedWith)
 	}
-	reason := cmp.Or(e.Operation.Reason, "no request")
-	if reason == v1alpha1.ApplyRefusal { // also the reason of an undo, where nothing was refused
-		reason = "take-back"
+	reason := e.Operation.Reason.Explained()
+	switch e.Operation.Reason {
+	case "":
+		reason = "started outside Holdfast"
+	case v1alpha1.ApplyRefusal: // also the reason of an undo, where nothing was refused
+		reason = "to undo an edit"
 	}
 	return fmt.Sprintf("%s, with %.10s (%s)", utc(*e.Operation.FinishedAt), e.AppliedWith, reason)
 }

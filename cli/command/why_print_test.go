@@ -25,7 +25,7 @@ func TestTheHistorySaysHowFarAChangeHasGot(t *testing.T) {
 		"committed: [{review: {state: Merged}}]":        "Not applied yet",
 		"committed: [{appliedWith: c1}]":                "with c1",
 		"committed: [{appliedWith: c1, state: Undone}]": "Undone",
-		"committed: [{appliedWith: c2, undoes: c1}]":    "with c2 (take-back)\n      undid the edit in commit c1",
+		"committed: [{appliedWith: c2, undoes: c1}]":    "with c2 (to undo an edit)\n      undid the edit in commit c1",
 		"committed: [{state: OfALaterRelease}]":         "OfALaterRelease",
 	} {
 		target := &v1alpha1.GitTarget{}

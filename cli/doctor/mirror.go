@@ -116,7 +116,7 @@ var gitRemedies = map[v1alpha1.Reason]string{
 	v1alpha1.ReasonPushFailed:           "let the credential push to the branch directly, or set spec.pullRequest of the GitTarget; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains protected branches" + afterOutage,
 	v1alpha1.ReasonSourceMismatch:       "correct what the message names. After a move, create a GitTarget of another name for the new branch or folder, and let the WatchRules name it. It gets the waiting edits. Then delete this one",
 	v1alpha1.ReasonFetchFailed:          "create the branch, or let the credential read it" + afterOutage,
-	v1alpha1.ReasonSignatureNotAccepted: "let the applier trust the signing key of the GitProvider; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains how",
+	v1alpha1.ReasonSignatureNotAccepted: "let Flux or Argo CD trust the signing key of the GitProvider; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains how",
 	v1alpha1.ReasonSigningKeyMissing:    "give the GitProvider a key to sign with; https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/git.md explains how",
 }
 

@@ -34,7 +34,7 @@ func (f Facts) teams() Check {
 	}
 	c := Check{Summary: "statuses are protected, and no team may create GitProviders"}
 	if !f.Access.protectsStatuses() {
-		c.warn(f.putBack(remedy.Problemf("the ValidatingAdmissionPolicy %s is missing or refuses nothing, so an administrator of a namespace can hold the appliers of other teams",
+		c.warn(f.putBack(remedy.Problemf("the ValidatingAdmissionPolicy %s is missing or refuses nothing, so an administrator of a namespace can hold the apps of other teams",
 			statusPolicy), "statusPolicy.enabled=true"))
 	}
 	switch grants := f.grantsOf("gitproviders"); {
@@ -55,8 +55,8 @@ func (f Facts) warnOfCrossNamespace(c *Check) {
 	rules := f.grantsOf("watchrules")
 	for _, p := range f.KubeProviders {
 		if p.Spec.AllowCrossNamespace.Appliers && len(triggers) > 0 {
-			c.warn(remedy.Problemf("KubeProvider %s lets triggers hold appliers of other namespaces, and teams may create triggers (%s)", p.Name, firstAndCount(triggers)).
-				Mend("move each trigger into the namespace of its applier, then turn off allowCrossNamespace.appliers where the KubeProvider is defined"))
+			c.warn(remedy.Problemf("KubeProvider %s lets triggers hold apps of other namespaces, and teams may create triggers (%s)", p.Name, firstAndCount(triggers)).
+				Mend("move each trigger into the namespace of its app, then turn off allowCrossNamespace.appliers where the KubeProvider is defined"))
 		}
 		if p.Spec.AllowCrossNamespace.Sources && len(rules) > 0 {
 			c.warn(remedy.Problemf("KubeProvider %s lets WatchRules mirror all namespaces, and teams may create WatchRules (%s)", p.Name, firstAndCount(rules)).

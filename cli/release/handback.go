@@ -344,7 +344,7 @@ func (p *progress) summary() string {
 	_, ofArgoCD := p.Trigger.(*v1alpha1.ArgoCDTrigger)
 	name, k, by := applierOf(p.Trigger), p.left, ""
 	if !p.alone && p.Trigger.GetName() != "" {
-		by = ", by the holder that runs"
+		by = ", done by the holder"
 	}
 	switch {
 	case p.source.Name != "":

@@ -157,7 +157,7 @@ func choose(holders []holder, wanted Page) (choice, error) {
 		}
 	}
 	if len(chosen.pods) == 0 {
-		return choice{}, fmt.Errorf("no holder was found for this applier and cluster; for those that run, use %s", strings.Join(chosen.others, ", or "))
+		return choice{}, fmt.Errorf("no holder was found for this controller and cluster; for those that run, use %s", strings.Join(chosen.others, ", or "))
 	}
 	return chosen, nil
 }

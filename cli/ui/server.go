@@ -49,9 +49,9 @@ type connection struct {
 
 func (c *connection) String() string {
 	if c.acting {
-		return fmt.Sprintf("Showing the acting holder, in pod %s.", c.pod)
+		return fmt.Sprintf("Showing the page of the leading holder, in pod %s.", c.pod)
 	}
-	return fmt.Sprintf("No acting holder answers. Until one does, showing the holder in pod %s, which stands by.", c.pod)
+	return fmt.Sprintf("The leading holder does not answer. Until one does, showing the holder in pod %s, which stands by.", c.pod)
 }
 
 // Run serves the page on a port of 127.0.0.1 until ctx ends. Port 0 is any free one. Run returns an error if it reaches no

@@ -98,7 +98,7 @@ func TestTheActingHolderOfTheWantedPageIsShown(t *testing.T) {
 			c.run("flux-system", "flux-c", true)
 			u := c.start(row.namespace, row.page, 0)
 			u.reads(row.hint)
-			u.reads("Showing the acting holder")
+			u.reads("Showing the page of the leading holder")
 			u.sees(row.pod + " at name.example")
 		})
 	}
@@ -109,7 +109,7 @@ func TestThePageKeepsItsAddressAndItsApplierWhenThePodIsReplaced(t *testing.T) {
 	c.run("argocd", "argo", true, besideArgoCD)
 	old := c.run("flux-system", "old", true)
 	u := c.start("", Page{}, 0)
-	u.reads("acting holder, in pod flux-system/old")
+	u.reads("leading holder, in pod flux-system/old")
 	c.kill(old)
 	u.reads("Waiting for a holder")
 	u.sees("No holder answers")
@@ -118,7 +118,7 @@ func TestThePageKeepsItsAddressAndItsApplierWhenThePodIsReplaced(t *testing.T) {
 	u.reads("flux-system/new-a, which stands by")
 	u.sees("new-a")
 	elected.acts.Store(true)
-	u.reads("acting holder, in pod flux-system/new-b")
+	u.reads("leading holder, in pod flux-system/new-b")
 	u.sees("new-b")
 }
 
@@ -130,7 +130,7 @@ func TestAStartThatFailsNamesTheCause(t *testing.T) {
 	}{
 		"no holder runs in this cluster":                 {fault: (*cluster).kill},
 		"no holder runs in namespace shop":               {namespace: "shop"},
-		"no holder was found for this applier":           {page: Page{Applier: ArgoCD}},
+		"no holder was found for this controller":           {page: Page{Applier: ArgoCD}},
 		"you may not list the Leases":                    {denied: "leases"},
 		"you may not list pods in namespace flux-system": {denied: "pods"},
 		"you may not create pods/portforward":            {denied: "portforward"},

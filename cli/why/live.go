@@ -19,9 +19,9 @@ const withheld = Code(writeback.Withheld)
 // skipped says what each reason of package capture means for a live object.
 var skipped = map[capture.Skip]string{
 	capture.Derived:           "a controller makes it from another object",
-	capture.OneOff:            "it asks for one run, so it gets no file, and no apply runs it again",
+	capture.OneOff:            "it is meant to run once, so it gets no file, and no apply runs it again",
 	capture.BeingDeleted:      "it is being deleted, so changes have no effect",
-	capture.AppliedElsewhere:  "another applier has placed it, so its document is in another folder",
+	capture.AppliedElsewhere:  "another app manages it, so its document is in another folder",
 	capture.WrittenByOperator: "an operator or a controller has made it, so it gets no file",
 	capture.EditorUnproven:    "it gets no file, because its author is not known and may be an account that spec.editors leaves out",
 }
@@ -73,13 +73,13 @@ func (q Question) judgeLive(m Mirror, f Finding) (State, *Reason) {
 	case skip == capture.PlacedByApplier && st.FileCount == 0:
 		return Unknown, NotReported.because(fmt.Sprintf("gitmirror has not listed the files of the folder %s yet, or that has none", m.Target.Spec.Path))
 	case skip == capture.PlacedByApplier:
-		return NotMirrored, Code(writeback.NoDocument).because(fmt.Sprintf("an applier has placed it, and the folder %s has no document of it", m.Target.Spec.Path))
+		return NotMirrored, Code(writeback.NoDocument).because(fmt.Sprintf("Flux or Argo CD has applied it, and the folder %s has no document of it", m.Target.Spec.Path))
 	case skip != "":
 		return NotMirrored, Code(skip).because(skipped[skip])
 	case q.outlivedFile(f.History):
 		return NotMirrored, &Reason{
 			Code:    Code(writeback.NoDocument),
-			Message: fmt.Sprintf("commit %.10s has removed it from Git, and no applier has placed it, so no apply deletes it", f.History[0].Commit),
+			Message: fmt.Sprintf("commit %.10s has removed it from Git, and Flux or Argo CD has never applied it, so no apply deletes it", f.History[0].Commit),
 			Remedy:  "delete it with kubectl, or add it to Git again",
 		}
 	}

@@ -29,7 +29,7 @@ func TestAnEditOfAPullRequest(t *testing.T) {
 		{"may be in a later request", open("") + "otherPullRequests: [{url: u8, " + by("alice") + "}], ", inReview, "pull request u8", true},
 		{"is found by its branch", edit("Open, branch: a") + open("branch: a") + "otherPullRequests: [{url: u8, branch: b}], ", inReview, "pull request u7", true},
 		{"outlasts a close for a while", edit("Open") + open(`closedAt: "2030-01-02T03:04:05Z"`), "InReview PullRequestClosed", "grace period", true},
-		{"makes the applier wait with a deletion", edit("Open") + open("objects: [{action: Delete}]"), inReview, "applier waits", true},
+		{"makes the applier wait with a deletion", edit("Open") + open("objects: [{action: Delete}]"), inReview, "app waits", true},
 		{"yields to a later push", open("superseded: [{object: " + web + "}]"), "Mirrored note:EditSuperseded", "", false},
 		{"has no undo with several authors", edit("Open") + open(by("bob")), inReview, "", false},
 		{"says what a person must do", edit("Open") + open("message: resolve it"), inReview, "resolve it", true},

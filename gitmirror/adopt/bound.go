@@ -31,7 +31,7 @@ func (p *planner) takePlace(a *Adoption) *remedy.Problem {
 	}
 	if p.places[a.Repository] >= maxPerRepository {
 		return remedy.Problemf("its repository would have more than %d GitTargets", maxPerRepository).
-			Mend("adopt only the appliers whose objects people edit, by name or with -l")
+			Mend("adopt only the apps whose objects people edit, by name or with -l")
 	}
 	p.places[a.Repository]++
 	return nil

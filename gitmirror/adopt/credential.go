@@ -18,7 +18,7 @@ import (
 // secretType is the label by which Argo CD finds its credentials.
 const secretType = "argocd.argoproj.io/secret-type"
 
-var errNoOwnCredential = errors.New("the applier has no credential to copy")
+var errNoOwnCredential = errors.New("the app has no credential to copy")
 
 // credentialOf returns the data of the Secret with which an applier reads its repository.
 func credentialOf(ctx context.Context, c client.Client, a Applier) (map[string][]byte, error) {

@@ -80,7 +80,7 @@ func (p *planner) chooseProvider(a *Adoption) *remedy.Problem {
 	case !c.given() && !c.Copy && !p.Export && !p.DryRun && !p.Watch:
 		return remedy.Problemf("no GitProvider in %s may push to branch %s of %s", a.Namespace, a.Branch, a.Repository).Mend(
 			"give a credential that may push: --username and --password-file, --private-key-file and --known-hosts-file, or --secret. " +
-				"--copy-credentials takes the applier's own, which is often read-only")
+				"--copy-credentials takes the app's own, which is often read-only")
 	case found.copies && found.first.credentialHome() != a.Namespace && p.Into != a.Namespace:
 		home := found.first.credentialHome()
 		return remedy.Problemf("its credential is in %s, and each editor of %s could read a copy there", home, a.Namespace).

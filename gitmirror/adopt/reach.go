@@ -34,7 +34,7 @@ func (p *planner) beyondCredential(a *Adoption) *remedy.Problem {
 	if !p.isOutsideCredentialNamespace(a.Namespace) || p.sharedProvider(a) != nil {
 		return nil
 	}
-	return remedy.Problemf("the credential is for the appliers in %s, and each editor of %s could read it there", p.credentialNamespace, a.Namespace).
+	return remedy.Problemf("the credential is for the apps in %s, and each editor of %s could read it there", p.credentialNamespace, a.Namespace).
 		Mend("adopt it with a credential of its own team for "+a.Repository,
 			"holdfast adopt -n "+a.applier.Namespace+" "+strings.ToLower(a.applier.Kind)+"/"+a.applier.Name+" --username USER --password-file FILE")
 }

@@ -126,7 +126,7 @@ func whyUnheld(ref v1alpha1.ApplierReference, policies []v1alpha1.HoldPolicy, pl
 			return problem
 		}
 	}
-	return *remedy.Problemf("no trigger names it, so its next apply undoes live edits").Mend("hold all apps with holdfast adopt --all --follow, or only this one", command)
+	return *remedy.Problemf("it has no trigger, so its next apply undoes live edits").Mend("hold all apps with holdfast adopt --all --follow, or only this one", command)
 }
 
 // HandBacks returns the records that holdfast release has left in a namespace. An empty namespace means all.

@@ -19,10 +19,10 @@ func TestAnApplierThatIsNotHeldHasAReason(t *testing.T) {
 		policies  []v1alpha1.HoldPolicy
 		want      string
 	}{
-		{"it was never adopted", "", nil, "no trigger names it"},
+		{"it was never adopted", "", nil, "it has no trigger"},
 		{"the planner would skip it", "v1", nil, "no branch"},
 		{"a policy leaves it out", "v1", leftOutIn("flux-system"), "HoldPolicy all reports UnknownRepository"},
-		{"the policy of another namespace does not count", "", leftOutIn("shop"), "no trigger names it"},
+		{"the policy of another namespace does not count", "", leftOutIn("shop"), "it has no trigger"},
 	} {
 		s := standard()
 		if row.tag != "" {

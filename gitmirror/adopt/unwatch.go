@@ -28,7 +28,7 @@ func Watchers(ctx context.Context, c client.Client, names []client.ObjectKey) ([
 			return nil, fmt.Errorf("read GitTarget %s: %w", name, err)
 		}
 		if !named[i].Watches() {
-			return nil, fmt.Errorf("the GitTarget %s writes to Git; to hand its applier back, leave out --watched", name)
+			return nil, fmt.Errorf("the GitTarget %s writes to Git; to hand its app back, leave out --watched", name)
 		}
 	}
 	return named, nil

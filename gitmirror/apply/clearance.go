@@ -40,7 +40,7 @@ func Clear(s Seen, asked *v1alpha1.ClearanceRequest, before *v1alpha1.Clearance)
 	case inReview && answer.Commit == "":
 		answer.Reason, answer.Token = v1alpha1.ReasonWaitingForReview, asked.ID
 		answer.Obstacle = status.Message("the apply would undo edits in review; merge or close %s first: %s",
-			s.Branch.Review.Request, cmp.Or(s.inTheWay(), "no run can skip their objects now"))
+			s.Branch.Review.Request, cmp.Or(s.inTheWay(), "no apply can skip their objects now"))
 		return answer, Decision{}
 	case before != nil && before.ID == asked.ID && before.Obstacle == "" && before.Commit == answer.Commit &&
 		slices.Equal(before.Spare, answer.Spare) && slices.Equal(before.Keep, answer.Keep):

@@ -81,7 +81,7 @@ func KubeProvider(s ClusterSeen) v1alpha1.KubeProviderStatus {
 func (a AdmissionSeen) fault() Fault {
 	switch {
 	case a.Problem != "":
-		return Fault{Reason: v1alpha1.ReasonNoAdmissionCalls, Message: "gitmirror cannot write its ValidatingWebhookConfiguration, which the chart creates, or in a spoke the manifest of https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md: " + a.Problem}
+		return Fault{Reason: v1alpha1.ReasonNoAdmissionCalls, Message: "gitmirror cannot write its ValidatingWebhookConfiguration, which the chart creates, or in another cluster the manifest of https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md: " + a.Problem}
 	case !a.Called:
 		return Fault{Reason: v1alpha1.ReasonNoAdmissionCalls, Unknown: true, Message: "the API server has not called since gitmirror started. " +
 			"If a mirrored object was written meanwhile, let the API server reach gitmirror's port for admission"}

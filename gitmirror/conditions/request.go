@@ -260,7 +260,7 @@ func (s RequestSeen) applied(st v1alpha1.CommitRequestStatus) []metav1.Condition
 		return l.conds
 	}
 	if s.Trigger == nil {
-		l.set(v1alpha1.ConditionApplied, Fault{Reason: v1alpha1.ReasonApplyTriggerNotFound, Message: "the GitTarget has no trigger, so its applier applies the commit in its own time"}, "")
+		l.set(v1alpha1.ConditionApplied, Fault{Reason: v1alpha1.ReasonApplyTriggerNotFound, Message: "the GitTarget has no trigger, so Flux or Argo CD applies the commit in its own time"}, "")
 		return l.conds
 	}
 	if s.Target != nil && ReportsSourceMismatch(s.Target) { // the trigger's operations may apply another branch or folder

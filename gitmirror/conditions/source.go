@@ -21,7 +21,7 @@ func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unreso
 	case st.Gate == nil || st.Gate.Version != gate.VersionOf(source) || status.HolderMissing(st.Conditions) != nil:
 		return v1alpha1.ReasonNotEnforced, "no holder has confirmed this spec yet; if that stays, restart the controller to get a holder that knows the gate"
 	case !status.IsTrue(st.Conditions, v1alpha1.ConditionHeld):
-		return v1alpha1.ReasonNotEnforced, name + " does not hold its applier; see its conditions"
+		return v1alpha1.ReasonNotEnforced, name + " does not hold its app; see its conditions"
 	case unresolved != nil:
 		return v1alpha1.ReasonFetchFailed, unresolved.Error()
 	case st.Gate.Blocked() != nil:
@@ -29,7 +29,7 @@ func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unreso
 	case idle != "" && kinds != nil:
 		return v1alpha1.ReasonUnknownKind, gate.NoSuchKind(idle)
 	case source.Spec.Safety.Mode == v1alpha1.SafetyReport:
-		return v1alpha1.ReasonSucceeded, "each operation of " + name + " is planned, and none is blocked, because safety.mode is Report"
+		return v1alpha1.ReasonSucceeded, "each apply of " + name + " is planned, and none is blocked, because safety.mode is Report"
 	}
-	return v1alpha1.ReasonSucceeded, "the gate checks each operation of " + name + gate.Caveats(st.Gate)
+	return v1alpha1.ReasonSucceeded, "the gate checks each apply of " + name + gate.Caveats(st.Gate)
 }

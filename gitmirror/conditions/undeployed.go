@@ -19,7 +19,7 @@ func (s TargetSeen) mirrored() string {
 		}
 	}
 	if len(live) > 0 {
-		message += fmt.Sprintf("; edits of %s are live and in Git, and need no run", firstOf(live))
+		message += fmt.Sprintf("; edits of %s are live and in Git, and need no apply", firstOf(live))
 	}
 	if s.Trigger == nil {
 		return message
@@ -29,7 +29,7 @@ func (s TargetSeen) mirrored() string {
 		for _, o := range existing.Objects {
 			changed = append(changed, o.ObjectReference)
 		}
-		message += fmt.Sprintf("; Git lacks changes of %s from before the hold, and the next run resets them. To commit them, run: %s",
+		message += fmt.Sprintf("; Git lacks changes of %s from before the hold, and the next apply resets them. To commit them, run: %s",
 			firstOf(changed), status.CommitExisting(s.Trigger.Applier()))
 	}
 	wait := status.BehindRun(s.Trigger.Reported().Conditions)

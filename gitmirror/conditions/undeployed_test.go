@@ -14,7 +14,7 @@ func TestAReadyTargetNamesWhatNeedsNoAction(t *testing.T) {
 	s.Trail.Committed = []v1alpha1.CommittedEdit{{Object: web.ObjectReference, State: v1alpha1.EditNotDeployed}}
 	s.Trigger.Reported().Kept = &v1alpha1.Kept{Objects: []v1alpha1.EditedObject{{InventoryObject: web}}}
 	s.Trigger.Reported().Conditions = []metav1.Condition{{Type: "Held", Reason: "Applying", Message: "commit a: applying; commit b waits for the health checks"}}
-	const want = "edits are mirrored; edits of Service web are live and in Git, and need no run; commit b waits for the health checks; " +
+	const want = "edits are mirrored; edits of Service web are live and in Git, and need no apply; commit b waits for the health checks; " +
 		"applies keep the edited fields of Service web"
 	if got := s.mirrored(); got != want {
 		t.Error(got)

@@ -155,7 +155,7 @@ func (r *GitOpsSourceReconciler) check(ctx context.Context, s *v1alpha1.GitOpsSo
 	}
 	spec, repo := s.Spec.Source, reader.Repository
 	if spec.Ref != "" && strings.TrimPrefix(spec.Ref, "refs/heads/") != target.Spec.Branch {
-		return nil, fmt.Errorf("the applier follows the branch %s, and source.ref is %s", target.Spec.Branch, spec.Ref)
+		return nil, fmt.Errorf("the app follows the branch %s, and source.ref is %s", target.Spec.Branch, spec.Ref)
 	}
 	if spec.SecretRef != nil || spec.KnownHostsRef != nil {
 		if repo, err = r.fetch(ctx, s, &target); err != nil {

@@ -16,7 +16,7 @@ import (
 )
 
 // noRBAC is the refusal for roles and bindings. The API server lets a user grant only the user's own rights, and no review shows that.
-const noRBAC = "an edit of a role or a binding is not taken back, because the applier could grant more than you may; change it back with kubectl"
+const noRBAC = "an edit of a role or a binding cannot be undone, because Flux or Argo CD could then grant rights that you lack; change it back with kubectl"
 
 func isRBAC(ref v1alpha1.ObjectReference) bool { return ref.Group == rbacv1.GroupName }
 

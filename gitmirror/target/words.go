@@ -95,7 +95,7 @@ func foundOvertaken(id object.Identity, field object.Path) Notice {
 func clusterRewound(id object.Identity) Notice {
 	return notice(id, v1alpha1.ReasonClusterRewound,
 		"the cluster has gone back to an earlier state, as after a restore of etcd; the first changed object is %s. These changes are not committed. "+
-			"A held applier now applies Git again. Make each edit again that Git lacks, such as one in review", id)
+			"A held app now gets an apply of what Git says. Make each edit again that Git lacks, such as one in review", id)
 }
 
 func notAnEditor(id object.Identity, account string) Notice {

@@ -41,7 +41,7 @@ func (t Target) adviseProposed(p pullrequest.State, in writeback.Intent, w captu
 	}
 	text := "your edit is live and in review; "
 	if in.Gone && t.Triggered && !t.KeepDeleted && !creates(request, in.Object) {
-		text = "your deletion is live and in review, and the applier waits until the review ends; "
+		text = "your deletion is live and in review, and the app waits until the review ends; "
 	}
 	if !certain || request.URL == "" {
 		return advice{proposed, text + "it needs a pull request, and holdfast why shows where"}

@@ -42,7 +42,7 @@ func TestAWarningIsAboutTheRequestOfTheEdit(t *testing.T) {
 		{rule: "a conflict of the shared request", together: true, want: "has a conflict"},
 		{rule: "a merge queue", name: "queued", want: "merge queue: u/queued"},
 		{rule: "a close", name: "closed", want: "reopen"},
-		{rule: "a deletion", gone: true, want: "the applier waits"},
+		{rule: "a deletion", gone: true, want: "the app waits"},
 		{rule: "a deletion that cancels a creation", name: "created", gone: true, want: "your edit is live"},
 		{rule: "the request with the release", release: "cart", want: "is merged: u/cart"},
 		{rule: "values in an unknown place", release: "db", want: "may wait"},

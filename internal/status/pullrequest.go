@@ -38,7 +38,7 @@ func AllInReview(requests []v1alpha1.PullRequest) string {
 }
 
 // DeletionWaits is the remark on a pull request that deletes an object.
-const DeletionWaits = "it deletes an object, so a held applier waits until the review ends"
+const DeletionWaits = "it deletes an object, so a held app waits until the review ends"
 
 // Deletes reports whether one of the objects in review is deleted.
 func Deletes(objects []v1alpha1.ReviewedObject) bool {

@@ -11,10 +11,10 @@ import (
 // that deletes it.
 func (d *draft) remove(j *job, w way) error {
 	if d.removed++; d.removed >= len(d.now.Objects)+len(d.now.Releases) {
-		return Unsafe.In(j.object.File, "it is the last object in the folder, and an applier cannot apply an empty folder; delete the GitTarget and the applier instead")
+		return Unsafe.In(j.object.File, "it is the last object in the folder, and Flux or Argo CD cannot apply an empty folder; delete the GitTarget and the app instead")
 	}
 	if len(listOf(j.have["items"])) > 0 {
-		return SideEffect.In(j.object.File, "its document in %s has items, and the applier would delete those too; remove it in Git", j.object.File)
+		return SideEffect.In(j.object.File, "its document in %s has items, and Flux or Argo CD would delete those too; remove it in Git", j.object.File)
 	}
 	e := d.newEditor(j, w)
 	d.shared = d.shared || j.object.Generated // references would lose their hash

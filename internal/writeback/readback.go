@@ -73,12 +73,12 @@ func (r readout) misread() map[string]object.Path {
 // user wrote in Git, because kustomize takes yes for a text, and Kubernetes for true.
 func (r readout) checkAgainst(before readout, file string) error {
 	if r.err != nil {
-		return Unsafe.In(file, "after the edit, the applier could not read its document in %s; edit it in Git", file)
+		return Unsafe.In(file, "after the edit, Flux or Argo CD could not read its document in %s; edit it in Git", file)
 	}
 	known := before.misread()
 	for text := range r.misread() {
 		if _, was := known[text]; !was || before.err != nil {
-			return SideEffect.In(file, "after the edit, the applier would read other objects or values from %s than the live ones; edit it in Git", file)
+			return SideEffect.In(file, "after the edit, Flux or Argo CD would read other objects or values from %s than the live ones; edit it in Git", file)
 		}
 	}
 	return nil

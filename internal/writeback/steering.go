@@ -15,7 +15,7 @@ import (
 
 // topLevel are the fields at the top of a document that no edit may change, with what they would do.
 var topLevel = map[string]string{
-	"items": "makes the applier apply its elements instead of the object",
+	"items": "makes Flux or Argo CD apply its elements instead of the object",
 	"sops":  "makes Flux decrypt the document",
 }
 

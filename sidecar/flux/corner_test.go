@@ -85,7 +85,7 @@ func TestAnOperationEndsWithoutItsKustomization(t *testing.T) {
 		seen edit
 		says string
 	}{
-		{noKustomization, "was deleted before the operation ended"},
+		{noKustomization, "was deleted before the apply ended"},
 		{anotherUID, "was deleted and created again"},
 	} {
 		if m := Decide(seen(finalizer, operation("Running"), tt.seen)).Status.History[0].Message; !strings.Contains(m, tt.says) {

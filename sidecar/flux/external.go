@@ -27,7 +27,7 @@ func (s State) takeBack() hold.Action {
 func (s State) recordTakenBack(by, token string) hold.Action {
 	op := s.external(by)
 	op.SuspendToken, op.Phase = token, v1alpha1.OperationUnresolved
-	op.Message = "resumed by " + op.By + "; suspended, and waiting for kustomize-controller to end the run and to handle the suspend"
+	op.Message = "resumed by " + op.By + "; Flux is still applying, or checking health. The Kustomization is suspended again, which does not stop that"
 	return hold.Action{Reason: v1alpha1.ReasonResumedElsewhere, Report: s.ReportOn(&op), Event: s.tellResumed(by)}
 }
 

@@ -159,7 +159,7 @@ func (s State) resume(op v1alpha1.Operation) hold.Action {
 	case !s.suspended(): // a part of the hold is missing, so something may have run
 		return s.suspendAgain(op)
 	case s.Applier.Hold == hold.Suspending && age < hold.ResolveDeadline:
-		op.Message = "recorded; waiting for kustomize-controller to handle the token on the Kustomization"
+		op.Message = "the apply is about to begin; waiting for kustomize-controller to confirm that the Kustomization is suspended"
 		return s.ReportProgress(op)
 	case s.Trace == RunTrace, s.obstacle(op) != nil:
 		return s.suspendAgain(op)
@@ -195,9 +195,9 @@ func (s State) awaitStart(op v1alpha1.Operation) hold.Action {
 	if left <= 0 && !frozen {
 		return s.suspendAgain(op)
 	}
-	op.Message = "resumed; waiting for kustomize-controller to start"
+	op.Message = "Flux is about to apply; waiting for kustomize-controller to start"
 	if frozen {
-		op.Message = "resumed with its source frozen; waiting for kustomize-controller to end the run"
+		op.Message = "Flux is applying; its GitRepository stays suspended until kustomize-controller has finished"
 		if s.Since(op.RequestedAt) >= hold.ResolveDeadline {
 			return s.Await(op)
 		}
@@ -231,7 +231,7 @@ func (s State) suspendAgain(op v1alpha1.Operation) hold.Action {
 		op.Controller = c.Leader // before that, the last leader may still run
 	}
 	if !neverAllowed(op) {
-		op.Message = "suspended; waiting for kustomize-controller to end the run and to handle the suspend"
+		op.Message = "Flux is still applying, or checking health; waiting for kustomize-controller to finish"
 	}
 	act := hold.Action{Verb: hold.Suspend, Token: s.FreshToken, Reason: v1alpha1.ReasonApplying}
 	if by != "" {
@@ -276,7 +276,7 @@ func (s State) abandonUnfollowed(op v1alpha1.Operation) hold.Action {
 	op.Abandoned = v1alpha1.ReasonOperationUnfollowed
 	act := s.suspendAgain(op)
 	act.Event = hold.Warn(v1alpha1.ReasonOperationUnfollowed,
-		"%s, commit %s: it was resumed for more than %s when this holder found it, so Flux may have applied other commits too; suspended again, and the operation counts as failed",
+		"%s, commit %s: it was resumed for more than %s when this holder found it, so Flux may have applied other commits too; suspended again, and the apply counts as failed",
 		s.Applier.Name, op.Commit, unwatched)
 	return act
 }

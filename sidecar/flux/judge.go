@@ -116,7 +116,7 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 	case !hold.IsAt(s.Applier.Tip, op.Commit):
 		return answer(v1alpha1.OutcomeStale, "the source went on to "+s.Applier.Tip)
 	case op.SpecDigest != "" && op.SpecDigest != s.Applier.SpecDigest:
-		return answer(v1alpha1.OutcomeRequestFailed, "the spec of the Kustomization changed after the operation was recorded")
+		return answer(v1alpha1.OutcomeRequestFailed, "the spec of the Kustomization changed just before the apply began")
 	case s.lostVerdict(op):
 		return answer(v1alpha1.OutcomeStale, "it must be planned again")
 	case s.Since(op.RequestedAt) >= hold.ResolveDeadline:
@@ -131,9 +131,9 @@ func (s State) judge(op *v1alpha1.Operation) hold.Verdict {
 	case op.Origin == v1alpha1.OriginDeletion && op.Abandoned == "": // the message counts the objects that there were
 		return hold.Verdict{Phase: v1alpha1.OperationSucceeded, Reason: v1alpha1.ReasonApplierDeleted, Message: op.Message}
 	case s.Run == Gone && s.Applier.UID == "":
-		return hold.Failed(v1alpha1.ReasonApplierNotFound, "%s was deleted before the operation ended", s.Applier.Name)
+		return hold.Failed(v1alpha1.ReasonApplierNotFound, "%s was deleted before the apply ended", s.Applier.Name)
 	case s.Run == Gone:
-		return hold.Failed(v1alpha1.ReasonApplierNotFound, "%s was deleted and created again before the operation ended", s.Applier.Name)
+		return hold.Failed(v1alpha1.ReasonApplierNotFound, "%s was deleted and created again before the apply ended", s.Applier.Name)
 	case op.Abandoned == v1alpha1.ReasonOperationUnfollowed:
 		return hold.Failed(op.Abandoned, "it was resumed for more than %s when a new holder found it; %s was applied last", unwatched, s.Applier.Applied)
 	case op.Abandoned != "":

@@ -55,7 +55,7 @@ func (s State) serve() hold.Action {
 		return act
 	}
 	op := s.OperationFor(ask, commit)
-	op.Message = "recorded; to be resumed"
+	op.Message = "the apply is about to begin"
 	op.SourceRef = s.repository().String()
 	op.Generation, op.Controller = s.Seen.Kustomization.Generation, s.Seen.Controller.Leader
 	if s.Seen.Controller.CancelsHealthChecks {

@@ -159,7 +159,7 @@ func (s State) markFailed(why string) hold.Action {
 func (s State) unmarkFailed(why string) hold.Action {
 	op := *s.Trigger.Status.Operation
 	if !neverAllowed(op) { // else the answer needs its message
-		op.Message = "Flux skips an object until the holder can remove its mark: " + why
+		op.Message = "Flux skips an object until the holder can remove the label kustomize.toolkit.fluxcd.io/reconcile from it: " + why
 	}
 	return s.Await(op)
 }

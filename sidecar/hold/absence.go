@@ -14,7 +14,7 @@ func (s State) withAbsence(ready, configured, held claim) claim {
 	if !s.GitmirrorAbsent || configured.status != metav1.ConditionTrue || held.status != metav1.ConditionTrue {
 		return ready
 	}
-	message := "gitmirror does not renew its Lease, so no edit reaches Git" + s.deployMeanwhile()
+	message := "gitmirror seems to be down (it does not renew its Lease), so no edit reaches Git" + s.deployMeanwhile()
 	if ready.reason != v1alpha1.ReasonSucceeded {
 		message += ". Also: " + ready.message
 	}

@@ -130,11 +130,11 @@ func (s State) ready(r Report, configured, held claim) claim {
 	case last != nil && last.Phase == v1alpha1.OperationFailed:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonApplyFailed, sentence(*last)}
 	case due == v1alpha1.ApplySpecChanged && s.Trigger.Suspend:
-		message := fmt.Sprintf("the spec or an input of %s changed, and waits, because %s", s.Applier.Name, s.Trigger.pauseMessage())
+		message := fmt.Sprintf("the spec of %s, or something that it refers to, has changed. The apply waits, because %s", s.Applier.Name, s.Trigger.pauseMessage())
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSpecNotApplied, message}
 	case due == v1alpha1.ApplySpecChanged:
 		return claim{metav1.ConditionFalse, v1alpha1.ReasonSpecNotApplied, fmt.Sprintf(
-			"the spec or an input of %s changed, and is applied at the next quiet moment. To apply it now: %s", s.Applier.Name, s.Trigger.ApplyCommand())}
+			"the spec of %s, or something that it refers to, has changed. It is applied after the quiet period. To apply it now: %s", s.Applier.Name, s.Trigger.ApplyCommand())}
 	}
 	return claim{metav1.ConditionTrue, v1alpha1.ReasonSucceeded, s.Applier.Name + " is held"}
 }

@@ -69,6 +69,6 @@ func (s State) StepFailed(verb Verb, why string) Action {
 	}
 	op.HandOver = nil
 	act := s.ReportProgress(op)
-	act.Event = Warn(v1alpha1.ReasonFieldLeft, "%s: edits that were taken back may stay until the next apply: %s", s.Applier.Name, why)
+	act.Event = Warn(v1alpha1.ReasonFieldLeft, "%s: edits that were reverted or undone may stay until the next apply: %s", s.Applier.Name, why)
 	return act
 }

@@ -19,12 +19,12 @@ func (s State) AwaitKept(ask *Ask) (act Action, waits bool) {
 	act = Action{Reason: v1alpha1.ReasonProgressing, Report: s.Report()}
 	switch {
 	case !s.keptAgrees():
-		act.Report.Progress = "waiting until the labels for kept fields agree with status.keep"
+		act.Report.Progress = "updating the labels of the objects whose edited fields the apply must keep"
 		return act, true
 	case len(ask.Keep) == 0:
 		return Action{}, false
 	case slices.ContainsFunc(ask.Keep, func(o v1alpha1.ObjectReference) bool { return !s.Keeps(o) }):
-		return s.Answer(ask, v1alpha1.OutcomeStale, "status.keep has changed since the request"), true
+		return s.Answer(ask, v1alpha1.OutcomeStale, "the edited fields to keep (status.keep) have changed since the request"), true
 	case !slices.Contains(kept.Probed, cmp.Or(ask.Clearance, ask.ID)):
 		act.Report.Progress = "testing whether the injector keeps the edited fields"
 		return act, true

@@ -53,7 +53,7 @@ func (s State) dueAfterRun(after time.Duration) (v1alpha1.ApplyReason, time.Dura
 
 // answerNoRun answers a request for a commit that the cluster has already. Edits on top of a blocked commit do not open it.
 func (s State) answerNoRun(ask *Ask) Action {
-	act := s.Answer(ask, v1alpha1.OutcomeCurrent, "only live edits have changed the folder, so the commit needs no run")
+	act := s.Answer(ask, v1alpha1.OutcomeCurrent, "only live edits have changed the folder, so the commit needs no apply")
 	if blocked := s.Trigger.Status.Gate.Blocked(); blocked != nil && blocked.Commit == ask.EditedSince {
 		act.Report.Plan = blocked.DeepCopy()
 	}

@@ -83,7 +83,7 @@ func (s State) Await(op v1alpha1.Operation) Action {
 // RecordVerdict ends an operation with a verdict. The verdict, the history and the answer are written together.
 func (s State) RecordVerdict(op v1alpha1.Operation, v Verdict) Action {
 	if clock := s.Trigger.Status.Deadline; clock != nil && op.Origin == v1alpha1.OriginDeadline {
-		v.Message += "; the holder began this by itself, because " + clock.Cause
+		v.Message += "; Holdfast began this apply at the deadline, because " + clock.Cause
 	}
 	if v.Phase == v1alpha1.OperationSucceeded && len(op.Keep) > 0 {
 		v.Message += "; kept the edited fields of " + names(op.Keep)
@@ -197,7 +197,7 @@ func (s State) TakenBack(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 	if op.Origin != v1alpha1.OriginRequest || stands {
 		return nil
 	}
-	return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "gitmirror took the request back"}
+	return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "gitmirror has withdrawn the request"}
 }
 
 // tellVerdict returns the Event for the end of an operation, or nil. If several requests fail one after the other, only the

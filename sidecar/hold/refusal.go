@@ -70,7 +70,7 @@ func (s State) Refusal() *Refusal {
 			s.Applier.Name, v1alpha1.HeldByAnnotation, by)
 	}
 	if first := s.first(); first.Trigger.UID != s.Trigger.UID {
-		return Refuse(v1alpha1.ReasonHeldByAnotherTrigger, "only one trigger can hold an applier, and %s holds %s or is older; delete one of the two triggers", first.Trigger, s.Applier.Name)
+		return Refuse(v1alpha1.ReasonHeldByAnotherTrigger, "only one trigger can hold an app, and %s holds %s or is older; delete one of the two triggers", first.Trigger, s.Applier.Name)
 	}
 	return nil
 }

@@ -124,7 +124,7 @@ func (s State) NextAsk() (*Ask, Action) {
 	case !s.Satisfies(ask, ask.Commit):
 		return ask, Action{}
 	case s.inheritedFailure(*r) != nil:
-		return nil, s.Answer(ask, v1alpha1.OutcomeCurrent, "the commit failed before the hold began, and is tried again when the applier would do so alone")
+		return nil, s.Answer(ask, v1alpha1.OutcomeCurrent, "the commit failed before the hold began, and is tried again when Flux or Argo CD would retry it without Holdfast")
 	}
 	return nil, s.Answer(ask, v1alpha1.OutcomeCurrent, s.Applier.Applied+" is applied already")
 }

@@ -59,7 +59,7 @@ func (s State) RefuseSelfManaged(part string, setting v1alpha1.SelfManaged, held
 	if part == "" || setting == v1alpha1.SelfManagedAllow {
 		return nil
 	}
-	advice := "move it to an applier that is not held, or set spec.selfManaged to Allow"
+	advice := "move it to an app that is not held, or set spec.selfManaged to Allow"
 	if held { // it does not apply the commit that moves it
 		advice = "set spec.selfManaged to Allow, at least until a commit that moves it is applied"
 	}

@@ -91,7 +91,7 @@ var _ = Describe("The daily commands", Label("daily"), func() {
 		answers(ctx, t, cluster.Admin, "resume web", "resumed$")
 		Expect(holdfast(ctx, cluster.Admin, "apply", "daily/web").out).To(ContainSubstring(tip))
 		Expect(fieldOf(ctx, t.Name, "configmap/settings", "{.data.level}")).To(Equal("debug"))
-		answers(ctx, t, cluster.Alice, "why deployment/web", edit.Hash[:10]+` \S+, with `+tip[:10]+` \(Manual\) spec.replicas`)
+		answers(ctx, t, cluster.Alice, "why deployment/web", edit.Hash[:10]+` \S+, with `+tip[:10]+` \(Manual: a user asked for it\) spec.replicas`)
 
 		By("a refused edit has its code, and its value is shown nowhere")
 		kubectl(ctx, cluster.Bob, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"level":"hunter2"}}`)

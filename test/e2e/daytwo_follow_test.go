@@ -150,10 +150,10 @@ func followSteps(prefix string, argoCD bool) {
 			applier, home, page = "Application", cluster.ArgoCDNamespace, world.ArgoCDHolderURL()
 		}
 		Eventually(ctx, func() string { return holdfast(ctx, cluster.Admin, "status", "-n", home).out }).WithTimeout(time.Minute).WithPolling(time.Second).Should(And(
-			MatchRegexp(applier+"/"+t.Name+" +False .* NotHeld\n"), MatchRegexp("no trigger names it.*holdfast adopt -n "+home+" \\w+/"+t.Name)))
-		Expect(holdfast(ctx, cluster.Admin, "doctor").out).To(ContainSubstring(applier + " " + home + "/" + t.Name + " is not held: no trigger names it"))
-		Expect(servedAt(page + "/?show=nothold&q=" + t.Name)).To(ContainSubstring("Its next apply undoes live edits: no trigger names it"))
-		answers(ctx, t, cluster.Admin, "why configmap/settings", "NotMirrored reason: NotHeld: .* is not held: no trigger names it")
+			MatchRegexp(applier+"/"+t.Name+" +False .* NotHeld\n"), MatchRegexp("it has no trigger.*holdfast adopt -n "+home+" \\w+/"+t.Name)))
+		Expect(holdfast(ctx, cluster.Admin, "doctor").out).To(ContainSubstring(applier + " " + home + "/" + t.Name + " is not held: it has no trigger"))
+		Expect(servedAt(page + "/?show=nothold&q=" + t.Name)).To(ContainSubstring("Its next apply undoes live edits: it has no trigger"))
+		answers(ctx, t, cluster.Admin, "why configmap/settings", "NotMirrored reason: NotHeld: .* is not held: it has no trigger")
 
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "create", "rolebinding", "carol", "--clusterrole=edit", "--user=carol")
 		answers(ctx, t, cluster.Admin, "why configmap/settings --as carol", "NotMirrored reason: NotHeld: "+applier+" \\S*"+t.Name+" applies it")

@@ -19,7 +19,7 @@ var _ = Describe("A folder that another cluster applies too", Label("hotfix", "s
 
 		said := adopt(ctx, "kustomization/"+t.Name)
 
-		Expect(said.out).To(ContainSubstring("an applier of this name is in clusters/east/apps.yaml and in clusters/west/apps.yaml\n"))
+		Expect(said.out).To(ContainSubstring("an app of this name is in clusters/east/apps.yaml and in clusters/west/apps.yaml\n"))
 		Expect(said.errs).To(ContainSubstring("add --yes"))
 		Expect(kustomization(ctx, t).Spec.Suspend).To(BeFalse())
 	})

@@ -228,7 +228,7 @@ var _ = Describe("Kept fields", Label("badday"), func() {
 	It("end with a release by the holder", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
 		s := newKeptSite(ctx, scene.Options{Name: "kept-release"}, "")
 		said := holdfast(ctx, cluster.Admin, "release", s.Name+"/web")
-		Expect(said.out).To(ContainSubstring("by the holder that runs"), said.errs)
+		Expect(said.out).To(ContainSubstring("done by the holder"), said.errs)
 		awaitExactly(ctx, s.Team, "deployment/web", keptStatePath+keptLabelPath, "1 GREETING registry.example/web:1.0")
 	})
 })

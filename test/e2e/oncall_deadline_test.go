@@ -132,7 +132,7 @@ var _ = Describe("While gitmirror is down,", Ordered, ContinueOnFailure, Label("
 			t.awaitDeployment(ctx, "3 GREETING registry.example/web:2.0")
 			Expect(t.event(ctx, v1alpha1.ReasonAppliedWithoutGitmirror)).To(And(ContainSubstring(head(ctx, t.Team)), ContainSubstring("gitmirror does not run")))
 			Expect(liveField(ctx, t.Name, t.trigger(), `{.status.operation.origin}: {.status.conditions[?(@.type=="Ready")].message}`)).
-				To(And(HavePrefix("Deadline: "), ContainSubstring("the holder began this by itself")))
+				To(And(HavePrefix("Deadline: "), ContainSubstring("Holdfast began this apply at the deadline")))
 		})
 
 		It("the fields of edits that Git has rejected stay through such a push", releaseBound, func(ctx SpecContext) {

@@ -232,7 +232,7 @@ var _ = Describe("A user who wants a Kustomization back while a holder runs", La
 	It("gets it from the holder", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := stillTeam(ctx, "release-holder")
 		said := holdfast(ctx, cluster.Admin, "release", "release-holder/web")
-		Expect(said.out).To(HaveSuffix("is handed back and applies on its own, by the holder that runs\n"), said.errs)
+		Expect(said.out).To(HaveSuffix("is handed back and applies on its own, done by the holder\n"), said.errs)
 		Expect(said.code).To(BeZero())
 		free(ctx, t)
 	})

@@ -41,7 +41,7 @@ func adoptSteps() {
 		for _, user := range []string{red.Editor, red.Admin} {
 			answers(ctx, t, user, "why configmap/settings", "Mirrored GitTarget: "+target+".* "+red.Editor+" Update "+commit.Hash[:10])
 			answers(ctx, t, user, "status", "PROBLEM flux-system red-quick Kustomization/red-quick True [^/]*"+
-				target+" edits of ConfigMap red-quick/settings are live and in Git, and need no run$")
+				target+" edits of ConfigMap red-quick/settings are live and in Git, and need no apply$")
 		}
 		Expect(holdfast(ctx, red.Editor, "status", target).out).To(ContainSubstring("Kustomization/red-quick"))
 

@@ -70,7 +70,7 @@ func editSteps() {
 		// The API server stores the patch, also if it then fails to answer.
 		out, err := world.Kubectl(ctx, red.Editor, "-n", name, "patch", "things."+group+"/mine", "--type=merge", "-p", `{"items":[`+binding+`]}`)
 		GinkgoWriter.Println(out, err)
-		expectRefusal(ctx, t, before, "items makes the applier apply its elements")
+		expectRefusal(ctx, t, before, "items makes Flux or Argo CD apply its elements")
 	})
 
 	It("the gate plans the items of a pushed document", Label("soak"), storyBound, func(ctx SpecContext) {

@@ -21,7 +21,7 @@ type watchedTeam struct {
 	tip           string // before the watch
 }
 
-const undoneByApplier = "\n      the applier has undone it at "
+const undoneByApplier = "\n      Flux or Argo CD has undone it at "
 
 func newWatchedTeam(ctx context.Context, o scene.Options) watchedTeam {
 	GinkgoHelper()

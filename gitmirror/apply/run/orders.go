@@ -125,7 +125,7 @@ func (p Plan) Explain(orders Orders) (lines []string) {
 		lines = append(lines, fmt.Sprintf("%d more edits", more))
 	}
 	if orders.Request.SpareChanged {
-		lines = append(lines, "each other object that a person has changed: SkipObject, because only edits cause the run")
+		lines = append(lines, "each other object that a person has changed: SkipObject, because only live edits have caused this apply")
 	}
 	return lines
 }

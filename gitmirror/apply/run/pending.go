@@ -34,7 +34,7 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 	case slices.ContainsFunc(unwritten, replacesObject), edit.Created && !p.seen.tipLacks(edit.InGit()):
 		return cannotKeepReplaced
 	case edit.Created:
-		return Nothing.because("the applier does not know the new object")
+		return Nothing.because("Flux or Argo CD does not know the new object")
 	case edit.Document == nil:
 		isSetLater := func(field v1alpha1.UndoneField) bool { return setLater.Overlaps(object.PathOf(field)) }
 		return p.keepIfSafe(edit, slices.DeleteFunc(slices.Clone(edit.Fields), isSetLater), cause)

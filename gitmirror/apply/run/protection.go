@@ -121,17 +121,17 @@ func (p Plan) skipOrBlock(o unkeptObject, count int, gitErr error) Verdict {
 	canSkip := p.seen.Status.Source.Spares
 	switch {
 	case canSkip && p.seen.Status.Due == v1alpha1.ApplySpecChanged:
-		return block("the spec or an input of the applier has changed, which may change %s", o.id)
+		return block("the spec of the app, or something that it refers to, has changed, which may change %s", o.id)
 	case canSkip && gitErr != nil:
 		return block("gitmirror cannot tell whether the commit changes %s (%.300v)", o.id, gitErr)
 	case canSkip && count > v1alpha1.MaxObjects:
-		return block("%d objects have such edits, and a run can skip %d", count, v1alpha1.MaxObjects)
+		return block("%d objects have such edits, and an apply can skip at most %d", count, v1alpha1.MaxObjects)
 	case o.deleted: // Flux skips an object by a label on it, so it creates a missing one
 		return block("the apply would create the deleted %s again", o.id)
 	case o.losesGenerated:
 		return block("a push replaces or removes a generated ConfigMap or Secret that the edit of %s names", o.id)
 	case !canSkip:
-		return block("the applier cannot skip single objects, such as %s", o.id)
+		return block("the apply cannot skip single objects, such as %s", o.id)
 	case o.pushed: // the push would count as applied although it is not, and Flux would never prune the object
 		return block("a push changes or removes the edited %s", o.id)
 	}

@@ -79,12 +79,12 @@ func TestHowARunProtectsPendingEdits(t *testing.T) {
 
 func TestEachVerdictNamesItsObjectAndItsCause(t *testing.T) {
 	for steps, want := range map[string]string{
-		"refused chart":         "ConfigMap shop/chart: Nothing, because only an upgrade of the HelmRelease ends this refused edit",
+		"refused chart":         "ConfigMap shop/chart: Nothing, because only an upgrade of the HelmRelease resets this refused edit",
 		"propose web b":         "ConfigMap shop/web: KeepFields, because the edit is in review",
 		"stuck web; unkept":     "ConfigMap shop/web: SkipObject, because the injector does not keep the edited fields; see status.kept",
 		"stuck web; remove web": "ConfigMap shop/web: BlockRun, because a push changes or removes the edited ConfigMap shop/web",
-		"edit web; undo web":    "ConfigMap shop/web: HandOver, because the edit was taken back",
-		"edit new; remove new":  "ConfigMap shop/new: DeleteObject, because the creation of the object was taken back",
+		"edit web; undo web":    "ConfigMap shop/web: HandOver, because the edit was reverted or undone",
+		"edit new; remove new":  "ConfigMap shop/new: DeleteObject, because the creation of the object was reverted or undone",
 		"edit new; force":       "ConfigMap shop/new: OrphanObject, because a force push has dropped the creation of the object, perhaps by accident",
 	} {
 		w := played(t, steps)

@@ -23,7 +23,7 @@ import (
 // SkipObject is only the next thing to try. If skipping is impossible too, for example because a push changes the same object,
 // skipOrBlock makes the run wait.
 var (
-	cannotKeepWithoutSetting  = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot serve that")
+	cannotKeepWithoutSetting  = SkipObject.because("the trigger lacks pendingEdits: KeepFields, or its holder cannot keep fields")
 	cannotKeepUnknownFields   = SkipObject.because("gitmirror does not know all edited fields of the live object")
 	cannotKeepUnknownPushes   = SkipObject.because("gitmirror cannot tell what the pushes change")
 	cannotKeepDeletion        = SkipObject.because("a deletion has no fields to keep")
@@ -31,7 +31,7 @@ var (
 	cannotKeepGenerated       = SkipObject.because("a commit that gitmirror cannot fetch may give the generated object a new name")
 	cannotKeepHiddenPush      = SkipObject.because("a kept field would hide a push to a part of it")
 	cannotKeepValuesText      = SkipObject.because("a later push has changed the text that has all Helm values")
-	cannotKeepSoMany          = SkipObject.because("status.keep has no room for the edited fields")
+	cannotKeepSoMany          = SkipObject.because("too many edited fields would have to be kept")
 	cannotKeepWithoutInjector = SkipObject.because("the injector does not keep the edited fields; see status.kept")
 )
 

@@ -35,7 +35,7 @@ func (s Seen) withWaitingEditsStuck() []ledger.Undeployed {
 // of the fields, it wins only after gitmirror has fetched it.
 func (p Plan) judgeWithoutFetch(edit ledger.Undeployed, fields []v1alpha1.UndoneField) Verdict {
 	if edit.Created && edit.State == v1alpha1.EditWaiting {
-		return Nothing.because("the applier does not know the new object")
+		return Nothing.because("Flux or Argo CD does not know the new object")
 	}
 	if _, isGenerated := render.Stem(edit.Name); isGenerated {
 		return cannotKeepGenerated

@@ -23,7 +23,7 @@ func (w *world) protects() string {
 }
 
 func TestKeptFieldsHideNoNewValueOfAVariable(t *testing.T) {
-	const waits = "an input of the applier has changed, which may change %s, and its edited fields are not kept: %s has a variable"
+	const waits = "something that it refers to, has changed, which may change %s, and its edited fields are not kept: %s has a variable"
 	for _, row := range []struct {
 		says, applied, edit string
 		substitution        v1alpha1.Substitution

@@ -79,33 +79,33 @@ func (p Plan) judge(edit ledger.Undeployed, next nextRun) Verdict {
 	case isBeingProposed(edit) && !edit.Created && !edit.Gone:
 		return KeepFields.because("the edit is on its way to a pull request").keeping(edit.Fields)
 	case edit.State == v1alpha1.EditWaiting:
-		return Nothing.because("the run waits for the push of the edit")
+		return Nothing.because("the apply waits for the push of the edit")
 
 	case isRefused(edit) && !p.endsRefusal(edit) && p.runForOthersWrites(edit, next.request):
-		return KeepFields.because("a run for other edits must not end this refused edit").keeping(edit.Fields)
+		return KeepFields.because("only other edits have caused this apply, so this refused edit stays live").keeping(edit.Fields)
 	case edit.IsIn(next.skipped) && p.releaseOf(edit) == releaseDeferred:
 		return SkipObject.because("only edits have changed the values of the HelmRelease, and an edit starts no upgrade")
 	case edit.IsIn(next.skipped):
-		return SkipObject.because("the run skips the object for another edit")
+		return SkipObject.because("the apply skips the object for another edit")
 
 	case !p.seen.RemovesOnTakeBack():
-		return Nothing.because("a hand-over or a deletion needs onTakeBack: Remove")
+		return Nothing.because("removing what the edit has added needs onTakeBack: Remove")
 	case !next.isNew:
-		return Nothing.because("gitmirror asks for no new run")
+		return Nothing.because("gitmirror asks for no new apply")
 	case edit.UID == "":
 		return Nothing.because("gitmirror does not see the object")
 	case isOnBranch(edit):
-		return p.handOverOrDelete(edit, "the run deploys the commit of the edit")
+		return p.handOverOrDelete(edit, "the apply has the commit of the edit")
 	case edit.TakenBack(), p.endsRefusal(edit):
-		return p.handOverOrDelete(edit, "the edit was taken back")
+		return p.handOverOrDelete(edit, "the edit was reverted or undone")
 	case next.onlyEdits:
-		return Nothing.because("only other edits cause the run")
+		return Nothing.because("only other edits have caused this apply")
 	case edit.State == v1alpha1.EditApplied:
 		return p.handOverOrDelete(edit, "the object agrees with Git, but the editor still manages the fields")
 	case edit.HelmRelease != nil && p.releaseOf(edit) == releaseUnchanged:
-		return Nothing.because("only an upgrade of the HelmRelease ends this refused edit")
+		return Nothing.because("only an upgrade of the HelmRelease resets this refused edit")
 	}
-	return p.handOverOrDelete(edit, "a run for all objects ends a refused edit")
+	return p.handOverOrDelete(edit, "an apply of all objects resets a refused edit")
 }
 
 // judgeAll returns the verdict of each edit.
@@ -133,7 +133,7 @@ func (p Plan) handOverOrDelete(edit ledger.Undeployed, cause string) Verdict {
 	case edit.State == v1alpha1.EditDropped, edit.Commit != "" && !p.seen.Git.Includes(p.seen.Commits.To, edit.Commit):
 		return OrphanObject.because("a force push has dropped the creation of the object, perhaps by accident")
 	}
-	return DeleteObject.because("the creation of the object was taken back")
+	return DeleteObject.because("the creation of the object was reverted or undone")
 }
 
 // endsRefusal reports whether an edit is refused, and a run is due to end it, as after holdfast undo or with onRefusal: Reapply.

@@ -77,7 +77,7 @@ func firstHourStories() {
 
 		reconcile(ctx, "kustomization/team-a")
 		Expect(liveField(ctx, "team-a", "deployment/web", "{.spec.replicas}")).To(Equal("1"))
-		Eventually(ctx, status).WithTimeout(podBound).WithPolling(time.Second).Should(ContainSubstring("the applier has undone it"))
+		Eventually(ctx, status).WithTimeout(podBound).WithPolling(time.Second).Should(ContainSubstring("Flux or Argo CD has undone it"))
 
 		By("two edits are still live when the hold begins, and one of them has replaced that of another user")
 		edit(ctx, cluster.Alice, "annotate configmap/legacy ticket=7 reason=outage")
