@@ -130,7 +130,7 @@ func TestAStartThatFailsNamesTheCause(t *testing.T) {
 	}{
 		"no holder runs in this cluster":                 {fault: (*cluster).kill},
 		"no holder runs in namespace shop":               {namespace: "shop"},
-		"no holder was found for this controller":           {page: Page{Applier: ArgoCD}},
+		"no holder was found for this controller":        {page: Page{Applier: ArgoCD}},
 		"you may not list the Leases":                    {denied: "leases"},
 		"you may not list pods in namespace flux-system": {denied: "pods"},
 		"you may not create pods/portforward":            {denied: "portforward"},
