@@ -11,13 +11,14 @@ type ArgoCDTriggerSpec struct {
 	// ApplicationRef names the Application to hold.
 	ApplicationRef NamespacedReference `json:"applicationRef"`
 
-	// ParentRef names the held Application that applies the manifest of this one. Edits then become helm.values or
-	// helm.valuesObject in that manifest, and the GitTarget writes the parent's folder. Default: only values files get edits.
+	// ParentRef names the held Application that applies the manifest of this one, as in an app of apps. Edits are then written
+	// to helm.values or helm.valuesObject in that manifest, so the GitTarget writes the parent's folder. Without this field,
+	// edits are written only to values files.
 	// +optional
 	ParentRef *NamespacedReference `json:"parentRef,omitempty"`
 
-	// AutomatedSync says what to do if the Application has automated sync. Refuse (default) holds nothing until a user
-	// turns it off. TurnOff turns it off while the trigger holds the Application, and then puts back what was there.
+	// AutomatedSync says what to do if the Application has automated sync. With Refuse (default), it is not held until a user
+	// turns that off. With TurnOff, Holdfast turns it off during the hold, and restores it afterwards.
 	// +kubebuilder:default=Refuse
 	// +optional
 	AutomatedSync AutomatedSync `json:"automatedSync,omitempty"`

@@ -11,14 +11,14 @@ type FluxTriggerSpec struct {
 	// KustomizationRef names the Kustomization to hold.
 	KustomizationRef NamespacedReference `json:"kustomizationRef"`
 
-	// OnPush says which pushes run the Kustomization. With Run (default), each push to the branch does, as under Flux alone.
-	// With RunIfTouched, a push causes no run if it provably changes no file that the Kustomization reads. Its
-	// status.lastAppliedRevision then stays behind.
+	// OnPush says which pushes make Flux apply the Kustomization. With Run (default), each push to the branch does, as without
+	// Holdfast. With RunIfTouched, a push is skipped if it provably changes no file that the Kustomization reads. The
+	// Kustomization's status.lastAppliedRevision then still names the older commit.
 	// +optional
 	OnPush OnPush `json:"onPush,omitempty"`
 
-	// OnSuspend set to Pause lets `flux suspend` stop all applies of the held Kustomization until `flux resume`. It needs the
-	// injector in the Kustomization's cluster. Default: Ignore, with which pushes are still applied.
+	// OnSuspend says what `flux suspend` does to the held Kustomization. With Pause, it stops all applies until `flux resume`;
+	// that needs the injector in the Kustomization's cluster. With Ignore (default), pushes are still applied.
 	// +optional
 	OnSuspend OnSuspend `json:"onSuspend,omitempty"`
 

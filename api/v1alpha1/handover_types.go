@@ -51,8 +51,8 @@ type EditedObject struct {
 	// +optional
 	HelmRelease *NamespacedReference `json:"helmRelease,omitempty"`
 
-	// Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-	// field, and is known to be taken back.
+	// Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+	// added the field, and Git is known not to keep that edit, as after a revert or an undo.
 	// +kubebuilder:validation:MaxItems=50
 	// +listType=atomic
 	// +optional

@@ -4,19 +4,21 @@ package v1alpha1
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.allowSideEffects) || !self.allowSideEffects || has(self.writeValues) && self.writeValues",message="allowSideEffects needs writeValues"
 type GitTargetHelm struct {
-	// WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease or the
-	// Application's values file. With Flux, each edit then causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
+	// WriteValues commits an edit of a chart's object as a change of the release's values. The folder must have the
+	// HelmRelease, or the Application's values file. With Flux, each edit then causes a Helm upgrade, which runs the chart's
+	// hooks, unless the trigger has onEdit: RunIfNeeded. Default: such edits are refused.
 	// +optional
 	WriteValues bool `json:"writeValues,omitempty"`
 
-	// AllowNearSideEffects also writes a value that changes other fields of the edited object, its autoscaler, or the same field
-	// of a hook. The author of the edit must be known, and be allowed to patch those objects and to create the hook. No object
-	// may come or go, and no port, selector, account or security context may follow. Default: such an edit is refused.
+	// AllowNearSideEffects accepts an edit whose Helm value also changes other fields of the edited object, its autoscaler, or
+	// the same field of a hook. The author of the edit must be known, and be allowed to patch those objects and to create the
+	// hook. The value must not add or remove an object, or also change a port, selector, service account or security context.
+	// Default: such an edit is refused.
 	// +optional
 	AllowNearSideEffects bool `json:"allowNearSideEffects,omitempty"`
 
-	// AllowSideEffects also writes a value that changes other fields, objects or hooks of the same release. An editor of one
-	// object can then change those too. Default: such an edit is refused.
+	// AllowSideEffects accepts an edit whose Helm value also changes any other fields, objects or hooks of the same release. A
+	// user who may edit one object can then change those too. Default: such an edit is refused.
 	// +optional
 	AllowSideEffects bool `json:"allowSideEffects,omitempty"`
 

@@ -18,8 +18,8 @@ type KubeProviderSpec struct {
 	// +optional
 	KubeConfig *KubeConfig `json:"kubeConfig,omitempty"`
 
-	// Aliases are what appliers call this cluster, if that is not status.server: other addresses of its API server, and its
-	// name in Argo CD.
+	// Aliases are other names by which Flux or Argo CD refers to this cluster, besides status.server: further addresses of its
+	// API server, and its name in Argo CD.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=512
@@ -27,8 +27,8 @@ type KubeProviderSpec struct {
 	// +optional
 	Aliases []string `json:"aliases,omitempty"`
 
-	// ApplierUsers are the usernames with which Flux or Argo CD signs in to this cluster from another one, unless they are
-	// service accounts. Admission cannot tell a prune from a user's deletion in another way.
+	// ApplierUsers are the usernames with which Flux or Argo CD signs in to this cluster from another one. Service accounts
+	// need no entry. Without an entry, the admission webhook cannot tell a prune from a user's deletion.
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=512
@@ -36,8 +36,8 @@ type KubeProviderSpec struct {
 	// +optional
 	ApplierUsers []string `json:"applierUsers,omitempty"`
 
-	// AccessFrom says which namespaces may use this cluster in GitTargets and triggers. Without it, every namespace
-	// may. Required with kubeConfig. A namespace that is admitted may use the one of the same name in that cluster.
+	// AccessFrom says which namespaces may use this cluster in GitTargets and triggers. Without it, every namespace may.
+	// Required with kubeConfig. An admitted namespace, such as shop, may use the namespace of the same name in that cluster.
 	// +kubebuilder:validation:XValidation:rule="has(self.namespaceSelectors) && !has(self.sourceNamespaces)",message="accessFrom needs namespaceSelectors, and has no sourceNamespaces"
 	// +optional
 	AccessFrom *AccessFrom `json:"accessFrom,omitempty"`
@@ -46,23 +46,25 @@ type KubeProviderSpec struct {
 	// +optional
 	AllowCrossNamespace CrossNamespaceGrants `json:"allowCrossNamespace,omitzero"`
 
-	// AllowedGitTargets lend namespaces of this cluster to GitTargets. Their WatchRules may mirror these namespaces, and
-	// CommitRequests are served there.
+	// AllowedGitTargets let GitTargets mirror namespaces of this cluster other than their own. Example: a GitTarget in
+	// flux-system mirrors the namespace shop. Its WatchRules may then name shop, and gitmirror handles the CommitRequests
+	// there.
 	// +kubebuilder:validation:MaxItems=256
 	// +listType=atomic
 	// +optional
 	AllowedGitTargets []AllowedGitTarget `json:"allowedGitTargets,omitempty"`
 
-	// CommitRequests says what gitmirror does with the CommitRequests in the lent namespaces of another cluster. Default: Ignore.
+	// CommitRequests says whether gitmirror handles the CommitRequests of another cluster, which holdfast save and holdfast
+	// undo create. It covers the namespaces in allowedGitTargets. Default: Ignore.
 	// +optional
 	CommitRequests CommitRequestPolicy `json:"commitRequests,omitempty"`
 }
 
 // KubeConfig says how to reach another cluster.
 type KubeConfig struct {
-	// SecretRef names a Secret in Holdfast's namespace that has a kubeconfig. That must have its credential in itself: exec
-	// plugins and references to files are refused. With the key auditToken, the Secret also opens a route for the cluster's
-	// audit events.
+	// SecretRef names a Secret in Holdfast's namespace that has a kubeconfig. The kubeconfig must contain its credential: exec
+	// plugins and references to files are refused. If the Secret also has the key auditToken, gitmirror accepts that cluster's
+	// audit events with this token.
 	SecretRef KubeConfigReference `json:"secretRef"`
 }
 
@@ -86,12 +88,12 @@ type AllowedGitTarget struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	Namespace string `json:"namespace"`
 
-	// Name of the GitTarget. Default: each of that namespace.
+	// Name of the GitTarget. Default: all GitTargets of that namespace.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Name string `json:"name,omitempty"`
 
-	// SourceNamespaces are the lent namespaces, or "*" for all.
+	// SourceNamespaces are the namespaces that these GitTargets may mirror, or "*" for all.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MaxLength=63
@@ -132,8 +134,9 @@ type AccessFrom struct {
 	// +optional
 	NamespaceSelectors []NamespaceSelector `json:"namespaceSelectors"`
 
-	// SourceNamespaces, only in allowedCommitRequests of a GitTarget, admit the CommitRequests of namespaces in another cluster,
-	// by name or by "*". The KubeProvider must also lend the namespace to the GitTarget.
+	// SourceNamespaces admit the CommitRequests of namespaces in another cluster, by name or with "*" for all. The field is
+	// valid only in allowedCommitRequests of a GitTarget. The KubeProvider's allowedGitTargets must list the namespace for
+	// that GitTarget too.
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MaxLength=63
 	// +kubebuilder:validation:items:Pattern=`^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$`
@@ -155,12 +158,13 @@ type NamespaceSelector struct {
 // CrossNamespaceGrants are rights that an administrator gives to every namespace. The owner of the other namespace is
 // not asked.
 type CrossNamespaceGrants struct {
-	// Appliers lets a trigger hold a Kustomization in another namespace, such as flux-system.
+	// Appliers lets a trigger hold a Kustomization or Application in another namespace, such as flux-system.
 	// +kubebuilder:default=false
 	// +optional
 	Appliers bool `json:"appliers,omitempty"`
 
-	// Sources lets a WatchRule mirror objects of other namespaces. So each team can read them in its repository.
+	// Sources lets a WatchRule mirror objects of other namespaces. Each team can then copy the objects of other teams into its
+	// own repository.
 	// +kubebuilder:default=false
 	// +optional
 	Sources bool `json:"sources,omitempty"`
@@ -188,7 +192,7 @@ type KubeProviderStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// KubeProvider is a cluster whose objects are mirrored and whose appliers are held.
+// KubeProvider is a cluster whose objects are mirrored, and whose Kustomizations and Applications are held.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

@@ -60,14 +60,15 @@ type GitTargetPullRequest struct {
 	// +optional
 	Reviewers []string `json:"reviewers,omitempty"`
 
-	// Grouping says which edits share a request. With Together (default), all do. With PerFix, an edit joins the request that
-	// has its object or its save. Otherwise it joins the one with its author's edits of the last five minutes, unless that is
-	// approved. Otherwise it opens a new one. If ten are open, it joins the newest.
+	// Grouping says which edits share a pull request. With Together (default), all do. With PerFix, an edit joins the request
+	// that already changes its object, or that has the same holdfast save. Otherwise it joins the request with its author's
+	// edits of the last five minutes, unless that is approved. Otherwise it opens a new request. If ten are open, it joins the
+	// newest.
 	// +optional
 	Grouping Grouping `json:"grouping,omitempty"`
 
-	// GracePeriod is how long a closed request may be reopened before its edits are taken back. The host has as long to
-	// report a merge that the branch has already. Default: 2m. Maximum: 1h.
+	// GracePeriod is how long the edits of a closed pull request stay live, so that you can reopen it. It is also how long
+	// gitmirror waits for the Git host to report a merge that is already on the branch. Default: 2m. Maximum: 1h.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('1h')",message="gracePeriod must be between 0s and 1h"
 	// +optional
 	GracePeriod *metav1.Duration `json:"gracePeriod,omitempty"`
@@ -78,8 +79,9 @@ type GitTargetPullRequest struct {
 	// +optional
 	BranchPrefix string `json:"branchPrefix,omitempty"`
 
-	// TitleTemplate is the title of a request. {subject} is the first line of its first save, or else of its first commit.
-	// {author} is the author of that, {target} is the GitTarget, and {cluster} is ClusterName. Default: {subject}.
+	// TitleTemplate is the title of a pull request. {subject} is the first line of the first message given to holdfast save,
+	// or else of the first commit. {author} is the author of that message, {target} is the GitTarget, and {cluster} is
+	// clusterName. Default: {subject}.
 	// +kubebuilder:validation:MaxLength=200
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([^{}]|[{](subject|author|target|cluster)[}])*$')",message="titleTemplate may have {subject}, {author}, {target} and {cluster} in it, and no other braces"
 	// +optional

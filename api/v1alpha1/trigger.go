@@ -7,13 +7,14 @@ import (
 
 // TriggerSpec is the part of the spec that every kind of trigger has.
 type TriggerSpec struct {
-	// KubeProviderRef names the cluster in which the applier is, which may apply to another one. Default: default.
+	// KubeProviderRef names the cluster that has the Kustomization or Application. That may differ from the cluster to which
+	// it applies. Default: default.
 	// +kubebuilder:default={name: "default"}
 	// +optional
 	KubeProviderRef KubeProviderReference `json:"kubeProviderRef,omitzero"`
 
-	// Suspend pauses the trigger. The applier stays held and no operation starts until the field is false again. An
-	// operation that is recorded already goes on to its end.
+	// Suspend pauses the app: it stays held, and no apply starts until this field is false again. An apply that has begun is
+	// completed.
 	// +optional
 	Suspend bool `json:"suspend,omitempty"`
 
@@ -22,58 +23,63 @@ type TriggerSpec struct {
 	// +optional
 	Pause *Pause `json:"pause,omitempty"`
 
-	// QuietPeriod is how long Holdfast waits after the last edit or commit that touches what the applier applies.
+	// QuietPeriod is how long Holdfast waits before an apply, counted from the last edit or commit that touches the app.
 	// Default: 30s. Maximum: 1h.
 	// +kubebuilder:default="30s"
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('1h')",message="quietPeriod must be between 0s and 1h"
 	// +optional
 	QuietPeriod *metav1.Duration `json:"quietPeriod,omitempty"`
 
-	// PushDelay is how long Holdfast waits after a push by others, in place of quietPeriod. A live edit still starts the
-	// whole quietPeriod. Default: quietPeriod. A value above quietPeriod counts as quietPeriod.
+	// PushDelay replaces quietPeriod after a push that Holdfast did not make, so that pushes go live sooner. After a live
+	// edit, Holdfast still waits for the whole quietPeriod. Default: quietPeriod. A longer value counts as quietPeriod.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('1h')",message="pushDelay must be between 0s and 1h"
 	// +optional
 	PushDelay *metav1.Duration `json:"pushDelay,omitempty"`
 
-	// MaxWait is how long a commit may wait for its apply while the applier is not quiet. After that, Holdfast pushes
-	// the edits it has collected and applies the newest commit. Default: 5m. Maximum: 24h. If quietPeriod is longer,
-	// quietPeriod counts.
+	// MaxWait is how long a commit may wait while further edits or commits keep restarting the quiet period. After that,
+	// Holdfast pushes the edits that it has collected, and applies the newest commit. Default: 5m. Maximum: 24h. A value below
+	// quietPeriod counts as quietPeriod.
 	// +kubebuilder:default="5m"
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('24h')",message="maxWait must be between 0s and 24h"
 	// +optional
 	MaxWait *metav1.Duration `json:"maxWait,omitempty"`
 
-	// Deadline is how long a push may wait while gitmirror does not run. After that, the holder applies it by itself. While gitmirror
-	// runs and asks for nothing, the holder does so a minute after maxWait. The same goes for a changed spec and for a retry. The
-	// holder waits longer only for a pause, a sync window, a gate, an open pull request, or a live edit that it names.
-	// Default: none, so that pushes wait for gitmirror. holdfast adopt sets 2m. Minimum: 1s. Maximum: 24h.
+	// Deadline is how long a push may wait while gitmirror is down. After that, the holder applies the push by itself. If
+	// gitmirror runs but requests no apply, the holder does so one minute after maxWait. A changed spec and a retry are
+	// treated like a push. The holder waits longer only for a pause, a sync window, a gate, an open pull request, or a live
+	// edit that Git lacks. Without this field, pushes wait until gitmirror is back. holdfast adopt sets 2m. Minimum: 1s.
+	// Maximum: 24h.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s') && duration(self) <= duration('24h')",message="deadline must be between 1s and 24h"
 	// +optional
 	Deadline *metav1.Duration `json:"deadline,omitempty"`
 
-	// DriftCorrection set to Enabled corrects drift when the applier would do so alone: at the interval of a Kustomization,
-	// or when an Application with selfHeal is OutOfSync. It waits until all edits are in Git. Default: Disabled.
+	// DriftCorrection set to Enabled corrects drift when Flux or Argo CD would do so without Holdfast: at the interval of a
+	// Kustomization, or when an Application with selfHeal is OutOfSync. The correction waits until all edits are in Git.
+	// Default: Disabled.
 	// +optional
 	DriftCorrection DriftCorrection `json:"driftCorrection,omitempty"`
 
-	// OnEdit set to RunIfNeeded starts no run for a commit of edits, which are live already, unless it needs one to take effect.
-	// The edits are deployed when the applier would run alone. A hold that begins at the newest commit starts no run either.
-	// Default: Run.
+	// OnEdit says whether the commit of a live edit starts an apply. With Run (default), it always does. With RunIfNeeded, it
+	// does so only if the edit needs an apply to take effect. After kubectl scale, for example, the cluster agrees with Git
+	// already, so the commit is applied later, such as with the next push. RunIfNeeded also saves the apply at the start of a
+	// hold, if the newest commit is applied already.
 	// +optional
 	OnEdit OnEdit `json:"onEdit,omitempty"`
 
-	// OnTakeBack set to Remove makes the next run remove what an edit has added, after a revert, an undo, a close, a force push
-	// or a refusal. Default: Report, with which an Event names what stays.
+	// OnTakeBack says what happens to a field or an object that an edit has added, if Git does not keep that edit: it was
+	// reverted, undone, refused or lost in a force push, or its pull request was closed. With Remove, the next apply removes
+	// the addition. With Report (default), it stays live, and an Event names it.
 	// +optional
 	OnTakeBack OnTakeBack `json:"onTakeBack,omitempty"`
 
-	// PendingEdits set to KeepFields lets a run change all of an object but the fields of edits that cannot be pushed, and of Helm
-	// edits that are not deployed. It needs the injector. Default: SpareObject, with which Flux skips the object, or the commit waits.
+	// PendingEdits says how an apply protects an edit that cannot be pushed, or an edit of a Helm release that no upgrade has
+	// deployed yet. With KeepFields, the edited fields stay, and the rest of the object is applied; that needs the injector.
+	// With SpareObject (default), Flux skips the whole object. If that is impossible, as with Argo CD, the commit waits.
 	// +optional
 	PendingEdits PendingEdits `json:"pendingEdits,omitempty"`
 
-	// HistoryLimit is how many operations status.history keeps. The API server handles the whole history at each write of the
-	// status, so a short one makes pushes cheaper. Default: 20. Minimum: 5.
+	// HistoryLimit is how many applies status.history keeps. A short history means less work for the API server at each push.
+	// Default: 20. Minimum: 5.
 	// +kubebuilder:validation:Minimum=5
 	// +kubebuilder:validation:Maximum=20
 	// +optional

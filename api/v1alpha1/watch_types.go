@@ -38,9 +38,9 @@ const (
 	MaxPlaces       = 5
 )
 
-// WatchedApplier names the applier of a GitTarget that only watches.
+// WatchedApplier names the Kustomization or Application of a GitTarget that only watches.
 type WatchedApplier struct {
-	// Kind of the applier.
+	// Kind is Kustomization or Application.
 	// +kubebuilder:validation:Enum=Kustomization;Application
 	Kind string `json:"kind"`
 
