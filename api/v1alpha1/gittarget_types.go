@@ -23,8 +23,8 @@ type GitTargetSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Za-z0-9_][A-Za-z0-9._/-]*$') && !self.contains('..') && !self.contains('//') && !self.contains('/.') && !self.contains('.lock/') && !self.endsWith('/') && !self.endsWith('.') && !self.endsWith('.lock')",message="branch must be a plain branch name, such as main or release/1.2"
 	Branch string `json:"branch"`
 
-	// ParentBranch is the branch to make Branch from if it does not exist. With an applyTriggerRef, gitmirror does this only
-	// before its first commit.
+	// ParentBranch is the branch from which gitmirror creates spec.branch, if that does not exist. With an applyTriggerRef,
+	// gitmirror does this only before its first commit.
 	// +kubebuilder:validation:MaxLength=255
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Za-z0-9_][A-Za-z0-9._/-]*$') && !self.contains('..') && !self.contains('//') && !self.contains('/.') && !self.contains('.lock/') && !self.endsWith('/') && !self.endsWith('.') && !self.endsWith('.lock')",message="parentBranch must be a plain branch name, such as main or release/1.2"
 	// +optional
@@ -52,13 +52,13 @@ type GitTargetSpec struct {
 	// +optional
 	Commit GitTargetCommit `json:"commit,omitzero"`
 
-	// ApplyTriggerRef names the trigger in this namespace that holds the Kustomization of this folder. Without it,
-	// gitmirror only writes to Git and never asks for an apply.
+	// ApplyTriggerRef names the trigger in this namespace that holds the Kustomization or Application of this folder. Without
+	// it, gitmirror only writes to Git and never asks for an apply.
 	// +optional
 	ApplyTriggerRef *ApplyTriggerReference `json:"applyTriggerRef,omitempty"`
 
-	// Mode is Mirror (default) or Watch. With Watch, gitmirror pushes nothing and no applier is held. status.watched and
-	// Events say where each edit would be written, or why it would be refused.
+	// Mode is Mirror (default) or Watch. With Watch, gitmirror pushes nothing and no app is held. status.watched and Events
+	// say where each edit would be written, or why it would be refused.
 	// +optional
 	Mode GitTargetMode `json:"mode,omitempty"`
 
@@ -101,8 +101,8 @@ type GitTargetSpec struct {
 	// +optional
 	OnRefusal RefusalPolicy `json:"onRefusal,omitempty"`
 
-	// ExistingChanges says what happens to the fields that users changed live before the applier was held. Commit writes them to
-	// Git, and Discard takes them back. Default: Leave, with which they stay until the applier runs.
+	// ExistingChanges says what happens to the fields that users changed live before the app was held. Commit writes them to
+	// Git, and Discard resets them to what Git says. With Leave (default), they stay until the next apply.
 	// +optional
 	ExistingChanges ExistingChanges `json:"existingChanges,omitempty"`
 }
@@ -190,8 +190,8 @@ type GitTargetCommit struct {
 
 // CommitMessage says what commits say. Holdfast adds lines at the end that name the user and the write.
 type CommitMessage struct {
-	// RequestTemplate frames the message of a CommitRequest. {message} is that message, and must be in it. It may also have
-	// what liveTemplate may have.
+	// RequestTemplate is the message of a commit that holdfast save or another CommitRequest asks for. It must contain
+	// {message}, which is the user's text. It may also have the placeholders of liveTemplate.
 	// +kubebuilder:validation:MaxLength=1024
 	// +kubebuilder:validation:XValidation:rule="self.contains('{message}') && self.matches('^([^{}]|[{](message|subject|objects|author|email)[}])*$')",message="requestTemplate must have {message} in it, and may have {subject}, {objects}, {author} and {email}"
 	// +optional

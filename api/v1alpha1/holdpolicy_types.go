@@ -50,10 +50,10 @@ const (
 	HoldPolicyWatch HoldPolicyMode = "Watch"
 )
 
-// HoldPolicySpec selects appliers, and says where their edits may go.
+// HoldPolicySpec selects apps, and says where their edits may go. An app is a Kustomization or an Application.
 type HoldPolicySpec struct {
-	// Selector selects the Kustomizations and Applications of this namespace by their labels. Default: all. An applier that no
-	// policy selects any more is handed back, unless it has a gate or a pause.
+	// Selector selects the Kustomizations and Applications of this namespace by their labels. Default: all. If no policy
+	// selects an app any more, Flux or Argo CD applies it on its own again, unless it has a gate or a pause.
 	// +optional
 	Selector metav1.LabelSelector `json:"selector,omitzero"`
 
@@ -62,7 +62,8 @@ type HoldPolicySpec struct {
 	// +optional
 	Mode HoldPolicyMode `json:"mode,omitempty"`
 
-	// Repositories are those whose appliers the policy takes. A credential goes only to the URL beside it.
+	// Repositories lists the Git repositories whose apps the policy holds. Each credential is sent only to the URL of its own
+	// entry.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=atomic
@@ -76,7 +77,8 @@ type HoldPolicySpec struct {
 	// +optional
 	Editors Editors `json:"editors,omitzero"`
 
-	// Resources changes which resources are mirrored. By default, the applier's own are, and the everyday ones such as Services.
+	// Resources changes which resources are mirrored. By default, those are the kinds that the app applies, and common ones
+	// such as Services.
 	// +optional
 	Resources PolicyResources `json:"resources,omitzero"`
 
@@ -85,20 +87,20 @@ type HoldPolicySpec struct {
 	// +optional
 	Gate bool `json:"gate,omitempty"`
 
-	// ExistingChanges says what happens to the fields that users changed live before the hold: Commit, Discard or Leave (default).
-	// Edits in the first ten minutes of an applier that is newer than the policy are always committed.
+	// ExistingChanges says what happens to the fields that users changed live before the hold: Commit, Discard or Leave
+	// (default). If an app is newer than the policy, the edits of its first ten minutes are always committed.
 	// +optional
 	ExistingChanges ExistingChanges `json:"existingChanges,omitempty"`
 
-	// Accept names appliers to hold although holdfast adopt would ask first.
+	// Accept names apps to hold despite a risk about which holdfast adopt would ask first.
 	// +optional
 	Accept PolicyAccept `json:"accept,omitzero"`
 }
 
 // PolicyRepository is a repository with its credential.
 type PolicyRepository struct {
-	// URL to push to, as https://host/path, ssh://user@host/path or user@host:path, without a password. The appliers may read
-	// the same repository by another protocol.
+	// URL to push to, as https://host/path, ssh://user@host/path or user@host:path, without a password. Flux or Argo CD may
+	// read the same repository by another protocol.
 	// +kubebuilder:validation:MaxLength=2048
 	// +kubebuilder:validation:Pattern=`^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$|^[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:[^ ?#@]+$`
 	URL string `json:"url"`
@@ -156,24 +158,25 @@ type PolicyResources struct {
 	// +optional
 	RBAC bool `json:"rbac,omitempty"`
 
-	// ClusterScoped also mirrors the cluster-scoped kinds of each applier, with all their objects.
+	// ClusterScoped also mirrors the cluster-scoped kinds that an app applies, with all objects of those kinds.
 	// +optional
 	ClusterScoped bool `json:"clusterScoped,omitempty"`
 }
 
-// PolicyAccept has a list for each risk. An entry is the name of an applier, or "*" for all.
+// PolicyAccept has a list for each risk. An entry is the name of a Kustomization or Application, or "*" for all.
 type PolicyAccept struct {
-	// SharedFolder names appliers whose folder another applier reads too, perhaps in another cluster. An edit then reaches both.
+	// SharedFolder names apps whose folder another app reads too, perhaps in another cluster. An edit then reaches both.
 	// +listType=atomic
 	// +optional
 	SharedFolder []string `json:"sharedFolder,omitempty"`
 
-	// NewFiles names appliers whose namespaces have live objects that Git lacks. These objects become files.
+	// NewFiles names apps whose namespaces have live objects that Git lacks. These objects become files.
 	// +listType=atomic
 	// +optional
 	NewFiles []string `json:"newFiles,omitempty"`
 
-	// SelfManaged names appliers that manage Flux, Argo CD or Holdfast. If a commit breaks those, its repair waits for a hand-back.
+	// SelfManaged names apps that manage Flux, Argo CD or Holdfast. If a commit breaks one of those, the commit that repairs
+	// it is not applied until you run holdfast release.
 	// +listType=atomic
 	// +optional
 	SelfManaged []string `json:"selfManaged,omitempty"`

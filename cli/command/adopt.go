@@ -36,18 +36,25 @@ func adoptCommand(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "adopt (kustomization/NAME... | application/NAME... | applicationset/NAME... | -l SELECTOR | --all)",
 		Short: "Hold Kustomizations and Applications, with the objects that they need",
-		Long: `Reads repository, branch, folder, namespaces and kinds from each applier, and says which live objects would become new files.
-It lists the fields that people have changed live. Without --existing-changes or an answer, they stay until the applier runs.
-The everyday kinds, such as Services, are mirrored even if the folder has none yet.
-It also says which Secret gets the credential, and who can read that.
-Then it checks the right to push, creates the objects beside the applier, and waits until it is held. You can run it again at any time.
-It warns if the Git host says that the branch is protected; --pull-requests then lets edits become pull requests.
-The editors of the mirrored namespaces may then save, and read the GitTarget and its trigger.
-It names each applier that it skips, and prints a missing grant instead of giving it.
-With --watch it holds and pushes nothing, and reads Git with the applier's own credential. holdfast status then shows what
-would become of each edit. A later run without --watch begins the hold; holdfast release --watched ends the watch.
-With --follow it writes a HoldPolicy instead. gitmirror then keeps the objects, also for appliers that come, move or go later.
-The policy takes over the objects of an earlier run. A later run with the same selection adds choices, or replaces the credential.
+		Long: `Holds apps, which are Kustomizations of Flux or Applications of Argo CD, so that their live edits become commits.
+
+The usual way is --all --follow. That writes a HoldPolicy, with which gitmirror also holds the apps that come or move later, and cleans
+up after those that go. The policy takes over the objects of an earlier adopt. Run the command again with the same selection to add
+options, or to replace the credential. Without --follow, the command itself creates the objects beside each app.
+
+The command first prints a plan. For each app, that has:
+  - its repository, branch, folder, namespaces and kinds. Common kinds, such as Services, are mirrored even if the folder has none.
+  - the live objects that would become new files.
+  - the fields that people have changed live. Without --existing-changes or an answer, they stay until the next apply.
+  - the Secret that gets the credential, and who can read it.
+
+It then checks the right to push, and waits until the apps are held. The editors of the mirrored namespaces may then run holdfast save,
+and read the GitTarget and its trigger. The command names each app that it skips. If a permission is missing, it prints how to grant it.
+It warns if the branch is protected; --pull-requests then lets edits become pull requests. You can run it again at any time.
+
+With --watch, it holds and pushes nothing, and reads Git with the app's own credential. holdfast status then shows what would become
+of each edit. Run the command again without --watch to begin the hold, or holdfast release --watched to end the watch.
+
 Without -n, it looks in the namespace of the context; if that is default, in all namespaces.
 
 Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at least one is not; 2 wrong arguments.`,
@@ -72,15 +79,15 @@ Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at lea
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVarP(&f.selector, "selector", "l", "", "adopt the appliers with these labels")
-	flags.BoolVar(&f.all, "all", false, "adopt all appliers")
-	flags.BoolVar(&f.follow, "follow", false, "with -l or --all: write a HoldPolicy, which follows the appliers as they come, move and go")
-	flags.StringVar(&f.Into, "into", "", "namespace for the new objects and the credential, which its editors can then read (default: that of the applier)")
+	flags.StringVarP(&f.selector, "selector", "l", "", "adopt the apps with these labels")
+	flags.BoolVar(&f.all, "all", false, "adopt all Kustomizations and Applications")
+	flags.BoolVar(&f.follow, "follow", false, "with -l or --all: write a HoldPolicy, which follows the apps as they come, move and go")
+	flags.StringVar(&f.Into, "into", "", "namespace for the new objects and the credential, which its editors can then read (default: that of the app)")
 	flags.BoolVar(&f.Export, "export", false, "print the objects as YAML for Git, and create nothing")
 	flags.BoolVar(&f.DryRun, "dry-run", false, "print what would be done, and do nothing; works before the install")
 	flags.BoolVar(&f.Watch, "watch", false, "hold and push nothing, and only report what would become of each edit; what is held stays held")
-	flags.BoolVar(&f.SelfManaged, "self-managed", false, "also hold appliers of Flux, Argo CD or Holdfast itself; if a commit breaks those, its repair waits for holdfast release")
-	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask before several appliers or a shared folder are held, or before live objects become files")
+	flags.BoolVar(&f.SelfManaged, "self-managed", false, "also hold apps that manage Flux, Argo CD or Holdfast itself; if a commit breaks those, its repair waits for holdfast release")
+	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask before several apps or a shared folder are held, or before live objects become files")
 	flags.StringVar(&f.changes, "existing-changes", "", "what to do with the live changes from before the hold: commit, discard or leave (default: ask on a terminal, else leave)")
 	flags.BoolVar(&f.Gate, "gate", false, "add a GitOpsSource, which lets a commit only create and update objects")
 	flags.BoolVar(&f.PullRequests, "pull-requests", false, "propose edits in pull requests, for a branch that takes no direct push")
@@ -90,14 +97,14 @@ Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at lea
 	flags.StringVar(&f.TitleTemplate, "title-template", "", "with --pull-requests: the title of a request, with {subject}, {author}, {target} and {cluster}")
 	flags.StringVar(&f.ClusterName, "cluster-name", "", "with --pull-requests: what a request calls this cluster (default: the name of the KubeProvider)")
 	flags.BoolVar(&f.RBAC, "rbac", false, "also mirror roles and their bindings")
-	flags.BoolVar(&f.ClusterScoped, "cluster-scoped", false, "also mirror the applier's cluster-scoped kinds, with all their objects")
+	flags.BoolVar(&f.ClusterScoped, "cluster-scoped", false, "also mirror the app's cluster-scoped kinds, with all their objects")
 	flags.StringSliceVar(&f.Except, "except", nil, "resources not to mirror, such as jobs.batch")
-	flags.StringSliceVar(&f.Include, "include", nil, "resources to mirror besides the applier's own and the everyday ones, such as certificates.cert-manager.io")
+	flags.StringSliceVar(&f.Include, "include", nil, "resources to mirror besides the app's own and the everyday ones, such as certificates.cert-manager.io")
 	flags.StringSliceVar(&f.Editors, "editor", nil, "service accounts whose writes are edits, as NAMESPACE/NAME; people's always are")
 	flags.StringVar(&f.Branch, "branch", "", "with --export: the branch of Applications that follow HEAD")
-	flags.StringVar(&f.Credential.URL, "url", "", "the repository that the credential is for, by the protocol to push with (default: as each applier reads it, and HTTPS for a token)")
+	flags.StringVar(&f.Credential.URL, "url", "", "the repository that the credential is for, by the protocol to push with (default: as each app reads it, and HTTPS for a token)")
 	flags.StringVar(&f.Credential.Secret, "secret", "", "push with the credential in this Secret, in the namespace of the new objects")
-	flags.BoolVar(&f.Credential.Copy, "copy-credentials", false, "push with a copy of the credential that the applier reads with; a copy into another namespace needs --into")
+	flags.BoolVar(&f.Credential.Copy, "copy-credentials", false, "push with a copy of the credential that Flux or Argo CD reads with; a copy into another namespace needs --into")
 	flags.DurationVar(&f.within, "timeout", 5*time.Minute, "how long to wait until all are held")
 	f.credential.addTo(flags)
 	f.output.addTo(cmd)
@@ -116,7 +123,7 @@ var applierKinds = map[string]string{
 
 func (f *adoptFlags) selection(args []string) (s adopt.Selection, err error) {
 	if count(len(args) > 0, f.selector != "", f.all) != 1 {
-		return s, errors.New("name appliers as kustomization/NAME or application/NAME, or use one of -l and --all")
+		return s, errors.New("name apps as kustomization/NAME or application/NAME, or use one of -l and --all")
 	}
 	for _, arg := range args {
 		resource, name, _ := strings.Cut(arg, "/")
@@ -150,9 +157,9 @@ func (f *adoptFlags) complete(s adopt.Selection) (err error) {
 	case f.Export && (len(c.Data) > 0 || c.Copy):
 		return errors.New("--export prints no credential; name a Secret with --secret, and create it yourself")
 	case f.follow && f.Named:
-		return errors.New("--follow selects appliers by their labels; use -l or --all")
+		return errors.New("--follow selects apps by their labels; use -l or --all")
 	case f.follow && f.Into+f.Branch != "":
-		return errors.New("a HoldPolicy stays beside its appliers and finds their branches; with --follow, leave out --into and --branch")
+		return errors.New("a HoldPolicy stays beside its apps and finds their branches; with --follow, leave out --into and --branch")
 	case f.Watch && count(f.Gate, f.PullRequests, f.changes != "") > 0:
 		return errors.New("--watch holds and pushes nothing; leave out --gate, --pull-requests and --existing-changes")
 	case f.Branch != "" && !f.Export:
@@ -190,7 +197,7 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *cluster, s adopt.Selection) erro
 		return err
 	}
 	if !f.Named && unseen != "" {
-		printLine(cmd.ErrOrStderr(), "warning: appliers may be left out: "+unseen)
+		printLine(cmd.ErrOrStderr(), "warning: apps may be left out: "+unseen)
 	}
 	if !f.Named && s.Namespace != *c.flags.Namespace && s.Namespace != "" {
 		printLine(cmd.ErrOrStderr(), "Only the namespace "+s.Namespace+" of the context is searched; -A searches all.")
@@ -282,7 +289,7 @@ func (f *adoptFlags) confirm(cmd *cobra.Command, planned []*adopt.Adoption) erro
 	first := planned[0]
 	hasRisk := first.SelfManaged != "" || first.EndsSuspension
 	asExpected := f.Named && len(planned) == 1 && len(first.NewFiles) == 0 && len(first.SharedWith) == 0 && !hasRisk
-	return confirmChange(cmd, f.yes || f.Watch || asExpected, fmt.Sprintf("Hold the planned appliers (%d) as printed?", len(planned)))
+	return confirmChange(cmd, f.yes || f.Watch || asExpected, fmt.Sprintf("Hold the planned apps (%d) as printed?", len(planned)))
 }
 
 // verdict returns an error unless the command has done what the user asked for. A selection may contain appliers that cannot be held.
@@ -296,12 +303,12 @@ func (f *adoptFlags) verdict(all []*adopt.Adoption) error {
 		return nil
 	}
 	if failures := len(withOutcome(all, adopt.Failed)); failures > 0 {
-		return fmt.Errorf("%d of %d appliers failed", failures, len(all))
+		return fmt.Errorf("%d of %d apps failed", failures, len(all))
 	}
 	if waiting := len(all) - reached - skipped; waiting > 0 {
-		return fmt.Errorf("stopped waiting for %d of %d appliers; Holdfast goes on in the cluster. To wait longer, run this again", waiting, len(all))
+		return fmt.Errorf("stopped waiting for %d of %d apps; Holdfast goes on in the cluster. To wait longer, run this again", waiting, len(all))
 	}
-	return fmt.Errorf("skipped %d of %d appliers", skipped, len(all))
+	return fmt.Errorf("skipped %d of %d apps", skipped, len(all))
 }
 
 func (c *cluster) completeAppliers(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {

@@ -35,7 +35,7 @@ func printPlanned(out io.Writer, all []*adopt.Adoption, choice v1alpha1.Existing
 			line("risk", "it manages "+a.SelfManaged+". "+adopt.SelfManagedRisk)
 		}
 		if a.EndsSuspension {
-			line("risk", "its suspension ends, so the next run resets the changes that are not committed, such as those of Secrets")
+			line("risk", "its suspension ends, so the next apply resets the changes that are not committed, such as those of Secrets")
 		}
 		if a.PullRequest != nil {
 			line("review", "edits become a pull request, and stay live until it is merged or closed")
@@ -78,7 +78,7 @@ func printPlanned(out io.Writer, all []*adopt.Adoption, choice v1alpha1.Existing
 			line("helm", "an edit of a chart's object becomes a value in "+strings.Join(a.ValuesFiles, " or ")+
 				", or in an earlier file of its own that sets it. Creating or deleting an object changes no value")
 		case a.WritesValues:
-			line("helm", "an edit of a release's object becomes a value. Its take-back causes an upgrade, which runs the chart's hooks")
+			line("helm", "an edit of a release's object becomes a value. Undoing it causes an upgrade, which runs the chart's hooks")
 		}
 		if len(a.LeftOut) > 0 {
 			line("left out", strings.Join(a.LeftOut, ", "))
@@ -102,9 +102,9 @@ func describeSecret(s *adopt.Secret) string {
 	name := s.Namespace + "/" + s.Name
 	switch {
 	case s.OfApplier:
-		return name + ", with which the applier reads"
+		return name + ", with which Flux or Argo CD reads"
 	case s.CopiedFrom != "":
-		return name + " gets a copy of the applier's credential from " + s.CopiedFrom
+		return name + " gets a copy of the app's credential from " + s.CopiedFrom
 	case s.Created:
 		return name + " gets the credential"
 	}
@@ -163,9 +163,9 @@ func summarizeAdoptions(all []*adopt.Adoption, hasCreated bool) string {
 		}
 		parts = append(parts, part)
 	}
-	noun := "appliers"
+	noun := "apps"
 	if len(all) == 1 {
-		noun = "applier"
+		noun = "app"
 	}
 	return fmt.Sprintf("%d %s: %s", len(all), noun, strings.Join(parts, ", "))
 }

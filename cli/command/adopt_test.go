@@ -59,7 +59,7 @@ func TestTheSummaryNamesWhatIsLeftOut(t *testing.T) {
 	got := summarizeAdoptions([]*adopt.Adoption{
 		{Applier: "a", Outcome: adopt.Skipped}, {Applier: "b", Outcome: adopt.Watched}, {Applier: "c", Outcome: adopt.Failed}, {Applier: "d", Outcome: adopt.Skipped},
 	}, false)
-	if got != "4 appliers: 1 watched, 2 skipped (a, d), 1 failed (c)" {
+	if got != "4 apps: 1 watched, 2 skipped (a, d), 1 failed (c)" {
 		t.Error(got)
 	}
 }
@@ -83,7 +83,7 @@ func TestOnlyAYesCommitsOrDiscardsChanges(t *testing.T) {
 
 func TestTheVerdictTellsFailedFromSkippedAndWaiting(t *testing.T) {
 	for outcome, want := range map[adopt.Outcome]string{
-		adopt.Failed:  "1 of 2 appliers failed",
+		adopt.Failed:  "1 of 2 apps failed",
 		adopt.Planned: "stopped waiting for 1 of 2",
 		adopt.Skipped: "skipped 2 of 2",
 	} {

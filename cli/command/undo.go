@@ -44,12 +44,12 @@ func undoCommand(c *cluster) *cobra.Command {
 	var f undoFlags
 	cmd := &cobra.Command{
 		Use:   "undo [KIND/NAME] [--commit HASH]",
-		Short: "Take back the newest live edit of an object, in Git and in the cluster",
+		Short: "Undo the newest live edit of an object, in Git and in the cluster",
 		Long: `Shows the fields of the edit and asks. The command then writes the old values with your rights, and gitmirror commits them under
 your name. An apply restores them instead if they may be secret or are not known, or if the trigger has neither onEdit: RunIfNeeded
-nor onTakeBack: Remove. Run it again to take back the edit before. The undo of a merged edit is proposed in a pull request.
+nor onTakeBack: Remove. Run it again to undo the edit before. The undo of a merged edit is proposed in a pull request.
 
-You need no access to Git, but the rights to make the same change with kubectl. A push is never taken back.
+You need no access to Git, but the rights to make the same change with kubectl. To undo a push, use git revert.
 
 Exit codes: 0 the cluster and Git have the old values; 1 one of them has not; 2 wrong arguments.`,
 		Example: `  holdfast undo deployment/web -n team-a
@@ -77,9 +77,9 @@ Exit codes: 0 the cluster and Git have the old values; 1 one of them has not; 2 
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.commit, "commit", "", "take back this commit of live edits; with KIND/NAME, only that object's part of it")
+	flags.StringVar(&f.commit, "commit", "", "undo this commit of live edits; with KIND/NAME, only that object's part of it")
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask")
-	flags.BoolVar(&f.dryRun, "dry-run", false, "print what would be taken back, and stop")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "print what would be undone, and stop")
 	flags.StringVar(&f.target, "target", "", "the GitTarget that mirrors the object, as [NAMESPACE/]NAME (default: the one whose status has the edit)")
 	flags.StringVar(&f.from, "from", "", "namespace for the CommitRequests, as for holdfast save")
 	flags.DurationVar(&f.within, "timeout", 2*time.Minute, "how long to wait for the plan, and then for the old values")
@@ -143,14 +143,14 @@ func (u *undoing) run(cmd *cobra.Command, c *cluster, kind, name string) (err er
 	if u.dryRun {
 		return nil
 	}
-	if err := confirmChange(cmd, u.yes, "Take it back?"); err != nil {
+	if err := confirmChange(cmd, u.yes, "Undo it?"); err != nil {
 		return err
 	}
 	asked.Edit = plan.Edit
 	if err := u.takeBack(ctx, asked, live); err != nil {
 		return err
 	}
-	u.say("The edit is taken back.")
+	u.say("The edit is undone.")
 	return nil
 }
 

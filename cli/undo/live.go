@@ -60,7 +60,7 @@ func (all Objects) Describe(plan *v1alpha1.UndoPlan, say func(string)) {
 	if plan.Commit != "" {
 		where = fmt.Sprintf("in commit %.10s", plan.Commit)
 	}
-	say(fmt.Sprintf("This takes back the edit by %s, %s:", cmp.Or(plan.Author, "an unknown user"), where))
+	say(fmt.Sprintf("This undoes the edit by %s, %s:", cmp.Or(plan.Author, "an unknown user"), where))
 	for _, o := range all {
 		say(fmt.Sprintf("  %s %s", strings.ToLower(string(o.Action)), object.Referred(o.Object)))
 		if o.write != nil {

@@ -250,7 +250,7 @@ func (q Question) changedBeforeHold(m Mirror) *Reason {
 		return nil
 	}
 	fields := object.PathsOf(listed[i].Fields).Names()
-	reason := BeforeTheHold.because(fmt.Sprintf("%s was changed before the hold; Git lacks that, and the next run resets it", cmp.Or(strings.Join(fields, ", "), "it")))
+	reason := BeforeTheHold.because(fmt.Sprintf("%s was changed before the hold; Git lacks that, and the next apply resets it", cmp.Or(strings.Join(fields, ", "), "it")))
 	if m.Trigger != nil {
 		reason.Remedy = "to commit it, run: " + status.CommitExisting(m.Trigger.Applier())
 	}

@@ -165,7 +165,7 @@ func leaveOut(m Mirrored, o Options) string {
 	case kind == schema.GroupKind{Kind: "Secret"}:
 		return "never"
 	case Steers(kind):
-		return "they steer what is applied"
+		return "they configure Flux or Argo CD itself"
 	case slices.Contains(o.Except, m.GroupResource()), slices.Contains(o.Except, m.Resource):
 		return "--except"
 	case kind.Group == rbacv1.GroupName && !o.RBAC && !slices.Contains(o.Include, m.GroupResource()):

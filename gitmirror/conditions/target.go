@@ -293,7 +293,7 @@ func triggerCondition(l *list, s TargetSeen) Fault {
 		return Fault{}
 	}
 	f := triggerFault(s)
-	l.set(v1alpha1.ConditionApplyTriggerReady, f, fmt.Sprintf("%s %q holds its applier", ref.Kind, ref.Name))
+	l.set(v1alpha1.ConditionApplyTriggerReady, f, fmt.Sprintf("%s %q holds its app", ref.Kind, ref.Name))
 	return f
 }
 
@@ -317,10 +317,10 @@ func editsCondition(l *list, s TargetSeen) Fault {
 	}
 	f := upgradeFault(s.Trail.Committed)
 	if len(s.Overridden) > 0 {
-		f = Fault{Reason: v1alpha1.ReasonEditOverridden, Message: "the applier sets other values than these edits, which are in Git: " + strings.Join(s.Overridden, ", ") +
-			"; change the value in the Kustomization (such as spec.images or spec.patches) or in the Application (spec.source), or set the field in Git to the value that the applier sets"}
+		f = Fault{Reason: v1alpha1.ReasonEditOverridden, Message: "the app sets other values than these edits, which are in Git: " + strings.Join(s.Overridden, ", ") +
+			"; change the value in the Kustomization (such as spec.images or spec.patches) or in the Application (spec.source), or set the field in Git to the value that the app sets"}
 	}
-	l.set(v1alpha1.ConditionEditsApplied, f, "the applier overrides no edit")
+	l.set(v1alpha1.ConditionEditsApplied, f, "the app overrides no edit")
 	return f
 }
 

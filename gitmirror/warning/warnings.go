@@ -28,7 +28,7 @@ var causes = map[render.Code]string{
 	writeback.Secret:     "Git has this encrypted",
 	writeback.Variable:   "this touches a variable (${…}) of Flux",
 	writeback.Overridden: "this goes back to a ConfigMap or Secret that Git no longer generates",
-	writeback.Steering:   "this key would steer the applier",
+	writeback.Steering:   "Flux or Argo CD would take this key as an instruction",
 	writeback.NoDocument: "the mirrored folder has no document of this object",
 	writeback.Unsafe:     "each apply would fail with this change",
 	render.Chart:         "Helm makes this object, so change the values of its release",
@@ -37,7 +37,7 @@ var causes = map[render.Code]string{
 	render.Plugin:        "a plugin makes or changes the objects of the mirrored folder",
 	render.Unreadable:    "a file of the mirrored folder cannot be read",
 	render.BuildFailed:   "kustomize cannot build the mirrored folder",
-	render.NotApplied:    "the applier may not read the document of this object",
+	render.NotApplied:    "Flux or Argo CD may not read the document of this object",
 	render.Duplicate:     "Git has two documents of this object",
 }
 

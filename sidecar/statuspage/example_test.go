@@ -34,7 +34,7 @@ func example() []v1alpha1.FluxTrigger {
 		RequestID: "7WNTE3YQMB5RKD2PXC6HJVZA4L", Origin: v1alpha1.OriginRequest, Phase: v1alpha1.OperationRunning, Reason: v1alpha1.ApplyForeignCommit,
 		Commit: second, Token: "holdfast-2026-03-01T11:59:56.226035871Z-W1ZX9H3C", ApplierUID: done.ApplierUID, SourceRef: "flux-system/shop",
 		Controller: "kustomize-controller-7d9_2f1c", RequestedAt: at(-4), StartedAt: ptr(at(-3)),
-		Message: "resumed; waiting for kustomize-controller to start",
+		Message: "Flux is about to apply; waiting for kustomize-controller to start",
 	}
 	shop.Status = v1alpha1.TriggerStatus{
 		Conditions: []metav1.Condition{

@@ -122,7 +122,7 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		Expect(shell(ctx, there.Replace(run[2]))).To(And(ContainSubstring(releaseFile), ContainSubstring("values: resources.limits.memory")))
 
 		By("neither the edit nor its undo causes an upgrade")
-		Expect(shell(ctx, there.Replace(run[3]))).To(ContainSubstring("The edit is taken back."))
+		Expect(shell(ctx, there.Replace(run[3]))).To(ContainSubstring("The edit is undone."))
 		Eventually(ctx, fieldOf).WithArguments(cluster.FluxNamespace, "fluxtrigger/"+t.Name, "{.status.request.commit} {.status.request.noRun}{.status.operation}").
 			WithTimeout(time.Minute).Should(Equal(head(ctx, t) + " true"))
 		Expect(liveField(ctx, t.Name, "helmreleases/web", "{.status.history[*].version}")).To(Equal("1"))

@@ -39,7 +39,7 @@ func restoredAfter(ctx context.Context, t *scene.Team, object string, edit func(
 	said := holdfast(ctx, cluster.Bob, "undo", "--yes", "-n", t.Name, object)
 	GinkgoWriter.Printf("the undo of %s took %s\n", object, time.Since(began))
 	Expect(said.errs).To(BeEmpty())
-	Expect(said.out).To(And(ContainSubstring("The edit is taken back"), Not(ContainSubstring("Waiting for the apply"))))
+	Expect(said.out).To(And(ContainSubstring("The edit is undone"), Not(ContainSubstring("Waiting for the apply"))))
 	Expect(read(restorable)).To(Equal(before))
 	Expect(read("{.metadata.managedFields[*].manager}")).NotTo(ContainSubstring(v1alpha1.UndoFieldManager))
 }

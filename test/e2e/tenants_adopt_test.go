@@ -97,7 +97,7 @@ func adoptSteps() {
 
 		By("and with --into, it says who could read the copy")
 		said = holdfast(ctx, cluster.Admin, append(all, "--into", t.Name, "--dry-run")...)
-		Expect(said.out).To(MatchRegexp(`secret: +red-copy/\S+ gets a copy of the applier's credential from flux-system\n +readers: .*ServiceAccount red-copy/red, .*User ` + red.Editor))
+		Expect(said.out).To(MatchRegexp(`secret: +red-copy/\S+ gets a copy of the app's credential from flux-system\n +readers: .*ServiceAccount red-copy/red, .*User ` + red.Editor))
 	})
 }
 
