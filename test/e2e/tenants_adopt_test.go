@@ -41,7 +41,7 @@ func adoptSteps() {
 		for _, user := range []string{red.Editor, red.Admin} {
 			answers(ctx, t, user, "why configmap/settings", "Mirrored GitTarget: "+target+".* "+red.Editor+" Update "+commit.Hash[:10])
 			answers(ctx, t, user, "status", "PROBLEM flux-system red-quick Kustomization/red-quick True [^/]*"+
-				target+" edits of ConfigMap red-quick/settings are live and in Git, and need no run$")
+				target+" edits of ConfigMap red-quick/settings are live and in Git, and need no apply$")
 		}
 		Expect(holdfast(ctx, red.Editor, "status", target).out).To(ContainSubstring("Kustomization/red-quick"))
 
@@ -97,7 +97,7 @@ func adoptSteps() {
 
 		By("and with --into, it says who could read the copy")
 		said = holdfast(ctx, cluster.Admin, append(all, "--into", t.Name, "--dry-run")...)
-		Expect(said.out).To(MatchRegexp(`secret: +red-copy/\S+ gets a copy of the applier's credential from flux-system\n +readers: .*ServiceAccount red-copy/red, .*User ` + red.Editor))
+		Expect(said.out).To(MatchRegexp(`secret: +red-copy/\S+ gets a copy of the app's credential from flux-system\n +readers: .*ServiceAccount red-copy/red, .*User ` + red.Editor))
 	})
 }
 
