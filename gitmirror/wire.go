@@ -25,6 +25,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore/bases"
 	"github.com/holdfast-gitops/holdfast/internal/helm/chart"
@@ -38,7 +39,7 @@ import (
 const hostsSetting = "helm.chartHosts of Holdfast's chart"
 
 // wire creates the parts and connects them.
-func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, ports *authors.Ports, log logr.Logger) error {
+func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, ports *authors.Ports, sender *chat.Sender, log logr.Logger) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err
@@ -65,6 +66,11 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 	}
 	holders := &controller.Holders{Client: mgr.GetClient(), Clock: now, Turned: holderTurned}
 	counts, requests := mirror.NewMetrics(), controller.NewRequestCounter()
+	var toChat *controller.Chat
+	if s.eventsAddr != "" || s.webhookSecret != "" {
+		toChat = controller.NewChat(mgr.GetClient(), mgr.GetAPIReader(), sender.Send)
+	}
+	events := controller.TargetEvents{Client: mgr.GetClient(), Chat: toChat, NewID: rand.Text, Log: log.WithName("mirror")}
 	var clusters *cluster.Set
 	pool := child.NewPool(self, s.memory)
 	options := mirror.Options{
@@ -90,7 +96,8 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 			savesMoved.Wake(ctx, target)
 			wakeTriggers(ctx, target)
 		},
-		Refused: controller.TellRefused(mgr.GetClient(), rand.Text, log.WithName("mirror")),
+		Refused:   events.Refused,
+		Committed: events.Committed,
 		EndApplies: func(ctx context.Context) {
 			if err := controller.EndApplies(ctx, mgr.GetAPIReader(), mgr.GetClient()); err != nil {
 				log.Error(err, "an apply may undo edits that are made until gitmirror runs again")
@@ -153,7 +160,7 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 		name := v1alpha1.KindOf(kind())
 		asks := &controller.RequestReconciler{
 			Client: mgr.GetClient(), New: kind, Mirror: m, Sources: remoteSaves, Clock: now, Lease: holders.Lease, NewID: rand.Text, Requests: requests,
-			Notices: notices,
+			Notices: notices, Chat: toChat,
 		}
 		if err := asks.SetupWithManager(mgr, branchMoved[name], holderTurned[name]); err != nil {
 			return err
@@ -178,15 +185,15 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 		mgr.Add(clusters),
 		mgr.Add(keeper),
 		providers.SetupWithManager(mgr, authorsTurned),
-		(&controller.GitProviderReconciler{Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Clock: now, Probe: m.Probe}).SetupWithManager(mgr),
+		(&controller.GitProviderReconciler{Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Clock: now, Probe: m.Probe, Chat: toChat}).SetupWithManager(mgr),
 		(&controller.WatchRuleReconciler{Client: mgr.GetClient(), Clusters: clusters, Clock: now}).SetupWithManager(mgr),
-		(&controller.GitTargetReconciler{Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Clusters: clusters, Mirror: m, Clock: now}).SetupWithManager(mgr, targetMoved),
+		(&controller.GitTargetReconciler{Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Clusters: clusters, Mirror: m, Clock: now, Chat: toChat}).SetupWithManager(mgr, targetMoved),
 		saves.SetupWithManager(mgr, savesMoved),
 		remoteSaves.SetupWithManager(mgr),
 		(&controller.GitOpsSourceReconciler{
 			Client: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Mirror: m, Clock: now, DataDir: filepath.Join(s.dataDir, "sources"), Hosts: s.hosts,
 		}).SetupWithManager(mgr, sourcesMoved),
-		(&controller.HoldPolicyReconciler{Client: mgr.GetClient(), Uncached: mgr.GetAPIReader(), Clock: now, Sharers: sharers}).SetupWithManager(mgr),
+		(&controller.HoldPolicyReconciler{Client: mgr.GetClient(), Uncached: mgr.GetAPIReader(), Clock: now, Sharers: sharers, Chat: toChat}).SetupWithManager(mgr),
 		holders.SetupWithManager(mgr),
 	)
 }

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/report"
 )
@@ -22,39 +24,80 @@ const (
 	eventBound = 5 * time.Second
 )
 
-// TellRefused returns a function that writes an Event on a GitTarget for each refused edit. If the GitTarget does not
-// exist any more, there is no Event. newID returns a unique part for an Event's name.
-func TellRefused(c client.Client, newID func() string, log logr.Logger) func(context.Context, types.NamespacedName, core.Notice) {
-	return func(ctx context.Context, target types.NamespacedName, refused core.Notice) {
-		ctx, cancel := context.WithTimeout(ctx, eventBound)
-		defer cancel()
-		var t v1alpha1.GitTarget
-		if c.Get(ctx, target, &t) != nil {
-			return
-		}
-		var related *corev1.ObjectReference
-		if id := refused.Object; id.Name != "" {
-			related = &corev1.ObjectReference{
-				APIVersion: metav1.GroupVersion{Group: id.Group, Version: id.Version}.String(), Kind: id.Kind, Namespace: id.Namespace, Name: id.Name,
-			}
-		}
-		if err := warn(ctx, c, newID(), "GitTarget", &t, refused.Reason, refused.Message, related); err != nil {
-			log.Error(err, "an Event could not be written", "target", target, "reason", refused.Reason)
-		}
-	}
+// notice is an Event about an object of Holdfast.
+type notice struct {
+	id      string // makes the Event's name unique; a second notice with the same id is dropped
+	kind    string // of about
+	about   client.Object
+	reason  v1alpha1.Reason
+	note    string
+	link    string                  // optional
+	related *corev1.ObjectReference // optional
 }
 
-// warn writes an Event about obj, an object of Holdfast of that kind: a Warning, unless it is good news. id makes the Event's name
-// unique. related may be nil.
-func warn(ctx context.Context, c client.Client, id, kind string, obj client.Object, r v1alpha1.Reason, note string, related *corev1.ObjectReference) error {
+// isGoodNews reports whether the Event has the type Normal.
+func (n notice) isGoodNews() bool {
+	switch n.reason {
+	case v1alpha1.ReasonCommitted, v1alpha1.ReasonInReview, v1alpha1.ReasonPullRequestMerged, v1alpha1.ReasonPullRequestObsolete,
+		v1alpha1.ReasonEditWatched, v1alpha1.ReasonEditWatchedUndone, v1alpha1.ReasonPushRecovered, v1alpha1.ReasonEditsAccepted,
+		v1alpha1.ReasonEditsApplied, v1alpha1.ReasonAccessRestored, v1alpha1.ReasonHolderRunning:
+		return true
+	}
+	return false
+}
+
+// tell writes an Event, and then passes it to the chat, which may be nil. If the Event exists, another gitmirror has sent its
+// message. If it cannot be written, as in a namespace that is being deleted, there is no message either.
+func tell(ctx context.Context, c client.Client, chat *Chat, n notice) error {
+	ctx, cancel := context.WithTimeout(ctx, eventBound)
+	defer cancel()
 	eventType := corev1.EventTypeWarning
-	switch r {
-	case v1alpha1.ReasonPushRecovered, v1alpha1.ReasonInReview, v1alpha1.ReasonPullRequestMerged, v1alpha1.ReasonPullRequestObsolete,
-		v1alpha1.ReasonEditWatched, v1alpha1.ReasonEditWatchedUndone:
+	if n.isGoodNews() {
 		eventType = corev1.EventTypeNormal
 	}
-	return c.Create(ctx, report.Event{
-		Reporter: reporter, Action: "Mirror", Type: eventType, Reason: r, Message: note,
-		About: report.About(kind, obj), Related: related, ID: id, At: time.Now().UTC(),
+	err := c.Create(ctx, report.Event{
+		Reporter: reporter, Action: "Mirror", Type: eventType, Reason: n.reason, Message: strings.TrimSpace(n.note + " " + n.link),
+		About: report.About(n.kind, n.about), Related: n.related, ID: n.id, At: time.Now().UTC(),
 	}.Object())
+	if err != nil || chat == nil {
+		return client.IgnoreAlreadyExists(err)
+	}
+	return chat.forward(ctx, n)
+}
+
+// TargetEvents writes the Events of a mirror.Mirror. If a GitTarget does not exist any more, it gets no Event.
+type TargetEvents struct {
+	Client client.Client
+	Chat   *Chat         // optional
+	NewID  func() string // returns a unique part for an Event's name
+	Log    logr.Logger
+}
+
+// Refused writes the Event for a refused edit, or for another notice of a target.
+func (e TargetEvents) Refused(ctx context.Context, target types.NamespacedName, refused core.Notice) {
+	n := notice{id: e.NewID(), reason: refused.Reason, note: refused.Message}
+	if id := refused.Object; id.Name != "" {
+		n.related = &corev1.ObjectReference{
+			APIVersion: metav1.GroupVersion{Group: id.Group, Version: id.Version}.String(), Kind: id.Kind, Namespace: id.Namespace, Name: id.Name,
+		}
+	}
+	e.tell(ctx, target, n)
+}
+
+// Committed writes the Event for a commit of edits. Its name has the commit, so the next gitmirror writes no second one.
+func (e TargetEvents) Committed(ctx context.Context, target types.NamespacedName, a mirror.Announcement) {
+	e.tell(ctx, target, notice{id: a.Commit, reason: v1alpha1.ReasonCommitted, note: a.Message, link: a.Link})
+}
+
+func (e TargetEvents) tell(ctx context.Context, target types.NamespacedName, n notice) {
+	ctx, cancel := context.WithTimeout(ctx, eventBound)
+	defer cancel()
+	var t v1alpha1.GitTarget
+	if e.Client.Get(ctx, target, &t) != nil {
+		return
+	}
+	n.kind, n.about = "GitTarget", &t
+	if err := tell(ctx, e.Client, e.Chat, n); err != nil {
+		e.Log.Error(err, "an Event could not be written", "target", target, "reason", n.reason)
+	}
 }

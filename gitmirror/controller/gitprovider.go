@@ -20,6 +20,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
@@ -41,6 +42,7 @@ type GitProviderReconciler struct {
 	Clock   clock.PassiveClock
 	// Probe connects to the server of a GitProvider and returns its default branch, or an error of gitstore.
 	Probe func(ctx context.Context, provider types.NamespacedName, url string, readOnly bool) (string, error)
+	Chat  *Chat // optional
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gitproviders,verbs=get;list;watch
@@ -59,18 +61,35 @@ func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if token, err := NoticeToken(ctx, r.Client, r.Secrets, req.NamespacedName); p.Spec.NoticeSecretRef != nil && err == nil && len(token) == 0 {
 		ready.Message += fmt.Sprintf("; webhooks are refused until the Secret %q has the key token", p.Spec.NoticeSecretRef.Name) // polls go on, so it stays Ready
 	}
-	lost := losesAccess(status.Get(p.Status.Conditions, v1alpha1.ConditionReady), found)
+	before := status.Get(p.Status.Conditions, v1alpha1.ConditionReady)
 	res, err := again(writeStatus(ctx, r.Client, "GitProvider", &p, p.Status, next))
 	if err == nil && res.IsZero() {
-		if lost {
-			err = warn(ctx, r.Client, p.ResourceVersion, "GitProvider", &p, found.Reason, found.Message, nil)
-		}
+		err = r.announceAccess(ctx, &p, before, found)
 		res.RequeueAfter = recheck
 		if !found.None() { // each wait doubles the time since the first failure
 			res.RequeueAfter = min(max(r.Clock.Since(ready.LastTransitionTime.Time), firstRetry), recheck)
 		}
 	}
 	return res, err
+}
+
+// announceAccess writes an Event if a GitProvider has lost its access, or has it again. before is its last Ready condition, or nil.
+func (r *GitProviderReconciler) announceAccess(ctx context.Context, p *v1alpha1.GitProvider, before *metav1.Condition, found conditions.Fault) error {
+	n := notice{id: p.ResourceVersion, kind: "GitProvider", about: p}
+	switch {
+	case losesAccess(before, found):
+		n.reason, n.note = found.Reason, found.Message
+	case regainsAccess(before, found) && binding.Accepted(p): // the first access of a new GitProvider is no news
+		n.reason, n.note = v1alpha1.ReasonAccessRestored, "gitmirror has access to the repository again"
+	default:
+		return nil
+	}
+	return tell(ctx, r.Client, r.Chat, n)
+}
+
+// regainsAccess reports whether a user has mended a fault of a GitProvider.
+func regainsAccess(ready *metav1.Condition, found conditions.Fault) bool {
+	return ready != nil && found.None() && ready.Status == metav1.ConditionFalse && ready.Reason != string(v1alpha1.ReasonUnreachable)
 }
 
 // losesAccess reports whether a GitProvider that was checked before has a new fault which only a user can mend, such as an

@@ -73,6 +73,7 @@ type GitTargetReconciler struct {
 	Clusters Clusters
 	Mirror   Mirror
 	Clock    clock.PassiveClock
+	Chat     *Chat // optional
 
 	specs *cache.Expiring // see recentSpecs
 	rules resolvedRules
@@ -98,6 +99,9 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	}
 	if err := r.stopIfReplaced(ctx, req.NamespacedName, t.UID); err != nil {
 		return ctrl.Result{}, err
+	}
+	if _, known := r.lastSeen.Load(req.NamespacedName); !known {
+		r.Chat.inherit(&t)
 	}
 	seen, err := r.observe(ctx, &t)
 	if err != nil {
@@ -173,6 +177,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	result, err := again(writeStatus(ctx, r.Client, "GitTarget", &t, t.Status, next))
 	if err == nil && result.IsZero() {
 		result = retry
+		r.announceEnds(ctx, &t, next.Conditions)
 		if isMirrored {
 			r.Mirror.Reported(req.NamespacedName, state.Bookmarks)
 		}

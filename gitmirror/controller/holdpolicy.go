@@ -24,6 +24,7 @@ type HoldPolicyReconciler struct {
 	client.Client
 	Uncached client.Reader
 	Clock    clock.PassiveClock
+	Chat     *Chat // optional
 	Sharers  *Sharers
 
 	appliers *applierWatches
@@ -124,7 +125,7 @@ func (r *HoldPolicyReconciler) tellOpenRequests(ctx context.Context, t *v1alpha1
 	}
 	note := status.Message("the HoldPolicy has deleted this GitTarget, and Holdfast no longer follows %s. Merge or close it yourself",
 		strings.Join(requests, ", "))
-	if err := warn(ctx, r.Client, rand.Text(), "GitTarget", t, v1alpha1.ReasonEditsNotPushed, note, nil); err != nil {
+	if err := tell(ctx, r.Client, r.Chat, notice{id: rand.Text(), kind: "GitTarget", about: t, reason: v1alpha1.ReasonEditsNotPushed, note: note}); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", v1alpha1.ReasonEditsNotPushed, "note", note)
 	}
 }

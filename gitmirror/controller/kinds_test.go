@@ -466,7 +466,7 @@ func TestFactsAreExpectedOfAClusterThatEverSentOne(t *testing.T) {
 func TestEachRefusedEditHasAnEventOfItsOwn(t *testing.T) {
 	c := holding(t, target("web", "repo"))
 	ids := 0
-	tell := TellRefused(c, func() string { ids++; return fmt.Sprint("ID", ids) }, logr.Discard())
+	tell := TargetEvents{Client: c, NewID: func() string { ids++; return fmt.Sprint("ID", ids) }, Log: logr.Discard()}.Refused
 	for _, name := range []string{"a", "b"} {
 		tell(t.Context(), shop, core.Notice{Object: object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name}, Reason: v1alpha1.ReasonEditRefused, Message: "no place for " + name})
 	}

@@ -90,9 +90,7 @@ func (r *GitTargetReconciler) reportAbandoned(ctx context.Context, t *v1alpha1.G
 	note := fmt.Sprintf("gitmirror has stopped mirroring this GitTarget while its edits waited for Flux or Argo CD to apply folder %s of branch %s again. "+
 		"%s. Make these changes in Git, or the next apply undoes them",
 		t.Spec.Path, t.Spec.Branch, strings.Join(parts, ". "))
-	ctx, cancel := context.WithTimeout(ctx, eventBound)
-	defer cancel()
-	if err := warn(ctx, r.Client, rand.Text(), "GitTarget", t, v1alpha1.ReasonEditsNotPushed, note, nil); err != nil {
+	if err := tell(ctx, r.Client, r.Chat, notice{id: rand.Text(), kind: "GitTarget", about: t, reason: v1alpha1.ReasonEditsNotPushed, note: note}); err != nil {
 		log.Error(err, "an Event could not be written", "reason", v1alpha1.ReasonEditsNotPushed, "note", note)
 	}
 }

@@ -43,6 +43,8 @@ type RequestReconciler struct {
 	Requests *prometheus.CounterVec
 	// Notices has the push webhooks to pass on. Nil: there are none.
 	Notices *Notices
+	// Chat gets the Events that need a person. Optional.
+	Chat *Chat
 
 	mu     sync.Mutex
 	memory map[types.NamespacedName]*remembered
@@ -58,6 +60,8 @@ type remembered struct {
 	repairOwed bool                   // a Repair was pending at the start, and the tip is not applied yet
 	proof      run.Proof
 	apply.Memory
+
+	holderMissingSince int64 // when the absence began that has its Event, in Unix time
 }
 
 // NewRequestCounter returns a counter of requests by the reason for them.
@@ -150,6 +154,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 
 	// 7. Tell the users.
 	r.announceObstacle(ctx, t, obstacle)
+	announceAfter := r.announceHolder(ctx, seen, next.Conditions)
 	if decision.TakeBack {
 		ctrl.LoggerFrom(ctx).Info("request taken back, because it could undo an edit", "request", st.Request.ID)
 	}
@@ -157,7 +162,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		r.announceRun(ctx, t, plan, orders)
 	}
 	wait := decision.Wait
-	for _, other := range []time.Duration{explainAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable()} {
+	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable()} {
 		wait = apply.Sooner(wait, other)
 	}
 	return ctrl.Result{RequeueAfter: wait}, nil

@@ -226,11 +226,9 @@ func applied(op *v1alpha1.Operation) (commit string, ended time.Time) {
 	return cmp.Or(fluxgit.ExtractHashFromRevision(op.AppliedRevision).String(), op.Commit), ended
 }
 
-// warn writes a Warning about obj, an object of Holdfast of that kind.
+// warn writes an Event about obj, an object of Holdfast of that kind: a Warning, unless it is good news.
 func (r *RequestReconciler) warn(ctx context.Context, kind string, obj client.Object, reason v1alpha1.Reason, note string) {
-	ctx, cancel := context.WithTimeout(ctx, eventBound)
-	defer cancel()
-	if err := warn(ctx, r.Client, r.NewID(), kind, obj, reason, note, nil); err != nil {
+	if err := tell(ctx, r.Client, r.Chat, notice{id: r.NewID(), kind: kind, about: obj, reason: reason, note: note}); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", reason, "note", note)
 	}
 }

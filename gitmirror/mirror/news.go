@@ -65,14 +65,17 @@ func (r *running) look(ctx context.Context) {
 	r.readFolder()
 	checkable := r.checkable()
 	var out target.Effects
+	var commits []Announcement
 	r.own(func() {
 		snap := r.followBranch()
 		w, notices := r.world(snap), r.showProposal(snap)
 		w.Checkable = checkable
 		out = r.step(target.WorldObserved{World: w})
 		out.Notices = append(out.Notices, notices...)
+		commits = r.takeAnnouncements(snap)
 	})
 	r.perform(ctx, out)
+	r.announce(ctx, commits)
 	r.markApplied()
 }
 

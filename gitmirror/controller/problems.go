@@ -1,0 +1,109 @@
+package controller
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// The functions of this file run after the write of a status. That write fails if the object has changed, so only one gitmirror
+// sees each change of a condition.
+
+const (
+	// relearnWithin is how long a new gitmirror may take to find a problem again that the last one has reported.
+	relearnWithin = time.Minute
+	// holderGrace is how long a holder may be missing without an Event. Each restart of its controller takes it away for a moment.
+	holderGrace = time.Minute
+	// eventLasts is how long an API server keeps an Event by default.
+	eventLasts = time.Hour
+)
+
+// targetProblems are the problems of a GitTarget whose end gets an Event. Package target reports their beginning.
+var targetProblems = []struct {
+	condition   v1alpha1.ConditionType
+	reason, end v1alpha1.Reason
+	note        string
+}{
+	{v1alpha1.ConditionEditsAccepted, v1alpha1.ReasonEditRefused, v1alpha1.ReasonEditsAccepted, "no live object has a refused edit any more"},
+	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonEditOverridden, v1alpha1.ReasonEditsApplied, "no edit is overridden any more"},
+	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonUpgradeFailed, v1alpha1.ReasonEditsApplied, "no edit waits for a failed upgrade any more"},
+	{v1alpha1.ConditionPushed, v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonPushRecovered, "edits reach their pull requests again"},
+}
+
+// announceEnds writes an Event for each problem of t that the new conditions lack.
+func (r *GitTargetReconciler) announceEnds(ctx context.Context, t *v1alpha1.GitTarget, conditions []metav1.Condition) {
+	for _, p := range targetProblems {
+		was, is := status.Get(t.Status.Conditions, p.condition), status.Get(conditions, p.condition)
+		if was == nil || is == nil || was.Reason != string(p.reason) || r.Chat.isInherited(t, p.reason) {
+			continue
+		}
+		if is.Status != metav1.ConditionTrue && is.Reason != string(v1alpha1.ReasonProgressing) {
+			continue
+		}
+		end := notice{id: t.ResourceVersion + "-" + string(p.end), kind: "GitTarget", about: t, reason: p.end, note: p.note}
+		if err := tell(ctx, r.Client, r.Chat, end); err != nil {
+			ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", p.end)
+		}
+	}
+}
+
+// problem is one kind of problem of one object.
+type problem struct {
+	object types.UID
+	reason v1alpha1.Reason
+}
+
+// inherit notes the problems that the last gitmirror has reported for a target. A new process knows them only when it meets them
+// again. For a while, they get no second message, and no message about their end. c may be nil.
+func (c *Chat) inherit(t *v1alpha1.GitTarget) {
+	for _, kind := range []v1alpha1.ConditionType{v1alpha1.ConditionPushed, v1alpha1.ConditionEditsApplied} {
+		if was := status.Get(t.Status.Conditions, kind); c != nil && was != nil {
+			c.inherited.Set(problem{t.UID, v1alpha1.Reason(was.Reason)}, nil, relearnWithin)
+		}
+	}
+}
+
+// isInherited reports whether inherit has noted a problem a moment ago. c may be nil.
+func (c *Chat) isInherited(about client.Object, reason v1alpha1.Reason) bool {
+	if c == nil {
+		return false
+	}
+	_, found := c.inherited.Get(problem{about.GetUID(), reason})
+	return found
+}
+
+// announceHolder writes one Event when a trigger has had no holder for holderGrace, and one when a holder is back. conditions are the
+// new ones. It returns when to call it again, or 0.
+func (r *RequestReconciler) announceHolder(ctx context.Context, seen observed, conditions []metav1.Condition) time.Duration {
+	t := seen.trigger
+	was, is := status.HolderMissing(t.Reported().Conditions), status.HolderMissing(conditions)
+	if is == nil {
+		if was != nil && seen.now.Sub(was.LastTransitionTime.Time) >= holderGrace {
+			r.warn(ctx, v1alpha1.KindOf(t), t, v1alpha1.ReasonHolderRunning, "a holder is running again, so commits are applied")
+		}
+		return 0
+	}
+	since := is.LastTransitionTime.Unix()
+	lasted := seen.now.Sub(is.LastTransitionTime.Time)
+	if lasted < holderGrace {
+		return holderGrace - lasted
+	}
+	if lasted >= eventLasts || seen.memory.holderMissingSince == since { // a new gitmirror knows of the message only by its Event
+		return 0
+	}
+	missing := notice{id: fmt.Sprint("holder-", since), kind: v1alpha1.KindOf(t), about: t, reason: v1alpha1.ReasonHolderMissing, note: is.Message}
+	if err := tell(ctx, r.Client, r.Chat, missing); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", missing.reason)
+		return holderGrace
+	}
+	seen.memory.holderMissingSince = since
+	return 0
+}

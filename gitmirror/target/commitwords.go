@@ -1,0 +1,131 @@
+package target
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// An Event has 1,024 bytes. These limits leave room for the link.
+const (
+	maxAuthorText  = 80
+	maxObjectsText = 400
+	maxReasonText  = 200
+)
+
+// PushedCommit is a commit of edits, as its Event describes it. It has no value of an object.
+type PushedCommit struct {
+	Hash         string
+	At           time.Time
+	ReviewBranch string // "" unless the commit is for a pull request
+
+	edits        []v1alpha1.CommittedEdit // one for each object
+	impersonator string
+	saveMessage  string
+}
+
+// NewCommits returns the commits among the outcomes of the branch worker. Call it before the ledger gets these outcomes. It leaves out
+// a commit that the ledger has from the last process, and the files for objects that existed before the start.
+func (s *State) NewCommits(outcomes []ledger.Outcome) (commits []PushedCommit) {
+	for _, o := range outcomes {
+		if o.Result != ledger.Pushed || o.Commit.Commit == "" || o.Edit.Initial {
+			continue
+		}
+		i := slices.IndexFunc(commits, func(c PushedCommit) bool { return c.Hash == o.Commit.Commit })
+		if i < 0 {
+			i = len(commits)
+			review := cmp.Or(o.Commit.Review, &v1alpha1.EditReview{})
+			commits = append(commits, PushedCommit{Hash: o.Commit.Commit, At: o.At, ReviewBranch: review.Branch, saveMessage: o.SaveMessage})
+		}
+		commits[i].edits = append(commits[i].edits, withUndoneFields(o))
+		commits[i].impersonator = cmp.Or(commits[i].impersonator, o.Edit.Impersonator)
+	}
+	if len(commits) == 0 {
+		return nil
+	}
+	for _, known := range s.Ledger.Committed() {
+		commits = slices.DeleteFunc(commits, func(c PushedCommit) bool { return c.Hash == known.Commit })
+	}
+	return commits
+}
+
+// withUndoneFields returns what a commit does to one object. An undo names no fields, so it gets those of the edit that it undoes.
+func withUndoneFields(o ledger.Outcome) v1alpha1.CommittedEdit {
+	edit := o.Commit
+	for _, undone := range o.Undo.Edits {
+		if ledger.Undoes(edit, undone.Commit) {
+			edit.Changed = undone.Commit.Changed
+		}
+	}
+	return edit
+}
+
+// Message says who has changed what, such as "alice changed Deployment shop/web (spec.replicas) in commit 5d41402."
+func (c PushedCommit) Message() string {
+	first := c.edits[0]
+	author := shorten(cmp.Or(first.Author, "An unknown user"), maxAuthorText)
+	if c.impersonator != "" {
+		author += " (impersonated by " + shorten(c.impersonator, maxAuthorText) + ")"
+	}
+	text := fmt.Sprintf("%s %s in commit %.7s.", author, describeEdits(c.edits), c.Hash)
+	if first.Undoes != "" {
+		text += fmt.Sprintf(" It undoes commit %.7s.", first.Undoes)
+	}
+	if c.ReviewBranch != "" {
+		text += " It waits for a review."
+	}
+	if c.saveMessage != "" {
+		text += ` Reason: "` + shorten(c.saveMessage, maxReasonText) + `"`
+	}
+	return text
+}
+
+// describeEdits names the first objects with their fields, and counts the others.
+func describeEdits(edits []v1alpha1.CommittedEdit) string {
+	var all []string
+	for _, e := range edits {
+		all = append(all, describeEdit(e))
+	}
+	slices.Sort(all)
+	all = slices.Compact(all)
+	text := shorten(all[0], maxObjectsText)
+	for i := 1; i < len(all); i++ {
+		if len(text)+len(all[i]) > maxObjectsText {
+			return fmt.Sprintf("%s, and edited %d more", text, len(all)-i)
+		}
+		text += ", " + all[i]
+	}
+	return text
+}
+
+func describeEdit(e v1alpha1.CommittedEdit) string {
+	id := object.Referred(e.Object)
+	id.Group = ""
+	changed := e.ChangedFields()
+	switch {
+	case e.Action == v1alpha1.EditCreate:
+		return fmt.Sprintf("created %s", id)
+	case e.Action == v1alpha1.EditDelete:
+		return fmt.Sprintf("deleted %s", id)
+	case len(changed.Fields) == 0:
+		return fmt.Sprintf("changed %s", id)
+	case changed.MoreFields > 0:
+		return fmt.Sprintf("changed %s (%s, and %d more)", id, strings.Join(changed.Fields, ", "), changed.MoreFields)
+	}
+	return fmt.Sprintf("changed %s (%s)", id, strings.Join(changed.Fields, ", "))
+}
+
+// shorten returns text as one line of about limit bytes at most.
+func shorten(text string, limit int) string {
+	text = strings.Join(strings.Fields(text), " ")
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit], "") + "…"
+}

@@ -1,0 +1,87 @@
+package target
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
+)
+
+// pushedScale returns the outcome of alice's scale of a Deployment, with a change.
+func pushedScale(change func(*ledger.Outcome)) ledger.Outcome {
+	o := ledger.Outcome{Result: ledger.Pushed, Commit: v1alpha1.CommittedEdit{
+		Object: v1alpha1.ObjectReference{Group: "apps", Kind: "Deployment", Namespace: "shop", Name: "web"},
+		Action: v1alpha1.EditUpdate, Author: "alice", Commit: "1111111aaaa", Changed: &v1alpha1.ChangedFields{Fields: []string{"spec.replicas"}},
+	}}
+	change(&o)
+	return o
+}
+
+func commitMessages(before v1alpha1.GitTargetStatus, outcomes ...ledger.Outcome) (messages []string) {
+	for _, c := range New(Spec{}, before, time.Time{}).NewCommits(outcomes) {
+		messages = append(messages, c.Message())
+	}
+	return messages
+}
+
+func TestWhatTheEventOfACommitSays(t *testing.T) {
+	type outcome = ledger.Outcome
+	const scaled = "changed Deployment shop/web (spec.replicas) in commit 1111111."
+	for _, row := range []struct {
+		rule   string
+		change func(*outcome)
+		want   string
+	}{
+		{"an edit", func(*outcome) {}, "alice " + scaled},
+		{"no author", func(o *outcome) { o.Commit.Author = "" }, "An unknown user " + scaled},
+		{"an impersonation", func(o *outcome) { o.Edit.Impersonator = "bob" }, "alice (impersonated by bob) " + scaled},
+		{"a save", func(o *outcome) { o.SaveMessage = "Black Friday\n\nMore load" }, "alice " + scaled + ` Reason: "Black Friday More load"`},
+		{"an undo", func(o *outcome) { o.Commit.Undoes = "2222222bbbb" }, "alice " + scaled + " It undoes commit 2222222."},
+		{"a review", func(o *outcome) { o.Commit.Review = &v1alpha1.EditReview{Branch: "b"} }, "alice " + scaled + " It waits for a review."},
+		{"a deletion", func(o *outcome) { o.Commit.Action = v1alpha1.EditDelete }, "alice deleted Deployment shop/web in commit 1111111."},
+		{"fields that may be secret", func(o *outcome) { o.Commit.Changed = nil }, "alice changed Deployment shop/web in commit 1111111."},
+		{"an object from before the start is no edit", func(o *outcome) { o.Edit.Initial = true }, ""},
+		{"a refusal has its own Event", func(o *outcome) { o.Result = ledger.Refused }, ""},
+	} {
+		if got := strings.Join(commitMessages(v1alpha1.GitTargetStatus{}, pushedScale(row.change)), "|"); got != row.want {
+			t.Errorf("%s: got %q", row.rule, got)
+		}
+	}
+}
+
+func TestEachCommitGetsOneEvent(t *testing.T) {
+	scale := pushedScale(func(*ledger.Outcome) {})
+	creation := pushedScale(func(o *ledger.Outcome) { o.Commit.Object.Name, o.Commit.Action = "api", v1alpha1.EditCreate })
+	ofBob := pushedScale(func(o *ledger.Outcome) { o.Commit.Author, o.Commit.Commit = "bob", "2222222bbbb" })
+	want := []string{
+		"alice changed Deployment shop/web (spec.replicas), created Deployment shop/api in commit 1111111.",
+		"bob changed Deployment shop/web (spec.replicas) in commit 2222222.",
+	}
+	if diff := cmp.Diff(want, commitMessages(v1alpha1.GitTargetStatus{}, scale, creation, scale, ofBob)); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	var ofLastProcess v1alpha1.GitTargetStatus
+	ofLastProcess.Committed = []v1alpha1.CommittedEdit{scale.Commit}
+	if diff := cmp.Diff(want[1:], commitMessages(ofLastProcess, scale, ofBob)); diff != "" {
+		t.Errorf("after a restart (-want +got):\n%s", diff)
+	}
+}
+
+func TestTheEventOfALargeCommitLeavesRoomForItsLink(t *testing.T) {
+	long := strings.Repeat("ä", 500)
+	var outcomes []ledger.Outcome
+	for i := range 1000 {
+		outcomes = append(outcomes, pushedScale(func(o *ledger.Outcome) {
+			o.Commit.Object.Name, o.Commit.Author, o.SaveMessage = fmt.Sprintf("web-%03d", i), long, long
+		}))
+	}
+	got := commitMessages(v1alpha1.GitTargetStatus{}, outcomes...)[0]
+	if len(got) > 800 || !strings.Contains(got, "web-007 (spec.replicas), and edited 992 more in commit") {
+		t.Errorf("%d bytes: %s", len(got), got)
+	}
+}
