@@ -11,5 +11,7 @@ kubeProvider:
     enabled: true
     # The Git credential stays in Flux's namespace, away from the teams.
     allowedGitTargets: [{namespace: flux-system, sourceNamespaces: ["*"]}]
+# If Flux has notification-controller, this sends edits to the Alerts of their Kustomization. `holdfast install` finds that out.
+# notifications: {eventsAddress: "http://notification-controller.flux-system.svc/"}
 holdPolicy:
   namespaces: [flux-system] # for holdfast adopt --follow

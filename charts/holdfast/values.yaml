@@ -318,6 +318,15 @@ fence:
   # -- Additional groups whose users may hand back with `holdfast release`.
   groups: []
 
+notifications:
+  # -- Address of Flux's notification-controller, such as `http://notification-controller.flux-system.svc/`. The Alerts about a
+  # Kustomization then get its edits and problems, and the holder stops repeating Flux's own events. With `holder.image`, that
+  # also needs `--post-all-events=false` in `holder.extraArgs`. A first `holdfast install` sets the address.
+  eventsAddress: ""
+  # -- Secret in the namespace of the release, whose key `address` has an incoming webhook of Slack or Mattermost. It gets the
+  # messages that notification-controller does not, such as those about Applications.
+  webhookSecretName: ""
+
 monitoring:
   podMonitor:
     # -- Create PodMonitors for the injector, gitmirror and the holders. The kinds of the Prometheus operator
@@ -377,6 +386,11 @@ networkPolicy:
     peers: []
     # -- Ports of these hosts. gitmirror gets this rule only if `helm.chartHosts` has an entry.
     ports: [443, 80]
+  webhook:
+    # -- Addresses of the chat's webhook, and of proxies to it, as a list of NetworkPolicyPeers. Default: all.
+    peers: []
+    # -- Ports of the webhook. The rule exists only with `notifications.webhookSecretName`.
+    ports: [443]
 
 uninstall:
   # -- When the chart is uninstalled, first run a Job that hands back everything that is held with `holdfast release`.

@@ -65,6 +65,12 @@ spec:
         {{- if $v.notices }}
         - --notice-bind-address=:{{ $ports.notices }}
         {{- end }}
+        {{- with (.Values.notifications).eventsAddress }}
+        - {{ printf "--events-addr=%s" . | quote }}
+        {{- end }}
+        {{- with (.Values.notifications).webhookSecretName }}
+        - --webhook-secret={{ . }}
+        {{- end }}
         - --metrics-bind-address=:{{ $ports.metrics }}
         - --health-probe-bind-address=:{{ $ports.health }}
         {{- if include "holdfast.audit" . }}

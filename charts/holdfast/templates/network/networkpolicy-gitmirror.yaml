@@ -56,6 +56,17 @@ spec:
       {{- . | nindent 6 }}
       {{- end }}
     {{- end }}
+    {{- with include "holdfast.webhookEgress" $ | trim }}
+    {{- . | nindent 4 }}
+    {{- end }}
+    {{- if ($.Values.notifications).eventsAddress }}
+    - {{ include "holdfast.ports" (list 9090) | nindent 6 | trim }}
+      to:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: {{ include "holdfast.flux.namespace" $ | quote }}}
+          podSelector:
+            matchLabels: {app: notification-controller}
+    {{- end }}
     {{- if $.Values.flux.enabled }}
     - {{ include "holdfast.ports" (list 9090) | nindent 6 | trim }}
       to:
