@@ -1,0 +1,67 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/holdfast-gitops/holdfast/test/cluster/buildcache"
+)
+
+// NotificationController is the component of Flux that passes events on to chats. Only a world that asks for it has it.
+const NotificationController = "notification-controller"
+
+const (
+	notificationModule = "github.com/fluxcd/notification-controller"
+	notificationUser   = "system:serviceaccount:flux-system:notification-controller"
+)
+
+// StartNotificationController installs the kinds Alert and Provider, starts notification-controller, and returns the value for
+// --events-addr. It builds the program if the cache has none, which takes minutes. So Build leaves it out.
+func (w *World) StartNotificationController(ctx context.Context) (eventsAddress string, _ error) {
+	if err := w.installNotificationController(ctx); err != nil {
+		return "", fmt.Errorf("install notification-controller: %w", err)
+	}
+	ports, err := w.ports.more(4)
+	if err != nil {
+		return "", err
+	}
+	c := w.flux(NotificationController, notificationUser, ports[0], ports[1], "--events-addr="+loopback(ports[2]), "--receiverAddr="+loopback(ports[3]))
+	c.ready = dials(ports[2])
+	return "http://" + loopback(ports[2]) + "/", w.run(ctx, c)
+}
+
+func (w *World) installNotificationController(ctx context.Context) error {
+	cache, err := openCache(w.options.Out)
+	if err != nil {
+		return err
+	}
+	program := buildcache.Program{Name: NotificationController, Dir: pins(w.root, "flux/notification"), Package: notificationModule, LDFlags: "-s -w"}
+	built, err := cache.Get(ctx, program)
+	if err != nil {
+		return err
+	}
+	if err := (binaries{NotificationController: built}).linkInto(w.path("bin")); err != nil {
+		return err
+	}
+	dirs, err := moduleDirs(ctx, program.Dir, notificationModule)
+	if err != nil {
+		return err
+	}
+	kinds, err := readFolder(filepath.Join(dirs[0], "config", "crd", "bases"))
+	if err != nil {
+		return err
+	}
+	if err := w.apply(ctx, kinds); err != nil {
+		return err
+	}
+	for _, kind := range kinds {
+		if err := w.waitEstablished(ctx, kind.GetName()); err != nil {
+			return err
+		}
+	}
+	if err := w.bind(ctx, "", "cluster-admin", "ClusterRole", notificationUser); err != nil {
+		return err
+	}
+	return w.AddUser(notificationUser)
+}
