@@ -55,8 +55,8 @@ func (w *World) installNotificationController(ctx context.Context) error {
 	if err := w.apply(ctx, kinds); err != nil {
 		return err
 	}
-	for _, kind := range kinds {
-		if err := w.waitEstablished(ctx, kind.GetName()); err != nil {
+	for _, resource := range []string{"alerts", "providers"} {
+		if err := w.waitEstablished(ctx, resource+".notification.toolkit.fluxcd.io"); err != nil {
 			return err
 		}
 	}

@@ -176,7 +176,7 @@ var _ = Describe("A team's Alert about its Kustomization", Ordered, ContinueOnFa
 		seen(ctx, t)
 	}, NodeTimeout(60*time.Minute)) // a cold build is most of it
 
-	It("gets one message for a burst of edits, and none for their apply", storyBound, func(ctx SpecContext) {
+	It("gets one message for a burst of edits, and none for their apply", NodeTimeout(storyBound), func(ctx SpecContext) {
 		patched(ctx, t.Name, "gittarget", "web", `{"spec":{"commit":{"idleTimeout":"10s"}}}`)
 		before := head(ctx, t)
 		badEdit(ctx, t, "scale deployment/web --replicas=3")
