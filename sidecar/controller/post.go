@@ -20,7 +20,8 @@ import (
 func (r *Reconciler) post(s seen, a hold.Action, e hold.Event) {
 	t := s.trigger()
 	st := cmp.Or(a.Status, t.Reported())
-	if !chat.MayNameApplier(t, t.Reported()) && !chat.MayNameApplier(t, st) {
+	isHandingBack := t.Reported().ReleasingSince != nil // the status no longer shows the hold that ends
+	if !isHandingBack && !chat.MayNameApplier(t, t.Reported()) && !chat.MayNameApplier(t, st) {
 		return
 	}
 	applier := t.Applier().String()

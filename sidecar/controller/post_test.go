@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
@@ -40,6 +42,19 @@ func TestATriggerThatOnlyNamesAnotherTeamsKustomizationPostsNothing(t *testing.T
 	seen.Trigger.Spec.KustomizationRef.Namespace = "bank"
 	s.r.post(seen, hold.Action{}, *hold.Warn(v1alpha1.ReasonGitmirrorAbsent, "absent"))
 	if len(got) > 0 {
+		t.Errorf("posted %+v", got)
+	}
+}
+
+func TestAHandBackAcrossNamespacesIsPosted(t *testing.T) {
+	s := newStage(t)
+	var got posted
+	s.flux.Notify = &got
+	seen := s.seen()
+	seen.Trigger.Spec.KustomizationRef.Namespace = "flux-system"
+	seen.Trigger.Status.ReleasingSince = new(metav1.NewTime(s.now))
+	s.r.post(seen, hold.Action{}, hold.Event{Reason: v1alpha1.ReasonReleased})
+	if len(got) != 1 {
 		t.Errorf("posted %+v", got)
 	}
 }
