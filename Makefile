@@ -42,7 +42,7 @@ golangci-lint  := $(GO) tool -modfile=$(CURDIR)/hack/lint/go.mod golangci-lint
 # Modules whose go.mod and go.sum must say exactly what their packages import. Those of test/cluster/kube and
 # test/cluster/flux and fluxcli are not among them: they pin upstream mains, whose tests nobody here needs.
 tidy-modules := . test test/chart test/page hack/tools hack/lint hack/mutate hack/chart hack/image
-all-modules  := $(tidy-modules) test/cluster/kube test/cluster/flux test/cluster/fluxcli test/cluster/argocd \
+all-modules  := $(tidy-modules) test/cluster/kube test/cluster/flux test/cluster/flux/notification test/cluster/fluxcli test/cluster/argocd \
   test/cluster/oldest/flux test/cluster/oldest/source test/cluster/oldest/argocd test/cluster/newest/flux
 
 # The test module's packages that need no running world. They look at the whole checkout, and the go command remembers a

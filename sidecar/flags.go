@@ -52,6 +52,9 @@ type settings struct {
 	level      slog.Level
 	eventsAddr string
 
+	postAllEvents bool
+	webhookSecret string
+
 	election  bool
 	namespace string
 	identity  string
@@ -76,6 +79,10 @@ func (s *settings) bind(fs *flag.FlagSet) {
 	fs.TextVar(&s.level, "log-level", slog.LevelInfo, "least level that is logged: DEBUG, INFO, WARN or ERROR")
 	fs.StringVar(&s.eventsAddr, "events-addr", "",
 		"the kustomize-controller's --events-addr, where Flux's notification-controller takes events; empty: none are posted")
+	fs.BoolVar(&s.postAllEvents, "post-all-events", true,
+		"post each Event to --events-addr, with its own reason; false: leave out what Flux reports itself, and touch no commit status and no incident")
+	fs.StringVar(&s.webhookSecret, "webhook-secret", "",
+		"Secret in --namespace whose key address has the chat's webhook; it gets the messages if there is no --events-addr")
 	fs.BoolVar(&s.election, "enable-leader-election", false,
 		"the kustomize-controller of this pod runs with --enable-leader-election; operations are started only while it leads")
 	fs.StringVar(&s.namespace, "controller-namespace", podNamespace(os.Getenv(runtimeNamespace), namespaceFile),

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	fluxapplier "github.com/holdfast-gitops/holdfast/internal/applier/flux"
+	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
 	"github.com/holdfast-gitops/holdfast/sidecar/controller"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
@@ -30,6 +31,9 @@ type holder struct {
 	kind      controller.Kind
 	counts    *controller.Metrics
 	heartbeat *leader.Heartbeat
+
+	sender     *chat.Sender
+	sendToChat func(chat.Message) // nil if the driver of Flux posts each Event itself
 
 	strictVariables *bool // as in resolved
 
@@ -56,10 +60,7 @@ func newHolder(ctx context.Context, mgr ctrl.Manager, s settings, flags resolved
 	if h.counts, err = controller.NewMetrics(metrics.Registry, h.triggers, h.kind); err != nil {
 		return nil, fmt.Errorf("register metrics: %w", err)
 	}
-	if s.applier == flux {
-		driver.Notify, err = controller.NewPoster(ctrl.LoggerFrom(ctx), mgr.GetScheme(), s.eventsAddr, h.counts.Posts)
-	}
-	return h, err
+	return h, h.connectChat(ctx, driver)
 }
 
 // drive starts the reconciler for the appliers of a cluster. uid is that cluster's, or "" if it has the triggers too.
@@ -104,6 +105,7 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 		Heartbeat:      h.heartbeat.Name(),
 
 		GitmirrorNamespace: h.ownNamespace,
+		SendToChat:         h.sendToChat,
 	}
 	if err := r.SetupWithManager(ctx, h.mgr, appliers); err != nil {
 		return fmt.Errorf("set up: %w", err)

@@ -44,6 +44,8 @@ func TestTheFirstPlanFitsTheCluster(t *testing.T) {
 		{"Flux", has{fluxIn("a")}, "", `flux.namespace="a"|Account="gitops"|[{"namespace":"a"|replicas=2|restartMissing=true|label namespace a|restart deployment/|!flux-system`},
 		{"Flux's policies", has{fluxIn("a"), deployment("a", "source-controller"), policy("a", "Ingress")}, "", "networkPolicy.charts=true"},
 		{"never the first policy", has{fluxIn("a"), deployment("a", "source-controller"), policy("a", "Egress")}, "", "plan:|!networkPolicy"},
+		{"Flux has notifications", has{fluxIn("a"), deployment("a", "notification-controller")}, "", `eventsAddress="http://notification-controller.a.svc/"`},
+		{"another Flux has them", has{fluxIn("a"), deployment("b", "notification-controller")}, "", "plan:|!notifications"},
 		{"a closed namespace", has{fluxIn("a"), policy("holdfast-system", "Ingress")}, "", "networkPolicy.enabled=true"},
 		{"Argo CD", has{argoCD(), app}, "", `flux.enabled=false|restartMissing=true|Account="default"|chartHosts=["charts.example"]|restart statefulset/`},
 		{"OpenShift", has{openShift, argoCD()}, "", "runAsUser=false"},

@@ -143,7 +143,7 @@ func (s survey) firstValues(added []controller) (values releases.Values, _ error
 		if err != nil {
 			return nil, fmt.Errorf("read the recommended values: %w", err)
 		}
-		values = values.Merge(recommended)
+		values = s.withAlerts(values.Merge(recommended), c)
 		if c.namespace.Annotations["openshift.io/sa.scc.uid-range"] != "" {
 			values = values.With("runAsUser", false)
 		}

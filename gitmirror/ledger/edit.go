@@ -116,4 +116,6 @@ type Outcome struct {
 	Refusal Refusal
 	Watched v1alpha1.WatchedEdit // the lines that the edit would change; the ledger adds its object, author and state
 	Undo    Undoing              // zero unless Commit is an undo
+
+	SaveMessage string // what the user of a save or an undo has given as the reason for Commit; may be empty
 }

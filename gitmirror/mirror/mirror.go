@@ -64,6 +64,8 @@ type Options struct {
 	Changed func(ctx context.Context, target types.NamespacedName)
 	// Refused is called once for each edit that cannot be written to Git. It may block.
 	Refused func(ctx context.Context, name types.NamespacedName, n target.Notice)
+	// Committed is called once for each commit of edits. It may block, and may be nil.
+	Committed func(ctx context.Context, name types.NamespacedName, a Announcement)
 	// EndApplies is called at a stop, when no apply is asked for any more and edits are still seen. It returns when no apply runs.
 	EndApplies func(ctx context.Context)
 	// EndWatches is called after EndApplies. It returns when the watches of all clusters have ended.

@@ -64,6 +64,8 @@ type running struct {
 	listed   v1alpha1.EditTrail // its changes and files
 	unfollow context.CancelFunc // ends the subscription to the Fetcher; may be nil
 
+	unannounced []target.PushedCommit // the commits without an Event; only the owner uses it
+
 	// The owner publishes these for all goroutines.
 	target   atomic.Pointer[setup]
 	snapshot atomic.Pointer[target.Snapshot]

@@ -38,6 +38,7 @@ func (r *running) report() target.Report {
 // followBranch gives the reports of the branch worker to the ledger, and returns the snapshot after them. Only the owner calls it.
 func (r *running) followBranch() branch.Snapshot {
 	snap, outcomes := r.branch.worker.Take(r.name)
+	r.unannounced = append(r.unannounced, r.state.NewCommits(outcomes)...)
 	r.step(target.BranchReported{Branch: r.branchOf(snap), Outcomes: outcomes})
 	return snap
 }

@@ -203,7 +203,7 @@ var Holdfast = Rules{
 			"warning", "helm", "apply", "undo", "branch", "conditions", "adopt", "mirror", "controller",
 		},
 		"internal": {
-			"program", "object", "status", "report", "repourl", "remote", "ownership", "argocd", "applier", "binding",
+			"program", "object", "status", "report", "chat", "repourl", "remote", "ownership", "argocd", "applier", "binding",
 			"keep", "undo", "yamledit", "kustomize", "render", "writeback", "gitstore", "forge", "helm", "gate", "remedy", "access",
 		},
 	},

@@ -23,7 +23,7 @@ const (
 	eventAction = "Hold"
 )
 
-// tell logs the action's Event, writes it to the cluster, and posts it to Flux's notification-controller if there is one. A failed write is only
+// tell logs the action's Event, writes it to the cluster, and posts it to the chat if there is one. A failed write is only
 // logged, because the action itself is done. In a namespace that is being deleted, every write fails.
 func (r *Reconciler) tell(ctx context.Context, s seen, a hold.Action) {
 	if a.Event == nil {
@@ -33,9 +33,7 @@ func (r *Reconciler) tell(ctx context.Context, s seen, a hold.Action) {
 	e.Message = status.Redact(e.Message)
 	l.Info("transition", "reason", e.Reason, "detail", e.Message)
 	r.Metrics.told(e)
-	if p, ok := s.(interface{ post(hold.Action, hold.Event) }); ok {
-		p.post(a, e)
-	}
+	r.post(s, a, e)
 	switch err := r.Client.Create(ctx, newEvent(s.trigger(), r.Now(), e)); {
 	case err == nil:
 	case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause), apierrors.IsNotFound(err):

@@ -1,11 +1,8 @@
 package controller
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,7 +10,6 @@ import (
 	"testing"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
-	eventv1 "github.com/fluxcd/pkg/apis/event/v1"
 	"github.com/go-logr/logr"
 	"github.com/go-logr/logr/funcr"
 	"github.com/google/go-cmp/cmp"
@@ -25,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -96,42 +93,10 @@ func TestAPostNamesTheRevisionOfItsOperation(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			data := metadata(&v1alpha1.FluxTrigger{}, hold.Action{Status: &v1alpha1.TriggerStatus{Operation: row.op, Source: row.source}}, row.reason)
-			if revision, token := data[metadataPrefix+"revision"], data[metadataPrefix+"token"]; revision != row.revision || token != row.token {
+			if revision, token := data[chat.MetadataPrefix+"revision"], data[chat.MetadataPrefix+"token"]; revision != row.revision || token != row.token {
 				t.Errorf("revision %q and token %q, want %q and %q", revision, token, row.revision, row.token)
 			}
 		})
-	}
-}
-
-func TestAPosterDoesNotWaitForNotificationController(t *testing.T) {
-	got, answer := make(chan eventv1.Event, 2*maxPosts), make(chan struct{})
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		<-answer
-		var e eventv1.Event
-		if err := json.NewDecoder(r.Body).Decode(&e); err != nil {
-			t.Error(err)
-		}
-		got <- e
-		w.WriteHeader(http.StatusAccepted)
-	}))
-	defer server.Close()
-	scheme := runtime.NewScheme()
-	if err := AddToScheme(scheme); err != nil {
-		t.Fatal(err)
-	}
-	p, err := NewPoster(funcr.New(func(_, _ string) {}, funcr.Options{}), scheme, server.URL, newStage(t).r.Metrics.Posts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	about := &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "app"}}
-	for range 2 * maxPosts { // more than may wait
-		p.AnnotatedEventf(about, nil, map[string]string{"a": "b"}, corev1.EventTypeWarning, "ApplyFailed", "Hold", "%s", "100%")
-	}
-	close(answer)
-	e := <-got
-	if e.InvolvedObject.Kind != "Kustomization" || e.InvolvedObject.Name != "app" || e.Severity != "error" || e.Message != "100%" ||
-		e.Metadata["a"] != "b" || e.ReportingController != postReporter {
-		t.Errorf("sent %+v", e)
 	}
 }
 

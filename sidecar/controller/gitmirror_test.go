@@ -116,7 +116,7 @@ func TestAnAbsenceIsToldOnceAndOutlivesTheHolder(t *testing.T) {
 	s.readsLease("x-")
 	s.wrote("a new holder")
 	s.readsLease("rrrr")
-	s.wrote("back", "status")
+	s.wrote("back", "status", "event GitmirrorRunning")
 	if left := presence.Absence(s.trigger().Reported()); left != nil {
 		t.Error(left)
 	}

@@ -19,7 +19,7 @@ import (
 // label is a constant of the API.
 type Metrics struct {
 	Ready prometheus.Gauge       // 1 while /readyz passes
-	Posts *prometheus.CounterVec // for NewPoster
+	Posts *prometheus.CounterVec // for chat.NewSender
 
 	operations *prometheus.CounterVec
 	phases     *prometheus.HistogramVec
@@ -46,7 +46,7 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 		Ready: prometheus.NewGauge(prometheus.GaugeOpts{Name: "holdfast_holder_ready", Help: "1 while the holder is ready."}),
 		Posts: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_holder_event_posts_total",
-			Help: "Events for notification-controller, by outcome.",
+			Help: "Messages for notification-controller and the webhook, by outcome.",
 		}, []string{"outcome"}),
 		operations: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_holder_operations_total",

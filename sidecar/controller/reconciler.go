@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
@@ -44,6 +45,9 @@ type Reconciler struct {
 
 	// Live reads from the API server.
 	Live client.Reader
+
+	// SendToChat gets the Events that a team's chat needs, and must not wait. Optional.
+	SendToChat func(chat.Message)
 
 	// ClusterUID is the uid of the namespace kube-system, which tells clusters apart.
 	ClusterUID string

@@ -114,6 +114,8 @@ var others = map[string]any{
 	"networkPolicy.apiServer.ports":           []any{4711},
 	"networkPolicy.artifactServers":           values{"matchLabels": values{"app": "other"}},
 	"networkPolicy.chartHosts.ports":          []any{4711},
+	"networkPolicy.webhook.ports":             []any{4711},
+	"notifications.eventsAddress":             "http://other.example/",
 	"networkPolicy.git.ports":                 []any{4711},
 	"uninstall.timeout":                       "99s",
 	"uninstall.within":                        "99s",
@@ -132,6 +134,8 @@ var others = map[string]any{
 var alone = map[string]values{
 	"networkPolicy.chartHosts.peers":     {"helm": values{"chartHosts": []any{"charts.example"}}},
 	"networkPolicy.chartHosts.ports":     {"helm": values{"chartHosts": []any{"charts.example"}}},
+	"networkPolicy.webhook.peers":        {"notifications": values{"webhookSecretName": "chat"}},
+	"networkPolicy.webhook.ports":        {"notifications": values{"webhookSecretName": "chat"}},
 	"image.tag":                          {"image": values{"digest": ""}},
 	"gitmirror.admission.namespaces":     {"gitmirror": values{"authors": "admission"}},
 	"gitmirror.admission.resources":      {"gitmirror": values{"authors": "admission"}},

@@ -79,6 +79,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 
 		By("users see the address, and gitmirror's token cannot skip the review")
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonInReview, "web")).To(ContainSubstring(first.Page))
+		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonCommitted, "web")).To(And(ContainSubstring("It waits for a review"), HaveSuffix(first.Page)))
 		answers(ctx, t.Team, cluster.Alice, "status", `\(in review\).*`+first.Page)
 		answers(ctx, t.Team, cluster.Alice, "why configmap/settings", "InReview.*"+first.Page)
 		Expect(get(ctx, world.HolderStatusURL())).To(ContainSubstring(`<a href="` + first.Page + `">`))

@@ -44,8 +44,8 @@ func encryptedFolder(ctx context.Context, name string) *scene.Team {
 func awaitOutcome(ctx context.Context, folder *scene.Team, before, object string) (commits, events string) {
 	GinkgoHelper()
 	Eventually(func() string {
+		events = eventLines(ctx, folder) // first, because a commit has an Event too
 		commits = history(ctx, folder, before+"..main")
-		events = eventLines(ctx, folder)
 		return commits + events
 	}, time.Minute).Should(ContainSubstring(folder.Name + "/" + object))
 	return commits, events

@@ -41,6 +41,9 @@ spec:
             - --enable-leader-election
             {{- end }}
             - --log-level={{ $.Values.holder.logLevel }}
+            {{- with ($.Values.notifications).webhookSecretName }}
+            - --webhook-secret={{ . }}
+            {{- end }}
             {{- range .extraArgs }}
             - {{ quote . }}
             {{- end }}

@@ -16,5 +16,8 @@ spec:
       {{- end }}
   egress:
     {{- include "holdfast.egress" . | nindent 4 }}
+    {{- with include "holdfast.webhookEgress" $ | trim }}
+    {{- . | nindent 4 }}
+    {{- end }}
 {{- end }}
 {{- end }}
