@@ -49,6 +49,9 @@ type Settings struct {
 	// Decrypts reports whether the applier may decrypt files of SOPS.
 	Decrypts bool
 
+	// Keyring is nil unless edits of Secrets are written. With it, a snapshot shows the SOPS files of Secrets as plain files with masks.
+	Keyring Keyring `json:",omitempty"`
+
 	Artifact Artifact
 
 	// Sources are those of an Application. In a snapshot, Application is the one whose manifests are in From.
