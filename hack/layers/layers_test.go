@@ -109,6 +109,17 @@ func TestARuleBites(t *testing.T) {
 	}
 }
 
+func TestTheCommandMayNotLinkSopsThroughOtherPackages(t *testing.T) {
+	root := t.TempDir()
+	write(t, root, "cli/main.go", `package main; import _ "`+Holdfast.Module+`/gitmirror/adopt"`)
+	write(t, root, "gitmirror/adopt/a.go", `package adopt; import _ "`+Holdfast.Module+`/gitmirror/branch/sopsfile"`)
+	write(t, root, "gitmirror/branch/sopsfile/a.go", `package sopsfile; import _ "github.com/getsops/sops/v3"`)
+	breaches, err := Check(root, Holdfast.withoutCores())
+	if err != nil || len(breaches) != 1 || !strings.HasPrefix(breaches[0], "cli may not link github.com/getsops") {
+		t.Errorf("got %q, %v", breaches, err)
+	}
+}
+
 func TestTheHolderMayNotLinkHelmThroughOtherPackages(t *testing.T) {
 	root := t.TempDir()
 	write(t, root, "sidecar/main.go", `package main; import _ "`+Holdfast.Module+`/internal/helm/values"`)

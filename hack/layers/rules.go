@@ -114,6 +114,7 @@ var Holdfast = Rules{
 		"internal/binding",
 		"internal/status/editstate",
 		"internal/object/managed",
+		"internal/object/mask",
 		"internal/gate",
 		"internal/helm/values/fluxtrace.go",
 		"internal/helm/values/followers.go",
@@ -174,8 +175,10 @@ var Holdfast = Rules{
 		"time.Since", "time.Sleep", "time.Tick", "time.Until",
 	},
 	Owners: map[string]string{
-		"github.com/go-git": "internal/gitstore",
-		"helm.sh":           "internal/helm",
+		"filippo.io/age":     "gitmirror/branch/sopsfile",
+		"github.com/getsops": "gitmirror/branch/sopsfile",
+		"github.com/go-git":  "internal/gitstore",
+		"helm.sh":            "internal/helm",
 	},
 	Shared: []string{"api", "internal/applier/applier.go", "internal/binding", "internal/report", "internal/status", "sidecar/hold"},
 	SharedMayNotImport: []string{
@@ -207,6 +210,11 @@ var Holdfast = Rules{
 			"keep", "undo", "yamledit", "kustomize", "render", "writeback", "gitstore", "forge", "helm", "gate", "remedy", "access",
 		},
 	},
-	MayNotLink: map[string]string{"gitmirror": "helm.sh/helm/v4/pkg/action", "injector": "helm.sh", "sidecar": "helm.sh"},
-	BadNames:   []string{"common", "helpers", "misc", "shared", "util", "utils"},
+	MayNotLink: map[string]string{
+		"cli":       "github.com/getsops", // Parts keeps the holder and the injector from it
+		"gitmirror": "helm.sh/helm/v4/pkg/action",
+		"injector":  "helm.sh",
+		"sidecar":   "helm.sh",
+	},
+	BadNames: []string{"common", "helpers", "misc", "shared", "util", "utils"},
 }

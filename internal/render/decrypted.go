@@ -32,7 +32,7 @@ func (s *Snapshot) Ciphertexts() (all Ciphertexts, err error) {
 	for _, o := range s.Objects {
 		switch {
 		case o.Kind == "Secret" && o.Group == "":
-			continue // gitmirror never sees a live one
+			continue // gitmirror never sees the values of a live one
 		case o.Source.Sealed:
 			doc, _ := s.Source(o) // it was scanned, and the snapshot keeps an error of the tree
 			add(o.Identity, o.File, doc)

@@ -7,6 +7,8 @@
 //
 // What is planned or applied comes from Renderer.Whole, for which kustomize reads the files as the repository has them.
 //
+// With a Keyring, the Secrets of SOPS files have masks for their values (secrets.go), also those of KSOPS (ksops.go).
+//
 // It reads no cluster, disk or URL, and runs no chart or plugin. Remotes gives it the remote bases, whose files are read-only
 // paths of the snapshot. What it leaves out is a Problem of the snapshot. For the charts of an Application, it finds the
 // values and the settings, and internal/helm/values runs them.

@@ -119,11 +119,15 @@ const (
 	asPatch
 	asBytes
 	asValues
+	asSecrets
 )
 
 type scanKey struct {
 	role role
 	hash string
+
+	keys   string // these two are for asSecrets
+	format SecretFormat
 }
 
 // scanned is what one file says in its role. It is shared, and never changed.
@@ -144,6 +148,8 @@ type scanned struct {
 	listsNothing  bool  // its field resources is empty
 
 	patches []Patch
+
+	secrets map[int][]byte // what Keyring.Open returns, in JSON
 }
 
 func (s *scanned) size() int { return 1000 + s.kept + 300*len(s.documents) }
@@ -151,7 +157,7 @@ func (s *scanned) size() int { return 1000 + s.kept + 300*len(s.documents) }
 // scan returns what a file says. It reads the file only if its hash is new.
 func (s *Snapshot) scan(file string, as role) *scanned {
 	f, _ := s.stat(file)
-	return s.scanText(scanKey{as, f.Hash}, func() ([]byte, error) { return s.Read(file) })
+	return s.scanText(scanKey{role: as, hash: f.Hash}, func() ([]byte, error) { return s.Read(file) })
 }
 
 // input is scan for a file that the applier reads.

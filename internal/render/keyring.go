@@ -1,8 +1,78 @@
 package render
 
-// Keyring opens and edits the SOPS files that have Secrets. Only gitmirror has one. It gives out masks, and never a value. Its errors
-// are whole sentences about "the file" that quote nothing from it.
+import (
+	"encoding/json"
+	"errors"
+)
+
+// Keyring opens and edits the SOPS files that have Secrets. Only gitmirror has one with keys. It gives out masks, and never a value.
+// Its errors quote nothing, and can follow the name of the file and a colon.
 type Keyring interface {
+	// Open returns the Secrets of a file by the index of their documents. Their data has masks, also for the keys of stringData.
+	// A dotenv file gives one Secret, which has only data.
+	Open(file []byte, format SecretFormat) (map[int]map[string]any, error)
+
+	// Edit returns an encrypted file with other values.
+	Edit(file []byte, edit SecretEdit) ([]byte, error)
+
 	// MarshalText returns a text that is the same for equal keys, and that does not reveal them.
 	MarshalText() ([]byte, error)
+}
+
+// SecretFormat is the format of a SOPS file.
+type SecretFormat int
+
+// The formats that a Keyring reads.
+const (
+	SecretManifest SecretFormat = iota // Secrets in YAML or JSON
+	SecretDotenv                       // lines of KEY=VALUE
+)
+
+// SecretEdit changes keys of one Secret in a SOPS file.
+type SecretEdit struct {
+	Format   SecretFormat
+	Document int
+	Masks    map[string]string // by key, in base64 as in the data of a Secret; "" removes the key
+
+	// Substitutes reports whether Flux may replace variables in the decrypted Secret.
+	Substitutes bool
+}
+
+// ErrKeyless is the error of Keyless.
+var ErrKeyless = errors.New("there is no key to open it")
+
+// Keyless is a Keyring that opens no file. A snapshot with it still knows which SOPS files give each Secret.
+type Keyless struct{}
+
+// Open implements Keyring.
+func (Keyless) Open([]byte, SecretFormat) (map[int]map[string]any, error) { return nil, ErrKeyless }
+
+// Edit implements Keyring.
+func (Keyless) Edit([]byte, SecretEdit) ([]byte, error) { return nil, ErrKeyless }
+
+// MarshalText implements Keyring.
+func (Keyless) MarshalText() ([]byte, error) { return []byte("keyless"), nil }
+
+// open returns what the Keyring makes of a SOPS file: its secrets, or its err. It opens the file only if the hash or the keys are new.
+func (s *Snapshot) open(file string, format SecretFormat) *scanned {
+	f, _ := s.stat(file)
+	keys, _ := s.Settings.Keyring.MarshalText() // no Keyring fails
+	key := scanKey{role: asSecrets, hash: f.Hash, keys: string(keys), format: format}
+	if known, ok := s.renderer.scans.get(key); ok {
+		return known
+	}
+	text, err := s.Read(file)
+	if err != nil {
+		return &scanned{err: err}
+	}
+	secrets, err := s.Settings.Keyring.Open(text, format)
+	opened := &scanned{err: err, secrets: map[int][]byte{}}
+	for index, secret := range secrets {
+		opened.secrets[index], _ = json.Marshal(secret) // it has only plain values
+		opened.kept += len(opened.secrets[index])
+	}
+	if f.Hash != "" {
+		s.renderer.scans.add(key, opened)
+	}
+	return opened
 }

@@ -17,6 +17,7 @@ type Layer struct {
 	Parent *Layer
 
 	// Spec is what File says, and Patches are its patches in the order of kustomize. Callers must not change them.
+	// With a Keyring, its secretGenerators have masks, and those for the Secrets of KSOPS follow them.
 	Spec    *types.Kustomization
 	Patches []Patch
 

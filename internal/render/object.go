@@ -28,6 +28,9 @@ type Object struct {
 
 	number int    // its place in Snapshot.Objects
 	built  []byte // in JSON
+
+	masked  []byte         // stands for the document of an encrypted Secret, in JSON; may be nil
+	sources []SecretSource // of the document or the generator of a Secret, if there is a Keyring
 }
 
 // hashSuffix ends the name of a generated object.

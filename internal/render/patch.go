@@ -91,7 +91,7 @@ func (s *Snapshot) addPatches(l *Layer, field PatchField, entries []types.Patch)
 		if entry.Path != "" {
 			file, found = s.referred(l, entry.Path, asPatch)
 			s.patchUses[file]++
-		} else if found = s.scanText(scanKey{asPatch, "inline " + entry.Patch}, func() ([]byte, error) { return []byte(entry.Patch), nil }); found.err != nil {
+		} else if found = s.scanText(scanKey{role: asPatch, hash: "inline " + entry.Patch}, func() ([]byte, error) { return []byte(entry.Patch), nil }); found.err != nil {
 			l.problem = Unreadable.In(l.File, "a patch in %s cannot be read: %v", s.nameOf(l), found.err)
 		}
 		for _, p := range found.patches {

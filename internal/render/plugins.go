@@ -20,11 +20,15 @@ func (s *Snapshot) readGenerators(l *Layer) {
 		id := object.Identity{Version: "v1", Kind: kind, Namespace: g.Namespace, Name: g.Name}
 		l.generated = append(l.generated, &Object{Identity: id, File: l.File, Source: yamledit.Document{Identity: id}, Layer: l, Generated: true})
 	}
+	sources := s.maskGenerators(l)
 	for _, g := range l.Spec.ConfigMapGenerator {
 		add("ConfigMap", g.GeneratorArgs)
 	}
 	for _, g := range l.Spec.SecretGenerator {
 		add("Secret", g.GeneratorArgs)
+	}
+	for i := range sources {
+		l.generated[len(l.Spec.ConfigMapGenerator)+i].sources = sources[i]
 	}
 	s.generators = append(s.generators, l.generated...)
 }
@@ -41,14 +45,18 @@ func (s *Snapshot) readPlugins(l *Layer) {
 		}
 		s.omit(Chart.In(file, "%s has the Helm chart %s; change %s", l.File, chart.Name, values))
 	}
-	if len(l.Spec.Generators) > 0 {
-		s.omit(Plugin.In(l.File, "%s has generators, which Holdfast does not run; change their input", l.File))
+	if len(l.Spec.Generators) > 0 && s.Settings.Keyring == nil { // else readKSOPS has read them
+		s.omit(errGenerators(l))
 	}
 	for _, entry := range l.Spec.Transformers {
 		if _, err := s.transformer(l, entry); err != nil {
 			l.problem = cmp.Or(l.problem, Plugin.In(l.File, "%s has a transformer that Holdfast cannot run: %v; edit the object in Git", l.File, err))
 		}
 	}
+}
+
+func errGenerators(l *Layer) *Problem {
+	return Plugin.In(l.File, "%s has generators, which Holdfast does not run; change their input", l.File)
 }
 
 // fileless are the transformers of kustomize that read no further file.

@@ -47,7 +47,7 @@ func (s *Snapshot) Source(o *Object) (map[string]any, error) {
 	if o.Unwritten() {
 		return map[string]any{ValuesKey: map[string]any{}}, nil
 	}
-	text, err := s.Document(o.File, o.Source.Index)
+	text, err := s.documentOf(o)
 	if err != nil {
 		return nil, cmp.Or[error](s.err, unreadable(o.File, err))
 	}
@@ -63,6 +63,14 @@ func (s *Snapshot) Source(o *Object) (map[string]any, error) {
 		return object.MapOf(item), nil
 	}
 	return doc, nil
+}
+
+// documentOf returns the text of an object's document, with masks if it is an encrypted Secret that the Keyring opens.
+func (s *Snapshot) documentOf(o *Object) ([]byte, error) {
+	if o.masked != nil {
+		return o.masked, nil
+	}
+	return s.Document(o.File, o.Source.Index)
 }
 
 // Content returns an object as the applier has it before it replaces variables. Its namespace may be missing.

@@ -65,7 +65,7 @@ func (b *sandbox) addLayer(l *Layer, objects []*Object) (string, []*Object) {
 	for _, m := range l.members {
 		switch o := m.object; {
 		case o != nil && (b.part == nil || b.part[o]):
-			origin, hash := len(b.entries), fmt.Sprint(b.inputs[o.File].digest, o.Source.Index, o.Source.Item)
+			origin, hash := len(b.entries), fmt.Sprint(b.inputs[o.File].digest, o.Source.Index, o.Source.Item, string(o.masked))
 			k.Resources = append(k.Resources, b.add(entry{name: o.File, hash: hash, object: o, load: func() ([]byte, error) { return b.textOf(o, origin) }}))
 			objects, b.documents = append(objects, o), b.documents+1
 		case o == nil && m.layer.Problem() == nil:
@@ -169,7 +169,7 @@ func (b *sandbox) mark(g *types.GeneratorArgs, o *Object) {
 
 // textOf returns the document of an object as kustomize reads it, with its origin.
 func (s *Snapshot) textOf(o *Object, origin int) ([]byte, error) {
-	text, err := s.Document(o.File, o.Source.Index)
+	text, err := s.documentOf(o)
 	if err != nil {
 		return nil, err
 	}

@@ -49,7 +49,7 @@ type Settings struct {
 	// Decrypts reports whether the applier may decrypt files of SOPS.
 	Decrypts bool
 
-	// Keyring is nil unless edits of Secrets are written. With it, a snapshot shows the SOPS files of Secrets as plain files with masks.
+	// Keyring is nil unless edits of Secrets are written. With it, the Secrets of SOPS files have masks for their values.
 	Keyring Keyring `json:",omitempty"`
 
 	Artifact Artifact

@@ -208,6 +208,7 @@ func (s *Snapshot) addDocuments(l *Layer, file string) {
 	}
 	for _, d := range found.documents {
 		o := &Object{Identity: d.Identity, File: file, Source: d, Layer: l}
+		s.maskDocument(o)
 		l.members, s.sources = append(l.members, member{object: o}), append(s.sources, o)
 	}
 }

@@ -1,6 +1,7 @@
 package writeback
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,7 +32,11 @@ func Check(s *render.Snapshot) ([]Finding, error) {
 			written, _ = s.Source(o)
 		}
 		changes := trialEdits(content, written, i)
-		if o.Problem != nil || o.Source.Sealed || o.Group == "" && o.Kind == "Secret" {
+		if render.IsSecret(o.Identity) && o.Problem == nil {
+			findings[i] = Finding{Object: o, Refusal: refusalOfSecret(s, o)}
+			continue
+		}
+		if o.Problem != nil || o.Source.Sealed {
 			changes = changes[:1] // each one is refused, and more would keep the plan from checking all others with one build
 		}
 		findings[i].Object, trials[i] = o, len(changes)
@@ -56,6 +61,15 @@ func Check(s *render.Snapshot) ([]Finding, error) {
 		}
 	}
 	return findings, nil
+}
+
+// refusalOfSecret returns why no key of a Secret can be written, or nil. It tries no edit, because that would need the age key.
+func refusalOfSecret(s *render.Snapshot, o *render.Object) *Refusal {
+	problem, refused := errors.AsType[*render.Problem](newPlan(Reading{Settings: s.Settings}, s).checkSecret(o))
+	if !refused {
+		return nil
+	}
+	return &Refusal{Intent: Intent{Object: o.Identity}, Code: problem.Code, File: problem.File, Reason: problem.Message}
 }
 
 // CheckValues plans one intent that has Values. If the plan refuses it, the error is a *render.Problem.

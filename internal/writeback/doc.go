@@ -8,5 +8,7 @@
 // The applier applies an edit with its own rights. So its readers must find the edited object and no other, and an edit
 // may write no key that steers it.
 //
+// A Secret has one writer, which changes keys in its SOPS file (secrets.go). All other writers refuse an encrypted file.
+//
 // It reads no cluster, repository or clock, and writes nothing outside the folder.
 package writeback

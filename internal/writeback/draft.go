@@ -2,6 +2,7 @@ package writeback
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -16,6 +17,7 @@ type draft struct {
 	sheets         map[sheetKey]*sheet
 	kustomizations map[string]*sheet // flush writes them last, because they list the others
 	texts          map[string][]byte // whole files
+	encrypted      map[string][]byte // SOPS files that the Keyring has edited
 	added          spelling
 	finish         []func() // remove the patches that say nothing any more
 	removed        int      // objects
@@ -45,7 +47,8 @@ type page struct {
 }
 
 func (p *plan) newDraft() *draft {
-	return &draft{plan: p, sheets: map[sheetKey]*sheet{}, kustomizations: map[string]*sheet{}, texts: map[string][]byte{}, added: spelling{}}
+	return &draft{plan: p, sheets: map[sheetKey]*sheet{}, kustomizations: map[string]*sheet{}, texts: map[string][]byte{},
+		encrypted: map[string][]byte{}, added: spelling{}}
 }
 
 func (d *draft) write(j *job, w way) error {
@@ -54,6 +57,8 @@ func (d *draft) write(j *job, w way) error {
 		return d.create(j, w)
 	case render.IsValuesFile(j.object.Identity):
 		return d.editValuesFile(j)
+	case render.IsSecret(j.Object):
+		return d.editSecret(j)
 	case j.Gone:
 		return d.remove(j, w)
 	}
@@ -173,7 +178,8 @@ func (d *draft) flush() (map[string][]byte, error) {
 			return nil, errSealed(file)
 		}
 	}
-	return d.texts, nil
+	maps.Copy(d.texts, d.encrypted)
+	return d.texts, d.checkMasks(d.texts)
 }
 
 // beforeRemoval returns a kustomization whose patches are as in fields, except that removed ones have lost only their

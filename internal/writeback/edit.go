@@ -61,7 +61,7 @@ func (p *plan) ways(j *job) []way {
 	switch {
 	case j.object == nil:
 		return []way{{}, {literal: true}}
-	case j.Gone, p.now.Plain(j.object) && p.owns(j.object.File):
+	case j.Gone, render.IsSecret(j.Object), p.now.Plain(j.object) && p.owns(j.object.File):
 		return []way{{}}
 	}
 	var all []way

@@ -81,15 +81,22 @@ func (p *plan) jobFor(in *Intent) (j *job, err error) {
 	if err := p.checkValues(in, o); err != nil {
 		return nil, err
 	}
+	isSecret := render.IsSecret(in.Object)
 	switch {
-	case in.Object.Group == "" && in.Object.Kind == "Secret":
+	case isSecret && (p.Keyring == nil || in.Values != nil):
 		return nil, errSecret
+	case isSecret && o == nil:
+		return nil, p.checkMissingSecret(in)
 	case o == nil:
 		return p.jobForMissing(in)
 	case in.adopts(), !o.PassesThrough(p.now.Folder) && slices.ContainsFunc(in.Others, o.PassesThrough):
 		return nil, nil
 	case !p.owns(o.File) && len(p.twins(o)) == 0 && slices.ContainsFunc(in.Others, func(folder string) bool { return render.Within(folder, o.File) }):
 		return nil, nil
+	case isSecret && in.Gone:
+		return nil, errSecretStays(o)
+	case isSecret && p.checkSecret(o) != nil:
+		return nil, p.checkSecret(o)
 	case in.Gone && in.Kept != "":
 		return nil, Unsafe.In(o.File, "it was deleted in the cluster and its document stays in %s, because %s. The next apply makes it again; "+
 			"delete the document to keep it away", o.File, in.Kept)
@@ -114,6 +121,11 @@ func (p *plan) jobFor(in *Intent) (j *job, err error) {
 	}
 	if j.want, err = p.edited(j); err != nil || object.SameValue(j.have, j.want) {
 		return nil, err
+	}
+	if isSecret {
+		if edits, err := p.secretEdits(j); len(edits) == 0 {
+			return nil, err
+		}
 	}
 	return j, nil
 }

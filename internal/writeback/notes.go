@@ -63,7 +63,7 @@ const maxNotes = 10
 func (p *plan) notes(intents []Intent) (all []Note) {
 	for i := range intents {
 		j := p.written[&intents[i]]
-		if j == nil || j.object == nil || j.want == nil || render.IsValuesFile(j.Object) {
+		if j == nil || j.object == nil || j.want == nil || render.IsValuesFile(j.Object) || render.IsSecret(j.Object) {
 			continue
 		}
 		for _, n := range p.notesOf(p.unedited, j) {

@@ -257,7 +257,8 @@ func (p *plan) settleAlone(j *job) error {
 // needsRender reports whether a job changes more than a document that is applied as it is. The first patch for an object of
 // a base does.
 func (p *plan) needsRender(j *job) bool {
-	return j.object == nil || render.IsValuesFile(j.object.Identity) || !p.now.Plain(j.object) || !p.owns(j.object.File) || len(p.twins(j.object)) > 0
+	return j.object == nil || render.IsValuesFile(j.object.Identity) || render.IsSecret(j.Object) ||
+		!p.now.Plain(j.object) || !p.owns(j.object.File) || len(p.twins(j.object)) > 0
 }
 
 // try proposes files for jobs, and accepts them if they pass the check. It marks the jobs that are at fault, if it can.

@@ -13,7 +13,7 @@ import (
 
 // Why an edit is refused, beside the codes of package render.
 const (
-	Secret     render.Code = "Secret"     // it is a Secret, or its document or the edited value is encrypted
+	Secret     render.Code = "Secret"     // it is a Secret that no SOPS file can take, or its document or the edited value is encrypted
 	Withheld   render.Code = "Withheld"   // a new object has a value that may come from a Secret
 	Variable   render.Code = "Variable"   // a variable of Flux decides
 	Overridden render.Code = "Overridden" // a line that no writer changes decides

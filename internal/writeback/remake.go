@@ -41,7 +41,7 @@ func (p *plan) remake(intents []Intent) error {
 func (p *plan) editKept(r recreation, o *render.Object) {
 	_, applied := contentOf(r.applied, r.Object)
 	switch {
-	case o.Name != r.Object.Name: // an older object of a generator
+	case o.Name != r.Object.Name && !p.now.Masked(o): // an older object of a generator; masks never give the live hash
 	case r.deletion.Live != nil:
 		r.become(p.withoutCommon(o, object.Diff(r.deletion.Live, r.Whole)))
 	case applied != nil:
@@ -56,6 +56,9 @@ func (i *Intent) become(changes []object.Change) {
 
 // takeBack gives an object its document again, in the first way that works. Otherwise it leaves the intent as it is.
 func (p *plan) takeBack(r recreation) error {
+	if render.IsSecret(r.Object) {
+		return nil // no edit adds a Secret to Git
+	}
 	if was, _ := contentOf(p.since, r.Object); was != nil {
 		return nil // a later push has deleted it, and Git counts
 	}

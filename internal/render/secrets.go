@@ -1,0 +1,184 @@
+package render
+
+import (
+	"encoding/base64"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// With a Keyring, the content of a Secret has masks in the place of the values of SOPS files. The document of such a Secret is
+// replaced by a plain one, and the dotenv file of a generator by literals. Read still returns the encrypted file.
+
+// ErrNotEncrypted is the obstacle of a SecretSource that is in the clear.
+var ErrNotEncrypted = errors.New("it is not encrypted by SOPS")
+
+var (
+	errNotDecrypted = errors.New("the applier does not decrypt it; Flux needs spec.decryption, and Argo CD needs KSOPS")
+	errWholeValue   = errors.New("a secretGenerator takes the whole file as one value, which Holdfast does not write; change it in Git")
+	errInList       = errors.New("the Secret is an item of a List, which Holdfast does not write; edit it with sops")
+)
+
+// SecretSource is a file that gives values to a Secret.
+type SecretSource struct {
+	File     string
+	Format   SecretFormat
+	Document int
+
+	Keys     []string // nil: they are not known, so it may give any key
+	Obstacle error    // why a Keyring cannot edit it; nil: it can
+}
+
+// IsSecret reports whether an identity is that of a Secret.
+func IsSecret(id object.Identity) bool { return id.Group == "" && id.Kind == "Secret" }
+
+// SecretSources returns the files that give values to a Secret, the strongest first. It needs a Keyring, and ignores patches.
+func (s *Snapshot) SecretSources(o *Object) (all []SecretSource) {
+	if !o.Generated {
+		all = o.sources
+	}
+	for _, l := range o.Layer.Chain() {
+		for i, g := range l.Spec.SecretGenerator {
+			if !o.mayBeNamed(g.Name) || l == o.Layer && g.Name != o.Source.Name || !o.wasIn(g.Namespace) {
+				continue
+			}
+			if g.Behavior == "replace" {
+				all = nil
+			}
+			if generator := l.generated[len(l.Spec.ConfigMapGenerator)+i]; generator == o || needsBase(g.GeneratorArgs) {
+				all = slices.Concat(generator.sources, all)
+			}
+		}
+	}
+	return all
+}
+
+// Masked reports whether the content of an object has masks. Keys that come from plain files keep their values.
+func (s *Snapshot) Masked(o *Object) bool {
+	if s.Settings.Keyring == nil || !IsSecret(o.Identity) {
+		return false
+	}
+	return slices.ContainsFunc(s.SecretSources(o), func(source SecretSource) bool { return source.Obstacle == nil })
+}
+
+// openForApplier is open for a file that the applier must decrypt itself.
+func (s *Snapshot) openForApplier(file string, format SecretFormat) *scanned {
+	if s.Settings.Tool != AnyTool && !s.Settings.Decrypts {
+		return &scanned{err: errNotDecrypted}
+	}
+	return s.open(file, format)
+}
+
+// maskDocument gives the document of a Secret its masks, if the Keyring opens its file.
+func (s *Snapshot) maskDocument(o *Object) {
+	if s.Settings.Keyring == nil || !IsSecret(o.Identity) {
+		return
+	}
+	source := SecretSource{File: o.File, Document: o.Source.Index}
+	switch {
+	case !o.Source.Sealed:
+		source.Obstacle = ErrNotEncrypted
+	case o.Source.Item > 0:
+		source.Obstacle = errInList
+	default:
+		s.shaping[o.File] = true
+		opened := s.openForApplier(o.File, SecretManifest)
+		o.masked, source.Obstacle = opened.secrets[o.Source.Index], opened.err
+	}
+	if o.masked != nil {
+		o.Source.Sealed, source.Keys = false, keysOf(decodeJSON(o.masked))
+	}
+	o.sources = []SecretSource{source}
+}
+
+// maskGenerators gives the secretGenerators of a layer their masks, and adds the Secrets of KSOPS to them. It returns the sources of each.
+func (s *Snapshot) maskGenerators(l *Layer) (sources [][]SecretSource) {
+	if s.Settings.Keyring == nil {
+		return nil
+	}
+	spec, built := *l.Spec, *l.built // other snapshots share them
+	built.SecretGenerator = slices.Clone(built.SecretGenerator)
+	for i := range built.SecretGenerator {
+		sources = append(sources, s.maskGenerator(l, &built.SecretGenerator[i].KvPairSources))
+	}
+	for _, secret := range s.readKSOPS(l) {
+		spreadGeneratorOptions(&built)
+		built.SecretGenerator = append(built.SecretGenerator, secret.generator)
+		sources = append(sources, []SecretSource{secret.source})
+	}
+	spec.SecretGenerator = built.SecretGenerator
+	l.Spec, l.built = &spec, &built
+	return sources
+}
+
+// maskGenerator replaces the dotenv files of a generator that the Keyring opens by literals with masks, and returns all its sources.
+func (s *Snapshot) maskGenerator(l *Layer, g *types.KvPairSources) (sources []SecretSource) {
+	for _, literal := range g.LiteralSources {
+		key, _, _ := strings.Cut(literal, "=")
+		sources = append(sources, SecretSource{File: l.File, Keys: []string{key}, Obstacle: ErrNotEncrypted})
+	}
+	for _, entry := range g.FileSources {
+		key, file := SplitFileSource(entry)
+		sources = append(sources, SecretSource{File: l.PathOf(file), Keys: []string{key}, Obstacle: errWholeValue})
+	}
+	entries := g.EnvSources
+	g.EnvSources = nil
+	for _, entry := range entries {
+		source, masks := s.readDotenv(l, entry)
+		sources = append(sources, source)
+		if source.Obstacle != nil {
+			g.EnvSources = append(g.EnvSources, entry)
+		}
+		g.LiteralSources = slices.Concat(g.LiteralSources, masks)
+	}
+	return sources
+}
+
+// readDotenv returns the source for an entry of envs. If the Keyring opens the file, it also returns its literals.
+func (s *Snapshot) readDotenv(l *Layer, entry string) (source SecretSource, literals []string) {
+	file, found := s.referred(l, entry, asBytes)
+	source = SecretSource{File: file, Format: SecretDotenv}
+	switch {
+	case found.err != nil:
+		source.Obstacle = found.err
+		return source, nil
+	case !found.sealed:
+		text, _ := s.Read(file) // it was scanned, and the snapshot keeps an error of the tree
+		source.Keys, source.Obstacle = []string{}, ErrNotEncrypted
+		for line := range strings.Lines(string(text)) {
+			if key, _, _ := strings.Cut(strings.TrimSpace(line), "="); key != "" {
+				source.Keys = append(source.Keys, key)
+			}
+		}
+		return source, nil
+	}
+	opened := s.openForApplier(file, SecretDotenv)
+	if source.Obstacle = opened.err; opened.err != nil {
+		return source, nil
+	}
+	secret := decodeJSON(opened.secrets[0])
+	source.Keys = keysOf(secret)
+	return source, literalsOf(secret)
+}
+
+// keysOf returns the keys of a masked Secret, sorted. The result is never nil.
+func keysOf(secret map[string]any) []string {
+	keys := slices.AppendSeq([]string{}, maps.Keys(object.MapOf(secret["data"])))
+	slices.Sort(keys)
+	return keys
+}
+
+// literalsOf returns the literals from which a generator makes the data of a masked Secret.
+func literalsOf(secret map[string]any) (literals []string) {
+	for _, key := range keysOf(secret) {
+		encoded, _ := object.MapOf(secret["data"])[key].(string)
+		mask, _ := base64.StdEncoding.DecodeString(encoded) // the Keyring has encoded it
+		literals = append(literals, key+"="+string(mask))
+	}
+	return literals
+}

@@ -1,0 +1,157 @@
+package writeback
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/mask"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
+)
+
+// The values of a Secret are masks, in an intent and in a snapshot. Only editSecret writes them: the Keyring puts each into a
+// SOPS file. The second render then opens that file, so it proves the bytes that are committed.
+
+var errNoSOPSFile = Secret.In("", "no SOPS file of this folder has it, and Holdfast adds no Secret to Git; add it with sops, or change it where it comes from")
+
+func errSecretStays(o *render.Object) error {
+	return Secret.In(o.File, "Holdfast removes no Secret from Git, so the next apply makes it again; to delete it, remove it from %s", o.File)
+}
+
+// checkMissingSecret returns the refusal for a Secret that locate does not find, or nil if there is nothing to say.
+func (p *plan) checkMissingSecret(in *Intent) error {
+	switch hashed := p.now.Find(in.Object); {
+	case in.Foreign:
+		return nil
+	case hashed != nil: // locate takes a deleted object with another hash for an older one, but masks never give the live hash
+		return errSecretStays(hashed)
+	case in.Create, in.Made:
+		return errNoSOPSFile
+	}
+	_, err := p.jobForMissing(in)
+	if problem, refused := errors.AsType[*render.Problem](err); refused && problem.Code == NoDocument {
+		return errNoSOPSFile
+	}
+	return err
+}
+
+// checkSecret returns why no key of a Secret can be written, or nil.
+func (p *plan) checkSecret(o *render.Object) error {
+	if p.Keyring == nil {
+		return errSecret
+	}
+	_, err := p.secretSourceFor(o, "", false) // no file has this key
+	return err
+}
+
+// secretSourceFor returns the file in which a key of a Secret is set or removed. That is the file that gives the key. If that one
+// cannot be written, or the key is new, it is the strongest SOPS file of the folder, such as that of an overlay.
+func (p *plan) secretSourceFor(o *render.Object, key string, removes bool) (render.SecretSource, error) {
+	var host *render.SecretSource
+	var obstacle error = Secret.In(o.File, "%s gives it no values from a SOPS file", o.File)
+	for i, source := range p.now.SecretSources(o) {
+		err := p.checkSecretSource(source)
+		givesKey := source.Keys == nil || slices.Contains(source.Keys, key)
+		switch {
+		case givesKey && (err == nil || host == nil || removes):
+			return source, err
+		case givesKey:
+			return *host, nil
+		case err == nil && host == nil:
+			host = &source
+		case i == 0, err != nil && source.Obstacle == nil:
+			obstacle = err
+		}
+	}
+	if host == nil {
+		return render.SecretSource{}, obstacle
+	}
+	return *host, nil
+}
+
+// checkSecretSource returns why a file of a Secret cannot be written, or nil.
+func (p *plan) checkSecretSource(source render.SecretSource) error {
+	switch file := source.File; {
+	case errors.Is(source.Obstacle, render.ErrNotEncrypted):
+		return Secret.In(file, "%s", errSecret.Message)
+	case !p.owns(file):
+		return Outside.In(file, "%s would have to change, and is outside the folder of the GitTarget; edit it with sops", file)
+	case source.Obstacle == nil, errors.Is(source.Obstacle, render.ErrKeyless): // a check without a key takes the file for open
+		return nil
+	}
+	return Secret.In(source.File, "%s: %v", source.File, source.Obstacle)
+}
+
+// keyEdit is the part of a job that goes to one SOPS file.
+type keyEdit struct {
+	file string
+	render.SecretEdit
+}
+
+// secretEdits returns what the job of a Secret changes in its files, or why it cannot be written. It needs no build and no key.
+func (p *plan) secretEdits(j *job) (edits []keyEdit, _ error) {
+	for _, c := range differences(j.have, j.want) {
+		isDefaultType := c.Path[0].Key == "type" && c.Old == nil && c.Value == "Opaque"
+		if c.Path[0].Key != "data" && !isDefaultType {
+			file := j.object.File
+			return nil, inField(c.Path, Secret.In(file, "of a Secret, Holdfast writes only the keys of data; change %s in %s", c.Path, file))
+		}
+	}
+	have, want := object.MapOf(j.have["data"]), object.MapOf(j.want["data"])
+	for _, c := range object.Diff(map[string]any{"data": have}, map[string]any{"data": want}) {
+		key := c.Path[1].Key
+		if object.Has(j.have, object.Through("stringData", key)) {
+			return nil, inField(c.Path, Secret.In(j.object.File, "a patch sets %s, and Holdfast writes no patch of a Secret; change that patch in Git", c.Path))
+		}
+		source, err := p.secretSourceFor(j.object, key, c.Remove)
+		if problem, refused := errors.AsType[*render.Problem](err); refused {
+			return nil, inField(c.Path, problem)
+		}
+		i := slices.IndexFunc(edits, func(e keyEdit) bool { return e.file == source.File && e.Document == source.Document })
+		if i < 0 {
+			edit := render.SecretEdit{Format: source.Format, Document: source.Document, Masks: map[string]string{},
+				Substitutes: postbuild.SubstitutionOf(p.Substitution, j.have) != ""}
+			i, edits = len(edits), append(edits, keyEdit{source.File, edit})
+		}
+		edits[i].Masks[key], _ = want[key].(string)
+	}
+	return edits, nil
+}
+
+// editSecret writes the changed keys of a Secret to its SOPS files.
+func (d *draft) editSecret(j *job) error {
+	edits, err := d.secretEdits(j)
+	if err != nil {
+		return err
+	}
+	for _, e := range edits {
+		text, edited := d.encrypted[e.file]
+		if !edited {
+			text = d.read(e.file)
+		}
+		if d.encrypted[e.file], err = d.Keyring.Edit(text, e.SecretEdit); err != nil {
+			return Secret.In(e.file, "%s: %v", e.file, err)
+		}
+	}
+	return nil
+}
+
+// checkMasks refuses files that have gained a mask. A kustomization can copy a value of a Secret into another object, and a writer
+// could take it from there.
+func (d *draft) checkMasks(files map[string][]byte) error {
+	if d.Keyring == nil {
+		return nil
+	}
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		count := mask.Count(files[file])
+		if count == 0 {
+			continue
+		}
+		if old, _ := d.now.Read(file); count > mask.Count(old) { // the snapshot keeps an error
+			return Secret.In(file, "%s would get a value of a Secret; edit it in Git", file)
+		}
+	}
+	return nil
+}
