@@ -76,6 +76,11 @@ type GitTargetSpec struct {
 	// +optional
 	Helm GitTargetHelm `json:"helm,omitzero"`
 
+	// Secrets makes gitmirror write changed values of Secrets to their SOPS files. That covers only the Secrets that the Kustomization
+	// or Application of this folder applies. Without it, no Secret is mirrored.
+	// +optional
+	Secrets *GitTargetSecrets `json:"secrets,omitempty"`
+
 	// PullRequest makes gitmirror propose edits in a pull request against Branch, instead of pushing to it. An edit stays
 	// live until its request is merged or closed. An empty value, {}, turns this on.
 	// +optional
@@ -272,7 +277,8 @@ type GitTargetStatus struct {
 	// +optional
 	LeftOut []LeftOutAccount `json:"leftOut,omitempty"`
 
-	// Conditions: Ready, Reconciling, Stalled, Validated, StreamsRunning, Pushed, EditsAccepted, ApplyTriggerReady, EditsApplied.
+	// Conditions: Ready, Reconciling, Stalled, Validated, StreamsRunning, Pushed, EditsAccepted, ApplyTriggerReady, EditsApplied,
+	// SecretsMirrored.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

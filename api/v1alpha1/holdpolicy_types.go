@@ -80,6 +80,10 @@ type HoldPolicySpec struct {
 	// +optional
 	Resources PolicyResources `json:"resources,omitzero"`
 
+	// Secrets makes gitmirror write changed values of Secrets to their SOPS files. Without it, no Secret is mirrored.
+	// +optional
+	Secrets *PolicySecrets `json:"secrets,omitempty"`
+
 	// Gate gives each trigger a GitOpsSource, which lets a commit only create and update objects. You may change that object.
 	// Turning this off removes no gate.
 	// +optional
@@ -140,7 +144,7 @@ type PolicyProject struct {
 	Folders []string `json:"folders"`
 }
 
-// PolicyResources changes which resources are mirrored. Secrets never are.
+// PolicyResources changes which resources are mirrored. Secrets need spec.secrets instead.
 type PolicyResources struct {
 	// Include names further resources, such as certificates.cert-manager.io.
 	// +listType=atomic

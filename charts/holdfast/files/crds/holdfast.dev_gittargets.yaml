@@ -528,6 +528,38 @@ spec:
                         and {cluster} in it, and no other braces
                       rule: self.matches('^([^{}]|[{](subject|author|target|cluster)[}])*$')
                 type: object
+              secrets:
+                description: |-
+                  Secrets makes gitmirror write changed values of Secrets to their SOPS files. That covers only the Secrets that the Kustomization
+                  or Application of this folder applies. Without it, no Secret is mirrored.
+                properties:
+                  ageKeyRef:
+                    description: |-
+                      AgeKeyRef names a Secret in this namespace with age identities, in entries that end with .agekey. One of them must be a
+                      recipient of each SOPS file that gitmirror changes.
+                    properties:
+                      name:
+                        description: Name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  namespaces:
+                    description: |-
+                      Namespaces of the Secrets. Default: this namespace. spec.allowedGitTargets of the KubeProvider must lend each other one by its
+                      name; "*" and allowCrossNamespace do not count. gitmirror needs a RoleBinding in each, to list and watch Secrets.
+                    items:
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
+                required:
+                - ageKeyRef
+                type: object
               suspend:
                 description: Suspend stops writing to Git. Edits wait until it is
                   false again, and the trigger applies nothing new meanwhile.
@@ -986,8 +1018,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               conditions:
-                description: 'Conditions: Ready, Reconciling, Stalled, Validated,
-                  StreamsRunning, Pushed, EditsAccepted, ApplyTriggerReady, EditsApplied.'
+                description: |-
+                  Conditions: Ready, Reconciling, Stalled, Validated, StreamsRunning, Pushed, EditsAccepted, ApplyTriggerReady, EditsApplied,
+                  SecretsMirrored.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -409,6 +409,26 @@ spec:
                     description: RBAC also mirrors roles and their bindings.
                     type: boolean
                 type: object
+              secrets:
+                description: Secrets makes gitmirror write changed values of Secrets
+                  to their SOPS files. Without it, no Secret is mirrored.
+                properties:
+                  ageKeyRef:
+                    description: |-
+                      AgeKeyRef names a Secret in this namespace with age identities, in entries that end with .agekey. One of them must be a
+                      recipient of each SOPS file that gitmirror changes.
+                    properties:
+                      name:
+                        description: Name of the object.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    type: object
+                required:
+                - ageKeyRef
+                type: object
               selector:
                 description: |-
                   Selector selects the Kustomizations and Applications of this namespace by their labels. Default: all. An applier that no
