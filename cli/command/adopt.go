@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/holdfast-gitops/holdfast/cli/githost"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
@@ -89,6 +90,7 @@ Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at lea
 	flags.StringVar(&f.BranchPrefix, "branch-prefix", "", "with --pull-requests: the beginning of each review branch (default: holdfast/)")
 	flags.StringVar(&f.TitleTemplate, "title-template", "", "with --pull-requests: the title of a request, with {subject}, {author}, {target} and {cluster}")
 	flags.StringVar(&f.ClusterName, "cluster-name", "", "with --pull-requests: what a request calls this cluster (default: the name of the KubeProvider)")
+	flags.StringVar(&f.AgeKey, "age-key", "", "write changed values of Secrets to their SOPS files, with the age key in this Secret, in the namespace of the new objects")
 	flags.BoolVar(&f.RBAC, "rbac", false, "also mirror roles and their bindings")
 	flags.BoolVar(&f.ClusterScoped, "cluster-scoped", false, "also mirror the applier's cluster-scoped kinds, with all their objects")
 	flags.StringSliceVar(&f.Except, "except", nil, "resources not to mirror, such as jobs.batch")
@@ -165,6 +167,8 @@ func (f *adoptFlags) complete(s adopt.Selection) (err error) {
 		return errors.New("--url names no repository")
 	case f.changes != "" && f.ExistingChanges == "":
 		return errors.New("--existing-changes must be commit, discard or leave")
+	case f.AgeKey != "" && len(validation.IsDNS1123Subdomain(f.AgeKey)) > 0: // the text may be the key itself, so it is not repeated
+		return errors.New("--age-key takes the name of a Secret that has the key in an entry *.agekey")
 	case f.within <= 0:
 		return errors.New("--timeout must be longer than 0s")
 	}

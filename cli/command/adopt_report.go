@@ -67,6 +67,10 @@ func printPlanned(out io.Writer, all []*adopt.Adoption, choice v1alpha1.Existing
 			line("mirrors", strings.Join(append(resources, m.String()), ", "))
 			resources = nil
 		}
+		if s := a.Secrets; s != nil {
+			line("sops", "changed values of its Secrets in "+strings.Join(s.Namespaces, ", ")+" go to their SOPS files, with the age key in "+
+				a.Namespace+"/"+s.AgeKeyRef.Name+". Each recipient of a file can read them")
+		}
 		if a.SyncsChildren {
 			line("children", "after an edit of a child's values, it syncs only that Application")
 		}

@@ -24,7 +24,7 @@ import (
 type Changed struct {
 	Object string   `json:"object"`
 	Fields []string `json:"fields,omitempty"`
-	// Unmirrored is true for a Secret and for a kind that is left out. It is neither committed nor discarded.
+	// Unmirrored is true for a kind that is left out. It is neither committed nor discarded.
 	Unmirrored bool `json:"unmirrored,omitempty"`
 }
 
@@ -138,7 +138,9 @@ func (r Adopter) findChangedObjects(ctx context.Context, a *Adoption, m Mirrored
 		live.SetGroupVersionKind(m.kind)
 		manager := a.applier.managerOf(live)
 		if manager != "" && transfer.ChangedByPerson(o.ManagedFields, manager) {
-			a.Changed = append(a.Changed, Changed{Object: capture.IdentityOf(live).String(), Unmirrored: true})
+			isMirrored := m.kind.GroupKind() == secretKind && slices.Contains(a.secretNamespaces(), m.Namespace) &&
+				capture.IsSecretOf(live, a.applier.ApplierReference)
+			a.Changed = append(a.Changed, Changed{Object: capture.IdentityOf(live).String(), Unmirrored: !isMirrored})
 		}
 	}
 	return nil

@@ -138,6 +138,9 @@ func (r Adopter) beginDraft(ctx context.Context, namespace string, selector labe
 	spec.Resources.RBAC = spec.Resources.RBAC || r.RBAC
 	spec.Resources.ClusterScoped = spec.Resources.ClusterScoped || r.ClusterScoped
 	spec.Gate = spec.Gate || r.Gate
+	if r.AgeKey != "" {
+		spec.Secrets = &v1alpha1.PolicySecrets{AgeKeyRef: v1alpha1.LocalReference{Name: r.AgeKey}}
+	}
 	return d, nil
 }
 

@@ -17,7 +17,7 @@ const maxSelectors = 64
 // admitSaves returns a spec.allowedCommitRequests that admits the mirrored namespaces too. old may be nil, which admits only
 // the namespace of the GitTarget.
 func (a *Adoption) admitSaves(old *v1alpha1.AccessFrom) *v1alpha1.AccessFrom {
-	namespaces := namespacesOf(a.Mirrored)
+	namespaces := a.namespaces()
 	next := old.DeepCopy()
 	if old == nil {
 		if !slices.ContainsFunc(namespaces, func(name string) bool { return name != a.Namespace }) {
@@ -41,7 +41,7 @@ func (a *Adoption) noteAccess(g grants) {
 	if a.Secret != nil {
 		a.Secret.Readers = subjectNames(g.readersOf(a.Secret.NamespacedReference))
 	}
-	for _, namespace := range namespacesOf(a.Mirrored) {
+	for _, namespace := range a.namespaces() {
 		if _, known := g.bindings[namespace]; !known {
 			a.Warnings = append(a.Warnings, "its editors get no right to read the GitTarget, because you may not list the RoleBindings of "+namespace)
 			return
@@ -50,7 +50,7 @@ func (a *Adoption) noteAccess(g grants) {
 	a.editors = &rbacv1.RoleBinding{
 		ObjectMeta: marked(a.Namespace, a.editorsRoleName()),
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: a.editorsRoleName()},
-		Subjects:   g.editorsOf(namespacesOf(a.Mirrored)),
+		Subjects:   g.editorsOf(a.namespaces()),
 	}
 	a.Editors = subjectNames(a.editors.Subjects)
 }

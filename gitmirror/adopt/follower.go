@@ -183,6 +183,7 @@ func (f *following) plan(ctx context.Context) (err error) {
 	}
 	for _, a := range planned(f.adoptions) {
 		a.noteAccess(granted)
+		a.warnOfSecrets()
 		for _, resource := range f.Spec.Resources.Include {
 			if !slices.Contains(adopter.Include, resource) {
 				a.Warnings = append(a.Warnings, "spec.resources.include names "+resource+", which the cluster does not serve")

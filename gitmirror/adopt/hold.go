@@ -128,6 +128,7 @@ func (h *holding) create(ctx context.Context, a *Adoption) error {
 		old.Spec.ExistingChanges = cmp.Or(h.ExistingChanges, old.Spec.ExistingChanges)
 		old.Spec.Suspend = old.Spec.Suspend || a.Watch
 		old.Spec.PullRequest = h.extendPullRequest(old.Spec.PullRequest)
+		old.Spec.Secrets = a.extendSecrets(old.Spec.Secrets)
 		old.Spec.AllowedCommitRequests = a.admitSaves(old.Spec.AllowedCommitRequests)
 		if listed := old.Spec.Editors; listed != nil {
 			listed.ServiceAccounts = appendMissing(listed.ServiceAccounts, slices.Concat(h.Editors, a.applier.servers))

@@ -162,8 +162,8 @@ func Steers(kind schema.GroupKind) bool {
 // leaveOut returns why a resource is not mirrored, or "".
 func leaveOut(m Mirrored, o Options) string {
 	switch kind := m.kind.GroupKind(); {
-	case kind == schema.GroupKind{Kind: "Secret"}:
-		return "never"
+	case kind == secretKind: // no WatchRule may name them
+		return needsAgeKey
 	case Steers(kind):
 		return "they steer what is applied"
 	case slices.Contains(o.Except, m.GroupResource()), slices.Contains(o.Except, m.Resource):

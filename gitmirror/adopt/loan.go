@@ -17,21 +17,28 @@ type missingLoan struct {
 
 // checkLoan returns a problem if the GitTarget of an adoption may not mirror all its namespaces, or nil. mendLoans adds the remedy.
 func (p *planner) checkLoan(a *Adoption) *remedy.Problem {
-	if p.KubeProvider.Spec.AllowCrossNamespace.Sources {
-		return nil
-	}
 	target := v1alpha1.NamespacedReference{Namespace: a.Namespace, Name: a.targetName()}
 	var closed []string
 	for _, m := range a.Mirrored {
 		from := cmp.Or(m.Namespace, everywhere)
-		if from != a.Namespace && !binding.Lends(p.KubeProvider, target, from) && !slices.Contains(closed, from) {
+		isOpen := from == a.Namespace || p.KubeProvider.Spec.AllowCrossNamespace.Sources || binding.Lends(p.KubeProvider, target, from)
+		if !isOpen && !slices.Contains(closed, from) {
 			closed = append(closed, from)
+		}
+	}
+	what := "objects"
+	if len(closed) == 0 {
+		what = "Secrets"
+	}
+	for _, secrets := range p.secretsToGrant(a) {
+		if !binding.AllowsSecrets(p.KubeProvider, target, secrets.Namespace) {
+			closed = appendMissing(closed, []string{secrets.Namespace})
 		}
 	}
 	if len(closed) == 0 {
 		return nil
 	}
-	problem := remedy.Problemf("a GitTarget in %s may not mirror objects of other namespaces", a.Namespace)
+	problem := remedy.Problemf("a GitTarget in %s may not mirror %s of other namespaces", a.Namespace, what)
 	p.loans = append(p.loans, missingLoan{v1alpha1.AllowedGitTarget{Namespace: a.Namespace, Name: target.Name, SourceNamespaces: closed}, problem})
 	return problem
 }

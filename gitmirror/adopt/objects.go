@@ -70,7 +70,7 @@ func (a *Adoption) target(o Options) *v1alpha1.GitTarget {
 	target := &v1alpha1.GitTarget{ObjectMeta: marked(a.Namespace, a.targetName()), Spec: v1alpha1.GitTargetSpec{
 		GitProviderRef: v1alpha1.LocalReference{Name: a.provider.Name}, Branch: a.Branch, Path: a.Folder, PullRequest: a.PullRequest.DeepCopy(),
 		ApplyTriggerRef: new(a.triggerRef()), Editors: &v1alpha1.Editors{ServiceAccounts: slices.Compact(editors)},
-		AllowedCommitRequests: a.admitSaves(nil), ExistingChanges: o.ExistingChanges,
+		AllowedCommitRequests: a.admitSaves(nil), ExistingChanges: o.ExistingChanges, Secrets: a.Secrets.DeepCopy(),
 		Helm: v1alpha1.GitTargetHelm{WriteValues: a.applier.writesValues, AllowNearSideEffects: a.applier.writesValues},
 	}}
 	if a.Watch {

@@ -52,7 +52,7 @@ func (o Options) endsSuspension() bool {
 
 // nothingMirrored returns a problem if all kinds of the applier are left out, or nil. The parent of a child is held all the same.
 func (a *Adoption) nothingMirrored() *remedy.Problem {
-	if len(a.Mirrored) > 0 || a.SyncsChildren {
+	if len(a.Mirrored) > 0 || a.Secrets != nil || a.SyncsChildren {
 		return nil
 	}
 	problem := remedy.Problemf("none of its objects would be mirrored: %s", strings.Join(a.LeftOut, ", "))

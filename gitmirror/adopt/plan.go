@@ -30,6 +30,7 @@ type Options struct {
 	Named         bool     // the user has named each applier
 	Watch         bool     // hold and push nothing
 	SelfManaged   bool     // also take appliers that manage Holdfast, Flux or Argo CD
+	AgeKey        string   // the Secret with the age key; "": no Secret is mirrored
 	Credential    Credential
 
 	ExistingChanges v1alpha1.ExistingChanges // "": the user has not chosen
@@ -89,6 +90,9 @@ type Adoption struct {
 	LeftOut    []string   `json:"leftOut,omitempty"`
 	NewFiles   []string   `json:"newFiles,omitempty"` // the live objects that get a file
 	Changed    []Changed  `json:"changed,omitempty"`  // before the hold
+
+	// Secrets is spec.secrets of the GitTarget. It is nil without an age key, and if the applier has no Secret.
+	Secrets *v1alpha1.GitTargetSecrets `json:"secrets,omitempty"`
 
 	// Watch is true if the GitTarget only watches. HoldProblem then says what would prevent a hold.
 	Watch       bool            `json:"watch,omitempty"`
@@ -237,6 +241,7 @@ func (p *planner) plan(a *Adoption) {
 		a.Mirrored, a.LeftOut = chooseKinds(slices.Concat(applier.Applied, applier.Released), p.Mapper, p.Options)
 		p.limitToPolicy(a)
 		a.makeOptional(p.Mapper, p.Options)
+		p.planSecrets(a)
 		a.WritesValues = len(applier.Released) > 0 && i < 0
 		p.planValues(a)
 		problem = cmp.Or(a.nothingMirrored(), p.followPolicy(a), p.collision(a), p.beyondCredential(a))

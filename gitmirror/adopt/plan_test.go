@@ -171,7 +171,7 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		{"reads a Kustomization", func(*setting) {}, []string{"Planned in flux-system: prod apps [configmaps in shop] without [] by fleet-"}},
 		{"reads an Application, without hooks", func(s *setting) { s.argo() }, []string{"Planned in argocd: HEAD apps [configmaps in shop] without []"}},
 		{"keeps a token in the URL out", func(s *setting) { s.g.Spec.URL = "https://token@git.example/team/fleet.git" }, []string{"at " + fleet}},
-		{"never mirrors Secrets", func(s *setting) { s.applies("shop_a__Secret") }, []string{"Skipped", "secrets (never)"}},
+		{"mirrors no Secret by default", func(s *setting) { s.applies("shop_a__Secret") }, []string{"Skipped", "secrets (only with --age-key)"}},
 		{"leaves RBAC out", func(s *setting) { s.applies(role) }, []string{"Skipped", "only with --rbac"}},
 		{"mirrors RBAC on request", func(s *setting) { s.applies(role, clusterRole); s.RBAC = true }, []string{"[roles.rbac.authorization.k8s.io in shop]", "only with --cluster-scoped"}},
 		{"a ClusterRole needs both flags", func(s *setting) { s.applies(clusterRole); s.ClusterScoped = true }, []string{"Skipped", "only with --rbac"}},
@@ -281,7 +281,7 @@ func TestWhatBecomesOfAnApplier(t *testing.T) {
 		}, []string{"Failed", "--known-hosts-file"}},
 		{"mirrors what the user includes", func(s *setting) { s.Include = []string{"jobs.batch"} }, []string{"[configmaps in shop jobs.batch in shop]"}},
 		{"also a kind of RBAC", func(s *setting) { s.Include = []string{"roles.rbac.authorization.k8s.io"} }, []string{"roles.rbac.authorization.k8s.io in shop]"}},
-		{"but no Secret", func(s *setting) { s.Include = []string{"secrets"} }, []string{"[configmaps in shop] without [secrets (never)]"}},
+		{"but no Secret", func(s *setting) { s.Include = []string{"secrets"} }, []string{"[configmaps in shop] without [secrets (only with --age-key)]"}},
 		{"refuses to include what the cluster lacks", func(s *setting) { s.Include = []string{"jbos"} }, []string{"error: --include jbos"}},
 		{"lends by the chart's values if they have set the loans", func(s *setting) {
 			s.KubeProvider.Spec, s.KubeProvider.Annotations = v1alpha1.KubeProviderSpec{}, helm

@@ -78,10 +78,11 @@ func (a *Adoption) refuse(reason v1alpha1.Reason, problem *remedy.Problem) *reme
 // options returns the choices of the policy as the planner takes them.
 func (p *policy) options() Options {
 	spec := p.Spec
+	secrets := cmp.Or(spec.Secrets, &v1alpha1.PolicySecrets{})
 	return Options{
 		Watch: p.watches(), Gate: spec.Gate && !p.watches(), ExistingChanges: spec.ExistingChanges,
 		Include: spec.Resources.Include, Except: spec.Resources.Except, RBAC: spec.Resources.RBAC, ClusterScoped: spec.Resources.ClusterScoped,
-		policy: p,
+		AgeKey: secrets.AgeKeyRef.Name, policy: p,
 	}
 }
 

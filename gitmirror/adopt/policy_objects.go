@@ -28,6 +28,7 @@ type plannedSettings struct {
 	PullRequest *v1alpha1.GitTargetPullRequest `json:"pullRequest,omitempty"`
 
 	ExistingChanges v1alpha1.ExistingChanges `json:"existingChanges,omitempty"`
+	Secrets         bool                     `json:"secrets,omitempty"`
 }
 
 func plannedOn(o metav1.Object) (last plannedSettings) {
@@ -169,6 +170,10 @@ func (p *policy) followedTarget(a *Adoption, now time.Time) *v1alpha1.GitTarget 
 		next.Spec.ExistingChanges = p.Spec.ExistingChanges
 	}
 	note := plannedSettings{Editors: p.Spec.Editors, PullRequest: p.Spec.PullRequest, ExistingChanges: p.Spec.ExistingChanges}
+	note.Secrets = a.Secrets != nil
+	if note.Secrets || last.Secrets { // else a user may have set the field
+		next.Spec.Secrets = a.Secrets.DeepCopy()
+	}
 	if note.PullRequest == nil && a.PullRequest != nil {
 		note.PullRequest = last.PullRequest // requests are still open
 	}

@@ -43,6 +43,9 @@ func (r Adopter) Prepare(ctx context.Context, appliers []Applier) ([]*Adoption, 
 	if err := r.checkReads(ctx, planned(all)); err != nil {
 		return nil, err
 	}
+	if err := r.checkAgeKeys(ctx, planned(all)); err != nil {
+		return nil, err
+	}
 	r.findNewFiles(ctx, planned(all), cluster)
 	for _, a := range all {
 		r.findChanges(ctx, a, cluster)
@@ -140,6 +143,7 @@ func (r Adopter) checkReads(ctx context.Context, all []*Adoption) error {
 				scopes = append(scopes, m.Scope)
 			}
 		}
+		scopes = append(scopes, r.secretsToGrant(a)...)
 	}
 	user, err := gitmirrorUser(ctx, r.Client)
 	var unreadable []remedy.Scope
@@ -149,21 +153,28 @@ func (r Adopter) checkReads(ctx context.Context, all []*Adoption) error {
 	if err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
-	var needed []Mirrored
+	needs := func(a *Adoption, s remedy.Scope) bool {
+		return hasScope(a.Mirrored, s) || slices.Contains(r.secretsToGrant(a), s)
+	}
 	for _, a := range all {
 		r.tolerateUnreadable(a, user, unreadable)
 		a.dropOptional(unreadable, "gitmirror may not read them")
 		if problem := a.nothingMirrored(); problem != nil {
 			a.end(Skipped, problem)
 		}
-		needed = append(needed, a.Mirrored...)
 	}
-	unreadable = slices.DeleteFunc(unreadable, func(s remedy.Scope) bool { return !hasScope(needed, s) })
+	unreadable = slices.DeleteFunc(unreadable, func(s remedy.Scope) bool {
+		return !slices.ContainsFunc(all, func(a *Adoption) bool { return needs(a, s) })
+	})
 	grant := remedy.CannotRead(user, unreadable) // one remedy for all
 	for _, a := range all {
-		own := slices.DeleteFunc(slices.Clone(unreadable), func(s remedy.Scope) bool { return !hasScope(a.Mirrored, s) })
-		if len(own) > 0 {
+		own := slices.DeleteFunc(slices.Clone(unreadable), func(s remedy.Scope) bool { return !needs(a, s) })
+		switch {
+		case len(own) == 0:
+		case hasScope(a.Mirrored, own[0]):
 			r.lacks(a, remedy.CannotRead(user, own).Mend("leave them out with --except, or "+grant.Remedy, grant.Lines...))
+		default:
+			r.lacks(a, remedy.CannotRead(user, own).Mend("leave out --age-key, or "+grant.Remedy, grant.Lines...))
 		}
 	}
 	return nil

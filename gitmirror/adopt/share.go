@@ -26,7 +26,7 @@ func (r Adopter) readGrants(ctx context.Context, all []*Adoption) (grants, error
 	var namespaces []string
 	for _, a := range all {
 		namespaces = append(namespaces, a.Namespace)
-		namespaces = append(namespaces, namespacesOf(a.Mirrored)...)
+		namespaces = append(namespaces, a.namespaces()...)
 	}
 	slices.Sort(namespaces)
 	namespaces = slices.Compact(namespaces)

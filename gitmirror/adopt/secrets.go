@@ -1,0 +1,102 @@
+package adopt
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// maxSecretNamespaces is how many namespaces spec.secrets of a GitTarget may have.
+const maxSecretNamespaces = 64
+
+// needsAgeKey is why Secrets are left out by default.
+const needsAgeKey = "only with --age-key"
+
+var secretKind = schema.GroupKind{Kind: "Secret"}
+
+// planSecrets mirrors the Secrets that the applier itself applies, if the user has named an age key. Those of its HelmReleases have
+// no SOPS file.
+func (p *planner) planSecrets(a *Adoption) {
+	if p.AgeKey == "" {
+		return
+	}
+	a.LeftOut = slices.DeleteFunc(a.LeftOut, func(text string) bool { return text == "secrets ("+needsAgeKey+")" })
+	var namespaces []string
+	for _, k := range a.applier.Applied {
+		if k.GroupKind == secretKind && k.Namespace != "" && p.projectPermits(a, k.Namespace) {
+			namespaces = append(namespaces, k.Namespace)
+		}
+	}
+	slices.Sort(namespaces)
+	namespaces = slices.Compact(namespaces)
+	if len(namespaces) > maxSecretNamespaces {
+		a.LeftOut = append(a.LeftOut, "secrets in "+remedy.ListFirst(namespaces[maxSecretNamespaces:], namesShown)+" (too many namespaces)")
+		namespaces = namespaces[:maxSecretNamespaces]
+	}
+	if len(namespaces) == 0 {
+		a.LeftOut = append(a.LeftOut, "secrets (it applies none itself)")
+		return
+	}
+	a.Secrets = &v1alpha1.GitTargetSecrets{AgeKeyRef: v1alpha1.LocalReference{Name: p.AgeKey}, Namespaces: namespaces}
+}
+
+// projectPermits reports false if a policy follows an Application whose AppProject does not permit a namespace. The team of an
+// Application can write its status, and list any Secret there.
+func (p *planner) projectPermits(a *Adoption, namespace string) bool {
+	if p.policy == nil || a.applier.Kind != Application {
+		return true
+	}
+	project := p.policy.projects[a.applier.projectName()]
+	return project != nil && project.PermitsDestination(namespace)
+}
+
+// secretNamespaces returns the namespaces whose Secrets are mirrored.
+func (a *Adoption) secretNamespaces() []string {
+	if a.Secrets == nil {
+		return nil
+	}
+	return a.Secrets.Namespaces
+}
+
+// namespaces returns each namespace with mirrored objects or Secrets, once.
+func (a *Adoption) namespaces() []string {
+	return appendMissing(namespacesOf(a.Mirrored), a.secretNamespaces())
+}
+
+// secretsToGrant returns the Secrets whose loans and RoleBindings the command asks for before it creates anything. gitmirror asks
+// for none when it follows a policy: a Secret in a new namespace must not end a hold, so the GitTarget reports a missing grant.
+func (o Options) secretsToGrant(a *Adoption) (scopes []remedy.Scope) {
+	if o.policy != nil && !o.policy.isDraft {
+		return nil
+	}
+	for _, namespace := range a.secretNamespaces() {
+		scopes = append(scopes, remedy.Scope{Namespace: namespace, Resource: "secrets"})
+	}
+	return scopes
+}
+
+// extendSecrets returns spec.secrets of a GitTarget that exists. A later run of the command turns nothing off. old may be nil.
+func (a *Adoption) extendSecrets(old *v1alpha1.GitTargetSecrets) *v1alpha1.GitTargetSecrets {
+	if a.Secrets == nil {
+		return old
+	}
+	next := a.Secrets.DeepCopy()
+	if old != nil {
+		next.Namespaces = appendMissing(old.Namespaces, next.Namespaces)
+	}
+	return next
+}
+
+// warnOfSecrets repeats in the status of a policy why the applier's GitTarget does not mirror Secrets.
+func (a *Adoption) warnOfSecrets() {
+	if a.followed.current == nil {
+		return
+	}
+	if fault := status.Fault(a.followed.current.Status.Conditions, v1alpha1.ConditionSecretsMirrored); fault != nil {
+		a.Warnings = append(a.Warnings, fault.Message)
+	}
+}
