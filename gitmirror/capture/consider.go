@@ -52,6 +52,8 @@ type Seen struct {
 	Helm bool
 	// Charts reports whether the applier is an Application that may have a chart.
 	Charts bool
+	// Secrets reports whether the GitTarget mirrors the Secrets of the object's namespace. Their values must be masks then.
+	Secrets bool
 	// SkipRestart reports whether the object has RestartField or had it, and that is no edit.
 	SkipRestart bool
 	// TakenBack reports whether an edit of this very object was taken back. If Git has no document of it, it gets none again.
@@ -99,9 +101,12 @@ func Consider(s Seen) (Candidate, Skip) {
 		s.Old, s.New = WithoutRestart(s.Old), WithoutRestart(s.New)
 	}
 	obj := cmp.Or(s.New, s.Old)
+	if IsSecret(IdentityOf(obj)) {
+		if skip := skipSecret(s); skip != "" {
+			return Candidate{}, skip
+		}
+	}
 	switch gvk := obj.GroupVersionKind(); {
-	case gvk.Group == "" && gvk.Kind == "Secret":
-		return Candidate{}, SecretNotMirrored
 	case derived[gvk.GroupKind()], object.Controlled(obj.Object), inEachNamespace(s, gvk.GroupKind()), recordOfHelm(obj), recordsHandBack(obj):
 		return Candidate{}, Derived
 	case s.Old == nil && hasOwner(obj):

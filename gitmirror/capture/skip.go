@@ -11,7 +11,7 @@ const (
 	// OneOff: the object asks for one run, as a Job does, or its name is generated. It gets no file, so that no apply runs it again.
 	OneOff Skip = "OneOff"
 
-	// SecretNotMirrored: Secrets are not written to Git.
+	// SecretNotMirrored: the GitTarget mirrors no Secrets in that namespace, or its applier has not placed this one.
 	SecretNotMirrored Skip = "SecretNotMirrored"
 
 	// BeingDeleted: the object waits for its finalizers, so a change to it has no effect.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
@@ -15,14 +14,16 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch/masking"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
 )
 
 // Cluster is a cluster, as one credential reaches it.
 type Cluster struct {
-	UID     string        // of its namespace kube-system
-	Client  client.Client // without a cache
-	Objects dynamic.Interface
+	UID     string            // of its namespace kube-system
+	Client  client.Client     // without a cache
+	Objects dynamic.Interface // it hides the values of Secrets
+	Masker  *masking.Masker
 	Served  discovery.DiscoveryInterface
 	Mapper  *Mapper
 	Schemas *Schemas
@@ -33,24 +34,25 @@ type Cluster struct {
 	end        context.CancelFunc
 }
 
-// newCluster returns a Cluster without watches, and sends no request. changed is called when the status of a watch has changed.
-func newCluster(config *rest.Config, scheme *runtime.Scheme, uid string, by *authors.Source, changed func(watch.Scope)) (*Cluster, error) {
+// newCluster returns a Cluster without watches, and sends no request.
+func newCluster(config *rest.Config, o Options, uid string, by *authors.Source) (*Cluster, error) {
 	http, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return nil, fmt.Errorf("make a client: %w", err)
 	}
 	objects, errObjects := dynamic.NewForConfigAndClient(config, http)
-	typed, errTyped := client.New(config, client.Options{Scheme: scheme, HTTPClient: http})
+	typed, errTyped := client.New(config, client.Options{Scheme: o.Scheme, HTTPClient: http})
 	documents, errDocuments := discovery.NewDiscoveryClientForConfigAndClient(config, http)
 	if err := errors.Join(errObjects, errTyped, errDocuments); err != nil {
 		return nil, fmt.Errorf("make a client: %w", err)
 	}
+	hiding := o.Masker.Client(objects)
 	ctx, end := context.WithCancel(context.Background())
 	return &Cluster{
-		UID: uid, Client: typed, Objects: objects, Served: documents, Authors: by, end: end,
+		UID: uid, Client: typed, Objects: hiding, Masker: o.Masker, Served: documents, Authors: by, end: end,
 		Mapper:  &Mapper{New: func() (meta.RESTMapper, error) { return apiutil.NewDynamicRESTMapper(config, http) }},
 		Schemas: &Schemas{client: documents.RESTClient()},
-		Streams: watch.NewStreams(ctx, objects, changed),
+		Streams: watch.NewStreams(ctx, hiding, o.WatchTurned),
 	}, nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch/masking"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
 )
 
@@ -21,6 +22,7 @@ import (
 type Options struct {
 	Scheme *runtime.Scheme
 	Ports  *authors.Ports
+	Masker *masking.Masker
 
 	// Watched returns what is mirrored of the cluster with that uid.
 	Watched func(cluster string) []watch.Scope
@@ -69,7 +71,7 @@ func NewSet(ctx context.Context, own *rest.Config, o Options) (*Set, error) {
 		return nil, err
 	}
 	s := &Set{options: o, running: ctx, others: map[string]*provided{}}
-	s.own, err = newCluster(own, o.Scheme, uid, o.Ports.Own, o.WatchTurned)
+	s.own, err = newCluster(own, o, uid, o.Ports.Own)
 	return s, err
 }
 
@@ -138,7 +140,7 @@ func (s *Set) Connect(ctx context.Context, p *v1alpha1.KubeProvider, with Creden
 		var errNew error
 		config := known.connection.Config()
 		config.Wrap(s.options.Guard)
-		c, errNew = newCluster(config, s.options.Scheme, uid, by, s.options.WatchTurned)
+		c, errNew = newCluster(config, s.options, uid, by)
 		if errNew != nil {
 			return "", errNew
 		}

@@ -141,8 +141,10 @@ func (r *running) observeReleases(t *setup, folder func() (*render.Snapshot, err
 	in := &r.inspection
 	var mirrored []*unstructured.Unstructured
 	if in.book.Folder().HasReleases {
-		for _, live := range t.live {
-			mirrored = append(mirrored, live)
+		for res, live := range t.live {
+			if !res.IsSecrets() { // its masks would differ from each render of a chart
+				mirrored = append(mirrored, live)
+			}
 		}
 	}
 	var failure error

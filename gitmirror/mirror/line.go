@@ -36,7 +36,7 @@ func (r *running) consider(sub *watch.Subscription, res target.Resource) {
 		if ev.Rewound && (skip == "" || skip == capture.PlacedByApplier) {
 			skip = capture.Rewound
 		}
-		r.memory.saw(ev.Old, c, skip == "" && t.MayHaveSecrets)
+		r.memory.saw(ev.Old, c, skip == "" && t.MayHaveSecrets && !res.IsSecrets())
 		var admitted *fact.Fact
 		isOneRequest := ev.Type != watch.Initial && !ev.Replayed
 		if isOneRequest || ev.Type == watch.Deleted {

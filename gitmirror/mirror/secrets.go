@@ -52,6 +52,9 @@ func (r *running) learn(ctx context.Context, t *setup, build bool) error {
 	}
 	folder := secrets.Folder{Applier: t.applier(), Applied: t.Applied, Tip: r.branchState().Tip, Render: r.commits(t).Render}
 	for res, sub := range r.target.Load().subs { // they may be newer than t
+		if res.IsSecrets() { // a mask is no secret value, and would make each edit that has it look like a leak
+			continue
+		}
 		folder.Live = append(folder.Live, secrets.Live{Group: res.Group, Kind: res.Kind, Objects: func() ([]*unstructured.Unstructured, error) {
 			if err := awaitList(ctx, sub); err != nil {
 				return nil, fmt.Errorf("wait for the first list of %s: %w", res.GroupResource(), err)

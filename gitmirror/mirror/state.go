@@ -66,11 +66,11 @@ func (r *running) world(snap branch.Snapshot) target.World {
 	return w
 }
 
-// live yields the watched objects, each with its resource.
+// live yields the watched objects that the target sees, each with its resource.
 func (t *setup) live(yield func(target.Resource, *unstructured.Unstructured) bool) {
 	for res, sub := range t.subs {
 		for _, obj := range sub.Objects() {
-			if !yield(res, obj) {
+			if t.Sees(res, obj) && !yield(res, obj) {
 				return
 			}
 		}

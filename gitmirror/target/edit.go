@@ -67,6 +67,9 @@ func (e Changed) fold(s *State) {
 			s.recordChange(e)
 			s.endWatched(c, true)
 		}
+		if e.Skip == capture.SecretNotMirrored {
+			s.tellOfUnmirroredSecret(e)
+		}
 		if e.Skip == capture.Rewound {
 			s.noteRewind(c.Intent().Object)
 		}

@@ -84,9 +84,12 @@ func (s *State) awaitingValues() (users []string, failure string) {
 	return slices.Compact(users), failure
 }
 
-// WritesValuesOf reports whether the edits of a live object become values. live may be nil.
+// WritesValuesOf reports whether the edits of a live object become values. Those of a Secret never do. live may be nil.
 func (t Spec) WritesValuesOf(live *unstructured.Unstructured) bool {
-	return t.Helm.WriteValues && live != nil && (capture.ReleaseOf(live).Name != "" || t.MayBeOfChart(live))
+	if live == nil || capture.IsSecret(capture.IdentityOf(live)) {
+		return false
+	}
+	return t.Helm.WriteValues && (capture.ReleaseOf(live).Name != "" || t.MayBeOfChart(live))
 }
 
 // MayBeOfChart reports whether a live object belongs to the target's Application, and that may have a chart.

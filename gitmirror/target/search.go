@@ -112,7 +112,7 @@ func (q EditSearch) edits(in comparedDocuments, editors capture.Editors, began t
 			}
 		}
 		hasApplied := last.Applied != nil && !explained
-		if last.Own == nil && !hasApplied {
+		if last.Own == nil && !hasApplied || !isComparable(id, last) {
 			continue
 		}
 		last = q.withWaiting(id, last)
@@ -201,6 +201,9 @@ func (q EditSearch) deletions(own, tip Documents) (found []Found) {
 			continue
 		}
 		res := q.Spec.Resources[i]
+		if res.IsSecrets() { // Git never gets the deletion of a Secret, and one that has lost its marks only seems to be missing
+			continue
+		}
 		id.Version = res.Version // the keys of Live have the watched version
 		isKnown := func(r ledger.Record) bool { return r.Intent.Gone || q.Spec.awaitsTakeBack(r) }
 		if q.Live.Objects[id] == nil && !slices.ContainsFunc(q.records[id.Reference()], isKnown) {

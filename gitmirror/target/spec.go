@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -116,6 +117,7 @@ func (t Spec) WatchesNamespace(name string) bool {
 func (t Spec) Consider(seen capture.Seen) (capture.Candidate, capture.Skip) {
 	seen.Ignored, seen.Home, seen.Applier = t.Ignored, t.Name.Namespace, t.Applier
 	seen.Helm, seen.Charts = t.Helm.WriteValues, t.Charts
+	seen.Secrets = slices.Contains(t.Resources, SecretsIn(cmp.Or(seen.New, seen.Old).GetNamespace()))
 	return capture.Consider(seen)
 }
 

@@ -84,7 +84,12 @@ func (t Target) advise(all []Target, w capture.Write, now time.Time) advice {
 		}
 	}
 	c, skip := t.Consider(t.WithEarlierEdits(w.Seen(), t.Records))
-	if skip != "" {
+	switch {
+	case skip == capture.SecretNotMirrored && w.Old != nil && w.New != nil && capture.IsSecretOf(w.Old, t.Applier):
+		return advice{lost, warnMarksLost}
+	case skip == capture.AppliedElsewhere && capture.IsSecret(id) && changesExisting(w): // the GitTarget of its applier may know better
+		return advice{unwatched, warnSecret(w.New == nil)}
+	case skip != "":
 		return advice{}
 	}
 	by := t.Admitted(c, w.By)
@@ -159,10 +164,15 @@ func (t Target) adviseUnmirrored(w capture.Write) advice {
 	switch {
 	case skip == "":
 		return advice{unwatched, warnUnwatched(w.Resource.GroupResource(), w.New == nil)}
-	case skip == capture.SecretNotMirrored && (w.New == nil || !object.SameValue(object.Sanitize(w.Old.Object), object.Sanitize(w.New.Object))):
+	case skip == capture.SecretNotMirrored && changesExisting(w):
 		return advice{unwatched, warnSecret(w.New == nil)}
 	}
 	return advice{}
+}
+
+// changesExisting reports whether a write deletes an object, or changes a field that belongs in Git.
+func changesExisting(w capture.Write) bool {
+	return w.Old != nil && (w.New == nil || !object.SameValue(object.Sanitize(w.Old.Object), object.Sanitize(w.New.Object)))
 }
 
 // steersAppliers reports whether commands such as flux suspend write the objects of an API group. Such a write is not meant for Git.

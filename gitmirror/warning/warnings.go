@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -17,10 +18,11 @@ import (
 // The one exception is the address of the pull request that gets the edit.
 
 const (
-	warnExcluded = "the GitTarget leaves out your user; Git does not get your change"
-	warnNoOwner  = "it is not clear which folder should own it, so Git does not get your new object; add it in Git"
-	editWaits    = "; your edit waits and is not in Git yet"
-	seeStatus    = " (see holdfast status)"
+	warnExcluded  = "the GitTarget leaves out your user; Git does not get your change"
+	warnNoOwner   = "it is not clear which folder should own it, so Git does not get your new object; add it in Git"
+	warnMarksLost = "this removes the marks of Flux or Argo CD from the Secret; Git does not get your edit, so change its SOPS file too"
+	editWaits     = "; your edit waits and is not in Git yet"
+	seeStatus     = " (see holdfast status)"
 )
 
 // causes words the codes of refusals.
@@ -46,6 +48,8 @@ func warnRefused(v writeback.Verdict, in writeback.Intent, applier string) strin
 	switch {
 	case v.Code == writeback.Unsafe && in.Gone:
 		return notInGit("the document of this object stays", true)
+	case v.Code == writeback.Secret && capture.IsSecret(in.Object):
+		return notInGit("of a Secret, gitmirror writes only the data, and only to a SOPS file that its key opens", in.Gone)
 	case len(v.SetByApplier) == 0:
 		return notInGit(cmp.Or(causes[v.Code], "this cannot be written"), in.Gone)
 	}

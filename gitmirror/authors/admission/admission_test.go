@@ -205,9 +205,9 @@ func TestTheWebhooksSelectWhatIsMirroredWithinTheBounds(t *testing.T) {
 		bounds Bounds
 		want   string
 	}{
-		{Bounds{}, "commitrequests NotIn[kube-system]; configmaps NotIn[kube-system] In[a b]; deployments NotIn[kube-system] or cluster-scoped"},
-		{Bounds{Namespaces: []string{"a"}}, "commitrequests NotIn[kube-system] In[a]; configmaps NotIn[kube-system] In[a]; deployments NotIn[kube-system] In[a]"},
-		{Bounds{Resources: []string{"secrets", "deployments.apps"}}, "commitrequests NotIn[kube-system]; deployments NotIn[kube-system] or cluster-scoped"},
+		{Bounds{}, "commitrequests NotIn[kube-system]; configmaps NotIn[kube-system] In[a b]; secrets NotIn[kube-system] In[a]; deployments NotIn[kube-system] or cluster-scoped"},
+		{Bounds{Namespaces: []string{"a"}}, "commitrequests NotIn[kube-system] In[a]; configmaps NotIn[kube-system] In[a]; secrets NotIn[kube-system] In[a]; deployments NotIn[kube-system] In[a]"},
+		{Bounds{Resources: []string{"secrets", "deployments.apps"}}, "commitrequests NotIn[kube-system]; secrets NotIn[kube-system] In[a]; deployments NotIn[kube-system] or cluster-scoped"},
 	} {
 		var got []string
 		for _, w := range webhooks(watched, c.bounds, registration.WebhookClientConfig{}) {

@@ -20,6 +20,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch/masking"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
@@ -54,6 +56,7 @@ type Receiver struct {
 	first  sync.Once
 
 	adviser Adviser // nil: there are no warnings
+	masker  *masking.Masker
 
 	problem atomic.Pointer[string] // why the API server cannot be told to call
 
@@ -65,7 +68,7 @@ type Receiver struct {
 // NewReceiver returns a Receiver with a new secret path.
 func NewReceiver(bounds Bounds) *Receiver {
 	return &Receiver{Bounds: bounds, path: "/authors/" + strings.ToLower(rand.Text()), called: make(chan struct{}), requests: newRequestLog(),
-		Witnesses: alone{}, small: make(chan struct{}, callsAtOnce), large: make(chan struct{}, callsAtOnce),
+		Witnesses: alone{}, masker: masking.New(nil, types.NamespacedName{}), small: make(chan struct{}, callsAtOnce), large: make(chan struct{}, callsAtOnce),
 		Calls: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "holdfast_gitmirror_admission_calls_total", Help: "Calls of the admission webhook, by outcome."}, []string{"outcome"})}
 }
 
@@ -93,13 +96,14 @@ func (r *Receiver) ServeHTTP(w http.ResponseWriter, call *http.Request) {
 		http.Error(w, "this is no AdmissionReview", http.StatusBadRequest)
 		return
 	}
+	r.masker.HideInCall(call.Context(), review.Request)
 	warnings := append(r.Hear(review.Request), r.Witnesses.Relay(call.Context(), review.Request)...)
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(admissionv1.AdmissionReview{TypeMeta: review.TypeMeta, // if it fails, the API server goes on without an answer
 		Response: &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true, Warnings: warnings}})
 }
 
-// Hear records a request, and returns the warnings for its user.
+// Hear records a request, and returns the warnings for its user. The values of a Secret must be hidden already.
 func (r *Receiver) Hear(call *admissionv1.AdmissionRequest) []string {
 	r.Calls.WithLabelValues(string(r.record(call, time.Now()))).Inc()
 	r.first.Do(func() { close(r.called) })
@@ -150,7 +154,7 @@ func (r *Receiver) record(call *admissionv1.AdmissionRequest, now time.Time) out
 		return malformed
 	case from == state{}:
 		return recorded
-	case call.Resource.Group == "" && call.Resource.Resource == "secrets": // they are not mirrored, and their hash must not be stored
+	case isUnmaskedSecret(call): // it is not mirrored, and the hash of a value must not be stored
 		return recorded
 	}
 	r.Witnesses.Tell(made.note(requestNote, from))
@@ -158,6 +162,16 @@ func (r *Receiver) record(call *admissionv1.AdmissionRequest, now time.Time) out
 		return full
 	}
 	return recorded
+}
+
+// isUnmaskedSecret reports whether a call is about a Secret without masks. The Secret lacks the marks of an applier then, or a
+// replica of an earlier release has relayed the call.
+func isUnmaskedSecret(call *admissionv1.AdmissionRequest) bool {
+	if call.Resource.Group != "" || call.Resource.Resource != "secrets" {
+		return false
+	}
+	secret := cmp.Or(decode(call.Object.Raw), decode(call.OldObject.Raw))
+	return secret == nil || !masking.HasMarks(secret) || !capture.HasOnlyMasks(secret.Object)
 }
 
 // read returns the state that a request starts from, and what it asks for. The state is zero for the deletion of an object that

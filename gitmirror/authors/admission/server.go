@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/authors/peer"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch/masking"
 )
 
 // The ValidatingWebhookConfigurations that gitmirror fills. They must exist, so that it needs no right to create one.
@@ -33,6 +34,7 @@ type ServerOptions struct {
 	URL       string // for gitmirror's own cluster, one for each replica, with commas; a host NAME.NAMESPACE.svc is a Service
 	RemoteURL string // for other clusters; "": they do not call
 	Bounds    Bounds
+	Masker    *masking.Masker // optional; the default has a key of its own, so no edit of a Secret gets an author
 }
 
 // Server serves the Receivers of all clusters, with a certificate that it makes at its start.
@@ -54,6 +56,7 @@ type Server struct {
 // Listen opens the address. Until Trust is called, the server has an authority of its own.
 func Listen(o ServerOptions, log logr.Logger) (_ *Server, err error) {
 	s := &Server{Own: NewReceiver(o.Bounds), log: log, others: map[string]*Receiver{}}
+	s.Own.masker = cmp.Or(o.Masker, s.Own.masker)
 	for text := range strings.SplitSeq(o.URL, ",") {
 		u, err := parseURL("--admission-url", text)
 		if err != nil {
@@ -134,7 +137,7 @@ func (s *Server) Add(cluster string, w Witnesses) *Receiver {
 		return nil
 	}
 	r := NewReceiver(s.Own.Bounds)
-	r.Calls, r.adviser = s.Own.Calls, s.Own.adviser
+	r.Calls, r.adviser, r.masker = s.Own.Calls, s.Own.adviser, s.Own.masker
 	if w != nil {
 		r.Witnesses = w
 	}

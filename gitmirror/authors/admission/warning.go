@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch/masking"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
@@ -78,7 +79,10 @@ func (r *Receiver) warningWebhooks(to registration.WebhookClientConfig, inherite
 	}
 	b, namespaces := r.Bounds, map[schema.GroupVersionResource][]string{}
 	for _, s := range slices.Concat(r.adviser.Unmirrored(r), inherited) {
-		admitted := b.admitResource(s.Resource.GroupResource()) || b.WarnOfSecrets && s.Resource.GroupResource().String() == "secrets"
+		admitted := b.admitResource(s.Resource.GroupResource())
+		if masking.IsSecrets(s.Resource.GroupResource()) {
+			admitted = b.WarnOfSecrets
+		}
 		if admitted && b.admitNamespace(s.Namespace) { // "" stands for a cluster-scoped resource
 			namespaces[s.Resource] = append(namespaces[s.Resource], s.Namespace)
 		}

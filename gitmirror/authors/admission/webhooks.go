@@ -13,6 +13,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch/masking"
 )
 
 // Bounds limit the calls that gitmirror asks for, whatever is mirrored. An empty list is no limit.
@@ -24,8 +25,8 @@ type Bounds struct {
 	WarnOfSecrets bool
 }
 
-// never are the resources that have secrets, or whose writes must not wait.
-var never = []string{"secrets", "leases.coordination.k8s.io", "events", "events.events.k8s.io"}
+// never are the resources whose writes must not wait.
+var never = []string{"leases.coordination.k8s.io", "events", "events.events.k8s.io"}
 
 func (b Bounds) admitNamespace(name string) bool {
 	return name != metav1.NamespaceSystem && (len(b.Namespaces) == 0 || slices.Contains(b.Namespaces, name))
@@ -57,6 +58,9 @@ func webhooks(watched []watch.Scope, b Bounds, to registration.WebhookClientConf
 		w := webhook(name, r, []string{r.Resource, r.Resource + "/scale"}, in, to, registration.Create, registration.Update, registration.Delete)
 		if len(in) == 0 { // a cluster-scoped resource is watched as one in all namespaces
 			w.Rules[0].Scope = new(registration.AllScopes)
+		}
+		if masking.IsSecrets(r.GroupResource()) {
+			w.MatchConditions = []registration.MatchCondition{{Name: "placed-by-flux-or-argo-cd", Expression: masking.MarksInCEL}}
 		}
 		all = append(all, w)
 	}

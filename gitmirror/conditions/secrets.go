@@ -1,0 +1,86 @@
+package conditions
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status"
+)
+
+// SecretsSeen is what is known about spec.secrets of a GitTarget.
+type SecretsSeen struct {
+	Keyring    render.Keyring // nil if the age key cannot be used
+	KeyFault   Fault          // why it cannot
+	Watched    []string       // the namespaces whose Secrets are to be watched
+	Unreadable []string       // the namespaces in which gitmirror may not list and watch Secrets
+}
+
+// Resources returns the Secrets to watch.
+func (secrets SecretsSeen) Resources() (resources []core.Resource) {
+	for _, namespace := range secrets.Watched {
+		resources = append(resources, core.SecretsIn(namespace))
+	}
+	return resources
+}
+
+// SecretNamespaces returns the namespaces whose Secrets a GitTarget may mirror. There are none until it writes the very folder
+// that its applier applies. Otherwise a team could have the edits of any applier's Secrets written to a repository of its own.
+func SecretNamespaces(s TargetSeen) (allowed []string) {
+	if !Validate(s).None() || !s.knowsApplier() {
+		return nil
+	}
+	for _, namespace := range s.Target.SecretNamespaces() {
+		if s.mayUseSecretsOf(namespace) {
+			allowed = append(allowed, namespace)
+		}
+	}
+	return allowed
+}
+
+// knowsApplier reports whether the GitTarget binds its trigger. In the mode Watch, a wrong applier stops the whole GitTarget.
+func (s TargetSeen) knowsApplier() bool {
+	return s.Target.Watches() || s.Trigger != nil && s.Binding().Bound
+}
+
+func (s TargetSeen) mayUseSecretsOf(namespace string) bool {
+	return binding.AllowsSecrets(s.KubeProvider, v1alpha1.NamespacedReference{Namespace: s.Target.Namespace, Name: s.Target.Name}, namespace)
+}
+
+// setCondition sets SecretsMirrored. It does not count for Ready, because the edits of other objects still reach Git.
+func (secrets SecretsSeen) setCondition(l *list, s TargetSeen) {
+	if s.Target.Spec.Secrets == nil {
+		status.Clear(&l.conds, v1alpha1.ConditionSecretsMirrored)
+		return
+	}
+	l.set(v1alpha1.ConditionSecretsMirrored, secrets.fault(s),
+		"changed values of the Secrets in "+strings.Join(s.Target.SecretNamespaces(), ", ")+" are written to their SOPS files")
+}
+
+func (secrets SecretsSeen) fault(s TargetSeen) Fault {
+	if fault := Validate(s); !fault.None() {
+		return fault
+	}
+	if !secrets.KeyFault.None() {
+		return secrets.KeyFault
+	}
+	for _, namespace := range s.Target.SecretNamespaces() {
+		if !s.mayUseSecretsOf(namespace) {
+			return Fault{Reason: v1alpha1.ReasonSecretsNotAllowed, Message: fmt.Sprintf(
+				"the Secrets in %s are not mirrored; an administrator must lend that namespace by its name, in spec.allowedGitTargets of KubeProvider %s",
+				namespace, s.KubeProvider.Name)}
+		}
+	}
+	switch {
+	case !s.knowsApplier():
+		return Fault{Reason: v1alpha1.ReasonNotBound, Message: "Secrets are mirrored only while spec.applyTriggerRef names a trigger " +
+			"whose Kustomization or Application applies this folder"}
+	case len(secrets.Unreadable) > 0:
+		return Fault{Reason: v1alpha1.ReasonSecretsNotAllowed, Message: fmt.Sprintf(
+			"gitmirror may not list and watch the Secrets in %s; holdfast doctor prints the RoleBinding for that", strings.Join(secrets.Unreadable, ", "))}
+	}
+	return streamFault(s)
+}

@@ -1,0 +1,46 @@
+package target
+
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// SecretsIn returns the Resource for the Secrets of one namespace.
+func SecretsIn(namespace string) Resource {
+	return Resource{GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: "secrets"}, Kind: "Secret", Namespace: namespace}
+}
+
+// IsSecrets reports whether the objects of the resource are Secrets.
+func (res Resource) IsSecrets() bool { return res == SecretsIn(res.Namespace) }
+
+// Sees reports whether a watched object exists for the target. A Secret does only if the target's applier has placed it.
+func (t Spec) Sees(res Resource, live *unstructured.Unstructured) bool {
+	return !res.IsSecrets() || capture.IsSecretOf(live, t.Applier)
+}
+
+// tellOfUnmirroredSecret names a Secret that a person has written and that Git does not get, because it is not the applier's.
+func (s *State) tellOfUnmirroredSecret(e Changed) {
+	isWrite := e.New != nil && e.Version != ""
+	if !isWrite || !capture.IsSecretByHand(e.Old, e.New) {
+		return
+	}
+	id, applier := capture.IdentityOf(e.New), s.spec.Applier
+	if e.Old != nil && capture.IsSecretOf(e.Old, applier) {
+		s.tell(notice(id, v1alpha1.ReasonEditRefused,
+			"%s has lost the marks of %s, as by kubectl replace, so Git does not get the edit and the next apply undoes it; "+
+				"change its file in folder %s with sops", id, applier, s.spec.Folder))
+		return
+	}
+	s.tell(notice(id, v1alpha1.ReasonEditRefused,
+		"Git does not get %s, because %s has not applied it; to keep it in Git, encrypt it with sops and put it into folder %s",
+		id, applier, s.spec.Folder))
+}
+
+// isComparable reports whether a live object can be compared with its documents.
+func isComparable(id object.Identity, last capture.Last) bool {
+	return !capture.IsSecret(id) || capture.HasOnlyMasks(last.Applied) && capture.HasOnlyMasks(last.Own) && capture.HasOnlyMasks(last.Tip)
+}
