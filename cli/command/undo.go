@@ -140,6 +140,9 @@ func (u *undoing) run(cmd *cobra.Command, c *cluster, kind, name string) (err er
 	live.Describe(plan, u.say)
 	u.printSideEffects(target.Status, plan)
 	u.printReview(target.Status, plan.Commit)
+	for _, warning := range live.Warnings() {
+		printLine(u.errs, "Warning: "+warning)
+	}
 	if u.dryRun {
 		return nil
 	}

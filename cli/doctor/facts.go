@@ -31,6 +31,8 @@ type Facts struct {
 	Access     *Access        // nil if the user may not read it
 	Helm       *Helm          // nil unless edits of HelmReleases become values
 
+	UnreadableSecrets []remedy.Scope // that GitTargets may mirror, and gitmirror may not watch
+
 	ArtifactServers []remedy.Workload // source-controller and source-watcher
 	MissingHosts    remedy.MissingHosts
 
