@@ -1,0 +1,44 @@
+package admission
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	admissionv1 "k8s.io/api/admission/v1"
+)
+
+// relaying are Witnesses that keep the relayed calls too.
+type relaying struct {
+	notebook
+	relayed []byte
+}
+
+func (w *relaying) Relay(_ context.Context, call *admissionv1.AdmissionRequest) []string {
+	w.relayed, _ = json.Marshal(call)
+	return nil
+}
+
+func TestACallAboutASecretIsMaskedBeforeItIsRecordedOrRelayed(t *testing.T) {
+	const secret = `{"apiVersion":"v1","kind":"Secret","data":{"password":%q},` +
+		`"metadata":{"uid":"u","resourceVersion":"1","labels":{"kustomize.toolkit.fluxcd.io/name":"apps"}}}`
+	before, after := fmt.Appendf(nil, secret, "bGVha2Vk"), fmt.Appendf(nil, secret, "aHVudGVyMg==")
+	review := fmt.Sprintf(`{"request":{"operation":"UPDATE","resource":{"version":"v1","resource":"secrets"},`+
+		`"userInfo":{"username":"alice"},"oldObject":%s,"object":%s}}`, before, after)
+	r, others := NewReceiver(Bounds{}), &relaying{}
+	r.Witnesses = others
+	r.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), http.MethodPost, r.path, strings.NewReader(review)))
+
+	if len(others.relayed) == 0 || bytes.Contains(others.relayed, []byte("aHVudGVyMg")) || bytes.Contains(others.relayed, []byte("bGVha2Vk")) {
+		t.Errorf("it relays %s", others.relayed)
+	}
+	guessable := contentOf(object(t, after).Object)
+	if len(others.notes) != 1 || bytes.Equal(others.notes[0].Hash, guessable[:]) {
+		t.Errorf("it tells %+v", others.notes)
+	}
+}

@@ -1,0 +1,98 @@
+package target
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/yamledit"
+)
+
+// The metadata of Secrets.
+const (
+	ofApps     = "labels: {kustomize.toolkit.fluxcd.io/name: apps, kustomize.toolkit.fluxcd.io/namespace: shop}"
+	ofPlatform = "labels: {kustomize.toolkit.fluxcd.io/name: platform, kustomize.toolkit.fluxcd.io/namespace: shop}"
+	unmarked   = "labels: {}"
+	owned      = ofApps + ", ownerReferences: [{kind: ExternalSecret, name: login}]"
+	ofRelease  = "annotations: {meta.helm.sh/release-name: web, meta.helm.sh/release-namespace: shop}"
+)
+
+// secretWith returns the Secret login as a field manager has written it, or nil without metadata.
+func secretWith(t *testing.T, metadata, password, manager string) *unstructured.Unstructured {
+	t.Helper()
+	if metadata == "" {
+		return nil
+	}
+	fields, err := yamledit.Decode(fmt.Appendf(nil, `{apiVersion: v1, kind: Secret, data: {password: %q}, metadata: {name: login, namespace: shop, %s,
+  managedFields: [{manager: %s, operation: Update, fieldsV1: {"f:data": {"f:password": {}}}}]}}`, password, metadata, manager))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &unstructured.Unstructured{Object: fields}
+}
+
+func TestOnlyAChangeOfTheAppliersOwnSecretIsAnEdit(t *testing.T) {
+	for _, row := range []struct {
+		rule, mirrored, before, after, manager string
+		skip                                   capture.Skip
+		event                                  string
+	}{
+		{"the applier's Secret", "shop", ofApps, ofApps, "kubectl-patch", "", ""},
+		{"not if only another namespace has mirrored Secrets", "other", ofApps, ofApps, "kubectl-patch", capture.SecretNotMirrored, ""},
+		{"the Secret of another applier", "shop", ofPlatform, ofPlatform, "kubectl-patch", capture.AppliedElsewhere, ""},
+		{"a Secret of no applier", "shop", unmarked, unmarked, "kubectl-patch", capture.SecretNotMirrored, "encrypt it with sops"},
+		{"a new Secret", "shop", "", unmarked, "kubectl-create", capture.SecretNotMirrored, "encrypt it with sops"},
+		{"a write that adds the marks", "shop", unmarked, ofApps, "kubectl-label", capture.SecretNotMirrored, "has not applied it"},
+		{"a write that removes the marks", "shop", ofApps, unmarked, "kubectl-replace", capture.SecretNotMirrored, "has lost the marks"},
+		{"an operator's Secret with copied marks", "shop", owned, owned, "kubectl-patch", capture.SecretNotMirrored, ""},
+		{"the Secret of a Helm release", "shop", ofRelease, ofRelease, "kubectl-patch", capture.SecretNotMirrored, ""},
+		{"a program's Secret gets no Event", "shop", "", unmarked, "cert-manager", capture.SecretNotMirrored, ""},
+	} {
+		p := newPlayer(t)
+		p.spec.Resources = []Resource{SecretsIn(row.mirrored)}
+		seen := capture.Seen{Resource: "secrets", Old: secretWith(t, row.before, "a", flux), New: secretWith(t, row.after, "b", row.manager)}
+		c, skip := p.spec.Consider(seen)
+		if skip != row.skip {
+			t.Errorf("%s: skipped as %q", row.rule, skip)
+		}
+		if row.mirrored != "shop" { // no watch brings it
+			continue
+		}
+		changed := Changed{Candidate: c, Skip: skip, Old: seen.Old, New: seen.New, Watch: SecretsIn("shop"), Version: "2"}
+		p.play([]string{"start"})
+		notices := p.step(changed).Notices
+		if (len(notices) == 0) != (row.event == "") || !strings.Contains(fmt.Sprint(notices), row.event) {
+			t.Errorf("%s: the Events are %v", row.rule, notices)
+		}
+	}
+}
+
+func TestAStartComparesASecretOnlyWithMasks(t *testing.T) {
+	const before, after = "holdfast-mask1:AAAA", "holdfast-mask1:BBBB"
+	live := secretWith(t, ofApps, after, "kubectl-patch")
+	id := capture.IdentityOf(live)
+	for _, row := range []struct {
+		rule, inGit string
+		isLive      bool
+		found       int
+	}{
+		{"a file that the key opens", before, true, 1},
+		{"a file that is not encrypted", "b2xk", true, 0},
+		{"a file that the key does not open", "ENC[AES256_GCM,data:abc]", true, 0},
+		{"a missing Secret is no deletion", before, false, 0},
+	} {
+		q := EditSearch{Spec: Spec{Resources: []Resource{SecretsIn("shop")}}}
+		if row.isLive {
+			q.Live.Objects = map[object.Identity]*unstructured.Unstructured{id: live}
+		}
+		documents := Documents{id: object.Sanitize(secretWith(t, unmarked, row.inGit, flux).Object)}
+		found, _ := q.edits(comparedDocuments{documents, documents, documents, documents}, capture.Editors{}, newPlayer(t).now)
+		if found = append(found, q.deletions(documents, documents)...); len(found) != row.found {
+			t.Errorf("%s: it finds %+v", row.rule, found)
+		}
+	}
+}
