@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/audit/fact"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -101,7 +102,7 @@ func Consider(s Seen) (Candidate, Skip) {
 		s.Old, s.New = WithoutRestart(s.Old), WithoutRestart(s.New)
 	}
 	obj := cmp.Or(s.New, s.Old)
-	if IsSecret(IdentityOf(obj)) {
+	if render.IsSecret(IdentityOf(obj)) {
 		if skip := skipSecret(s); skip != "" {
 			return Candidate{}, skip
 		}

@@ -16,9 +16,6 @@ import (
 // Whoever has made a SOPS file can decrypt it. If a GitTarget mirrored any Secret, a team could add a file with the name of another
 // team's Secret, and read the next password. So a GitTarget mirrors only the Secrets that its own applier has placed.
 
-// IsSecret reports whether an object is a Secret.
-func IsSecret(id object.Identity) bool { return id.Group == "" && id.Kind == "Secret" }
-
 // IsSecretOf reports whether a Secret has the marks of an applier. It reports false if the Secret has an owner, because operators
 // such as External Secrets copy the marks from the object that they make it from.
 func IsSecretOf(secret *unstructured.Unstructured, applier v1alpha1.ApplierReference) bool {
@@ -47,13 +44,13 @@ func IsSecretByHand(old, secret *unstructured.Unstructured) bool {
 	return !hasOwner(secret) && !placedByHelm(secret) && slices.ContainsFunc(writersBetween(old, secret), writers.IsPerson)
 }
 
-// HasOnlyMasks reports whether each value in the document of a Secret is a mask. Otherwise the document cannot be compared with the
-// live Secret: its file is not encrypted, or gitmirror's key does not open it.
-func HasOnlyMasks(document map[string]any) bool {
-	for _, value := range object.MapOf(document["data"]) {
-		if text, _ := value.(string); !mask.Is(text) {
-			return false
+// HasMasks reports whether the data of a Secret has masks. In Git it has none if its file is not encrypted, or if gitmirror's key
+// does not open the file.
+func HasMasks(secret map[string]any) bool {
+	for _, value := range object.MapOf(secret["data"]) {
+		if text, _ := value.(string); mask.Is(text) {
+			return true
 		}
 	}
-	return document["stringData"] == nil
+	return false
 }

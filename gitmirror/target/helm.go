@@ -86,7 +86,7 @@ func (s *State) awaitingValues() (users []string, failure string) {
 
 // WritesValuesOf reports whether the edits of a live object become values. Those of a Secret never do. live may be nil.
 func (t Spec) WritesValuesOf(live *unstructured.Unstructured) bool {
-	if live == nil || capture.IsSecret(capture.IdentityOf(live)) {
+	if live == nil || render.IsSecret(capture.IdentityOf(live)) {
 		return false
 	}
 	return t.Helm.WriteValues && (capture.ReleaseOf(live).Name != "" || t.MayBeOfChart(live))

@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -112,8 +113,14 @@ func (q EditSearch) edits(in comparedDocuments, editors capture.Editors, began t
 			}
 		}
 		hasApplied := last.Applied != nil && !explained
-		if last.Own == nil && !hasApplied || !isComparable(id, last) {
+		if last.Own == nil && !hasApplied {
 			continue
+		}
+		if render.IsSecret(id) {
+			var ok bool
+			if last, ok = q.documentsOfSecret(id, last); !ok {
+				continue
+			}
 		}
 		last = q.withWaiting(id, last)
 		live = q.Spec.withoutSkippedRestart(live, last.Own)

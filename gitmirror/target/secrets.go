@@ -7,6 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // SecretsIn returns the Resource for the Secrets of one namespace.
@@ -40,7 +41,25 @@ func (s *State) tellOfUnmirroredSecret(e Changed) {
 		id, applier, s.spec.Folder))
 }
 
-// isComparable reports whether a live object can be compared with its documents.
-func isComparable(id object.Identity, last capture.Last) bool {
-	return !capture.IsSecret(id) || capture.HasOnlyMasks(last.Applied) && capture.HasOnlyMasks(last.Own) && capture.HasOnlyMasks(last.Tip)
+// documentsOfSecret returns the documents with which to compare a live Secret. It reports false if one of them has no masks, because
+// each value would differ then.
+//
+// A generator's hash is made of the values, so masks never give the live name. A live Secret is the generator's present one if no
+// other has the same stem. Otherwise it may be an older one, whose edit must not replace a newer password.
+func (q EditSearch) documentsOfSecret(id object.Identity, last capture.Last) (_ capture.Last, ok bool) {
+	for _, document := range []map[string]any{last.Applied, last.Own, last.Tip} {
+		if document != nil && (!capture.HasMasks(document) || document["stringData"] != nil) {
+			return last, false
+		}
+	}
+	for other := range q.Live.Objects {
+		if other != id && render.SameObject(other.Reference(), id.Reference()) {
+			return last, true
+		}
+	}
+	if last.Applied != nil {
+		last.Applied = object.MapOf(object.Copy(last.Applied))
+		object.MapOf(last.Applied["metadata"])["name"] = id.Name
+	}
+	return last, true
 }

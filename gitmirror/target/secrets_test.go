@@ -73,23 +73,28 @@ func TestOnlyAChangeOfTheAppliersOwnSecretIsAnEdit(t *testing.T) {
 
 func TestAStartComparesASecretOnlyWithMasks(t *testing.T) {
 	const before, after = "holdfast-mask1:AAAA", "holdfast-mask1:BBBB"
-	live := secretWith(t, ofApps, after, "kubectl-patch")
-	id := capture.IdentityOf(live)
 	for _, row := range []struct {
-		rule, inGit string
-		isLive      bool
-		found       int
+		rule, inGit, rendered, live string
+		found                       int
 	}{
-		{"a file that the key opens", before, true, 1},
-		{"a file that is not encrypted", "b2xk", true, 0},
-		{"a file that the key does not open", "ENC[AES256_GCM,data:abc]", true, 0},
-		{"a missing Secret is no deletion", before, false, 0},
+		{"a file that the key opens", before, "login", "login", 1},
+		{"a file that is not encrypted", "b2xk", "login", "login", 0},
+		{"a file that the key does not open", "ENC[AES256_GCM,data:abc]", "login", "login", 0},
+		{"a missing Secret is no deletion", before, "login", "", 0},
+		{"a generator's only Secret has another hash than its masks", before, "login-b2b2b2b2b2", "login-c4c4c4c4c4", 1},
+		{"of two, the present one is not known", before, "login-b2b2b2b2b2", "login-c4c4c4c4c4 login-d5d5d5d5d5", 0},
 	} {
+		document := secretWith(t, unmarked, row.inGit, flux)
+		document.SetName(row.rendered)
+		documents := Documents{capture.IdentityOf(document): object.Sanitize(document.Object)}
 		q := EditSearch{Spec: Spec{Resources: []Resource{SecretsIn("shop")}}}
-		if row.isLive {
-			q.Live.Objects = map[object.Identity]*unstructured.Unstructured{id: live}
+		q.Live.Objects = map[object.Identity]*unstructured.Unstructured{}
+		for name := range strings.FieldsSeq(row.live) {
+			live := secretWith(t, ofApps, after, "kubectl-patch")
+			live.SetName(name)
+			q.Live.Objects[capture.IdentityOf(live)] = live
+			documents[capture.IdentityOf(live)] = object.Sanitize(document.Object)
 		}
-		documents := Documents{id: object.Sanitize(secretWith(t, unmarked, row.inGit, flux).Object)}
 		found, _ := q.edits(comparedDocuments{documents, documents, documents, documents}, capture.Editors{}, newPlayer(t).now)
 		if found = append(found, q.deletions(documents, documents)...); len(found) != row.found {
 			t.Errorf("%s: it finds %+v", row.rule, found)

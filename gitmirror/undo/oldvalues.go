@@ -39,7 +39,7 @@ func (v OldValues) Writes(u Undo) (writes []undo.Write) {
 		return nil
 	}
 	for _, o := range u.Objects {
-		if capture.IsSecret(object.Referred(o.Object)) { // gitmirror gives no value of a Secret to a user, and a mask is of no use
+		if render.IsSecret(object.Referred(o.Object)) { // gitmirror gives no value of a Secret to a user, and a mask is of no use
 			return nil
 		}
 		w, known := v.write(u, o)

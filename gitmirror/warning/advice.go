@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/gitmirror/warning/editable"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -87,7 +88,7 @@ func (t Target) advise(all []Target, w capture.Write, now time.Time) advice {
 	switch {
 	case skip == capture.SecretNotMirrored && w.Old != nil && w.New != nil && capture.IsSecretOf(w.Old, t.Applier):
 		return advice{lost, warnMarksLost}
-	case skip == capture.AppliedElsewhere && capture.IsSecret(id) && changesExisting(w): // the GitTarget of its applier may know better
+	case skip == capture.AppliedElsewhere && render.IsSecret(id) && changesExisting(w): // the GitTarget of its applier may know better
 		return advice{unwatched, warnSecret(w.New == nil)}
 	case skip != "":
 		return advice{}

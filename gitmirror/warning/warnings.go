@@ -7,7 +7,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -48,7 +47,7 @@ func warnRefused(v writeback.Verdict, in writeback.Intent, applier string) strin
 	switch {
 	case v.Code == writeback.Unsafe && in.Gone:
 		return notInGit("the document of this object stays", true)
-	case v.Code == writeback.Secret && capture.IsSecret(in.Object):
+	case v.Code == writeback.Secret && render.IsSecret(in.Object):
 		return notInGit("of a Secret, gitmirror writes only the data, and only to a SOPS file that its key opens", in.Gone)
 	case len(v.SetByApplier) == 0:
 		return notInGit(cmp.Or(causes[v.Code], "this cannot be written"), in.Gone)

@@ -15,6 +15,7 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/utils/ptr"
@@ -167,11 +168,11 @@ func (r *Receiver) record(call *admissionv1.AdmissionRequest, now time.Time) out
 // isUnmaskedSecret reports whether a call is about a Secret without masks. The Secret lacks the marks of an applier then, or a
 // replica of an earlier release has relayed the call.
 func isUnmaskedSecret(call *admissionv1.AdmissionRequest) bool {
-	if call.Resource.Group != "" || call.Resource.Resource != "secrets" {
+	if !masking.IsSecrets(schema.GroupVersionResource(call.Resource).GroupResource()) {
 		return false
 	}
 	secret := cmp.Or(decode(call.Object.Raw), decode(call.OldObject.Raw))
-	return secret == nil || !masking.HasMarks(secret) || !capture.HasOnlyMasks(secret.Object)
+	return secret == nil || !capture.HasMasks(secret.Object)
 }
 
 // read returns the state that a request starts from, and what it asks for. The state is zero for the deletion of an object that

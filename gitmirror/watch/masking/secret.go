@@ -22,20 +22,20 @@ const peekWithin = 500 * time.Millisecond
 // IsSecrets reports whether a resource is that of Secrets.
 func IsSecrets(resource schema.GroupResource) bool { return resource == corev1.Resource("secrets") }
 
-// HasMarks reports whether a Secret has Flux's label or Argo CD's tracking id. Only such a Secret gets masks.
-func HasMarks(secret *unstructured.Unstructured) bool {
+// hasMarks reports whether a Secret has Flux's label or Argo CD's tracking id. Only such a Secret gets masks.
+func hasMarks(secret *unstructured.Unstructured) bool {
 	marks := tracking.Of(secret)
 	return marks.Kustomization.Name != "" || marks.Application != ""
 }
 
-// MarksInCEL is the condition of a webhook that passes a request if HasMarks holds for its Secret, before or after the write.
+// MarksInCEL is the condition of a webhook that passes a request if its Secret has such a mark, before or after the write.
 var MarksInCEL = fmt.Sprintf(`[object, oldObject].exists(o, o != null && `+
 	`(has(o.metadata.labels) && %q in o.metadata.labels || has(o.metadata.annotations) && %q in o.metadata.annotations))`,
 	tracking.KustomizationName, "argocd.argoproj.io/tracking-id")
 
 // hide masks or drops the values of a Secret, in place.
 func hide(key *mask.Key, secret *unstructured.Unstructured) {
-	if HasMarks(secret) {
+	if hasMarks(secret) {
 		key.Secret(secret.Object)
 	} else {
 		mask.Drop(secret.Object)
