@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
 )
 
@@ -48,6 +49,10 @@ func Resets(ctx context.Context, c client.Client, handsBack bool) (resets []Rese
 	if err := list(ctx, c, &rules, ""); err != nil {
 		return nil, fmt.Errorf("list WatchRules: %w", err)
 	}
+	var targets v1alpha1.GitTargetList
+	if err := list(ctx, c, &targets, ""); err != nil {
+		return nil, fmt.Errorf("list GitTargets: %w", err)
+	}
 	var all kustomizev1.KustomizationList
 	if err := list(ctx, c, &all, ""); err != nil {
 		return nil, fmt.Errorf("list Kustomizations: %w", err)
@@ -63,7 +68,7 @@ func Resets(ctx context.Context, c client.Client, handsBack bool) (resets []Rese
 		}
 		applier, since := OfKustomization(&k, nil, nil), lastFullRun(&k)
 		for _, ref := range ownership.Applied(&k) {
-			if isHeld && finder.isMirrored(ref, rules.Items) {
+			if isHeld && (finder.isMirrored(ref, rules.Items) || isCommittedSecret(ref, targets.Items)) {
 				continue
 			}
 			change, err := finder.changeOf(ctx, ref, applier, since)
@@ -97,6 +102,19 @@ type resetFinder struct {
 func (f resetFinder) isMirrored(ref v1alpha1.ObjectReference, rules []v1alpha1.WatchRule) bool {
 	mapping, err := f.client.RESTMapper().RESTMapping(schema.GroupKind{Group: ref.Group, Kind: ref.Kind})
 	return err == nil && ref.Kind != "Secret" && binding.Mirrors(rules, mapping.Resource.GroupResource(), ref.Namespace)
+}
+
+// isCommittedSecret reports whether a GitTarget writes the edits of a Secret to Git, and has not refused the last one.
+func isCommittedSecret(ref v1alpha1.ObjectReference, targets []v1alpha1.GitTarget) bool {
+	isCommitted := func(e v1alpha1.CommittedEdit) bool { return e.Object == ref }
+	isRefused := func(e v1alpha1.RefusedEdit) bool { return e.Object == object.Referred(ref).String() }
+	for _, t := range targets {
+		mirrors := ref.Kind == "Secret" && status.IsTrue(t.Status.Conditions, v1alpha1.ConditionSecretsMirrored)
+		if mirrors && slices.ContainsFunc(t.Status.Committed, isCommitted) && !slices.ContainsFunc(t.Status.Refused, isRefused) {
+			return true
+		}
+	}
+	return false
 }
 
 // changeOf says what people have done to an applied object since a time, or returns "".
