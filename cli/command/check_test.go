@@ -91,6 +91,8 @@ func TestCheckKnowsTheFoldersThatPeopleHave(t *testing.T) {
 		return fmt.Sprintf("apiVersion: example.org/v1\nkind: %s\nmetadata:\n  name: %s\n", kind, name)
 	}
 	const web = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {template: {spec: {containers: [{name: web, image: 'web:1'}]}}}\n"
+	const encrypted = "apiVersion: v1\nkind: Secret\nmetadata: {name: %s}\nstringData: {a: 'ENC[x]'}\nsops:\n  mac: ENC[x]\n"
+	const withKey = "yes (adopt mirrors it only with --age-key)"
 	for _, row := range []struct {
 		folder string
 		files  map[string]string
@@ -125,6 +127,14 @@ func TestCheckKnowsTheFoldersThatPeopleHave(t *testing.T) {
 			[]string{"web.yaml: apps/Deployment web: yes, except spec.template.spec.containers[web].image (it is encrypted by SOPS in a; b.yaml, or is in a list whose names are)"}},
 		{"secrets for SOPS", map[string]string{"db.yaml": object("Database", "db") + "sops:\n  mac: ENC[x]\n", "web.yaml": web},
 			[]string{"db.yaml: Database db: no: db.yaml is encrypted by SOPS; edit it with sops", "web.yaml: apps/Deployment web: yes"}},
+		{"Secrets of SOPS files, without a key", map[string]string{
+			"kustomization.yaml": "resources: [db.yaml]\ngenerators: [ksops.yaml]\ngeneratorOptions: {disableNameSuffixHash: true}\n" +
+				"secretGenerator: [{name: env, envs: [a.env]}, {name: file, files: [a.env]}]",
+			"db.yaml": fmt.Sprintf(encrypted, "db"), "a.env": "a=ENC[x]\nsops_mac=ENC[x]\n",
+			"ksops.yaml": "kind: ksops\nfiles: [token.yaml]", "token.yaml": fmt.Sprintf(encrypted, "token"),
+		}, []string{"db.yaml: Secret db: " + withKey, "kustomization.yaml: Secret env: " + withKey,
+			"kustomization.yaml: Secret file: no: a.env: a secretGenerator takes the whole file as one value, which Holdfast does not write; change it in Git",
+			"kustomization.yaml: Secret token: " + withKey}},
 		{"several objects in one file", map[string]string{"all.yaml": web + "---\n" + object("Service", "web") + "---\n" + object("Ingress", "web")},
 			[]string{"all.yaml: apps/Deployment web: yes", "all.yaml: Ingress web: yes", "all.yaml: Service web: yes"}},
 		{"a List", map[string]string{"list.yaml": "apiVersion: v1\nkind: List\nitems:\n- {apiVersion: v1, kind: Service, metadata: {name: web}}\n"},

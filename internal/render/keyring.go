@@ -15,6 +15,9 @@ type Keyring interface {
 	// Edit returns an encrypted file with other values.
 	Edit(file []byte, edit SecretEdit) ([]byte, error)
 
+	// Mask returns the mask of a value that a plain file has.
+	Mask(value []byte) string
+
 	// MarshalText returns a text that is the same for equal keys, and that does not reveal them.
 	MarshalText() ([]byte, error)
 }
@@ -49,6 +52,9 @@ func (Keyless) Open([]byte, SecretFormat) (map[int]map[string]any, error) { retu
 
 // Edit implements Keyring.
 func (Keyless) Edit([]byte, SecretEdit) ([]byte, error) { return nil, ErrKeyless }
+
+// Mask implements Keyring. All values get the same mask.
+func (Keyless) Mask([]byte) string { return "" }
 
 // MarshalText implements Keyring.
 func (Keyless) MarshalText() ([]byte, error) { return []byte("keyless"), nil }

@@ -87,6 +87,9 @@ func (s *Snapshot) Content(o *Object) (content map[string]any, err error) {
 			return nil, err
 		}
 	}
+	if s.Masked(o) {
+		s.completeMasks(o, object.MapOf(content["data"]))
+	}
 	for field, pairs := range map[string]map[string]string{"labels": s.Settings.Labels, "annotations": s.Settings.Annotations} {
 		for key, value := range pairs {
 			if _, err := object.Apply(content, object.Change{Path: object.Path{{Key: "metadata"}, {Key: field}, {Key: key}}, Value: value}); err != nil {

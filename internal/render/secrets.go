@@ -58,12 +58,31 @@ func (s *Snapshot) SecretSources(o *Object) (all []SecretSource) {
 	return all
 }
 
-// Masked reports whether the content of an object has masks. Keys that come from plain files keep their values.
+// Masked reports whether the content of an object has masks.
 func (s *Snapshot) Masked(o *Object) bool {
 	if s.Settings.Keyring == nil || !IsSecret(o.Identity) {
 		return false
 	}
 	return slices.ContainsFunc(s.SecretSources(o), func(source SecretSource) bool { return source.Obstacle == nil })
+}
+
+// completeMasks makes the data of a Secret compare with that of a live one. A generator breaks long values into lines of base64, and
+// takes keys from literals and plain files too.
+func (s *Snapshot) completeMasks(o *Object, data map[string]any) {
+	decided := map[string]bool{}
+	for _, source := range s.SecretSources(o) {
+		for _, key := range source.Keys {
+			encoded, has := data[key].(string)
+			value, err := base64.StdEncoding.DecodeString(encoded)
+			if !has || decided[key] || err != nil { // a patch may have removed the key, or set a variable
+				continue
+			}
+			if source.Obstacle != nil {
+				value = []byte(s.Settings.Keyring.Mask(value))
+			}
+			data[key], decided[key] = base64.StdEncoding.EncodeToString(value), true
+		}
+	}
 }
 
 // openForApplier is open for a file that the applier must decrypt itself.

@@ -95,8 +95,10 @@ func (p *plan) jobFor(in *Intent) (j *job, err error) {
 		return nil, nil
 	case isSecret && in.Gone:
 		return nil, errSecretStays(o)
-	case isSecret && p.checkSecret(o) != nil:
-		return nil, p.checkSecret(o)
+	case isSecret:
+		if err := p.checkSecret(o); err != nil {
+			return nil, err
+		}
 	case in.Gone && in.Kept != "":
 		return nil, Unsafe.In(o.File, "it was deleted in the cluster and its document stays in %s, because %s. The next apply makes it again; "+
 			"delete the document to keep it away", o.File, in.Kept)

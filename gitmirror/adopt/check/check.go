@@ -116,6 +116,7 @@ func (c Checkout) checkApplier(r *render.Renderer, one instance) (Applier, error
 
 // judge adds the objects of its folder to an applier. If a build is slow, it adds that cause, and the snapshot may be nil.
 func (c Checkout) judge(r *render.Renderer, one instance, a *Applier) (*render.Snapshot, error) {
+	one.settings.Keyring = render.Keyless{}
 	s, err := r.Render(a.Folder, one.settings, c.in(a.Folder))
 	if err == nil {
 		err = cmp.Or(a.addObjects(s, c.releasesOf(s, one, a)), c.ctx.Err())

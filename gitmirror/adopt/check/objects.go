@@ -42,12 +42,14 @@ func (a *Applier) verdict(f writeback.Finding, clusterScoped bool) Object {
 	}
 	kind := schema.GroupKind{Group: f.Group, Kind: f.Kind}
 	typo := typoIn(kind.WithVersion(f.Version))
-	never := adopt.WhyLeftOut(kind, clusterScoped, adopt.Options{RBAC: true, ClusterScoped: true})
+	never := adopt.WhyLeftOut(kind, clusterScoped, adopt.Options{RBAC: true, ClusterScoped: true, AgeKey: "any"})
 	switch {
 	case typo != "":
 		o.Refusal = &Cause{Code: UnknownKind, File: f.File, Message: typo}
 	case f.Refusal != nil:
 		o.Refusal = &Cause{Code: f.Refusal.Code, File: f.Refusal.File, Message: f.Refusal.Reason}
+	case render.IsSecret(f.Identity) && f.Layer == nil:
+		o.Refusal = &Cause{Code: NotMirrored, File: f.File, Message: "a chart makes it, and only the Secrets of SOPS files are written"}
 	case never != "":
 		o.Refusal = &Cause{Code: NotMirrored, File: f.File, Message: "holdfast adopt does not mirror objects of this kind (" + never + ")"}
 	case a.Obstacle != "":

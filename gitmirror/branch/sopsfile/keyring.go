@@ -47,6 +47,9 @@ func NewKeyring(masks *mask.Key, secret map[string][]byte) (*Keyring, error) {
 	return k, nil
 }
 
+// Mask implements render.Keyring.
+func (k *Keyring) Mask(value []byte) string { return k.masks.Mask(value) }
+
 // MarshalText returns a text that is the same for equal keys, and that does not reveal them.
 func (k *Keyring) MarshalText() ([]byte, error) { return []byte(k.id), nil }
 

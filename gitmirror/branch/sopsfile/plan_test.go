@@ -219,6 +219,47 @@ func TestASecretIsWrittenOnlyWithAKeyringAndAnApplierThatDecrypts(t *testing.T) 
 	}
 }
 
+func TestALongValueOfAGeneratorIsReplacedWhole(t *testing.T) {
+	k := newKeys(t)
+	old, value := strings.Repeat("old", 50), strings.Repeat("new", 50)
+	repository := k.repository(files{"prod/kustomization.yaml": generator, "prod/login.sops.env": "password=" + old})
+	k.expect(k.plan(repository, k.set("login"+hash, "password", old, value)).Files, files{"prod/login.sops.env": "password=" + value})
+}
+
+func TestASnapshotHasTheMasksOfTheLiveSecret(t *testing.T) {
+	k := newKeys(t)
+	long := strings.Repeat("long ", 30) + "enough for several lines of base64"
+	repository := k.repository(files{"prod/kustomization.yaml": generator + "  literals: [user=app]", "prod/login.sops.env": "password=" + long})
+	snapshot, err := planner.Render("prod", k.reading(repository).Settings, repository.In("prod"))
+	k.must(err)
+	contents, err := snapshot.Contents([]object.Identity{secretNamed("login" + hash)})
+	k.must(err)
+	if diff := cmp.Diff(map[string]any{"user": k.masked("app"), "password": k.masked(long)}, contents[secretNamed("login"+hash)]["data"]); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestAForecastKnowsTheRefusalsOfASecret(t *testing.T) {
+	k := newKeys(t)
+	repository := k.repository(files{"prod/a.sops.yaml": secret(login), "prod/b.yaml": strings.Replace(secret(login), "login", "plain", 1)})
+	forecast, err := planner.Forecast("prod", k.reading(repository), repository.In("prod"), render.IsSecret)
+	k.must(err)
+	label := object.Change{Path: object.Through("metadata", "labels", "a"), Value: "b"}
+	for _, row := range []struct {
+		intent writeback.Intent
+		want   render.Code
+	}{
+		{k.set("login", "password", "old", "new"), ""},
+		{k.set("plain", "password", "old", "new"), writeback.Secret},
+		{writeback.Intent{Object: secretNamed("login"), Gone: true}, writeback.Secret},
+		{writeback.Intent{Object: secretNamed("login"), Changes: []object.Change{label}}, writeback.Secret},
+	} {
+		if verdict, known := forecast.Judge(row.intent, false); !known || verdict.Code != row.want {
+			t.Errorf("%v: got %v, want %q", row.intent, verdict, row.want)
+		}
+	}
+}
+
 func TestNoOtherWriterPutsAMaskIntoAFile(t *testing.T) {
 	k := newKeys(t)
 	repository := files{"prod/a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: login, namespace: shop}, data: {a: b}}"}
