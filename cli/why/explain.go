@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -41,7 +40,7 @@ type Mirror struct {
 	Events  []corev1.Event       // about GitTargets of its namespace
 }
 
-// IsSecret reports whether the question is about a Secret. The answer then needs neither the object nor a Mirror.
+// IsSecret reports whether the question is about a Secret. Live then has only its metadata.
 func (q Question) IsSecret() bool { return q.Object.Group == "" && q.Object.Kind == "Secret" }
 
 // Explain answers a question from the GitTargets whose WatchRules cover the object's namespace. If some of them know the
@@ -131,7 +130,7 @@ func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
 	resource := schema.GroupResource{Group: q.Object.Group, Resource: q.Resource}
 	switch {
 	case q.IsSecret():
-		return NotMirrored, Code(capture.SecretNotMirrored).because("Holdfast never writes a Secret to Git")
+		return NotMirrored, q.unmirroredSecret()
 	case q.Live == nil:
 		return Unknown, NotFound.because("the cluster does not have it")
 	case q.Partial:

@@ -26,6 +26,15 @@ func (q Question) PlacedBy() (applier v1alpha1.ApplierReference) {
 	return applier
 }
 
+// placerName returns the kind and the name of the applier that has placed the live object, with its namespace if that is known.
+func (q Question) placerName() string {
+	applier := q.PlacedBy()
+	if applier.Namespace == "" {
+		return applier.Kind + " " + applier.Name
+	}
+	return applier.String()
+}
+
 // LacksMirror reports whether an applier has placed the object, and none of the GitTargets is for that applier or knows the object.
 func (q Question) LacksMirror(a Answer, mirrors []Mirror) bool {
 	for _, f := range a.Findings {
@@ -51,12 +60,7 @@ func (q Question) Unheld(applier v1alpha1.ApplierReference, cause, remedy string
 // UnheldForEditor answers a user who may read neither the applier nor all GitTargets. holdfast adopt lets each editor of a namespace
 // read the GitTargets of its held appliers, so a missing right suggests that the applier is not held.
 func (q Question) UnheldForEditor() Answer {
-	applier := q.PlacedBy()
-	name := applier.String()
-	if applier.Namespace == "" {
-		name = applier.Kind + " " + applier.Name
-	}
-	reason := NotHeld.because(name + " applies it, and no GitTarget that you may read is for it. " +
+	reason := NotHeld.because(q.placerName() + " applies it, and no GitTarget that you may read is for it. " +
 		"So it is probably not held: Git does not get an edit, and the next apply undoes it")
 	return Answer{q.Object, []Finding{{State: NotMirrored, Reason: reason}}}
 }

@@ -102,7 +102,7 @@ func (s State) recordOther() hold.Action {
 		v.Message = fmt.Sprintf("synced %d of its objects to %s, and not the others", n, describe(op.Commit, synced.Charts()))
 	}
 	if state.Phase != argocd.Succeeded {
-		v = hold.Failed(v1alpha1.ReasonSyncFailed, "%s", state.Message)
+		v = hold.Failed(v1alpha1.ReasonSyncFailed, "%s", syncMessage(s.Seen.Application))
 	}
 	act := s.recordSynced(op, v)
 	act.Event = &hold.Event{Reason: v1alpha1.ReasonSyncedElsewhere, Message: fmt.Sprintf("%s was synced by %s, without a request: %s", s.Applier.Name, by, v.Message)}

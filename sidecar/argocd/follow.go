@@ -36,7 +36,7 @@ func (s State) follow() hold.Action {
 	case Asked:
 		return s.await(op)
 	case Syncing:
-		op.Message = cmp.Or(state.Status.OperationState.Message, "syncing")
+		op.Message = cmp.Or(syncMessage(state), "syncing")
 		if isBlocked(state.Status.OperationState) {
 			act := s.ReportProgress(op)
 			act.Recheck = blockedFor
@@ -152,7 +152,7 @@ func judge(op *v1alpha1.Operation, a *argocd.Application) hold.Verdict {
 	case op.Abandoned == v1alpha1.ReasonBlockedByWindow && state.Phase != argocd.Succeeded:
 		return hold.Failed(op.Abandoned, "a sync window of the project blocks syncs")
 	case state.Phase != argocd.Succeeded:
-		return hold.Failed(v1alpha1.ReasonSyncFailed, "%s%s", hold.BlameInjector(state.Message), state.Message)
+		return hold.Failed(v1alpha1.ReasonSyncFailed, "%s%s", hold.BlameInjector(state.Message), syncMessage(a))
 	case !hasRevisions(*op, synced):
 		return mismatched(*op, synced)
 	case len(op.Objects) > 0:

@@ -78,7 +78,7 @@ func errorsOf(a *argocd.Application) string {
 	var all []string
 	for _, c := range a.Status.Conditions {
 		if strings.HasSuffix(c.Type, "Error") {
-			all = append(all, c.Type+": "+c.Message)
+			all = append(all, c.Type+": "+withoutValues(a, c.Message))
 		}
 	}
 	return strings.Join(all, "; ")

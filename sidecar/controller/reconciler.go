@@ -116,6 +116,10 @@ type seen interface {
 	// reach returns the applier's objects.
 	reach() reach.Applier
 
+	// secrets returns the Secrets that the next apply can reset, and a reader with the applier's rights. It returns none if the
+	// holder cannot read them.
+	secrets(ctx context.Context, r *Reconciler) ([]v1alpha1.InventoryObject, client.Reader, error)
+
 	// perform carries out the effect of an action, except Give and Sweep.
 	perform(ctx context.Context, a hold.Action) error
 }
@@ -126,6 +130,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if f, ok := r.Kind.(*Flux); ok && err != nil {
 		f.failed(req.NamespacedName)
 	}
+	r.tellResets(ctx, req.NamespacedName)
 	return result, err
 }
 
@@ -154,6 +159,7 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}
 		if act.Verb == hold.Resume {
 			r.follow(s, act) // this process must now suspend it, even if the status cannot be written
+			r.noteChangedSecrets(ctx, s)
 		}
 		tries++
 		act.Guarded = act.Guarded || act.Verb == hold.Suspend && tries < blindAfter

@@ -34,14 +34,20 @@ type collection struct {
 // cannot apply that either. If a read fails, it returns the error beside the objects of the other kinds and namespaces.
 func Changed(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization) ([]v1alpha1.InventoryObject, error) {
 	inventory := ownership.Inventory(k)
-	entries, err := managedFieldsOf(ctx, c, k, inventory)
+	entries, err := managedFieldsOf(ctx, c, labelsOf(v1alpha1.NamespacedReference{Namespace: k.Namespace, Name: k.Name}), inventory)
 	return slices.DeleteFunc(inventory, func(o v1alpha1.InventoryObject) bool {
 		return !transfer.ChangedByPerson(entries[o], writers.KustomizeController)
 	}), err
 }
 
-// managedFieldsOf returns the entries of objects that k deploys. If a read fails, it returns the error beside the other objects.
-func managedFieldsOf(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization, objects []v1alpha1.InventoryObject,
+// labelsOf returns the labels that Flux gives the objects of a Kustomization.
+func labelsOf(k v1alpha1.NamespacedReference) client.MatchingLabels {
+	return client.MatchingLabels{tracking.KustomizationName: k.Name, tracking.KustomizationNamespace: k.Namespace}
+}
+
+// managedFieldsOf returns the entries of objects, most of which have the labels in applied. If a read fails, it returns the error
+// beside the other objects.
+func managedFieldsOf(ctx context.Context, c client.Reader, applied client.MatchingLabels, objects []v1alpha1.InventoryObject,
 ) (map[v1alpha1.InventoryObject][]metav1.ManagedFieldsEntry, error) {
 	collections := map[collection][]v1alpha1.InventoryObject{}
 	for _, o := range objects {
@@ -51,7 +57,7 @@ func managedFieldsOf(ctx context.Context, c client.Reader, k *kustomizev1.Kustom
 	var mu sync.Mutex
 	all := map[v1alpha1.InventoryObject][]metav1.ManagedFieldsEntry{}
 	_, err := each(slices.Collect(maps.Keys(collections)), func(in collection) (string, error) {
-		entries, err := in.managedFields(ctx, c, k, collections[in])
+		entries, err := in.managedFields(ctx, c, applied, collections[in])
 		mu.Lock()
 		defer mu.Unlock()
 		for _, o := range collections[in] {
@@ -64,12 +70,11 @@ func managedFieldsOf(ctx context.Context, c client.Reader, k *kustomizev1.Kustom
 
 // managedFields returns the entries of objects, by name. It reads those singly that the list lacks, because kubectl replace drops
 // Flux's labels, and because Flux needs no right to list.
-func (in collection) managedFields(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization, objects []v1alpha1.InventoryObject,
+func (in collection) managedFields(ctx context.Context, c client.Reader, applied client.MatchingLabels, objects []v1alpha1.InventoryObject,
 ) (map[string][]metav1.ManagedFieldsEntry, error) {
 	list := &metav1.PartialObjectMetadataList{}
 	if len(objects) >= listFrom {
 		list.SetGroupVersionKind(in.kind.GroupVersion().WithKind(in.kind.Kind + "List"))
-		applied := client.MatchingLabels{tracking.KustomizationName: k.Name, tracking.KustomizationNamespace: k.Namespace}
 		if err := ignoreUnreadable(c.List(ctx, list, client.InNamespace(in.namespace), applied)); err != nil {
 			return nil, err
 		}

@@ -29,7 +29,7 @@ func LiveObjects(ctx context.Context, c client.Reader, k *kustomizev1.Kustomizat
 		}
 	}
 	objects = slices.DeleteFunc(objects, func(o v1alpha1.InventoryObject) bool { return !hold.MayHaveEdits(o.ObjectReference) })
-	entries, err := managedFieldsOf(ctx, c, k, objects)
+	entries, err := managedFieldsOf(ctx, c, labelsOf(v1alpha1.NamespacedReference{Namespace: k.Namespace, Name: k.Name}), objects)
 	live := make([]hold.LiveObject, len(objects))
 	for i, o := range objects {
 		live[i] = hold.LiveObject{ObjectReference: o.ObjectReference, Entries: entries[o]}

@@ -44,8 +44,7 @@ type LiveObject struct {
 
 // MayHaveEdits reports whether a change of the object would be an edit. Secrets and Holdfast's own objects are never committed.
 func MayHaveEdits(o v1alpha1.ObjectReference) bool {
-	isSecret := o.Group == "" && o.Kind == "Secret"
-	return !isSecret && o.Group != v1alpha1.GroupVersion.Group
+	return !IsSecret(o) && o.Group != v1alpha1.GroupVersion.Group
 }
 
 // AwaitEdits reports whether the holder's own request must not get an operation now, and returns what to do instead.

@@ -1,0 +1,4 @@
+package v1alpha1
+
+// ReasonSecretReset means that an apply has reset values of a Secret that a person had changed in the cluster. Change them in Git.
+const ReasonSecretReset Reason = "SecretReset"

@@ -1,0 +1,91 @@
+package why
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
+)
+
+// secretSource says what sets the values of a Secret. The chart's policy holdfast-secrets has the same rules.
+type secretSource int
+
+const (
+	unreadSecret secretSource = iota // it does not exist, or the caller may not read it
+	fromExternalSecret
+	fromSealedSecret
+	fromGit        // a Kustomization or an Application applies it
+	skippedByFlux  // a Kustomization has created it, and a label or an annotation forbids updates
+	fromHelm       // a HelmRelease, or the command helm
+	fromOtherOwner // such as a Certificate
+	madeByHand
+)
+
+// sourceOfSecret returns what sets the values of the live Secret, with its kind and name. A copy of a Secret has its labels too, so
+// a label counts only if that controller has written the Secret.
+func (q Question) sourceOfSecret() (source secretSource, name string) {
+	if q.Live == nil {
+		return unreadSecret, ""
+	}
+	owners := q.Live.GetOwnerReferences()
+	for _, owner := range owners {
+		switch owner.Kind {
+		case "ExternalSecret":
+			return fromExternalSecret, owner.Kind + " " + owner.Name
+		case "SealedSecret":
+			return fromSealedSecret, owner.Kind + " " + owner.Name
+		}
+	}
+	var managers []string
+	for _, entry := range q.Live.GetManagedFields() {
+		managers = append(managers, entry.Manager)
+	}
+	marks, applied := tracking.Of(q.Live), slices.ContainsFunc(managers, writers.IsApplier)
+	switch {
+	case applied && marks.Kustomization.Name != "" && len(object.SkipMarks(q.Live.Object)) > 0:
+		return skippedByFlux, q.placerName()
+	case applied && q.PlacedBy().Name != "":
+		return fromGit, q.placerName()
+	case slices.Contains(managers, v1alpha1.GitOpsFieldManager):
+		return fromGit, "holdfast gitops"
+	case slices.Contains(managers, writers.ArgoCD): // it tracks its objects by a label
+		return fromGit, "Argo CD"
+	case marks.HelmRelease.Name != "" && slices.Contains(managers, writers.HelmController):
+		return fromHelm, "HelmRelease " + marks.HelmRelease.String()
+	case marks.Release.Name != "" && slices.Contains(managers, "helm"):
+		return fromHelm, "the Helm release " + marks.Release.Name
+	case len(owners) > 0:
+		return fromOtherOwner, owners[0].Kind + " " + owners[0].Name
+	}
+	return madeByHand, ""
+}
+
+// unmirroredSecret says what will reset a change of a Secret that no GitTarget mirrors, and where to make the change.
+func (q Question) unmirroredSecret() *Reason {
+	reason := Code(capture.SecretNotMirrored).because("no GitTarget mirrors it; it does not exist, or you may not read what sets its values")
+	say := func(remedy, format string, args ...any) {
+		reason.Message, reason.Remedy = fmt.Sprintf(format, args...), remedy
+	}
+	switch source, name := q.sourceOfSecret(); source {
+	case unreadSecret:
+	case fromExternalSecret:
+		say("change the value in its secret store", "%s sets its values, and resets a live change", name)
+	case fromSealedSecret:
+		say("seal the new value with kubeseal, and commit it", "%s sets its values, and resets a live change", name)
+	case fromGit:
+		say("change the Secret in Git", "Git does not get a live change, and the next apply of %s restores the values from Git", name)
+	case skippedByFlux:
+		say("change it in the cluster, and in Git for the next cluster", "Git does not get a live change; %s is told not to update it", name)
+	case fromHelm:
+		say("change the values of the release", "Git does not get a live change, and the next upgrade of %s can reset it", name)
+	case fromOtherOwner:
+		say("change its owner", "Git does not get a live change, and its owner, %s, can reset it", name)
+	case madeByHand:
+		say("keep a copy elsewhere, or encrypt it and add it to Git", "no apply sets its values, so a live change stays; Git does not get it")
+	}
+	return reason
+}

@@ -1,0 +1,48 @@
+package why
+
+import (
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// aboutSecret is a question about the Secret shop/login with this metadata.
+func aboutSecret(t *testing.T, metadata string) Question {
+	q := Question{Object: v1alpha1.ObjectReference{Kind: "Secret", Namespace: "shop", Name: "login"}, Resource: "secrets"}
+	if metadata != deleted {
+		q.Live = new(decode[unstructured.Unstructured](t, `{apiVersion: v1, kind: Secret, metadata: {namespace: shop, name: login, `+metadata+`}}`))
+	}
+	return q
+}
+
+func managedBy(manager string) string { return ", managedFields: [{manager: " + manager + "}]" }
+
+func TestTheAnswerForASecretNamesWhatResetsItAndWhereToChangeIt(t *testing.T) {
+	const (
+		tracked  = `annotations: {argocd.argoproj.io/tracking-id: "web:/Secret:shop/login"}`
+		released = `labels: {helm.toolkit.fluxcd.io/name: db, helm.toolkit.fluxcd.io/namespace: shop}`
+	)
+	for _, row := range []struct{ rule, metadata, message, remedy string }{
+		{"Flux applies it", byFlux + managedBy("kustomize-controller"), "next apply of Kustomization flux-system/web", "in Git"},
+		{"Argo CD applies it", tracked + managedBy("argocd-controller"), "next apply of Application web", "in Git"},
+		{"a HelmRelease makes it", released + managedBy("helm-controller"), "next upgrade of HelmRelease shop/db", "values of the release"},
+		{"helm has installed it", `annotations: {meta.helm.sh/release-name: db}` + managedBy("helm"), "the Helm release db", "values of the release"},
+		{"an ExternalSecret has passed Flux's labels on", byFlux + `, ownerReferences: [{kind: ExternalSecret, name: db}]`, "ExternalSecret db", "secret store"},
+		{"a SealedSecret owns it", `ownerReferences: [{kind: SealedSecret, name: db}]`, "SealedSecret db", "kubeseal"},
+		{"a Certificate owns it", `ownerReferences: [{kind: Certificate, name: web}]`, "Certificate web", "its owner"},
+		{"Flux must not update it", byFlux + `, annotations: {kustomize.toolkit.fluxcd.io/ssa: IfNotPresent}` + managedBy("kustomize-controller"), "not to update", "in the cluster"},
+		{"a person has copied a Secret with Flux's labels", byFlux + managedBy("kubectl-create"), "a live change stays", "add it to Git"},
+		{"the caller may not read it", deleted, "you may not read", "at its source"},
+	} {
+		t.Run(row.rule, func(t *testing.T) {
+			answer := Explain(aboutSecret(t, row.metadata), nil)
+			reason := answer.Findings[0].Reason
+			if brief(answer) != "NotMirrored SecretNotMirrored" || !strings.Contains(reason.Message, row.message) || !strings.Contains(reason.Remedy, row.remedy) {
+				t.Errorf("%s: %+v", brief(answer), reason)
+			}
+		})
+	}
+}

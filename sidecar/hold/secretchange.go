@@ -1,0 +1,88 @@
+package hold
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
+)
+
+// IsSecret reports whether an object is a Secret of Kubernetes.
+func IsSecret(o v1alpha1.ObjectReference) bool { return o.Group == "" && o.Kind == "Secret" }
+
+// SecretChange is what people have changed in the values of a Secret. The holder reads no value, so it goes by the managed fields:
+// a person who changes a value becomes its only manager. The removal of a key leaves no trace there.
+type SecretChange struct {
+	Secret v1alpha1.ObjectReference
+	Keys   []string // sorted; empty if no person has changed a value
+
+	writtenAt time.Time // the newest write of a person who has one of the Keys
+	appliedAt time.Time // the newest apply that has changed the Secret
+}
+
+// SecretChangeIn returns the change that the managed fields of a Secret show.
+func SecretChangeIn(secret v1alpha1.ObjectReference, entries []metav1.ManagedFieldsEntry) SecretChange {
+	change, applied, keys := SecretChange{Secret: secret}, appliedFields(entries), map[string]bool{}
+	for _, entry := range entries {
+		if entry.Time == nil {
+			continue
+		}
+		if writers.IsApplier(entry.Manager) && entry.Time.After(change.appliedAt) {
+			change.appliedAt = entry.Time.Time
+		}
+		if !writers.IsPerson(entry.Manager) {
+			continue
+		}
+		for _, field := range []string{"data", "stringData"} { // a server-side apply owns the field that it has sent
+			for member := range fieldsOf(entry).At(field) {
+				key, isKey := strings.CutPrefix(member, "f:")
+				if !isKey || applied.At(field, key) != nil {
+					continue
+				}
+				keys[key] = true
+				if entry.Time.After(change.writtenAt) {
+					change.writtenAt = entry.Time.Time
+				}
+			}
+		}
+	}
+	change.Keys = slices.Sorted(maps.Keys(keys))
+	return change
+}
+
+// ResetKeys returns the keys that an apply has taken from people between c and a later look at the Secret. An apply that finds
+// the values of Git in place can take their keys too, but the API server then notes no new time for it.
+func (c SecretChange) ResetKeys(later SecretChange) (keys []string) {
+	if !later.appliedAt.After(c.appliedAt) {
+		return nil
+	}
+	for _, key := range c.Keys {
+		if !slices.Contains(later.Keys, key) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// IsAmong reports whether gitmirror has committed the change. An apply then resets it only after an undo, a revert or a later push.
+func (c SecretChange) IsAmong(committed []v1alpha1.CommittedEdit) bool {
+	for _, edit := range committed {
+		if edit.Object == c.Secret && !edit.At.Time.Before(c.writtenAt) {
+			return true
+		}
+	}
+	return false
+}
+
+// WarnOfReset returns the Event for keys that an apply has reset.
+func (c SecretChange) WarnOfReset(applier v1alpha1.ApplierReference, keys []string) *Event {
+	return Warn(v1alpha1.ReasonSecretReset, "%s has reset %s to the values from Git. A person had changed these keys in the cluster at %s: %.300s. "+
+		"If that was a new password, the old one may be back; change the Secret in Git",
+		applier, gate.Name(c.Secret), c.writtenAt.UTC().Format(time.RFC3339), strings.Join(keys, ", "))
+}
