@@ -137,6 +137,20 @@ func TestTheEleventhFixJoinsTheNewestRequest(t *testing.T) {
 	}
 }
 
+func TestTheEditsOfSecretsShareARequest(t *testing.T) {
+	request := func(branch, kind string) pullrequest.Request {
+		edited := v1alpha1.ReviewedObject{Object: v1alpha1.ObjectReference{Kind: kind, Name: "a"}}
+		return pullrequest.Request{PullRequest: v1alpha1.PullRequest{Branch: branch}, Edited: pullrequest.Named([]v1alpha1.ReviewedObject{edited})}
+	}
+	s := pullrequest.State{Next: "new", Open: []pullrequest.Request{request("login", "Secret"), request("settings", "ConfigMap")}}
+	for kind, want := range map[string]string{"Secret": "login", "ConfigMap": "new"} {
+		fix := pullrequest.Fix{Author: "bob", Objects: []v1alpha1.ObjectReference{{Kind: kind, Name: "b"}}}
+		if got := s.Route(v1alpha1.GroupingPerFix, fix).Branch; got != want {
+			t.Errorf("another %s goes to %s, want %s", kind, got, want)
+		}
+	}
+}
+
 func TestARequestNamesWhoseEditIsSupersededAndWhetherItsBranchStillHasIt(t *testing.T) {
 	for _, personal := range []bool{false, true} {
 		w := newWorld(t.Fatalf)

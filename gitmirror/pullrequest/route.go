@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // fixLasts is how long after a user's edit the next one counts as part of the same fix.
@@ -22,6 +24,7 @@ type Fix struct {
 //
 //	a request has one of the objects                                   that one
 //	all edits go together, and a request is open                       the newest
+//	the fix and a request that is not approved both have a Secret      that one
 //	a request has recent edits of the author, and is not approved      that one
 //	no more requests may be opened                                     the newest
 //	else                                                               a new one, with only Branch and Head
@@ -35,7 +38,10 @@ func (s State) Route(grouping v1alpha1.Grouping, fix Fix) Request {
 		return s.Open[len(s.Open)-1]
 	}
 	continued := s.newest(func(r Request) bool { return r.takesOthers() && !r.Approved && fix.continues(r.Commits) })
+	withSecret := s.newest(func(r Request) bool { return r.takesOthers() && !r.Approved && r.hasSecret() })
 	switch {
+	case withSecret != nil && slices.ContainsFunc(fix.Objects, isSecret):
+		return *withSecret
 	case continued != nil:
 		return *continued
 	case len(s.Open) >= v1alpha1.MaxOpenPullRequests:
@@ -46,6 +52,13 @@ func (s State) Route(grouping v1alpha1.Grouping, fix Fix) Request {
 
 // takesOthers reports whether the request takes edits of further objects. One without objects may be merged already.
 func (r Request) takesOthers() bool { return len(r.Edited) > 0 && r.ClosedAt.IsZero() && !r.Blocked() }
+
+// hasSecret reports whether the request changes a SOPS file. Two Secrets may share a file, and two changes of it always conflict at its MAC.
+func (r Request) hasSecret() bool {
+	return slices.ContainsFunc(r.Edited, func(o Object) bool { return isSecret(o.Object) })
+}
+
+func isSecret(ref v1alpha1.ObjectReference) bool { return render.IsSecret(object.Referred(ref)) }
 
 func (f Fix) continues(commits []Commit) bool {
 	return slices.ContainsFunc(commits, func(c Commit) bool {
