@@ -51,7 +51,7 @@ func (p *plan) checkSecret(o *render.Object) error {
 func (p *plan) secretSourceFor(o *render.Object, key string, removes bool) (render.SecretSource, error) {
 	var host *render.SecretSource
 	var obstacle error = Secret.In(o.File, "%s gives it no values from a SOPS file", o.File)
-	for i, source := range p.now.SecretSources(o) {
+	for _, source := range p.now.SecretSources(o) {
 		err := p.checkSecretSource(source)
 		givesKey := source.Keys == nil || slices.Contains(source.Keys, key)
 		switch {
@@ -61,7 +61,7 @@ func (p *plan) secretSourceFor(o *render.Object, key string, removes bool) (rend
 			return *host, nil
 		case err == nil && host == nil:
 			host = &source
-		case i == 0, err != nil && source.Obstacle == nil:
+		case err != nil: // the SOPS files of a generator follow its literals, and say more
 			obstacle = err
 		}
 	}

@@ -47,6 +47,7 @@ func TestSopsShowsTheEditedManifestToAnotherRecipient(t *testing.T) {
 		{"a key of data stays there", login + "\ndata: {a: b2xk}", []string{"a", "new"}, login + "\ndata: {a: bmV3}", 3},
 		{"a key is removed", login, []string{"user", removed}, "stringData: {password: old}", 3},
 		{"the last key is removed", "stringData: {a: old}", []string{"a", removed}, "stringData: {}", 4},
+		{"the first key is added", "stringData: {}", []string{"8080", "yes"}, "stringData: {'8080': 'yes'}", 4},
 		{"a key of both fields leaves both", login + "\ndata: {user: b2xk, a: b2xk}", []string{"user", removed}, "stringData: {password: old}\ndata: {a: b2xk}", 4},
 		{"a key is renamed", login, []string{"password", removed, "word", "old"}, "stringData: {user: app, word: old}", 3},
 		{"lines stay text", login, []string{"password", "a\nb\n"}, `stringData: {user: app, password: "a\nb\n"}`, 3},
