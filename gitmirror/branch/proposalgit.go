@@ -186,6 +186,7 @@ func (g proposalGit) Replay(branch string, c pullrequest.Commit, onto string) (s
 	if err := errors.Join(errOld, errNow); err != nil {
 		return "", err
 	}
+	trees.IsUndo = trailer.Undoes.Of(old.Message) != ""
 	reading := g.target.Reading
 	reading.Secrets, reading.History = nil, nil // all values come from Git
 	reading.ForReview = true

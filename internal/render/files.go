@@ -149,7 +149,8 @@ type scanned struct {
 
 	patches []Patch
 
-	secrets map[int][]byte // what Keyring.Open returns, in JSON
+	secrets map[int][]byte // of an OpenedFile, in JSON
+	dataKey string
 }
 
 func (s *scanned) size() int { return 1000 + s.kept + 300*len(s.documents) }

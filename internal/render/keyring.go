@@ -8,9 +8,8 @@ import (
 // Keyring opens and edits the SOPS files that have Secrets. Only gitmirror has one with keys. It gives out masks, and never a value.
 // Its errors quote nothing, and can follow the name of the file and a colon.
 type Keyring interface {
-	// Open returns the Secrets of a file by the index of their documents. Their data has masks, also for the keys of stringData.
-	// A dotenv file gives one Secret, which has only data.
-	Open(file []byte, format SecretFormat) (map[int]map[string]any, error)
+	// Open decrypts a file whose MAC is right.
+	Open(file []byte, format SecretFormat) (OpenedFile, error)
 
 	// Edit returns an encrypted file with other values.
 	Edit(file []byte, edit SecretEdit) ([]byte, error)
@@ -31,6 +30,16 @@ const (
 	SecretDotenv                       // lines of KEY=VALUE
 )
 
+// OpenedFile is what a Keyring shows of a SOPS file.
+type OpenedFile struct {
+	// Secrets are by the index of their documents. Their data has masks, also for the keys of stringData. A dotenv file gives one
+	// Secret, which has only data.
+	Secrets map[int]map[string]any
+
+	// DataKey is a hash of the key that encrypts the values. It changes with sops rotate.
+	DataKey string
+}
+
 // SecretEdit changes keys of one Secret in a SOPS file.
 type SecretEdit struct {
 	Format   SecretFormat
@@ -48,7 +57,7 @@ var ErrKeyless = errors.New("there is no key to open it")
 type Keyless struct{}
 
 // Open implements Keyring.
-func (Keyless) Open([]byte, SecretFormat) (map[int]map[string]any, error) { return nil, ErrKeyless }
+func (Keyless) Open([]byte, SecretFormat) (OpenedFile, error) { return OpenedFile{}, ErrKeyless }
 
 // Edit implements Keyring.
 func (Keyless) Edit([]byte, SecretEdit) ([]byte, error) { return nil, ErrKeyless }
@@ -71,9 +80,9 @@ func (s *Snapshot) open(file string, format SecretFormat) *scanned {
 	if err != nil {
 		return &scanned{err: err}
 	}
-	secrets, err := s.Settings.Keyring.Open(text, format)
-	opened := &scanned{err: err, secrets: map[int][]byte{}}
-	for index, secret := range secrets {
+	shown, err := s.Settings.Keyring.Open(text, format)
+	opened := &scanned{err: err, secrets: map[int][]byte{}, dataKey: shown.DataKey}
+	for index, secret := range shown.Secrets {
 		opened.secrets[index], _ = json.Marshal(secret) // it has only plain values
 		opened.kept += len(opened.secrets[index])
 	}

@@ -98,7 +98,7 @@ func (s *Snapshot) readKSOPSFile(l *Layer, file string) (all []ksopsSecret) {
 	chunks, _ := yamledit.Split(text)
 	opened := s.open(file, SecretManifest)
 	for index, chunk := range chunks {
-		source := SecretSource{File: file, Document: index, Obstacle: opened.err}
+		source := SecretSource{File: file, Document: index, DataKey: opened.dataKey, Obstacle: opened.err}
 		var literals []string
 		if masked := opened.secrets[index]; masked != nil {
 			secret := decodeJSON(masked)

@@ -31,8 +31,12 @@ type SecretSource struct {
 	Document int
 
 	Keys     []string // nil: they are not known, so it may give any key
+	DataKey  string   // as in OpenedFile; "": it is not opened
 	Obstacle error    // why a Keyring cannot edit it; nil: it can
 }
+
+// MayGive reports whether the source may give a key.
+func (s SecretSource) MayGive(key string) bool { return s.Keys == nil || slices.Contains(s.Keys, key) }
 
 // IsSecret reports whether an identity is that of a Secret.
 func IsSecret(id object.Identity) bool { return id.Group == "" && id.Kind == "Secret" }
@@ -107,7 +111,8 @@ func (s *Snapshot) maskDocument(o *Object) {
 	default:
 		s.shaping[o.File] = true
 		opened := s.openForApplier(o.File, SecretManifest)
-		o.masked, source.Obstacle = opened.secrets[o.Source.Index], opened.err
+		o.masked = opened.secrets[o.Source.Index]
+		source.DataKey, source.Obstacle = opened.dataKey, opened.err
 	}
 	if o.masked != nil {
 		o.Source.Sealed, source.Keys = false, keysOf(decodeJSON(o.masked))
@@ -181,7 +186,7 @@ func (s *Snapshot) readDotenv(l *Layer, entry string) (source SecretSource, lite
 		return source, nil
 	}
 	secret := decodeJSON(opened.secrets[0])
-	source.Keys = keysOf(secret)
+	source.Keys, source.DataKey = keysOf(secret), opened.dataKey
 	return source, literalsOf(secret)
 }
 

@@ -100,6 +100,7 @@ type plan struct {
 	Reading
 	view
 	since     *render.Snapshot // may be nil
+	restored  *render.Snapshot // has the values of an undo; nil: they come from the cluster
 	unedited  *render.Snapshot // before the edits, with the objects that are created again
 	variables postbuild.Variables
 	habits    map[object.Identity]string  // by kind and namespace, as wayOf has them

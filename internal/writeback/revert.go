@@ -24,6 +24,8 @@ type Reversal struct {
 	Only          bool              // the other objects of the commit keep their edits
 	Stay          object.FieldNames // so do these Helm values, such as image.tag
 
+	IsUndo bool // the commit takes edits back itself, so its values come from Git
+
 	Values []v1alpha1.HelmEdit // those that are taken back
 
 	Fields map[object.Identity][]string // by Edited; the other fields of such an object stay
@@ -51,7 +53,7 @@ func (pl Planner) Revert(folder string, r Reading, now render.Tree, rev Reversal
 		return Reverted{}, err
 	}
 	var out Reverted
-	v := reverter{Reading: r, tip: tip, inverses: rev.inverses(before, after, tip)}
+	v := reverter{Reading: r, tip: tip, restored: before.Snapshot, inverses: rev.inverses(before, after, tip)}
 	for _, inv := range v.inverses {
 		out.add(inv)
 	}
@@ -235,6 +237,7 @@ func (f hashedFolder) text(file string) ([]byte, error) {
 type reverter struct {
 	Reading
 	tip      renderedFolder
+	restored *render.Snapshot // as in plan
 	inverses []inverse
 }
 
@@ -277,7 +280,9 @@ func (v reverter) complete(start map[string][]byte) (*revertedFolder, error) {
 	}
 	files := maps.Clone(start)
 	if intents := v.lacking(got.output); len(intents) > 0 {
-		plan, err := newPlan(v.Reading, got.Snapshot).run(intents)
+		p := newPlan(v.Reading, got.Snapshot)
+		p.restored = v.restored
+		plan, err := p.run(intents)
 		if err != nil {
 			return nil, err
 		}

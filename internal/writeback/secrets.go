@@ -53,7 +53,7 @@ func (p *plan) secretSourceFor(o *render.Object, key string, removes bool) (rend
 	var obstacle error = Secret.In(o.File, "%s gives it no values from a SOPS file", o.File)
 	for _, source := range p.now.SecretSources(o) {
 		err := p.checkSecretSource(source)
-		givesKey := source.Keys == nil || slices.Contains(source.Keys, key)
+		givesKey := source.MayGive(key)
 		switch {
 		case givesKey && (err == nil || host == nil || removes):
 			return source, err
@@ -84,6 +84,24 @@ func (p *plan) checkSecretSource(source render.SecretSource) error {
 	return Secret.In(source.File, "%s: %v", source.File, source.Obstacle)
 }
 
+// mayRestoreIn reports whether a file may get the value that a key has in p.restored. That value was never typed by the user, so
+// it must stay under its data key. Otherwise a user could copy a stranger's file into the folder, edit a key, put a file of
+// their own in its place, and have the undo write the stranger's value there.
+func (p *plan) mayRestoreIn(file render.SecretSource, o *render.Object, key string) bool {
+	if p.restored == nil {
+		return true
+	}
+	if o = p.restored.Find(o.Identity); o == nil {
+		return false
+	}
+	for _, source := range p.restored.SecretSources(o) {
+		if source.MayGive(key) {
+			return source.DataKey == file.DataKey
+		}
+	}
+	return false
+}
+
 // keyEdit is the part of a job that goes to one SOPS file.
 type keyEdit struct {
 	file string
@@ -108,6 +126,9 @@ func (p *plan) secretEdits(j *job) (edits []keyEdit, _ error) {
 		source, err := p.secretSourceFor(j.object, key, c.Remove)
 		if problem, refused := errors.AsType[*render.Problem](err); refused {
 			return nil, inField(c.Path, problem)
+		}
+		if !c.Remove && !p.mayRestoreIn(source, j.object, key) {
+			return nil, inField(c.Path, Secret.In(source.File, "%s has another data key than the file with the old value; set that value with kubectl", source.File))
 		}
 		i := slices.IndexFunc(edits, func(e keyEdit) bool { return e.file == source.File && e.Document == source.Document })
 		if i < 0 {

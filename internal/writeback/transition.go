@@ -175,6 +175,9 @@ func (pl Planner) Replay(folder string, r Reading, now render.Tree, commit Rever
 		return nil, err
 	}
 	v := reverter{Reading: r, tip: tip}
+	if commit.IsUndo {
+		v.restored = after.Snapshot
+	}
 	for _, part := range parts {
 		at := tip.output[part.Key]
 		content, fits := part.Onto(at.content)

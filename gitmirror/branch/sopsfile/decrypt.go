@@ -1,7 +1,9 @@
 package sopsfile
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -12,6 +14,8 @@ import (
 	"github.com/getsops/sops/v3/aes"
 	sopsage "github.com/getsops/sops/v3/age"
 	"github.com/getsops/sops/v3/logging"
+
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // These replace the errors of sops and age, which quote their input.
@@ -83,6 +87,11 @@ func (k *Keyring) dataKey(metadata sops.Metadata) ([]byte, error) {
 		}
 	}
 	return nil, errWrongKey
+}
+
+// opened returns what a Keyring shows of the file, once the Secrets have masks.
+func (d decrypted) opened(secrets map[int]map[string]any) render.OpenedFile {
+	return render.OpenedFile{Secrets: secrets, DataKey: fmt.Sprintf("%x", sha256.Sum256(d.dataKey))}
 }
 
 // encrypt returns the ciphertext of a value at a path of the file. sops binds each value to its path.

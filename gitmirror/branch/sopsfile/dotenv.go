@@ -14,6 +14,7 @@ import (
 	"github.com/getsops/sops/v3/stores/dotenv"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 var (
@@ -30,17 +31,17 @@ const iniMark = "[sops]"
 func (d decrypted) pairs() map[string]any { return object.MapOf(plainValue(d.Branches[0])) }
 
 // openDotenv returns the Secret of a file in the clear, as kustomize reads it after Flux has decrypted it.
-func (k *Keyring) openDotenv(file []byte) (map[int]map[string]any, error) {
+func (k *Keyring) openDotenv(file []byte) (render.OpenedFile, error) {
 	d, err := k.verified(file, dotenvStore)
 	if err != nil {
-		return nil, err
+		return render.OpenedFile{}, err
 	}
 	values := map[string]any{}
 	for key, value := range d.pairs() {
 		text, _ := value.(string) // a dotenv file has only texts
 		values[key] = strings.TrimSuffix(strings.ReplaceAll(text, "\n", `\n`), "\r")
 	}
-	return map[int]map[string]any{0: {stringData: values}}, nil
+	return d.opened(map[int]map[string]any{0: {stringData: values}}), nil
 }
 
 // editDotenv puts the ciphertexts into the lines, and has sops read the result for the MAC.

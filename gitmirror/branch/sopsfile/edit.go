@@ -18,17 +18,17 @@ var (
 type changes map[string]*string
 
 // Open implements render.Keyring.
-func (k *Keyring) Open(file []byte, format render.SecretFormat) (secrets map[int]map[string]any, err error) {
+func (k *Keyring) Open(file []byte, format render.SecretFormat) (opened render.OpenedFile, err error) {
 	defer recoverAsMalformed(&err)
 	if format == render.SecretDotenv {
-		secrets, err = k.openDotenv(file)
+		opened, err = k.openDotenv(file)
 	} else {
-		secrets, err = k.openManifest(file)
+		opened, err = k.openManifest(file)
 	}
-	for _, secret := range secrets {
+	for _, secret := range opened.Secrets {
 		k.masks.Secret(secret)
 	}
-	return secrets, err
+	return opened, err
 }
 
 // Edit implements render.Keyring.

@@ -164,7 +164,7 @@ func TestOpenGivesOnlySecretsAndOnlyMasks(t *testing.T) {
 	k.must(err)
 	want := map[int]map[string]any{2: {"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"name": "login", "namespace": "shop"},
 		"data": map[string]any{"user": k.masked("app"), "password": k.masked("old"), "a": k.masked("new")}}}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got.Secrets); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -99,10 +99,10 @@ func plainValue(value any) any {
 }
 
 // openManifest returns the Secrets of a file in the clear, with only the fields that a Secret has.
-func (k *Keyring) openManifest(file []byte) (map[int]map[string]any, error) {
+func (k *Keyring) openManifest(file []byte) (render.OpenedFile, error) {
 	m, err := readManifest(file, k.verified)
 	if err != nil {
-		return nil, err
+		return render.OpenedFile{}, err
 	}
 	secrets := map[int]map[string]any{}
 	for index, doc := range m.plain {
@@ -114,7 +114,7 @@ func (k *Keyring) openManifest(file []byte) (map[int]map[string]any, error) {
 		})
 		secrets[index] = doc
 	}
-	return secrets, nil
+	return m.opened(secrets), nil
 }
 
 // editManifest puts the ciphertexts into the text first, and has sops read the result. So sops itself says in which order the MAC

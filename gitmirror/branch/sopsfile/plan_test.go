@@ -1,6 +1,7 @@
 package sopsfile
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -316,11 +317,25 @@ func TestAPushCountsByItsValuesAndNotByItsCiphertexts(t *testing.T) {
 			t.Errorf("got %v, %v", reverted, err)
 		}
 	})
-	t.Run("an undo keeps a later push of another key", func(t *testing.T) {
+	t.Run("an undo keeps a later change of another key", func(t *testing.T) {
 		k.T = t
-		reverted, err := planner.Revert("prod", reading, k.repository(with("stringData: {user: pushed, password: new}")).In("prod"), commit)
+		tip := after.Commit(k.plan(after, k.set("login", "user", "app", "later")).Files)
+		reverted, err := planner.Revert("prod", reading, tip.In("prod"), commit)
 		k.must(err)
-		k.expect(reverted.Files, with("stringData: {user: pushed, password: old}"))
+		k.expect(reverted.Files, with("stringData: {user: later, password: old}"))
+	})
+	t.Run("an undo writes no old value under another data key", func(t *testing.T) {
+		k.T = t
+		replaced := k.repository(with("stringData: {user: app, password: new}")).In("prod")
+		if reverted, err := planner.Revert("prod", reading, replaced, commit); err != nil || !reverted.Unwritten {
+			t.Errorf("got %v, %v", reverted, err)
+		}
+		undo := writeback.Reversal{Before: commit.After, After: commit.Before, IsUndo: true}
+		parts, err := planner.Transitions("prod", reading, undo)
+		k.must(err)
+		if _, err := planner.Replay("prod", reading, replaced, undo, parts); !errors.Is(err, writeback.ErrNoPlace) {
+			t.Errorf("the undo in a pull request gives %v", err)
+		}
 	})
 	t.Run("the edit of a pull request is written anew on a push of another key", func(t *testing.T) {
 		k.T = t
