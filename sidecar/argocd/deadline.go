@@ -13,10 +13,10 @@ import (
 
 // EditCandidates returns the objects whose live edits a sync at the deadline could undo. A sync leaves the others as they are,
 // because they agree with Git.
-func EditCandidates(a *argocd.Application) (objects []v1alpha1.ObjectReference) {
+func EditCandidates(a *argocd.Application, secretNamespaces []string) (objects []v1alpha1.ObjectReference) {
 	for _, r := range a.Status.Resources {
 		o := v1alpha1.ObjectReference(r.Resource)
-		if r.Status != "" && r.Status != argocd.Synced && hold.MayHaveEdits(o) {
+		if r.Status != "" && r.Status != argocd.Synced && hold.MayHaveEdits(o, secretNamespaces) {
 			objects = append(objects, o)
 		}
 	}

@@ -121,7 +121,9 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 		s.Others = append(s.Others, o)
 	}
 	if live && argocd.Observe(s.Seen).IsOverdue() {
-		s.Look = r.look(ctx, trigger, func(ctx context.Context) ([]hold.LiveObject, error) { return r.liveObjectsOf(ctx, s.Seen) })
+		s.Look = r.look(ctx, trigger, func(ctx context.Context, secretNamespaces []string) ([]hold.LiveObject, error) {
+			return r.liveObjectsOf(ctx, s.Seen, secretNamespaces)
+		})
 	}
 	return s, nil
 }

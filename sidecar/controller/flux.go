@@ -131,7 +131,9 @@ func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.Namespa
 		f.readChanged(ctx, r, &s)
 	}
 	if err == nil && live && s.Turn.May(round.Start) && s.Kustomization != nil && flux.Observe(s).IsOverdue() {
-		s.Look = r.look(ctx, s.Trigger, func(ctx context.Context) ([]hold.LiveObject, error) { return f.liveObjects(ctx, s.Kustomization) })
+		s.Look = r.look(ctx, s.Trigger, func(ctx context.Context, secretNamespaces []string) ([]hold.LiveObject, error) {
+			return f.liveObjects(ctx, s.Kustomization, secretNamespaces)
+		})
 	}
 	return fluxSeen{s, f, r.Client}, err
 }

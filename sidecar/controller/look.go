@@ -8,6 +8,7 @@ import (
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,13 +25,17 @@ const lookAgainFor = 30 * time.Second
 // errOutOfReach means that the holder will never be able to read the objects of an applier.
 var errOutOfReach = errors.New("it lacks the applier's credential for the cluster of the objects")
 
-// look reads what hold.Look has, before an apply at the deadline. read returns the live objects.
-func (r *Reconciler) look(ctx context.Context, t v1alpha1.Trigger, read func(context.Context) ([]hold.LiveObject, error)) hold.Look {
+// readObjects returns the live objects of an applier that can have edits. Of its Secrets, only those in secretNamespaces can.
+type readObjects func(ctx context.Context, secretNamespaces []string) ([]hold.LiveObject, error)
+
+// look reads what hold.Look has, before an apply at the deadline.
+func (r *Reconciler) look(ctx context.Context, t v1alpha1.Trigger, read readObjects) hold.Look {
 	ctx, cancel := context.WithTimeout(ctx, marksWithin)
 	defer cancel()
 	undeployed, listErr := r.undeployed(ctx, t)
-	objects, readErr := read(ctx)
-	look := hold.Look{Objects: objects, Undeployed: undeployed, Err: errors.Join(listErr, readErr)}
+	secretNamespaces, secretsErr := r.secretNamespaces(ctx, t)
+	objects, readErr := read(ctx, secretNamespaces)
+	look := hold.Look{Objects: objects, Undeployed: undeployed, Err: errors.Join(cmp.Or(listErr, secretsErr), readErr)}
 	if look.Err != nil && !errors.Is(look.Err, errOutOfReach) {
 		attempt := cmp.Or(t.Reported().Deadline, &v1alpha1.Deadline{}).Since.String()
 		look.Retries = r.memory.unread.elapsed(client.ObjectKeyFromObject(t), attempt, r.Now()) < lookAgainFor
@@ -47,8 +52,17 @@ func (r *Reconciler) undeployed(ctx context.Context, t v1alpha1.Trigger) (edits 
 	return edits, err
 }
 
+// secretNamespaces returns the namespaces in which the GitTargets that name the trigger mirror Secrets.
+func (r *Reconciler) secretNamespaces(ctx context.Context, t v1alpha1.Trigger) (namespaces []string, err error) {
+	targets, err := r.candidates(ctx, t)
+	for _, c := range targets {
+		namespaces = append(namespaces, c.Target.SecretNamespaces()...)
+	}
+	return namespaces, err
+}
+
 // liveObjects reads the objects of a Kustomization and of its Helm releases, with the rights that Flux uses for it.
-func (f *Flux) liveObjects(ctx context.Context, k *kustomizev1.Kustomization) ([]hold.LiveObject, error) {
+func (f *Flux) liveObjects(ctx context.Context, k *kustomizev1.Kustomization, secretNamespaces []string) ([]hold.LiveObject, error) {
 	if f.Accounts == nil || !f.Accounts.Knows(k) {
 		return nil, errOutOfReach
 	}
@@ -56,25 +70,37 @@ func (f *Flux) liveObjects(ctx context.Context, k *kustomizev1.Kustomization) ([
 	if err != nil {
 		return nil, fmt.Errorf("connect as Flux does: %w", err)
 	}
-	return handover.LiveObjects(ctx, c, k)
+	return handover.LiveObjects(ctx, c, k, secretNamespaces)
 }
 
 // liveObjectsOf reads the objects that a sync of an Application would change.
-func (r *Reconciler) liveObjectsOf(ctx context.Context, s argocd.Seen) ([]hold.LiveObject, error) {
+func (r *Reconciler) liveObjectsOf(ctx context.Context, s argocd.Seen, secretNamespaces []string) ([]hold.LiveObject, error) {
 	if !s.HandsOver {
 		return nil, errOutOfReach
 	}
 	var objects []hold.LiveObject
 	var errs []error
-	for _, o := range argocd.EditCandidates(s.Application) {
-		live := &unstructured.Unstructured{}
-		if err := r.readLive(ctx, o, live); err != nil {
+	for _, o := range argocd.EditCandidates(s.Application, secretNamespaces) {
+		live, err := r.liveObjectOf(ctx, o)
+		if err != nil {
 			errs = append(errs, client.IgnoreNotFound(err))
 			continue
 		}
-		objects = append(objects, argocd.LiveObjectOf(o, live))
+		objects = append(objects, live)
 	}
 	return objects, errors.Join(errs...)
+}
+
+// liveObjectOf reads one object of an Application. Of a Secret, it reads only the metadata.
+func (r *Reconciler) liveObjectOf(ctx context.Context, o v1alpha1.ObjectReference) (hold.LiveObject, error) {
+	if hold.IsSecret(o) {
+		secret := &metav1.PartialObjectMetadata{}
+		err := r.readLive(ctx, o, secret)
+		return hold.LiveObject{ObjectReference: o, Entries: secret.ManagedFields}, err
+	}
+	live := &unstructured.Unstructured{}
+	err := r.readLive(ctx, o, live)
+	return argocd.LiveObjectOf(o, live), err
 }
 
 // readLive reads an object of an Application from the API server, in the preferred version of its kind.

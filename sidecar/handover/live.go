@@ -3,7 +3,6 @@ package handover
 import (
 	"context"
 	"errors"
-	"slices"
 
 	helmv2 "github.com/fluxcd/helm-controller/api/v2"
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -18,17 +17,19 @@ import (
 
 // LiveObjects returns the objects of k and of its Helm releases that can have edits. c has the rights of k, and what it may not
 // read has no entries. If a read fails, it returns the error beside the other objects.
-func LiveObjects(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization) ([]hold.LiveObject, error) {
-	objects := ownership.Inventory(k)
+func LiveObjects(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization, secretNamespaces []string) ([]hold.LiveObject, error) {
+	var objects []v1alpha1.InventoryObject
 	var errs []error
 	for _, o := range ownership.Inventory(k) {
+		if hold.MayHaveEdits(o.ObjectReference, secretNamespaces) {
+			objects = append(objects, o)
+		}
 		if o.Group == helmv2.GroupVersion.Group && o.Kind == helmv2.HelmReleaseKind {
 			released, err := releasedBy(ctx, c, o)
 			objects = append(objects, released...)
 			errs = append(errs, err)
 		}
 	}
-	objects = slices.DeleteFunc(objects, func(o v1alpha1.InventoryObject) bool { return !hold.MayHaveEdits(o.ObjectReference) })
 	entries, err := managedFieldsOf(ctx, c, labelsOf(v1alpha1.NamespacedReference{Namespace: k.Namespace, Name: k.Name}), objects)
 	live := make([]hold.LiveObject, len(objects))
 	for i, o := range objects {
@@ -37,7 +38,8 @@ func LiveObjects(ctx context.Context, c client.Reader, k *kustomizev1.Kustomizat
 	return live, errors.Join(append(errs, err)...)
 }
 
-// releasedBy returns the objects of a HelmRelease in its own cluster. Before Flux 2.8, a HelmRelease lists none.
+// releasedBy returns the objects of a HelmRelease that can have edits, in its own cluster. Its Secrets never can.
+// Before Flux 2.8, a HelmRelease lists none.
 func releasedBy(ctx context.Context, c client.Reader, name v1alpha1.InventoryObject) (objects []v1alpha1.InventoryObject, err error) {
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(helmv2.GroupVersion.WithKind(helmv2.HelmReleaseKind))
@@ -52,7 +54,7 @@ func releasedBy(ctx context.Context, c client.Reader, name v1alpha1.InventoryObj
 		return nil, nil
 	}
 	for _, entry := range release.Status.Inventory.Entries {
-		if o, ok := ownership.InventoryEntry(entry.ID, entry.Version); ok {
+		if o, ok := ownership.InventoryEntry(entry.ID, entry.Version); ok && hold.MayHaveEdits(o.ObjectReference, nil) {
 			objects = append(objects, o)
 		}
 	}

@@ -42,9 +42,13 @@ type LiveObject struct {
 	HasAppliedScale bool
 }
 
-// MayHaveEdits reports whether a change of the object would be an edit. Secrets and Holdfast's own objects are never committed.
-func MayHaveEdits(o v1alpha1.ObjectReference) bool {
-	return !IsSecret(o) && o.Group != v1alpha1.GroupVersion.Group
+// MayHaveEdits reports whether a change of the object would be an edit. Holdfast's own objects are never committed, and Secrets only
+// in the namespaces that a GitTarget names for that.
+func MayHaveEdits(o v1alpha1.ObjectReference, secretNamespaces []string) bool {
+	if IsSecret(o) {
+		return slices.Contains(secretNamespaces, o.Namespace)
+	}
+	return o.Group != v1alpha1.GroupVersion.Group
 }
 
 // AwaitEdits reports whether the holder's own request must not get an operation now, and returns what to do instead.
