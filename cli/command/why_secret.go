@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,12 +14,22 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/access"
 )
 
-// aboutSecret answers a question about a Secret.
+// aboutSecret answers a question about a Secret. No WatchRule names Secrets, but one for the namespace leads to the GitTarget.
 func (q *inquiry) aboutSecret(ctx context.Context, question why.Question) (_ why.Answer, err error) {
 	if question.Live, err = q.secretMetadata(ctx); err != nil {
 		return why.Answer{}, err
 	}
-	return why.Explain(question, nil), nil
+	select {
+	case <-ctx.Done():
+	case <-time.After(question.Patience(time.Now())):
+	}
+	mirrors, err := q.mirrors(ctx, &question)
+	if question.Partial || apierrors.IsForbidden(err) {
+		var shared []why.Mirror
+		shared, err = q.sharedMirrors(ctx)
+		mirrors = append(mirrors, shared...)
+	}
+	return why.Explain(question, mirrors), err
 }
 
 // secretMetadata returns the Secret without its values, or nil if it does not exist or the caller may not read it.

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -46,6 +47,9 @@ func (q Question) IsSecret() bool { return q.Object.Group == "" && q.Object.Kind
 // Explain answers a question from the GitTargets whose WatchRules cover the object's namespace. If some of them know the
 // object, it leaves the others out. Otherwise it gives each reason once.
 func Explain(q Question, mirrors []Mirror) Answer {
+	if q.IsSecret() {
+		return q.explainSecret(mirrors)
+	}
 	var all []Finding
 	for _, m := range mirrors {
 		rules := slices.DeleteFunc(slices.Clone(m.Rules), func(rule v1alpha1.WatchRule) bool {
@@ -92,6 +96,8 @@ func FromStatus(q Question, mirrors ...Mirror) Answer {
 	for _, m := range mirrors {
 		f := q.reportedBy(m)
 		switch {
+		case q.IsSecret() && !q.isInSecretsOf(m):
+			f.State, f.Reason = NotMirrored, Code(capture.SecretNotMirrored).because("spec.secrets of the GitTarget does not have its namespace")
 		case f.State != "":
 		case f.known():
 			f.State = Mirrored
@@ -129,8 +135,6 @@ func (f Finding) code() Code {
 func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
 	resource := schema.GroupResource{Group: q.Object.Group, Resource: q.Resource}
 	switch {
-	case q.IsSecret():
-		return NotMirrored, q.unmirroredSecret()
 	case q.Live == nil:
 		return Unknown, NotFound.because("the cluster does not have it")
 	case q.Partial:

@@ -11,6 +11,58 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
+// explainSecret answers from the GitTargets that mirror the Secret. If none does, it says what sets the values.
+func (q Question) explainSecret(mirrors []Mirror) Answer {
+	var all []Finding
+	for _, m := range mirrors {
+		if !q.isInSecretsOf(m) {
+			continue
+		}
+		f, mirrored := q.secretIn(m)
+		if mirrored && !slices.ContainsFunc(all, func(other Finding) bool { return other.GitTarget == f.GitTarget }) {
+			all = append(all, f)
+		}
+	}
+	if len(all) == 0 {
+		all = []Finding{{State: NotMirrored, Reason: q.unmirroredSecret()}}
+	}
+	return Answer{q.Object, preferKnown(all)}
+}
+
+// isInSecretsOf reports whether a GitTarget asks to mirror the Secrets in the namespace of the object.
+func (q Question) isInSecretsOf(m Mirror) bool {
+	return slices.Contains(m.Target.SecretNamespaces(), q.Object.Namespace)
+}
+
+// secretIn returns what a GitTarget does with the Secret. It reports false if the Secret is none of that GitTarget's.
+func (q Question) secretIn(m Mirror) (f Finding, mirrored bool) {
+	f = q.reportedBy(m)
+	q.addWatched(m.Target, &f)
+	marksAreKnown := q.Live != nil && m.applier().Name != ""
+	hasMarks := marksAreKnown && capture.IsSecretOf(q.Live, m.applier())
+	obstacle := fault(m.Target, v1alpha1.ConditionSecretsMirrored)
+	switch {
+	case !f.known() && (!hasMarks || obstacle == ""):
+		return f, false
+	case f.State != "":
+	case obstacle != "":
+		f.State, f.Reason = NotMirrored, GitTargetNotReady.because(obstacle)
+	case marksAreKnown && !hasMarks:
+		f.State, f.Reason = NotMirrored, Code(capture.SecretNotMirrored).because(
+			fmt.Sprintf("it has an owner, or lacks the marks of %s, so Git does not get a live change", m.applier()))
+	case len(f.Edits) == 0:
+		f.State = Mirrored
+		f.Notes = append(f.Notes, Reason{
+			Message: "Git gets only the keys of data, and only if the file is a SOPS file that the age key opens",
+			Remedy:  "to ask before you change it, add --dry-run=server to the kubectl command",
+		})
+	default:
+		f.State = Mirrored
+	}
+	f.Undo = q.undoCommand(m, f)
+	return f, true
+}
+
 // secretSource says what sets the values of a Secret. The chart's policy holdfast-secrets has the same rules.
 type secretSource int
 
@@ -77,7 +129,8 @@ func (q Question) unmirroredSecret() *Reason {
 	case fromSealedSecret:
 		say("seal the new value with kubeseal, and commit it", "%s sets its values, and resets a live change", name)
 	case fromGit:
-		say("change the Secret in Git", "Git does not get a live change, and the next apply of %s restores the values from Git", name)
+		say("change the Secret in Git; if that is a SOPS file, holdfast adopt --age-key lets Git get such changes",
+			"Git does not get a live change, and the next apply of %s restores the values from Git", name)
 	case skippedByFlux:
 		say("change it in the cluster, and in Git for the next cluster", "Git does not get a live change; %s is told not to update it", name)
 	case fromHelm:

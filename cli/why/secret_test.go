@@ -20,6 +20,34 @@ func aboutSecret(t *testing.T, metadata string) Question {
 
 func managedBy(manager string) string { return ", managedFields: [{manager: " + manager + "}]" }
 
+func TestASecretOfAGitTargetWithAnAgeKeyIsExplainedLikeOtherObjects(t *testing.T) {
+	const (
+		login   = `{kind: Secret, namespace: shop, name: login}`
+		hasFile = `fileCount: 1, files: [{object: ` + login + `, file: apps/login.yaml}]`
+		edited  = hasFile + `, committed: [{object: ` + login + `, action: Update, commit: abc, at: "2030-01-02T03:04:05Z"}]`
+		noKey   = `conditions: [{type: SecretsMirrored, status: "False", reason: AgeKeyNotFound, message: no key}]`
+	)
+	for _, row := range []struct{ rule, namespace, metadata, status, want string }{
+		{"its edit is in Git", "shop", byFlux, edited, "Mirrored"},
+		{"without an edit, a note says what is written", "shop", byFlux, hasFile, "Mirrored note:"},
+		{"its edit waits", "shop", byFlux, `waitingCount: 1, waiting: [{object: ` + login + `, since: "2030-01-02T03:04:05Z"}]`, "Waiting Collecting"},
+		{"its edit is refused", "shop", byFlux, `refusedCount: 1, refused: [{object: Secret shop/login, code: Secret, at: "2030-01-02T03:04:05Z"}]`, "Refused Secret"},
+		{"the age key is missing", "shop", byFlux, noKey, "NotMirrored GitTargetNotReady"},
+		{"the caller may not read it", "shop", deleted, edited, "Mirrored"},
+		{"kubectl replace has dropped its marks", "shop", "", edited, "NotMirrored SecretNotMirrored"},
+		{"a person has made it", "shop", "", another, "NotMirrored SecretNotMirrored"},
+		{"only another namespace is named", "bank", byFlux, hasFile, "NotMirrored SecretNotMirrored"},
+	} {
+		t.Run(row.rule, func(t *testing.T) {
+			m := mirror(t, row.status)
+			m.Target.Spec.Secrets = &v1alpha1.GitTargetSecrets{Namespaces: []string{row.namespace}}
+			if got := brief(Explain(aboutSecret(t, row.metadata), []Mirror{m, m})); got != row.want {
+				t.Errorf("got %q, want %q", got, row.want)
+			}
+		})
+	}
+}
+
 func TestTheAnswerForASecretNamesWhatResetsItAndWhereToChangeIt(t *testing.T) {
 	const (
 		tracked  = `annotations: {argocd.argoproj.io/tracking-id: "web:/Secret:shop/login"}`
