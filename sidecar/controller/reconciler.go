@@ -159,6 +159,8 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}
 		if act.Verb == hold.Resume {
 			r.follow(s, act) // this process must now suspend it, even if the status cannot be written
+		}
+		if act.Verb == hold.Give || act.Verb == hold.Resume {
 			r.noteChangedSecrets(ctx, s)
 		}
 		tries++

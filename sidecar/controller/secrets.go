@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -29,11 +30,15 @@ type changedSecrets struct {
 	changes []hold.SecretChange
 }
 
-// noteChangedSecrets remembers which Secrets of the applier people have changed. Call it just before the apply begins.
+// noteChangedSecrets remembers which Secrets of the applier people have changed. Call it before the apply begins, and before a
+// hand-over, which gives the keys of a refused edit to the applier. For one operation, the first call that finds a change counts.
 func (r *Reconciler) noteChangedSecrets(ctx context.Context, s seen) {
 	ctx, cancel := context.WithTimeout(ctx, secretsWithin)
 	defer cancel()
 	name := client.ObjectKeyFromObject(s.trigger())
+	if noted, found := r.memory.secrets.Load(name); found && tokenOf(noted.(*changedSecrets).seen) == tokenOf(s) {
+		return
+	}
 	r.memory.secrets.Delete(name)
 	secrets, reader, err := s.secrets(ctx, r)
 	var changes []hold.SecretChange
@@ -52,6 +57,11 @@ func (r *Reconciler) noteChangedSecrets(ctx context.Context, s seen) {
 	if len(changed.changes) > 0 {
 		r.memory.secrets.Store(name, changed)
 	}
+}
+
+// tokenOf returns the token of the trigger's newest operation, or "".
+func tokenOf(s seen) string {
+	return cmp.Or(s.trigger().Reported().Operation, &v1alpha1.Operation{}).Token
 }
 
 // tellResets writes an Event for each changed Secret that the trigger's apply has reset by now. It does not wait for the end of the

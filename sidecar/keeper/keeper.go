@@ -26,6 +26,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/internal/report"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
 const (
@@ -113,9 +114,10 @@ func (k *Keeper) pass(ctx context.Context, cached v1alpha1.Trigger, access Acces
 	return cmp.Or(objects.probeErrs...)
 }
 
+// hasNewFailure leaves Secrets out, because their fields are never kept. An apply skips such a Secret, or waits.
 func hasNewFailure(before, after *v1alpha1.Kept) bool {
 	return after != nil && slices.ContainsFunc(after.Failed, func(o v1alpha1.ObjectReference) bool {
-		return before == nil || !slices.Contains(before.Failed, o)
+		return !hold.IsSecret(o) && (before == nil || !slices.Contains(before.Failed, o))
 	})
 }
 
