@@ -33,7 +33,7 @@ func warnOfSecretsIn(ctx context.Context, t *scene.Team) {
 
 // setPassword returns the arguments of kubectl that change the password of a Secret.
 func setPassword(secret, password string) string {
-	return fmt.Sprintf(`patch secret/%s -p {"data":{"password":%q}}`, secret, base64.StdEncoding.EncodeToString([]byte(password)))
+	return fmt.Sprintf(`patch secret/%s -p {"data":{"password":%q}}`, secret, inBase64(password))
 }
 
 func tryPassword(secret string) string { return setPassword(secret, "tried") + " --dry-run=server" }

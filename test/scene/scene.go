@@ -46,6 +46,9 @@ type Options struct {
 	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
 	Spoke   *Spoke                   // nil: the team's objects are in the cluster of Holdfast
 
+	// SOPS has encrypted some of the Files, and Flux gets its key. nil: Flux decrypts nothing.
+	SOPS *cluster.SOPS
+
 	// Deadline is that of the trigger. 0: it has none.
 	Deadline time.Duration
 
@@ -155,7 +158,14 @@ func (t *Team) flux() []client.Object {
 	if t.Wait {
 		timeout = &metav1.Duration{Duration: 5 * time.Minute}
 	}
-	return []client.Object{
+	var keys []client.Object
+	var decryption *kustomizev1.Decryption
+	if t.SOPS != nil {
+		key := ageKey(namespace, t.Name+"-sops", t.SOPS.ApplierKey)
+		keys = append(keys, key)
+		decryption = &kustomizev1.Decryption{Provider: "sops", SecretRef: &meta.LocalObjectReference{Name: key.Name}}
+	}
+	return append(keys,
 		t.secret(namespace, t.Name, cluster.GitFlux),
 		&sourcev1.GitRepository{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: t.Name},
@@ -168,11 +178,11 @@ func (t *Team) flux() []client.Object {
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: t.Name, Labels: t.Labels},
 			Spec: kustomizev1.KustomizationSpec{
 				Path: "./" + t.Path, Interval: hour, Prune: true, TargetNamespace: t.Name, ServiceAccountName: t.Tenant,
-				Wait: t.Wait, Timeout: timeout,
+				Wait: t.Wait, Timeout: timeout, Decryption: decryption,
 				SourceRef: kustomizev1.CrossNamespaceSourceReference{Kind: sourcev1.GitRepositoryKind, Name: t.Name},
 			},
 		},
-	}
+	)
 }
 
 // Holdfast returns the objects that mirror the team's namespace and hold what applies its repository.
