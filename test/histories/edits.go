@@ -83,10 +83,12 @@ func keyEdit(key, value string) edit {
 func (t *team) reference(live history.State, name string) *unstructured.Unstructured {
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(configMaps)
-	switch name {
-	case "web":
+	switch {
+	case name == "web":
 		object.SetGroupVersionKind(deployments)
-	case "settings":
+	case name == "settings" && t.history.Layout == history.Secret:
+		object.SetGroupVersionKind(secrets)
+	case name == "settings":
 		name = live["web"][containerPath+".envFrom[0].configMapRef.name"]
 	}
 	object.SetNamespace(t.Name)
@@ -96,6 +98,9 @@ func (t *team) reference(live history.State, name string) *unstructured.Unstruct
 
 // send makes an edit of an object, as the user and with the client of a step.
 func (t *team) send(ctx context.Context, step history.Step, e edit, object *unstructured.Unstructured) error {
+	if object.GroupVersionKind() == secrets {
+		e.patch = secretPatch(e.Change)
+	}
 	if step.Client == history.Kubectl {
 		if e.kubectl == nil {
 			e.kubectl = []string{"patch", object.GetKind(), object.GetName(), "--patch", e.patch}

@@ -72,6 +72,12 @@ func (t *team) pushValues(ctx context.Context, number int, names ...string) erro
 	value := regexp.MustCompile(`\b(` + strings.Join(names, "|") + `)-\d+`)
 	_, err := t.push(ctx, func() error {
 		for file, first := range t.Files {
+			if t.isEncrypted(file) {
+				if err := t.replaceEncrypted(ctx, file, value, fmt.Sprint("$1-", number)); err != nil {
+					return err
+				}
+				continue
+			}
 			if !strings.HasPrefix(file, "apps/") || !value.MatchString(first) {
 				continue
 			}

@@ -36,7 +36,7 @@ func teamOptions(name string, h history.History) scene.Options {
 	files := map[string]string{"apps/spare.yaml": fixture("plain/spare.yaml")}
 	options := scene.Options{Name: name, Files: files, NoHold: true, ArgoCD: h.Applier == history.ArgoCD}
 	switch h.Layout {
-	case history.Plain:
+	case history.Plain, history.Secret:
 		files["apps/web.yaml"] = fixture("plain/web.yaml")
 		files["apps/settings.yaml"] = fixture("plain/settings.yaml")
 	case history.Overlay:
@@ -106,6 +106,9 @@ func (t *team) manifests(ctx context.Context, checkout string) (string, error) {
 		document := string(text)
 		if err == nil && entry.Name() == "release.yaml" {
 			document, err = t.templateRelease(ctx, checkout, text)
+		}
+		if err == nil && t.isEncrypted("apps/"+entry.Name()) {
+			document, err = t.SOPS.Decrypt(ctx, path, document)
 		}
 		documents = append(documents, document)
 		return err

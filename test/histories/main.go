@@ -1,7 +1,7 @@
 // Command histories plays random histories of edits, pushes and faults against the running product, and checks its promises from
 // outside. docs/develop/histories.md explains it.
 //
-//	histories [flags] [SEED | FIRST-LAST | direct-COUNT | reviewed-COUNT | faulty-COUNT | outage-COUNT | paused-COUNT | remote-COUNT | LINE]...
+//	histories [flags] [SEED | FIRST-LAST | direct-COUNT | reviewed-COUNT | faulty-COUNT | outage-COUNT | secret-COUNT | paused-COUNT | remote-COUNT | LINE]...
 package main
 
 import (
@@ -52,6 +52,9 @@ func run(ctx context.Context, args []string, authors string, comeback cluster.Co
 	histories, err := history.Choose(args)
 	if err != nil {
 		return err
+	}
+	if authors == "audit" && slices.ContainsFunc(histories, func(h history.History) bool { return h.Layout == history.Secret }) {
+		return errors.New("the layout secret needs AUTHORS=admission, because an audit event does not prove who has changed a Secret")
 	}
 	world, err := cluster.Start(ctx, cluster.Options{WithoutAudit: authors != "audit", Args: scene.RemoteBasesAllowed})
 	if err != nil {

@@ -20,8 +20,15 @@ import (
 var (
 	deployments = schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "Deployment"}
 	configMaps  = schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}
-	editedKinds = []schema.GroupVersionKind{deployments, configMaps}
+	secrets     = schema.GroupVersionKind{Version: "v1", Kind: "Secret"}
 )
+
+func (t *team) editedKinds() []schema.GroupVersionKind {
+	if t.history.Layout == history.Secret {
+		return []schema.GroupVersionKind{deployments, configMaps, secrets}
+	}
+	return []schema.GroupVersionKind{deployments, configMaps}
+}
 
 func stateOf(objects []*unstructured.Unstructured) history.State {
 	state := history.State{}
@@ -46,7 +53,7 @@ func listOf(kind schema.GroupVersionKind) *unstructured.UnstructuredList {
 func (t *team) live(ctx context.Context) (history.State, history.Version, error) {
 	state := history.State{}
 	var version history.Version
-	for _, kind := range editedKinds {
+	for _, kind := range t.editedKinds() {
 		list := listOf(kind)
 		if err := t.Client.List(ctx, list, client.InNamespace(t.Name)); err != nil {
 			return nil, 0, err
@@ -116,7 +123,7 @@ type watcher struct {
 
 // watch watches the team's objects and Events until ctx ends. Each list of Events would read those of all teams from etcd.
 func (t *team) watch(ctx context.Context) error {
-	for _, kind := range editedKinds {
+	for _, kind := range t.editedKinds() {
 		if err := t.follow(ctx, listOf(kind), client.InNamespace(t.Name)); err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,6 +33,9 @@ type site struct {
 	bases      *httptest.Server // the host of remote bases
 	token      string           // the path of the file with the bot's password
 	teams      atomic.Int32
+
+	// sops returns the same keys to all teams. It looks for the program when the first history needs it.
+	sops func() (*cluster.SOPS, error)
 }
 
 // besideArgoCD are the values that the install guide for Argo CD adds to README's.
@@ -55,6 +59,7 @@ rules: [{apiGroups: [helm.toolkit.fluxcd.io], resources: ["*"], verbs: [create, 
 // install starts the appliers and Holdfast in a world.
 func install(ctx context.Context, world *cluster.World, authors string) (*site, error) {
 	s := &site{world: world, bases: scene.ServeBases(world), token: filepath.Join(world.Dir, "token")}
+	s.sops = sync.OnceValues(func() (*cluster.SOPS, error) { return world.NewSOPS(ctx) })
 	values, err := world.ReadmeValues()
 	if err != nil {
 		return nil, err

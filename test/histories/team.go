@@ -55,6 +55,11 @@ func (s *site) newTeam(ctx context.Context, h history.History) (*team, error) {
 			return nil, err
 		}
 	}
+	if h.Layout == history.Secret {
+		if err := s.encryptSettings(ctx, &options); err != nil {
+			return nil, err
+		}
+	}
 	applied, err := scene.New(ctx, s.world, options)
 	if err != nil {
 		return nil, err
@@ -97,7 +102,7 @@ func (t *team) adopt(ctx context.Context) error {
 		args = append(args, "--pull-requests")
 		waits += `,"pullRequest":{"gracePeriod":"1s"}`
 	}
-	if err := t.holdfast(ctx, cluster.Admin, args...); err != nil {
+	if err := t.adoptWithSecrets(ctx, args); err != nil {
 		return err
 	}
 	triggerWaits := `"quietPeriod":"3s"`

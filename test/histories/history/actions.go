@@ -93,6 +93,19 @@ const (
 func Generate(seed uint64) History {
 	random := rand.New(rand.NewPCG(seed, 0))
 	h := History{Applier: appliers[seed%2], Layout: layouts[seed%3], Route: routes[seed/6%2], Pace: pick(random, paces)}
+	return h.withSteps(random, edits, seed%faultEvery == 0)
+}
+
+// GenerateSecret returns the history with an encrypted Secret of a seed. Two of three edits are of that Secret.
+func GenerateSecret(seed uint64) History {
+	random := rand.New(rand.NewPCG(seed, 2))
+	h := History{Applier: Flux, Layout: Secret, Route: routes[seed%2], Pace: pick(random, paces)}
+	ofSecret := slices.Repeat([]Action{SetKey, SetKey, AddKey, RemoveKey}, 3)
+	return h.withSteps(random, slices.Concat(edits, ofSecret), seed%faultEvery == 0)
+}
+
+// withSteps returns h with random steps. An edit is picked as often as it is listed.
+func (h History) withSteps(random *rand.Rand, edits []Action, hasFault bool) History {
 	reactions := others
 	if h.Route == Review {
 		reactions = slices.Concat(others, verdicts, verdicts)
@@ -104,7 +117,7 @@ func Generate(seed uint64) History {
 		}
 		h.Steps = append(h.Steps, pick(random, stepsOf(pick(random, choices))))
 	}
-	if seed%faultEvery == 0 {
+	if hasFault {
 		begin := 1 + random.IntN(length-4)
 		h.Steps[begin] = Step{Action: pick(random, seededFaults)}
 		h.Steps[begin+1+random.IntN(3)] = Step{Action: Recover}

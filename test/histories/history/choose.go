@@ -11,7 +11,7 @@ import (
 
 var seeds = regexp.MustCompile(`^(\d{1,5})(?:-(\d{1,5}))?$`)
 
-var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused|remote|inline|outage)-(\d{1,4})$`)
+var kindCount = regexp.MustCompile(`^(direct|reviewed|faulty|paused|remote|inline|outage|secret)-(\d{1,4})$`)
 
 // countedKinds say which seeds count for an argument such as direct-200.
 var countedKinds = map[string]func(History) bool{
@@ -23,9 +23,12 @@ var countedKinds = map[string]func(History) bool{
 	"remote":   func(h History) bool { return h.Layout == Overlay },
 }
 
+// generators make the histories of the kinds that have seeds of their own.
+var generators = map[string]func(seed uint64) History{"outage": GenerateOutage, "secret": GenerateSecret}
+
 // Choose returns the histories that arguments name. Each is a seed, a range such as 1-100, a line, or a count of the first seeds of
 // a kind, such as direct-200. The kind "paused" pauses the leader where the seed kills it. The kind "remote" moves the
-// base of a seed's overlay to a URL. The kind "outage" has seeds of its own.
+// base of a seed's overlay to a URL. The kinds "outage" and "secret" have seeds of their own.
 func Choose(args []string) ([]History, error) {
 	var chosen []History
 	for _, arg := range args {
@@ -38,7 +41,7 @@ func Choose(args []string) ([]History, error) {
 		}
 	}
 	if len(chosen) == 0 {
-		return nil, errors.New("name a seed below 100000, a range such as 1-100, a count such as direct-200, reviewed-200, faulty-200, outage-100, paused-16 or remote-8, or a line")
+		return nil, errors.New("name a seed below 100000, a range such as 1-100, a count such as direct-200, reviewed-200, faulty-200, outage-100, secret-50, paused-16 or remote-8, or a line")
 	}
 	return chosen, nil
 }
@@ -48,10 +51,10 @@ func linesOf(arg string) []string {
 	bounds := seeds.FindStringSubmatch(arg)
 	counted := kindCount.FindStringSubmatch(arg)
 	switch {
-	case len(counted) > 2 && counted[1] == "outage":
+	case len(counted) > 2 && generators[counted[1]] != nil:
 		count, _ := strconv.ParseUint(counted[2], 10, 64) // the pattern has only digits
 		for seed := range count {
-			lines = append(lines, GenerateOutage(seed+1).String())
+			lines = append(lines, generators[counted[1]](seed+1).String())
 		}
 	case counted != nil:
 		count, _ := strconv.Atoi(counted[2]) // the pattern has only digits

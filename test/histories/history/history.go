@@ -27,6 +27,7 @@ const (
 	Helm    Layout = "helm"
 	Remote  Layout = "remote" // as Overlay, with a base at a URL
 	Inline  Layout = "inline" // a pulled chart with its values in the manifest of a child Application
+	Secret  Layout = "secret" // as Plain, and settings is a Secret that SOPS has encrypted
 )
 
 // HasOverlay reports whether kustomize builds the layout.
@@ -62,7 +63,7 @@ const (
 
 var (
 	appliers = []Applier{Flux, ArgoCD}
-	layouts  = []Layout{Plain, Overlay, Helm, Remote, Inline} // seeds have the first three
+	layouts  = []Layout{Plain, Overlay, Helm, Remote, Inline, Secret} // seeds have the first three
 	routes   = []Route{Direct, Review}
 	paces    = []Pace{Calm, Quick}
 )
@@ -115,6 +116,9 @@ func Parse(line string) (History, error) {
 	}
 	if h.Layout == Inline && h.Applier != ArgoCD {
 		return History{}, fmt.Errorf("%q has the layout %s, which needs %s", line, Inline, ArgoCD)
+	}
+	if h.Layout == Secret && h.Applier != Flux {
+		return History{}, fmt.Errorf("%q has the layout %s, which needs %s", line, Secret, Flux)
 	}
 	if strings.TrimSpace(steps) == "" {
 		return h, nil

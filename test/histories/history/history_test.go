@@ -15,6 +15,24 @@ func parsed(t *testing.T, line string) History {
 	return h
 }
 
+func TestHistoriesWithASecretHaveSeedsOfTheirOwn(t *testing.T) {
+	chosen, err := Choose([]string{"secret-10"})
+	if err != nil || len(chosen) != 10 {
+		t.Fatalf("%d histories, %v", len(chosen), err)
+	}
+	routes, faulty := map[Route]int{}, 0
+	for _, h := range chosen {
+		if h.Applier != Flux || h.Layout != Secret {
+			t.Errorf("%q has no Secret under Flux", h)
+		}
+		routes[h.Route]++
+		faulty += len(h.Faults())
+	}
+	if routes[Direct] != 5 || routes[Review] != 5 || faulty != 2 {
+		t.Errorf("the routes are %v, and %d histories have a fault", routes, faulty)
+	}
+}
+
 func TestAHundredSeedsHaveEachActionAndCanBeReplayed(t *testing.T) {
 	used := map[Action]bool{PauseGitmirror: true, LoseGitmirror: true, ExpireToken: true} // only paused-COUNT and outage-COUNT have them
 	settings := map[string]bool{}

@@ -36,15 +36,19 @@ func (m Moment) Proposed() State {
 	return state
 }
 
-// MayWait reports whether an edit in review cannot outlive a run: a deletion, or an edit of an object that a generator replaces.
+// MayWait reports whether an edit in review cannot outlive a run: a deletion, or an edit of an object whose single fields
+// cannot be kept.
 func (m Moment) MayWait(layout Layout) bool {
 	return slices.ContainsFunc(Diff(m.Tip, m.Proposed()), func(c Change) bool {
 		deletion := c.Field == Existence && c.Value == Absent
-		return deletion || layout.generates(c.Object)
+		return deletion || layout.keepsNoFields(c.Object)
 	})
 }
 
-func (l Layout) generates(object string) bool { return l.HasOverlay() && object == "settings" }
+// keepsNoFields reports whether a generator replaces the object, or whether it is a Secret. A run writes all of it or nothing.
+func (l Layout) keepsNoFields(object string) bool {
+	return (l.HasOverlay() || l == Secret) && object == "settings"
+}
 
 // CheckMoment judges the moment after the newest deed. The cluster must equal the tip with all requests, except for objects with
 // a refused or overtaken edit. In a calm history, a push or an undo must also have had its effect on what is proposed.
@@ -105,10 +109,10 @@ func (r Record) checkUndo(layout Layout, m Moment) []Violation {
 	back := r.Deeds[index].Changes[0]
 	back.Value = r.Proposed[index][back.Object][back.Field]
 	done := Diff(r.Proposed[newest], m.Proposed())
-	// Only a run restores a generated object, and no run has an old value that is in review.
+	// Only a run restores a generated object or a Secret, and no run has an old value that is in review.
 	atTip := m.Tip[back.Object][back.Field]
 	oldInReview := atTip != back.Value && atTip != r.Proposed[newest][back.Object][back.Field]
-	rightlyRefused := len(done) == 0 && layout.generates(back.Object) && oldInReview
+	rightlyRefused := len(done) == 0 && layout.keepsNoFields(back.Object) && oldInReview
 	if rightlyRefused || slices.Equal(done, []Change{back}) {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -55,11 +56,21 @@ func (s State) Unhashed() State {
 	return plain
 }
 
-// FieldsOf returns the spec and the data of an object.
+// FieldsOf returns the spec and the data of an object. The values of a Secret are decoded, and its stringData counts as data.
 func FieldsOf(object *unstructured.Unstructured) Fields {
 	fields := Fields{Existence: Present}
 	fields.add("spec", object.Object["spec"])
 	fields.add("data", object.Object["data"])
+	if object.GetKind() != "Secret" {
+		return fields
+	}
+	for path, encoded := range fields {
+		if strings.HasPrefix(path, "data.") {
+			value, _ := base64.StdEncoding.DecodeString(encoded) // the API server takes nothing else
+			fields[path] = string(value)
+		}
+	}
+	fields.add("data", object.Object["stringData"])
 	return fields
 }
 
