@@ -19,7 +19,7 @@ import (
 var ErrNotEncrypted = errors.New("it is not encrypted by SOPS")
 
 var (
-	errNotDecrypted = errors.New("the applier does not decrypt it; Flux needs spec.decryption, and Argo CD needs KSOPS")
+	errNotDecrypted = errors.New("nothing decrypts it for an apply; Flux needs spec.decryption, and Argo CD needs KSOPS")
 	errWholeValue   = errors.New("a secretGenerator takes the whole file as one value, which Holdfast does not write; change it in Git")
 	errInList       = errors.New("the Secret is an item of a List, which Holdfast does not write; edit it with sops")
 )

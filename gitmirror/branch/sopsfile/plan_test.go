@@ -209,7 +209,7 @@ func TestASecretIsWrittenOnlyWithAKeyringAndAnApplierThatDecrypts(t *testing.T) 
 	repository := k.repository(files{"prod/a.sops.yaml": secret(login)})
 	for want, settings := range map[string]render.Settings{
 		"a Secret is never written unencrypted": {Tool: render.Flux, Decrypts: true},
-		"the applier does not decrypt it":       {Tool: render.Flux, Keyring: k.Keyring},
+		"nothing decrypts it for an apply":      {Tool: render.Flux, Keyring: k.Keyring},
 		"no age key":                            {Tool: render.Flux, Decrypts: true, Keyring: newKeys(t).Keyring},
 	} {
 		k.plan(repository, k.set("login", "password", "old", "new")) // the renderer remembers the opened file
