@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -166,7 +167,7 @@ func trailers(w Write, plan writeback.Result) string {
 
 // short returns a name for people: "Deployment team-a/web".
 func short(id object.Identity) string {
-	id.Group = ""
+	id.Group, id.Name = "", render.PublicName(id)
 	return id.String()
 }
 
@@ -180,6 +181,15 @@ func cutSubject(s string) string {
 	return string([]rune(s)[:maxSubject-1]) + "…"
 }
 
+// nameHider is a Keyring that can encrypt the name of a generated Secret, whose hash must not be in Git.
+type nameHider interface {
+	HideName(name string) string
+	RevealName(hidden string) (string, bool)
+}
+
+// hiddenName stands between the stem of such a name and the encrypted name.
+const hiddenName = "~"
+
 // objectTrailers names the objects that applies must spare for a commit in review. Their documents may not tell: a name can
 // have a variable, and a namespace can be missing.
 func objectTrailers(w Write, plan writeback.Result) string {
@@ -191,19 +201,30 @@ func objectTrailers(w Write, plan writeback.Result) string {
 		if values := plan.ValuesOf(id); values != nil {
 			id = values.Document
 		}
+		if names, hides := w.Reading.Keyring.(nameHider); hides && render.PublicName(id) != id.Name {
+			id.Name = render.PublicName(id) + hiddenName + names.HideName(id.Name)
+		}
 		fmt.Fprintf(&lines, "%s%s/%s/%s/%s\n", trailer.Proposes, id.Group, id.Kind, id.Namespace, url.PathEscape(id.Name))
 	}
 	return lines.String()
 }
 
-// proposedObjects returns the objects that objectTrailers has named in a message.
-func proposedObjects(message string) (objects []object.Identity) {
+// proposedObjects returns the objects that objectTrailers has named in a message. keyring may be nil.
+func proposedObjects(message string, keyring render.Keyring) (objects []object.Identity) {
 	for _, value := range trailer.Proposes.All(message) {
 		parts := strings.Split(value, "/")
 		name, err := url.PathUnescape(parts[len(parts)-1])
-		if len(parts) == 4 && err == nil {
-			objects = append(objects, object.Identity{Group: parts[0], Kind: parts[1], Namespace: parts[2], Name: name})
+		if len(parts) != 4 || err != nil {
+			continue
 		}
+		id := object.Identity{Group: parts[0], Kind: parts[1], Namespace: parts[2], Name: name}
+		names, hides := keyring.(nameHider)
+		if _, hidden, isHidden := strings.Cut(name, hiddenName); isHidden && hides && render.IsSecret(id) {
+			if revealed, known := names.RevealName(hidden); known {
+				id.Name = revealed
+			}
+		}
+		objects = append(objects, id)
 	}
 	return objects
 }

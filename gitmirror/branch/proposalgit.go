@@ -85,7 +85,7 @@ func (g proposalGit) Ahead(branch, head, tip string) ([]pullrequest.Commit, stri
 		if !c.Personal && c.Write != "" && len(logged.Parents) == 1 {
 			c.Author, c.At, c.Message = trailer.User.Of(logged.Message), logged.Author.When, logged.Message
 			c.Name, c.Email, c.Reason = logged.Author.Name, logged.Author.Email, savedText(logged.Message)
-			c.Parts, err = g.between(span{logged.Parents[0], logged.Hash}, proposedObjects(logged.Message))
+			c.Parts, err = g.between(span{logged.Parents[0], logged.Hash}, proposedObjects(logged.Message, g.target.Reading.Keyring))
 			if err != nil {
 				return nil, "", err
 			}

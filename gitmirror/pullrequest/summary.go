@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/forge/request"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // Save is a save with a message.
@@ -44,7 +47,7 @@ func (l *look) summary() request.Summary {
 		Target: l.origin.Target.String(), Folder: l.origin.Folder,
 		Cluster: cmp.Or(l.Settings.ClusterName, l.Site.Cluster), Applier: l.Site.Applier,
 		TitleTemplate: l.Settings.TitleTemplate, GracePeriod: l.grace(),
-		Edits: reported(r.objects), Superseded: r.allSuperseded(), Saves: r.saves(),
+		Edits: withPublicNames(reported(r.objects)), Superseded: withPublicNames(r.allSuperseded()), Saves: r.saves(),
 		Awaited: l.Site.Awaited == r.status.Branch && len(r.objects) > 0, Personal: r.personal(),
 		UndoesPush: len(r.superseded) > 0 && !r.mayReplace(),
 	}
@@ -59,6 +62,15 @@ func (l *look) summary() request.Summary {
 		}
 	}
 	return s
+}
+
+// withPublicNames returns a copy of objects without the hashes of generated Secrets.
+func withPublicNames(objects []v1alpha1.ReviewedObject) []v1alpha1.ReviewedObject {
+	objects = slices.Clone(objects)
+	for i, o := range objects {
+		objects[i].Object.Name = render.PublicName(object.Referred(o.Object))
+	}
+	return objects
 }
 
 // saves returns the saves that commits have, and those that the host has yet to get, oldest first.

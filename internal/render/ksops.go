@@ -102,7 +102,8 @@ func (s *Snapshot) readKSOPSFile(l *Layer, file string) (all []ksopsSecret) {
 		var literals []string
 		if masked := opened.secrets[index]; masked != nil {
 			secret := decodeJSON(masked)
-			chunk, source.Keys, literals = masked, keysOf(secret), literalsOf(secret)
+			source.take(secret)
+			chunk, literals = masked, literalsOf(secret)
 		}
 		var head secretHead
 		switch err := yaml.Unmarshal(chunk, &head); {

@@ -30,13 +30,28 @@ type SecretSource struct {
 	Format   SecretFormat
 	Document int
 
-	Keys     []string // nil: they are not known, so it may give any key
-	DataKey  string   // as in OpenedFile; "": it is not opened
-	Obstacle error    // why a Keyring cannot edit it; nil: it can
+	Keys     []string       // nil: they are not known, so it may give any key
+	Masks    map[string]any // the data that the file gives; nil: it is not opened
+	DataKey  string         // as in OpenedFile; "": it is not opened
+	Obstacle error          // why a Keyring cannot edit it; nil: it can
 }
 
 // MayGive reports whether the source may give a key.
 func (s SecretSource) MayGive(key string) bool { return s.Keys == nil || slices.Contains(s.Keys, key) }
+
+// take notes the keys and masks of an opened Secret.
+func (s *SecretSource) take(secret map[string]any) {
+	s.Keys, s.Masks = keysOf(secret), object.MapOf(secret["data"])
+}
+
+// PublicName returns the name of an object for texts in the repository. The hash of a generated Secret comes from its values, so
+// a reader could test guesses against it. token-5g8f7hk2bt becomes token.
+func PublicName(id object.Identity) string {
+	if stem, hashed := Stem(id.Name); hashed && IsSecret(id) {
+		return stem
+	}
+	return id.Name
+}
 
 // IsSecret reports whether an identity is that of a Secret.
 func IsSecret(id object.Identity) bool { return id.Group == "" && id.Kind == "Secret" }
@@ -115,7 +130,8 @@ func (s *Snapshot) maskDocument(o *Object) {
 		source.DataKey, source.Obstacle = opened.dataKey, opened.err
 	}
 	if o.masked != nil {
-		o.Source.Sealed, source.Keys = false, keysOf(decodeJSON(o.masked))
+		o.Source.Sealed = false
+		source.take(decodeJSON(o.masked))
 	}
 	o.sources = []SecretSource{source}
 }
@@ -186,7 +202,8 @@ func (s *Snapshot) readDotenv(l *Layer, entry string) (source SecretSource, lite
 		return source, nil
 	}
 	secret := decodeJSON(opened.secrets[0])
-	source.Keys, source.DataKey = keysOf(secret), opened.dataKey
+	source.DataKey = opened.dataKey
+	source.take(secret)
 	return source, literalsOf(secret)
 }
 

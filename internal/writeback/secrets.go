@@ -1,6 +1,7 @@
 package writeback
 
 import (
+	"bytes"
 	"errors"
 	"maps"
 	"slices"
@@ -24,6 +25,8 @@ func errSecretStays(o *render.Object) error {
 func (p *plan) checkMissingSecret(in *Intent) error {
 	switch hashed := p.now.Find(in.Object); {
 	case in.Foreign:
+		return nil
+	case hashed != nil && in.Kept != "": // no user is known, so an apply may have pruned it for its old hash
 		return nil
 	case hashed != nil: // locate takes a deleted object with another hash for an older one, but masks never give the live hash
 		return errSecretStays(hashed)
@@ -87,7 +90,7 @@ func (p *plan) checkSecretSource(source render.SecretSource) error {
 // mayRestoreIn reports whether a file may get the value that a key has in p.restored. That value was never typed by the user, so
 // it must stay under its data key. Otherwise a user could copy a stranger's file into the folder, edit a key, put a file of
 // their own in its place, and have the undo write the stranger's value there.
-func (p *plan) mayRestoreIn(file render.SecretSource, o *render.Object, key string) bool {
+func (p *plan) mayRestoreIn(file render.SecretSource, o *render.Object, key string, value any) bool {
 	if p.restored == nil {
 		return true
 	}
@@ -96,7 +99,7 @@ func (p *plan) mayRestoreIn(file render.SecretSource, o *render.Object, key stri
 	}
 	for _, source := range p.restored.SecretSources(o) {
 		if source.MayGive(key) {
-			return source.DataKey == file.DataKey
+			return source.DataKey == file.DataKey && source.Masks[key] == value // a replacement may have copied it from another Secret
 		}
 	}
 	return false
@@ -127,7 +130,7 @@ func (p *plan) secretEdits(j *job) (edits []keyEdit, _ error) {
 		if problem, refused := errors.AsType[*render.Problem](err); refused {
 			return nil, inField(c.Path, problem)
 		}
-		if !c.Remove && !p.mayRestoreIn(source, j.object, key) {
+		if !c.Remove && !p.mayRestoreIn(source, j.object, key, want[key]) {
 			return nil, inField(c.Path, Secret.In(source.File, "%s has another data key than the file with the old value; set that value with kubectl", source.File))
 		}
 		i := slices.IndexFunc(edits, func(e keyEdit) bool { return e.file == source.File && e.Document == source.Document })
@@ -159,19 +162,24 @@ func (d *draft) editSecret(j *job) error {
 	return nil
 }
 
-// checkMasks refuses files that have gained a mask. A kustomization can copy a value of a Secret into another object, and a writer
-// could take it from there.
+// checkMasks refuses files that have gained a mask, or a name whose hash comes from masks. A kustomization can copy a value of a
+// Secret into another object, and a writer could take it from there. No live Secret has such a name.
 func (d *draft) checkMasks(files map[string][]byte) error {
 	if d.Keyring == nil {
 		return nil
 	}
+	hashed := slices.DeleteFunc(slices.Clone(d.now.Objects), func(o *render.Object) bool {
+		return !o.Generated || render.PublicName(o.Identity) == o.Name
+	})
 	for _, file := range slices.Sorted(maps.Keys(files)) {
-		count := mask.Count(files[file])
-		if count == 0 {
-			continue
-		}
-		if old, _ := d.now.Read(file); count > mask.Count(old) { // the snapshot keeps an error
+		old, _ := d.now.Read(file) // the file may be new, and the snapshot keeps another error
+		if mask.Count(files[file]) > mask.Count(old) {
 			return Secret.In(file, "%s would get a value of a Secret; edit it in Git", file)
+		}
+		for _, o := range hashed {
+			if bytes.Contains(files[file], []byte(o.Name)) && !bytes.Contains(old, []byte(o.Name)) {
+				return Secret.In(file, "%s would name the generated Secret %s by its hash; edit it in Git", file, o.Source.Name)
+			}
 		}
 	}
 	return nil

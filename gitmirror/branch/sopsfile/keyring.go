@@ -50,6 +50,12 @@ func NewKeyring(masks *mask.Key, secret map[string][]byte) (*Keyring, error) {
 // Mask implements render.Keyring.
 func (k *Keyring) Mask(value []byte) string { return k.masks.Mask(value) }
 
+// HideName encrypts the name of a Secret with the key for masks.
+func (k *Keyring) HideName(name string) string { return k.masks.HideName(name) }
+
+// RevealName returns the name that HideName has hidden, and reports whether it could.
+func (k *Keyring) RevealName(hidden string) (string, bool) { return k.masks.RevealName(hidden) }
+
 // MarshalText returns a text that is the same for equal keys, and that does not reveal them.
 func (k *Keyring) MarshalText() ([]byte, error) { return []byte(k.id), nil }
 

@@ -261,6 +261,47 @@ func TestAForecastKnowsTheRefusalsOfASecret(t *testing.T) {
 	}
 }
 
+func TestThePruningOfAnOldHashIsNoEdit(t *testing.T) {
+	k := newKeys(t)
+	repository := k.repository(files{"prod/kustomization.yaml": generator, "prod/login.sops.env": "a=b"})
+	for kept, refusals := range map[string]int{"no user is known": 0, "": 1} {
+		if result := k.plan(repository, writeback.Intent{Object: secretNamed("login" + hash), Gone: true, Kept: kept}); len(result.Refused) != refusals {
+			t.Errorf("with %q, the plan is %v", kept, result)
+		}
+	}
+}
+
+func TestAnUndoWritesNoValueThatAReplacementHasCopied(t *testing.T) {
+	k := newKeys(t)
+	const copies = `resources: [stranger.sops.yaml]
+replacements: [{source: {name: stranger, fieldPath: data.password}, targets: [{select: {name: login}, fieldPaths: [data.password]}]}]
+`
+	before := k.repository(files{"base/kustomization.yaml": copies + generator, "base/login.sops.env": "password=own", "prod/kustomization.yaml": overlay,
+		"base/stranger.sops.yaml": strings.Replace(secret(login), "login", "stranger", 1)})
+	sameDataKey, err := k.Edit([]byte(before["base/login.sops.env"]), k.edit(render.SecretDotenv, "password", removed, "user", "app"))
+	k.must(err)
+	before["prod/login.sops.env"] = string(sameDataKey)
+	after := before.Commit(k.plan(before, k.set("login"+hash, "password", "old", "new")).Files)
+	tip := after.Commit(k.plan(after, k.set("login"+hash, "user", "app", "later")).Files)
+	reverted, err := planner.Revert("prod", k.reading(tip), tip.In("prod"), writeback.Reversal{Before: before.In("prod"), After: after.In("prod")})
+	if err != nil || !reverted.Unwritten {
+		t.Errorf("got %v, %v", reverted, err)
+	}
+}
+
+func TestNoFileGetsTheHashThatMasksGive(t *testing.T) {
+	k := newKeys(t)
+	repository := k.repository(files{"prod/kustomization.yaml": "resources: [web.yaml, db.yaml]\n" + generator, "prod/login.sops.env": "a=b", "prod/web.yaml": web,
+		"prod/db.yaml": "{apiVersion: example.org/v1, kind: Database, metadata: {name: db, namespace: shop}, spec: {size: 1}}"})
+	result := k.plan(repository, writeback.Intent{
+		Object:  object.Identity{Group: "example.org", Version: "v1", Kind: "Database", Namespace: "shop", Name: "db"},
+		Changes: []object.Change{{Path: object.Through("spec", "secretName"), Value: "login" + hash}},
+	})
+	if len(result.Files) > 0 || len(result.Refused) != 1 {
+		t.Errorf("kustomize does not know that reference, and the plan is %s, %v", result.Files, result.Refused)
+	}
+}
+
 func TestNoOtherWriterPutsAMaskIntoAFile(t *testing.T) {
 	k := newKeys(t)
 	repository := files{"prod/a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: login, namespace: shop}, data: {a: b}}"}

@@ -59,6 +59,22 @@ func (k *Key) Unmask(mask string) ([]byte, error) {
 	return value, nil
 }
 
+// ofName keeps hidden names apart from masks, so that RevealName never returns a value.
+var ofName = []byte("name")
+
+// HideName returns the name of a Secret encrypted, as one word of ASCII.
+func (k *Key) HideName(name string) string {
+	sealed, _ := k.siv.EncryptDeterministically([]byte(name), ofName) // as in Mask, a name is never too long
+	return base64.RawURLEncoding.EncodeToString(sealed)
+}
+
+// RevealName returns the name that HideName has hidden, and reports whether it was hidden with this key.
+func (k *Key) RevealName(hidden string) (string, bool) {
+	sealed, _ := base64.RawURLEncoding.DecodeString(hidden) // what is left of another text does not decrypt
+	name, err := k.siv.DecryptDeterministically(sealed, ofName)
+	return string(name), err == nil
+}
+
 // Is reports whether a text is a mask, as it is or in base64 as in the data of a Secret.
 func Is(text string) bool {
 	return strings.HasPrefix(text, prefix) || strings.HasPrefix(text, encodedPrefix)
