@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/repourl"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -48,6 +49,7 @@ func (p *performer) plan(w Write, now, since *gitstore.Tree, intents []writeback
 			return writeback.Result{}, err
 		}
 	}
+	w.Reading.Repository, _ = repourl.Key(p.repo.URL())
 	result, err := folder.Plan(w.Reading, then, intents)
 	if err == nil && slices.ContainsFunc(result.Refused, mayBeOfOldBase) {
 		err = folder.CheckRemotes(w.Made)

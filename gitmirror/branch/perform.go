@@ -19,6 +19,7 @@ import (
 
 // Repository is what a worker needs of a gitstore.Repository.
 type Repository interface {
+	URL() string
 	Fetch(ctx context.Context, branch string) (string, error)
 	Branch(ctx context.Context, branch, from string) error
 	Commit(change gitstore.Change) (gitstore.Commit, error)

@@ -24,6 +24,9 @@ type Intent struct {
 
 	// Unapplied is true if the deleted object had no mark of Flux or Argo CD. So a remote base that cannot be read does not have it.
 	Unapplied bool `json:"Unapplied,omitempty"`
+
+	// Repository is the only one to which the edit of a Secret may be written, as repourl.Key returns it. "": any.
+	Repository string `json:"Repository,omitempty"`
 }
 
 // Touches reports whether i and another intent about the same object change the same fields. One without changes is about all of it.

@@ -85,6 +85,8 @@ func (p *plan) jobFor(in *Intent) (j *job, err error) {
 	switch {
 	case isSecret && (p.Keyring == nil || in.Values != nil):
 		return nil, errSecret
+	case in.Repository != "" && in.Repository != p.Repository: // the maker of a file there could read the value
+		return nil, Secret.In("", "the GitTarget has got another repository since this edit; set the value again, or edit its file with sops")
 	case isSecret && o == nil:
 		return nil, p.checkMissingSecret(in)
 	case o == nil:

@@ -21,6 +21,9 @@ type Reading struct {
 	// Secrets knows the values of variables from the live objects. Nil: only the edited object shows some.
 	Secrets postbuild.SecretSource
 
+	// Repository has the folder, as repourl.Key returns it. It is compared with that of an Intent.
+	Repository string
+
 	// History may be nil.
 	History History
 

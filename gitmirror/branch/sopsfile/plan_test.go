@@ -172,6 +172,8 @@ func TestWhatNoSOPSFileCanTakeIsRefused(t *testing.T) {
 		{"a plain manifest", files{"prod/a.yaml": secret(login)}, password, "never written unencrypted"},
 		{"a wrong key", files{"prod/a.yaml": newKeys(t).encrypted(yamlStore, secret(login), onlyValues)}, password, "prod/a.yaml: no age key"},
 		{"a label beside the password", manifest, writeback.Intent{Object: password.Object, Changes: append([]object.Change{label}, password.Changes...)}, "only the keys of data"},
+		{"an edit that waited for another repository", manifest, writeback.Intent{Object: password.Object, Changes: password.Changes, Repository: "git.example.org/old"},
+			"has got another repository"},
 		{"a deletion", manifest, writeback.Intent{Object: password.Object, Gone: true}, "remove it from prod/a.sops.yaml"},
 		{"a new Secret", manifest, writeback.Intent{Object: secretNamed("copy"), Made: true, Create: true}, "adds no Secret"},
 		{"a Secret that Git lacks", manifest, k.set("other", "a", "", "b"), "adds no Secret"},
