@@ -43,7 +43,28 @@ func SecretNamespaces(s TargetSeen) (allowed []string) {
 
 // knowsApplier reports whether the GitTarget binds its trigger. In the mode Watch, a wrong applier stops the whole GitTarget.
 func (s TargetSeen) knowsApplier() bool {
-	return s.Target.Watches() || s.Trigger != nil && s.Binding().Bound
+	switch {
+	case s.Target.Watches():
+		return true
+	case s.Trigger == nil, s.hasLocalArgoCD() && s.ArgoCDNamespace() == "":
+		return false
+	}
+	return s.Binding().Bound
+}
+
+func (s TargetSeen) hasLocalArgoCD() bool {
+	_, ofArgoCD := s.Trigger.(*v1alpha1.ArgoCDTrigger)
+	return ofArgoCD && !s.ApplierIn.Remote()
+}
+
+// ArgoCDNamespace returns where the Argo CD of the trigger runs, or "" if that is not known. The Lease of the holder says so, unless
+// Argo CD is in another cluster. The status of an Application does not count, because its team can write that.
+func (s TargetSeen) ArgoCDNamespace() string {
+	if !s.hasLocalArgoCD() {
+		return ""
+	}
+	namespace, _, _ := strings.Cut(s.Trigger.Reported().Holder, "/")
+	return namespace
 }
 
 func (s TargetSeen) mayUseSecretsOf(namespace string) bool {

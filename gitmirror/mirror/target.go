@@ -60,6 +60,7 @@ func (t *Target) complete() {
 func (r *running) settings(t *setup) branch.TargetSettings {
 	reading := t.Reading
 	reading.Secrets, reading.History = r, r
+	reading.Repository = t.Repository
 	return branch.TargetSettings{
 		Folder: t.Folder, Parent: t.Parent, Idle: t.Idle, Max: t.Max, Style: t.Style, Reading: reading, Suspended: t.Suspended, Proposal: t.Proposal,
 	}

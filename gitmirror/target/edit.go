@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -152,6 +153,9 @@ func (s *State) submit(edit ledger.Edit, decided capture.Edit, skip capture.Skip
 		edit.MissingValues.Subject = decided.Subject
 	}
 	edit.Intent = s.spec.KeepingDeleted(decided.Intent)
+	if render.IsSecret(edit.Intent.Object) { // a waiting edit follows its GitProvider to another URL, and a password must not
+		edit.Intent.Repository = s.spec.Repository
+	}
 	edit.Intent.Withheld = s.Ledger.Withholds(edit.Intent)
 	edit, changes := s.rebaseWatched(edit)
 	if !changes {

@@ -7,6 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
@@ -20,7 +21,14 @@ func (res Resource) IsSecrets() bool { return res == SecretsIn(res.Namespace) }
 
 // Sees reports whether a watched object exists for the target. A Secret does only if the target's applier has placed it.
 func (t Spec) Sees(res Resource, live *unstructured.Unstructured) bool {
-	return !res.IsSecrets() || capture.IsSecretOf(live, t.Applier)
+	return !res.IsSecrets() || capture.IsSecretOf(live, t.Applier) && !t.isOfNamesake(live)
+}
+
+// isOfNamesake reports whether the tracking id of a Secret names an Application in another namespace than the applier's. An id
+// without a namespace means that of Argo CD, so a team's Application shop must not get the Secrets of argocd/shop.
+func (t Spec) isOfNamesake(secret *unstructured.Unstructured) bool {
+	instance := tracking.Of(secret).Application
+	return t.ArgoCD != "" && instance != "" && instance.Reference(t.ArgoCD).Namespace != t.Applier.Namespace
 }
 
 // tellOfUnmirroredSecret names a Secret that a person has written and that Git does not get, because it is not the applier's.

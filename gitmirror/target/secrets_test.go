@@ -101,3 +101,24 @@ func TestAStartComparesASecretOnlyWithMasks(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApplicationDoesNotGetTheSecretsOfItsNamesake(t *testing.T) {
+	for _, row := range []struct {
+		rule, namespace, instance string
+		isOwn                     bool
+	}{
+		{"an Application beside Argo CD", "argocd", "web", true},
+		{"an Application in a team's namespace", "shop", "shop_web", true},
+		{"an id without a namespace is not the team's", "shop", "web", false},
+		{"the team's id is not that of Argo CD's namespace", "argocd", "shop_web", false},
+	} {
+		spec := Spec{Resources: []Resource{SecretsIn("shop")}, ArgoCD: "argocd"}
+		spec.Applier.Kind, spec.Applier.Namespace, spec.Applier.Name = "Application", row.namespace, "web"
+		tracked := "annotations: {argocd.argoproj.io/tracking-id: '" + row.instance + ":/Secret:shop/login'}"
+		before, after := secretWith(t, tracked, "a", "argocd-controller"), secretWith(t, tracked, "b", "kubectl-patch")
+		_, skip := spec.Consider(capture.Seen{Old: before, New: after})
+		if sees := spec.Sees(SecretsIn("shop"), after); (skip == "") != row.isOwn || sees != row.isOwn {
+			t.Errorf("%s: skipped as %q, seen: %t", row.rule, skip, sees)
+		}
+	}
+}

@@ -57,6 +57,7 @@ type Spec struct {
 
 	Applier        v1alpha1.ApplierReference // of the folder; empty if it is not known
 	ApplierAccount string                    // the service account that it impersonates, as namespace/name; or ""
+	ArgoCD         string                    // the namespace in which Argo CD runs; "" if that is not known
 	Spoke          *capture.Spoke            // nil unless appliers of another cluster may apply to this one
 
 	Editors *v1alpha1.Editors
@@ -117,7 +118,11 @@ func (t Spec) WatchesNamespace(name string) bool {
 func (t Spec) Consider(seen capture.Seen) (capture.Candidate, capture.Skip) {
 	seen.Ignored, seen.Home, seen.Applier = t.Ignored, t.Name.Namespace, t.Applier
 	seen.Helm, seen.Charts = t.Helm.WriteValues, t.Charts
-	seen.Secrets = slices.Contains(t.Resources, SecretsIn(cmp.Or(seen.New, seen.Old).GetNamespace()))
+	live := cmp.Or(seen.New, seen.Old)
+	seen.Secrets = slices.Contains(t.Resources, SecretsIn(live.GetNamespace()))
+	if seen.Secrets && render.IsSecret(capture.IdentityOf(live)) && (t.isOfNamesake(live) || t.isOfNamesake(cmp.Or(seen.Old, live))) {
+		return capture.Candidate{}, capture.AppliedElsewhere
+	}
 	return capture.Consider(seen)
 }
 
