@@ -41,12 +41,15 @@ type Mirror struct {
 	Events  []corev1.Event       // about GitTargets of its namespace
 }
 
-// IsSecret reports whether the question is about a Secret. The answer then needs neither the object nor a Mirror.
+// IsSecret reports whether the question is about a Secret. Live then has only its metadata.
 func (q Question) IsSecret() bool { return q.Object.Group == "" && q.Object.Kind == "Secret" }
 
 // Explain answers a question from the GitTargets whose WatchRules cover the object's namespace. If some of them know the
 // object, it leaves the others out. Otherwise it gives each reason once.
 func Explain(q Question, mirrors []Mirror) Answer {
+	if q.IsSecret() {
+		return q.explainSecret(mirrors)
+	}
 	var all []Finding
 	for _, m := range mirrors {
 		rules := slices.DeleteFunc(slices.Clone(m.Rules), func(rule v1alpha1.WatchRule) bool {
@@ -93,6 +96,8 @@ func FromStatus(q Question, mirrors ...Mirror) Answer {
 	for _, m := range mirrors {
 		f := q.reportedBy(m)
 		switch {
+		case q.IsSecret() && !q.isInSecretsOf(m):
+			f.State, f.Reason = NotMirrored, Code(capture.SecretNotMirrored).because("spec.secrets of the GitTarget does not have its namespace")
 		case f.State != "":
 		case f.known():
 			f.State = Mirrored
@@ -130,8 +135,6 @@ func (f Finding) code() Code {
 func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
 	resource := schema.GroupResource{Group: q.Object.Group, Resource: q.Resource}
 	switch {
-	case q.IsSecret():
-		return NotMirrored, Code(capture.SecretNotMirrored).because("Holdfast never writes a Secret to Git")
 	case q.Live == nil:
 		return Unknown, NotFound.because("the cluster does not have it")
 	case q.Partial:

@@ -86,7 +86,7 @@ func (g proposalGit) Ahead(branch, head, tip string) ([]pullrequest.Commit, stri
 			c.Author, c.At, c.Message = trailer.AuthorOf(logged.Message), logged.Author.When, logged.Message
 			c.ViaArgoCD = trailer.Author.Of(logged.Message) != ""
 			c.Name, c.Email, c.Reason = logged.Author.Name, logged.Author.Email, savedText(logged.Message)
-			c.Parts, err = g.between(span{logged.Parents[0], logged.Hash}, proposedObjects(logged.Message))
+			c.Parts, err = g.between(span{logged.Parents[0], logged.Hash}, proposedObjects(logged.Message, g.target.Reading.Keyring))
 			if err != nil {
 				return nil, "", err
 			}
@@ -187,6 +187,7 @@ func (g proposalGit) Replay(branch string, c pullrequest.Commit, onto string) (s
 	if err := errors.Join(errOld, errNow); err != nil {
 		return "", err
 	}
+	trees.IsUndo = trailer.Undoes.Of(old.Message) != ""
 	reading := g.target.Reading
 	reading.Secrets, reading.History = nil, nil // all values come from Git
 	reading.ForReview = true

@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -115,6 +116,12 @@ func (q EditSearch) edits(in comparedDocuments, editors capture.Editors, began t
 		if last.Own == nil && !hasApplied {
 			continue
 		}
+		if render.IsSecret(id) {
+			var ok bool
+			if last, ok = q.documentsOfSecret(id, last); !ok {
+				continue
+			}
+		}
 		last = q.withWaiting(id, last)
 		live = q.Spec.withoutSkippedRestart(live, last.Own)
 		intent := writeback.Intent{Object: id, Resource: q.Live.Resources[id].Resource}
@@ -201,6 +208,9 @@ func (q EditSearch) deletions(own, tip Documents) (found []Found) {
 			continue
 		}
 		res := q.Spec.Resources[i]
+		if res.IsSecrets() { // Git never gets the deletion of a Secret, and one that has lost its marks only seems to be missing
+			continue
+		}
 		id.Version = res.Version // the keys of Live have the watched version
 		isKnown := func(r ledger.Record) bool { return r.Intent.Gone || q.Spec.awaitsTakeBack(r) }
 		if q.Live.Objects[id] == nil && !slices.ContainsFunc(q.records[id.Reference()], isKnown) {

@@ -47,7 +47,7 @@ func (s *Snapshot) Source(o *Object) (map[string]any, error) {
 	if o.Unwritten() {
 		return map[string]any{ValuesKey: map[string]any{}}, nil
 	}
-	text, err := s.Document(o.File, o.Source.Index)
+	text, err := s.documentOf(o)
 	if err != nil {
 		return nil, cmp.Or[error](s.err, unreadable(o.File, err))
 	}
@@ -65,6 +65,14 @@ func (s *Snapshot) Source(o *Object) (map[string]any, error) {
 	return doc, nil
 }
 
+// documentOf returns the text of an object's document, with masks if it is an encrypted Secret that the Keyring opens.
+func (s *Snapshot) documentOf(o *Object) ([]byte, error) {
+	if o.masked != nil {
+		return o.masked, nil
+	}
+	return s.Document(o.File, o.Source.Index)
+}
+
 // Content returns an object as the applier has it before it replaces variables. Its namespace may be missing.
 func (s *Snapshot) Content(o *Object) (content map[string]any, err error) {
 	switch err := s.Prepare(o); {
@@ -78,6 +86,9 @@ func (s *Snapshot) Content(o *Object) (content map[string]any, err error) {
 		if content, err = s.Source(o); err != nil {
 			return nil, err
 		}
+	}
+	if s.Masked(o) {
+		s.completeMasks(o, object.MapOf(content["data"]))
 	}
 	for field, pairs := range map[string]map[string]string{"labels": s.Settings.Labels, "annotations": s.Settings.Annotations} {
 		for key, value := range pairs {

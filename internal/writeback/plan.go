@@ -21,6 +21,9 @@ type Reading struct {
 	// Secrets knows the values of variables from the live objects. Nil: only the edited object shows some.
 	Secrets postbuild.SecretSource
 
+	// Repository has the folder, as repourl.Key returns it. It is compared with that of an Intent.
+	Repository string
+
 	// History may be nil.
 	History History
 
@@ -100,6 +103,7 @@ type plan struct {
 	Reading
 	view
 	since     *render.Snapshot // may be nil
+	restored  *render.Snapshot // has the values of an undo; nil: they come from the cluster
 	unedited  *render.Snapshot // before the edits, with the objects that are created again
 	variables postbuild.Variables
 	habits    map[object.Identity]string  // by kind and namespace, as wayOf has them
@@ -257,7 +261,8 @@ func (p *plan) settleAlone(j *job) error {
 // needsRender reports whether a job changes more than a document that is applied as it is. The first patch for an object of
 // a base does.
 func (p *plan) needsRender(j *job) bool {
-	return j.object == nil || render.IsValuesFile(j.object.Identity) || !p.now.Plain(j.object) || !p.owns(j.object.File) || len(p.twins(j.object)) > 0
+	return j.object == nil || render.IsValuesFile(j.object.Identity) || render.IsSecret(j.Object) ||
+		!p.now.Plain(j.object) || !p.owns(j.object.File) || len(p.twins(j.object)) > 0
 }
 
 // try proposes files for jobs, and accepts them if they pass the check. It marks the jobs that are at fault, if it can.
