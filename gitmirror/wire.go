@@ -130,6 +130,7 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 	}
 	clusters, err = cluster.NewSet(ctx, mgr.GetConfig(), cluster.Options{
 		Scheme: mgr.GetScheme(), Ports: ports, Watched: m.Watched, WatchTurned: m.WatchTurned, AccessEnded: m.Recheck, Guard: term.Guard,
+		Masker:        s.authors.Admission.Masker,
 		AuthorsTurned: func(ctx context.Context) { authorsTurned.Wake(ctx, types.NamespacedName{}) },
 	})
 	if err != nil {

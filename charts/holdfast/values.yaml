@@ -305,6 +305,11 @@ helm:
   # -- Give that right only in these namespaces, as `{team-a: true}`. Each must exist.
   handOverIn: {}
 
+secretWarning:
+  # -- Install the ValidatingAdmissionPolicy that warns a person who changes a Secret which Flux, Argo CD, Helm or an operator
+  # will reset. It refuses nothing, and sends no value anywhere.
+  enabled: true
+
 statusPolicy:
   # -- Install the ValidatingAdmissionPolicy that lets only gitmirror and the holders write the statuses of Holdfast's kinds.
   # Without it, an administrator of a namespace can hold the appliers of other teams.

@@ -124,7 +124,7 @@ func (q *inquiry) run(ctx context.Context, c *cluster) (_ why.Answer, err error)
 	}
 	question := q.question(mapping)
 	if question.IsSecret() {
-		return why.Explain(question, nil), nil
+		return q.aboutSecret(ctx, question)
 	}
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(mapping.GroupVersionKind)

@@ -30,6 +30,7 @@ type TargetSeen struct {
 	Rules        int                    // WatchRules that name the target and are not refused
 	Rejection    string                 // why the applier would reject gitmirror's signature
 	Unwatchable  Fault                  // what is wrong with the applier that spec.applierRef names
+	Secrets      SecretsSeen
 
 	core.Report // from the old status if the target does not run
 }
@@ -72,6 +73,7 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 	l.set(v1alpha1.ConditionEditsAccepted, refused, "every edit can be written to Git")
 	trigger := triggerCondition(l, s)
 	edits := editsCondition(l, s)
+	s.Secrets.setCondition(l, s)
 	st := v1alpha1.GitTargetStatus{
 		ObservedGeneration: s.Target.Generation,
 		Conditions:         l.ready(worst(validated, unless(pushed.Passing || s.Target.Spec.Suspend, pushed), trigger, edits, streams), s.mirrored()),
@@ -191,7 +193,7 @@ func streamFault(s TargetSeen) Fault {
 	if s.Unreachable != nil {
 		return clusterFault(s)
 	}
-	if s.Rules == 0 && !holdsParent(s.Trigger) {
+	if s.Rules == 0 && !holdsParent(s.Trigger) && s.Target.Spec.Secrets == nil {
 		return Fault{Reason: v1alpha1.ReasonNoWatchRule, Message: fmt.Sprintf(
 			"no valid WatchRule in this namespace names GitTarget %q; create one, or see the status of the one that does", s.Target.Name)}
 	}

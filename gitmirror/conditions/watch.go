@@ -59,6 +59,7 @@ func watching(s TargetSeen) v1alpha1.GitTargetStatus {
 	l.set(v1alpha1.ConditionStreamsRunning, streams, "every resource is watched")
 	unread := readFault(s)
 	l.set(v1alpha1.ConditionPushed, unread, "the mode Watch pushes nothing")
+	s.Secrets.setCondition(l, s)
 	fault := worst(validated, unread, streams)
 	l.ready(fault, "")
 	if fault.None() {

@@ -113,6 +113,10 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	if unresolved != nil && unreachable == nil {
 		return ctrl.Result{}, unresolved
 	}
+	if seen.Secrets, err = r.observeSecrets(ctx, in, seen); err != nil {
+		return ctrl.Result{}, err
+	}
+	resources = append(resources, seen.Secrets.Resources()...)
 	var retry ctrl.Result
 	switch fault := conditions.Validate(seen); {
 	case fault.None() && (unresolved != nil || in == nil): // it stays as it is; it is woken when the cluster answers
