@@ -120,34 +120,36 @@ spec:
               automatedSync:
                 default: Refuse
                 description: |-
-                  AutomatedSync says what to do if the Application has automated sync. Refuse (default) holds nothing until a user
-                  turns it off. TurnOff turns it off while the trigger holds the Application, and then puts back what was there.
+                  AutomatedSync says what to do if the Application has automated sync. With Refuse (default), it is not held until a user
+                  turns that off. With TurnOff, Holdfast turns it off during the hold, and restores it afterwards.
                 enum:
                 - Refuse
                 - TurnOff
                 type: string
               deadline:
                 description: |-
-                  Deadline is how long a push may wait while gitmirror does not run. After that, the holder applies it by itself. While gitmirror
-                  runs and asks for nothing, the holder does so a minute after maxWait. The same goes for a changed spec and for a retry. The
-                  holder waits longer only for a pause, a sync window, a gate, an open pull request, or a live edit that it names.
-                  Default: none, so that pushes wait for gitmirror. holdfast adopt sets 2m. Minimum: 1s. Maximum: 24h.
+                  Deadline is how long a push may wait while gitmirror is down. After that, the holder applies the push by itself. If
+                  gitmirror runs but requests no apply, the holder does so one minute after maxWait. A changed spec and a retry are
+                  treated like a push. The holder waits longer only for a pause, a sync window, a gate, an open pull request, or a live
+                  edit that Git lacks. Without this field, pushes wait until gitmirror is back. holdfast adopt sets 2m. Minimum: 1s.
+                  Maximum: 24h.
                 type: string
                 x-kubernetes-validations:
                 - message: deadline must be between 1s and 24h
                   rule: duration(self) >= duration('1s') && duration(self) <= duration('24h')
               driftCorrection:
                 description: |-
-                  DriftCorrection set to Enabled corrects drift when the applier would do so alone: at the interval of a Kustomization,
-                  or when an Application with selfHeal is OutOfSync. It waits until all edits are in Git. Default: Disabled.
+                  DriftCorrection set to Enabled corrects drift when Flux or Argo CD would do so without Holdfast: at the interval of a
+                  Kustomization, or when an Application with selfHeal is OutOfSync. The correction waits until all edits are in Git.
+                  Default: Disabled.
                 enum:
                 - Enabled
                 - Disabled
                 type: string
               historyLimit:
                 description: |-
-                  HistoryLimit is how many operations status.history keeps. The API server handles the whole history at each write of the
-                  status, so a short one makes pushes cheaper. Default: 20. Minimum: 5.
+                  HistoryLimit is how many applies status.history keeps. A short history means less work for the API server at each push.
+                  Default: 20. Minimum: 5.
                 format: int32
                 maximum: 20
                 minimum: 5
@@ -155,8 +157,9 @@ spec:
               kubeProviderRef:
                 default:
                   name: default
-                description: 'KubeProviderRef names the cluster in which the applier
-                  is, which may apply to another one. Default: default.'
+                description: |-
+                  KubeProviderRef names the cluster that has the Kustomization or Application. That may differ from the cluster to which
+                  it applies. Default: default.
                 properties:
                   name:
                     default: default
@@ -168,34 +171,37 @@ spec:
               maxWait:
                 default: 5m
                 description: |-
-                  MaxWait is how long a commit may wait for its apply while the applier is not quiet. After that, Holdfast pushes
-                  the edits it has collected and applies the newest commit. Default: 5m. Maximum: 24h. If quietPeriod is longer,
-                  quietPeriod counts.
+                  MaxWait is how long a commit may wait while further edits or commits keep restarting the quiet period. After that,
+                  Holdfast pushes the edits that it has collected, and applies the newest commit. Default: 5m. Maximum: 24h. A value below
+                  quietPeriod counts as quietPeriod.
                 type: string
                 x-kubernetes-validations:
                 - message: maxWait must be between 0s and 24h
                   rule: duration(self) >= duration('0s') && duration(self) <= duration('24h')
               onEdit:
                 description: |-
-                  OnEdit set to RunIfNeeded starts no run for a commit of edits, which are live already, unless it needs one to take effect.
-                  The edits are deployed when the applier would run alone. A hold that begins at the newest commit starts no run either.
-                  Default: Run.
+                  OnEdit says whether the commit of a live edit starts an apply. With Run (default), it always does. With RunIfNeeded, it
+                  does so only if the edit needs an apply to take effect. After kubectl scale, for example, the cluster agrees with Git
+                  already, so the commit is applied later, such as with the next push. RunIfNeeded also saves the apply at the start of a
+                  hold, if the newest commit is applied already.
                 enum:
                 - Run
                 - RunIfNeeded
                 type: string
               onTakeBack:
                 description: |-
-                  OnTakeBack set to Remove makes the next run remove what an edit has added, after a revert, an undo, a close, a force push
-                  or a refusal. Default: Report, with which an Event names what stays.
+                  OnTakeBack says what happens to a field or an object that an edit has added, if Git does not keep that edit: it was
+                  reverted, undone, refused or lost in a force push, or its pull request was closed. With Remove, the next apply removes
+                  the addition. With Report (default), it stays live, and an Event names it.
                 enum:
                 - Report
                 - Remove
                 type: string
               parentRef:
                 description: |-
-                  ParentRef names the held Application that applies the manifest of this one. Edits then become helm.values or
-                  helm.valuesObject in that manifest, and the GitTarget writes the parent's folder. Default: only values files get edits.
+                  ParentRef names the held Application that applies the manifest of this one, as in an app of apps. Edits are then written
+                  to helm.values or helm.valuesObject in that manifest, so the GitTarget writes the parent's folder. Without this field,
+                  edits are written only to values files.
                 properties:
                   name:
                     description: Name of the object.
@@ -235,16 +241,17 @@ spec:
                 type: object
               pendingEdits:
                 description: |-
-                  PendingEdits set to KeepFields lets a run change all of an object but the fields of edits that cannot be pushed, and of Helm
-                  edits that are not deployed. It needs the injector. Default: SpareObject, with which Flux skips the object, or the commit waits.
+                  PendingEdits says how an apply protects an edit that cannot be pushed, or an edit of a Helm release that no upgrade has
+                  deployed yet. With KeepFields, the edited fields stay, and the rest of the object is applied; that needs the injector.
+                  With SpareObject (default), Flux skips the whole object. If that is impossible, as with Argo CD, the commit waits.
                 enum:
                 - SpareObject
                 - KeepFields
                 type: string
               pushDelay:
                 description: |-
-                  PushDelay is how long Holdfast waits after a push by others, in place of quietPeriod. A live edit still starts the
-                  whole quietPeriod. Default: quietPeriod. A value above quietPeriod counts as quietPeriod.
+                  PushDelay replaces quietPeriod after a push that Holdfast did not make, so that pushes go live sooner. After a live
+                  edit, Holdfast still waits for the whole quietPeriod. Default: quietPeriod. A longer value counts as quietPeriod.
                 type: string
                 x-kubernetes-validations:
                 - message: pushDelay must be between 0s and 1h
@@ -252,7 +259,7 @@ spec:
               quietPeriod:
                 default: 30s
                 description: |-
-                  QuietPeriod is how long Holdfast waits after the last edit or commit that touches what the applier applies.
+                  QuietPeriod is how long Holdfast waits before an apply, counted from the last edit or commit that touches the app.
                   Default: 30s. Maximum: 1h.
                 type: string
                 x-kubernetes-validations:
@@ -270,8 +277,8 @@ spec:
                 type: string
               suspend:
                 description: |-
-                  Suspend pauses the trigger. The applier stays held and no operation starts until the field is false again. An
-                  operation that is recorded already goes on to its end.
+                  Suspend pauses the app: it stays held, and no apply starts until this field is false again. An apply that has begun is
+                  completed.
                 type: boolean
             required:
             - applicationRef
@@ -374,8 +381,8 @@ spec:
                           type: string
                         fields:
                           description: |-
-                            Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                            field, and is known to be taken back.
+                            Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                            added the field, and Git is known not to keep that edit, as after a revert or an undo.
                           items:
                             description: UndoneField is a field that an undo changes.
                             properties:
@@ -982,8 +989,8 @@ spec:
                                 type: string
                               fields:
                                 description: |-
-                                  Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                                  field, and is known to be taken back.
+                                  Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                                  added the field, and Git is known not to keep that edit, as after a revert or an undo.
                                 items:
                                   description: UndoneField is a field that an undo
                                     changes.
@@ -1383,8 +1390,8 @@ spec:
                       properties:
                         fields:
                           description: |-
-                            Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                            field, and is known to be taken back.
+                            Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                            added the field, and Git is known not to keep that edit, as after a revert or an undo.
                           items:
                             description: UndoneField is a field that an undo changes.
                             properties:
@@ -1513,8 +1520,8 @@ spec:
                       properties:
                         fields:
                           description: |-
-                            Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                            field, and is known to be taken back.
+                            Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                            added the field, and Git is known not to keep that edit, as after a revert or an undo.
                           items:
                             description: UndoneField is a field that an undo changes.
                             properties:
@@ -1828,8 +1835,8 @@ spec:
                               type: string
                             fields:
                               description: |-
-                                Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                                field, and is known to be taken back.
+                                Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                                added the field, and Git is known not to keep that edit, as after a revert or an undo.
                               items:
                                 description: UndoneField is a field that an undo changes.
                                 properties:
@@ -2274,8 +2281,8 @@ spec:
                           type: string
                         fields:
                           description: |-
-                            Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                            field, and is known to be taken back.
+                            Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                            added the field, and Git is known not to keep that edit, as after a revert or an undo.
                           items:
                             description: UndoneField is a field that an undo changes.
                             properties:

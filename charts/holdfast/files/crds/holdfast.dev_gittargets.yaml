@@ -123,8 +123,9 @@ spec:
                     x-kubernetes-list-type: atomic
                   sourceNamespaces:
                     description: |-
-                      SourceNamespaces, only in allowedCommitRequests of a GitTarget, admit the CommitRequests of namespaces in another cluster,
-                      by name or by "*". The KubeProvider must also lend the namespace to the GitTarget.
+                      SourceNamespaces admit the CommitRequests of namespaces in another cluster, by name or with "*" for all. The field is
+                      valid only in allowedCommitRequests of a GitTarget. The KubeProvider's allowedGitTargets must list the namespace for
+                      that GitTarget too.
                     items:
                       maxLength: 63
                       pattern: ^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
@@ -139,7 +140,7 @@ spec:
                   cluster. Another namespace needs allowCrossNamespace.appliers of the KubeProvider.
                 properties:
                   kind:
-                    description: Kind of the applier.
+                    description: Kind is Kustomization or Application.
                     enum:
                     - Kustomization
                     - Application
@@ -184,8 +185,8 @@ spec:
                 type: object
               applyTriggerRef:
                 description: |-
-                  ApplyTriggerRef names the trigger in this namespace that holds the Kustomization of this folder. Without it,
-                  gitmirror only writes to Git and never asks for an apply.
+                  ApplyTriggerRef names the trigger in this namespace that holds the Kustomization or Application of this folder. Without
+                  it, gitmirror only writes to Git and never asks for an apply.
                 properties:
                   kind:
                     description: Kind of the trigger.
@@ -254,8 +255,8 @@ spec:
                           rule: self.matches('^([^{}]|[{](subject|objects|author|email)[}])*$')
                       requestTemplate:
                         description: |-
-                          RequestTemplate frames the message of a CommitRequest. {message} is that message, and must be in it. It may also have
-                          what liveTemplate may have.
+                          RequestTemplate is the message of a commit that holdfast save or another CommitRequest asks for. It must contain
+                          {message}, which is the user's text. It may also have the placeholders of liveTemplate.
                         maxLength: 1024
                         type: string
                         x-kubernetes-validations:
@@ -306,8 +307,8 @@ spec:
                 type: object
               existingChanges:
                 description: |-
-                  ExistingChanges says what happens to the fields that users changed live before the applier was held. Commit writes them to
-                  Git, and Discard takes them back. Default: Leave, with which they stay until the applier runs.
+                  ExistingChanges says what happens to the fields that users changed live before the app was held. Commit writes them to
+                  Git, and Discard resets them to what Git says. With Leave (default), they stay until the next apply.
                 enum:
                 - Leave
                 - Commit
@@ -331,14 +332,15 @@ spec:
                 properties:
                   allowNearSideEffects:
                     description: |-
-                      AllowNearSideEffects also writes a value that changes other fields of the edited object, its autoscaler, or the same field
-                      of a hook. The author of the edit must be known, and be allowed to patch those objects and to create the hook. No object
-                      may come or go, and no port, selector, account or security context may follow. Default: such an edit is refused.
+                      AllowNearSideEffects accepts an edit whose Helm value also changes other fields of the edited object, its autoscaler, or
+                      the same field of a hook. The author of the edit must be known, and be allowed to patch those objects and to create the
+                      hook. The value must not add or remove an object, or also change a port, selector, service account or security context.
+                      Default: such an edit is refused.
                     type: boolean
                   allowSideEffects:
                     description: |-
-                      AllowSideEffects also writes a value that changes other fields, objects or hooks of the same release. An editor of one
-                      object can then change those too. Default: such an edit is refused.
+                      AllowSideEffects accepts an edit whose Helm value also changes any other fields, objects or hooks of the same release. A
+                      user who may edit one object can then change those too. Default: such an edit is refused.
                     type: boolean
                   pull:
                     description: |-
@@ -387,8 +389,9 @@ spec:
                     type: object
                   writeValues:
                     description: |-
-                      WriteValues commits such an edit as a change of the release's values, if the folder has the HelmRelease or the
-                      Application's values file. With Flux, each edit then causes an upgrade, which runs the hooks of the chart. Default: such edits are refused.
+                      WriteValues commits an edit of a chart's object as a change of the release's values. The folder must have the
+                      HelmRelease, or the Application's values file. With Flux, each edit then causes a Helm upgrade, which runs the chart's
+                      hooks, unless the trigger has onEdit: RunIfNeeded. Default: such edits are refused.
                     type: boolean
                 type: object
                 x-kubernetes-validations:
@@ -410,8 +413,8 @@ spec:
                 type: object
               mode:
                 description: |-
-                  Mode is Mirror (default) or Watch. With Watch, gitmirror pushes nothing and no applier is held. status.watched and
-                  Events say where each edit would be written, or why it would be refused.
+                  Mode is Mirror (default) or Watch. With Watch, gitmirror pushes nothing and no app is held. status.watched and Events
+                  say where each edit would be written, or why it would be refused.
                 enum:
                 - Mirror
                 - Watch
@@ -438,8 +441,8 @@ spec:
                 type: string
               parentBranch:
                 description: |-
-                  ParentBranch is the branch to make Branch from if it does not exist. With an applyTriggerRef, gitmirror does this only
-                  before its first commit.
+                  ParentBranch is the branch from which gitmirror creates spec.branch, if that does not exist. With an applyTriggerRef,
+                  gitmirror does this only before its first commit.
                 maxLength: 255
                 type: string
                 x-kubernetes-validations:
@@ -482,8 +485,8 @@ spec:
                     type: string
                   gracePeriod:
                     description: |-
-                      GracePeriod is how long a closed request may be reopened before its edits are taken back. The host has as long to
-                      report a merge that the branch has already. Default: 2m. Maximum: 1h.
+                      GracePeriod is how long the edits of a closed pull request stay live, so that you can reopen it. It is also how long
+                      gitmirror waits for the Git host to report a merge that is already on the branch. Default: 2m. Maximum: 1h.
                     type: string
                     x-kubernetes-validations:
                     - message: gracePeriod must be between 0s and 1h
@@ -491,9 +494,10 @@ spec:
                         duration('1h')
                   grouping:
                     description: |-
-                      Grouping says which edits share a request. With Together (default), all do. With PerFix, an edit joins the request that
-                      has its object or its save. Otherwise it joins the one with its author's edits of the last five minutes, unless that is
-                      approved. Otherwise it opens a new one. If ten are open, it joins the newest.
+                      Grouping says which edits share a pull request. With Together (default), all do. With PerFix, an edit joins the request
+                      that already changes its object, or that has the same holdfast save. Otherwise it joins the request with its author's
+                      edits of the last five minutes, unless that is approved. Otherwise it opens a new request. If ten are open, it joins the
+                      newest.
                     enum:
                     - Together
                     - PerFix
@@ -519,8 +523,9 @@ spec:
                     x-kubernetes-list-type: atomic
                   titleTemplate:
                     description: |-
-                      TitleTemplate is the title of a request. {subject} is the first line of its first save, or else of its first commit.
-                      {author} is the author of that, {target} is the GitTarget, and {cluster} is ClusterName. Default: {subject}.
+                      TitleTemplate is the title of a pull request. {subject} is the first line of the first message given to holdfast save,
+                      or else of the first commit. {author} is the author of that message, {target} is the GitTarget, and {cluster} is
+                      clusterName. Default: {subject}.
                     maxLength: 200
                     type: string
                     x-kubernetes-validations:
@@ -1097,8 +1102,8 @@ spec:
                       properties:
                         fields:
                           description: |-
-                            Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                            field, and is known to be taken back.
+                            Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                            added the field, and Git is known not to keep that edit, as after a revert or an undo.
                           items:
                             description: UndoneField is a field that an undo changes.
                             properties:
@@ -1877,8 +1882,8 @@ spec:
                       type: string
                     fields:
                       description: |-
-                        Fields that edits have set or removed, each with all that is below it. remove is true only if an edit has added the
-                        field, and is known to be taken back.
+                        Fields are those that edits have set or removed, each with all that is below it. remove is true only if an edit has
+                        added the field, and Git is known not to keep that edit, as after a revert or an undo.
                       items:
                         description: UndoneField is a field that an undo changes.
                         properties:

@@ -60,32 +60,32 @@ spec:
           metadata:
             type: object
           spec:
-            description: HoldPolicySpec selects appliers, and says where their edits
-              may go.
+            description: HoldPolicySpec selects apps, and says where their edits may
+              go. An app is a Kustomization or an Application.
             properties:
               accept:
-                description: Accept names appliers to hold although holdfast adopt
-                  would ask first.
+                description: Accept names apps to hold despite a risk about which
+                  holdfast adopt would ask first.
                 properties:
                   newFiles:
-                    description: NewFiles names appliers whose namespaces have live
-                      objects that Git lacks. These objects become files.
+                    description: NewFiles names apps whose namespaces have live objects
+                      that Git lacks. These objects become files.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   selfManaged:
-                    description: SelfManaged names appliers that manage Flux, Argo
-                      CD or Holdfast. If a commit breaks those, its repair waits for
-                      a hand-back.
+                    description: |-
+                      SelfManaged names apps that manage Flux, Argo CD or Holdfast. If a commit breaks one of those, the commit that repairs
+                      it is not applied until you run holdfast release.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   sharedFolder:
-                    description: SharedFolder names appliers whose folder another
-                      applier reads too, perhaps in another cluster. An edit then
-                      reaches both.
+                    description: SharedFolder names apps whose folder another app
+                      reads too, perhaps in another cluster. An edit then reaches
+                      both.
                     items:
                       type: string
                     type: array
@@ -123,8 +123,8 @@ spec:
                 type: object
               existingChanges:
                 description: |-
-                  ExistingChanges says what happens to the fields that users changed live before the hold: Commit, Discard or Leave (default).
-                  Edits in the first ten minutes of an applier that is newer than the policy are always committed.
+                  ExistingChanges says what happens to the fields that users changed live before the hold: Commit, Discard or Leave
+                  (default). If an app is newer than the policy, the edits of its first ten minutes are always committed.
                 enum:
                 - Leave
                 - Commit
@@ -162,8 +162,8 @@ spec:
                     type: string
                   gracePeriod:
                     description: |-
-                      GracePeriod is how long a closed request may be reopened before its edits are taken back. The host has as long to
-                      report a merge that the branch has already. Default: 2m. Maximum: 1h.
+                      GracePeriod is how long the edits of a closed pull request stay live, so that you can reopen it. It is also how long
+                      gitmirror waits for the Git host to report a merge that is already on the branch. Default: 2m. Maximum: 1h.
                     type: string
                     x-kubernetes-validations:
                     - message: gracePeriod must be between 0s and 1h
@@ -171,9 +171,10 @@ spec:
                         duration('1h')
                   grouping:
                     description: |-
-                      Grouping says which edits share a request. With Together (default), all do. With PerFix, an edit joins the request that
-                      has its object or its save. Otherwise it joins the one with its author's edits of the last five minutes, unless that is
-                      approved. Otherwise it opens a new one. If ten are open, it joins the newest.
+                      Grouping says which edits share a pull request. With Together (default), all do. With PerFix, an edit joins the request
+                      that already changes its object, or that has the same holdfast save. Otherwise it joins the request with its author's
+                      edits of the last five minutes, unless that is approved. Otherwise it opens a new request. If ten are open, it joins the
+                      newest.
                     enum:
                     - Together
                     - PerFix
@@ -199,8 +200,9 @@ spec:
                     x-kubernetes-list-type: atomic
                   titleTemplate:
                     description: |-
-                      TitleTemplate is the title of a request. {subject} is the first line of its first save, or else of its first commit.
-                      {author} is the author of that, {target} is the GitTarget, and {cluster} is ClusterName. Default: {subject}.
+                      TitleTemplate is the title of a pull request. {subject} is the first line of the first message given to holdfast save,
+                      or else of the first commit. {author} is the author of that message, {target} is the GitTarget, and {cluster} is
+                      clusterName. Default: {subject}.
                     maxLength: 200
                     type: string
                     x-kubernetes-validations:
@@ -209,8 +211,9 @@ spec:
                       rule: self.matches('^([^{}]|[{](subject|author|target|cluster)[}])*$')
                 type: object
               repositories:
-                description: Repositories are those whose appliers the policy takes.
-                  A credential goes only to the URL beside it.
+                description: |-
+                  Repositories lists the Git repositories whose apps the policy holds. Each credential is sent only to the URL of its own
+                  entry.
                 items:
                   description: PolicyRepository is a repository with its credential.
                   properties:
@@ -372,8 +375,8 @@ spec:
                       type: object
                     url:
                       description: |-
-                        URL to push to, as https://host/path, ssh://user@host/path or user@host:path, without a password. The appliers may read
-                        the same repository by another protocol.
+                        URL to push to, as https://host/path, ssh://user@host/path or user@host:path, without a password. Flux or Argo CD may
+                        read the same repository by another protocol.
                       maxLength: 2048
                       pattern: ^(https?://|ssh://([^/:@ ]+@)?)[^/@ ]+/[^ ?#]*$|^[A-Za-z0-9_.-]+@[A-Za-z0-9_.-]+:[^
                         ?#@]+$
@@ -386,12 +389,13 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               resources:
-                description: Resources changes which resources are mirrored. By default,
-                  the applier's own are, and the everyday ones such as Services.
+                description: |-
+                  Resources changes which resources are mirrored. By default, those are the kinds that the app applies, and common ones
+                  such as Services.
                 properties:
                   clusterScoped:
                     description: ClusterScoped also mirrors the cluster-scoped kinds
-                      of each applier, with all their objects.
+                      that an app applies, with all objects of those kinds.
                     type: boolean
                   except:
                     description: Except names resources not to mirror, such as jobs.batch.
@@ -431,8 +435,8 @@ spec:
                 type: object
               selector:
                 description: |-
-                  Selector selects the Kustomizations and Applications of this namespace by their labels. Default: all. An applier that no
-                  policy selects any more is handed back, unless it has a gate or a pause.
+                  Selector selects the Kustomizations and Applications of this namespace by their labels. Default: all. If no policy
+                  selects an app any more, Flux or Argo CD applies it on its own again, unless it has a gate or a pause.
                 properties:
                   matchExpressions:
                     description: matchExpressions is a list of label selector requirements.

@@ -37,8 +37,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: KubeProvider is a cluster whose objects are mirrored and whose
-          appliers are held.
+        description: KubeProvider is a cluster whose objects are mirrored, and whose
+          Kustomizations and Applications are held.
         properties:
           apiVersion:
             description: |-
@@ -63,8 +63,8 @@ spec:
             properties:
               accessFrom:
                 description: |-
-                  AccessFrom says which namespaces may use this cluster in GitTargets and triggers. Without it, every namespace
-                  may. Required with kubeConfig. A namespace that is admitted may use the one of the same name in that cluster.
+                  AccessFrom says which namespaces may use this cluster in GitTargets and triggers. Without it, every namespace may.
+                  Required with kubeConfig. An admitted namespace, such as shop, may use the namespace of the same name in that cluster.
                 properties:
                   namespaceSelectors:
                     description: |-
@@ -91,8 +91,9 @@ spec:
                     x-kubernetes-list-type: atomic
                   sourceNamespaces:
                     description: |-
-                      SourceNamespaces, only in allowedCommitRequests of a GitTarget, admit the CommitRequests of namespaces in another cluster,
-                      by name or by "*". The KubeProvider must also lend the namespace to the GitTarget.
+                      SourceNamespaces admit the CommitRequests of namespaces in another cluster, by name or with "*" for all. The field is
+                      valid only in allowedCommitRequests of a GitTarget. The KubeProvider's allowedGitTargets must list the namespace for
+                      that GitTarget too.
                     items:
                       maxLength: 63
                       pattern: ^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
@@ -106,8 +107,8 @@ spec:
                   rule: has(self.namespaceSelectors) && !has(self.sourceNamespaces)
               aliases:
                 description: |-
-                  Aliases are what appliers call this cluster, if that is not status.server: other addresses of its API server, and its
-                  name in Argo CD.
+                  Aliases are other names by which Flux or Argo CD refers to this cluster, besides status.server: further addresses of its
+                  API server, and its name in Argo CD.
                 items:
                   maxLength: 512
                   minLength: 1
@@ -121,24 +122,27 @@ spec:
                 properties:
                   appliers:
                     default: false
-                    description: Appliers lets a trigger hold a Kustomization in another
-                      namespace, such as flux-system.
+                    description: Appliers lets a trigger hold a Kustomization or Application
+                      in another namespace, such as flux-system.
                     type: boolean
                   sources:
                     default: false
-                    description: Sources lets a WatchRule mirror objects of other
-                      namespaces. So each team can read them in its repository.
+                    description: |-
+                      Sources lets a WatchRule mirror objects of other namespaces. Each team can then copy the objects of other teams into its
+                      own repository.
                     type: boolean
                 type: object
               allowedGitTargets:
                 description: |-
-                  AllowedGitTargets lend namespaces of this cluster to GitTargets. Their WatchRules may mirror these namespaces, and
-                  CommitRequests are served there.
+                  AllowedGitTargets let GitTargets mirror namespaces of this cluster other than their own. Example: a GitTarget in
+                  flux-system mirrors the namespace shop. Its WatchRules may then name shop, and gitmirror handles the CommitRequests
+                  there.
                 items:
                   description: AllowedGitTarget lends namespaces to GitTargets.
                   properties:
                     name:
-                      description: 'Name of the GitTarget. Default: each of that namespace.'
+                      description: 'Name of the GitTarget. Default: all GitTargets
+                        of that namespace.'
                       maxLength: 253
                       type: string
                     namespace:
@@ -148,8 +152,8 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     sourceNamespaces:
-                      description: SourceNamespaces are the lent namespaces, or "*"
-                        for all.
+                      description: SourceNamespaces are the namespaces that these
+                        GitTargets may mirror, or "*" for all.
                       items:
                         maxLength: 63
                         pattern: ^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$
@@ -167,8 +171,8 @@ spec:
                 x-kubernetes-list-type: atomic
               applierUsers:
                 description: |-
-                  ApplierUsers are the usernames with which Flux or Argo CD signs in to this cluster from another one, unless they are
-                  service accounts. Admission cannot tell a prune from a user's deletion in another way.
+                  ApplierUsers are the usernames with which Flux or Argo CD signs in to this cluster from another one. Service accounts
+                  need no entry. Without an entry, the admission webhook cannot tell a prune from a user's deletion.
                 items:
                   maxLength: 512
                   minLength: 1
@@ -177,8 +181,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               commitRequests:
-                description: 'CommitRequests says what gitmirror does with the CommitRequests
-                  in the lent namespaces of another cluster. Default: Ignore.'
+                description: |-
+                  CommitRequests says whether gitmirror handles the CommitRequests of another cluster, which holdfast save and holdfast
+                  undo create. It covers the namespaces in allowedGitTargets. Default: Ignore.
                 enum:
                 - Ignore
                 - Reconcile
@@ -196,9 +201,9 @@ spec:
                 properties:
                   secretRef:
                     description: |-
-                      SecretRef names a Secret in Holdfast's namespace that has a kubeconfig. That must have its credential in itself: exec
-                      plugins and references to files are refused. With the key auditToken, the Secret also opens a route for the cluster's
-                      audit events.
+                      SecretRef names a Secret in Holdfast's namespace that has a kubeconfig. The kubeconfig must contain its credential: exec
+                      plugins and references to files are refused. If the Secret also has the key auditToken, gitmirror accepts that cluster's
+                      audit events with this token.
                     properties:
                       key:
                         description: 'Key that has the kubeconfig. Default: value,
