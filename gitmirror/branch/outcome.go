@@ -80,7 +80,8 @@ func (s *State) report(now time.Time, w *pending, commit string) {
 	if w.Undo != nil {
 		undoes = w.Undo.Commit
 		for id := range w.done.Written {
-			edits = append(edits, windowEdit{Edit: Edit{Target: w.Target, Author: w.Author, Intent: writeback.Intent{Object: id}}})
+			edit := Edit{Target: w.Target, Author: w.Author, Impersonator: cmp.Or(w.Impersonators...), Intent: writeback.Intent{Object: id}}
+			edits = append(edits, windowEdit{Edit: edit})
 		}
 	}
 	refused := slices.Clone(w.done.Refused)

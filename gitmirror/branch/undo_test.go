@@ -169,3 +169,13 @@ type noSecrets struct{}
 
 func (noSecrets) Secrets() ([]postbuild.Substitute, error) { return nil, nil }
 func (noSecrets) PlacedByFlux() bool                       { return false }
+
+func TestTheOutcomeOfAnUndoNamesItsImpersonator(t *testing.T) {
+	w := editedTo(t, "2")
+	u, _ := w.planUndo(v1alpha1.UndoRequest{Object: &webRef})
+	w.worker.Save(branch.Save{ID: "undo", Target: name("apps"), Author: ledger.AuthorOf("carol"), Impersonator: "admin", Undo: &u})
+	w.until("the end of the undo", func(s branch.Snapshot) bool { return s.Saves["undo"].Result != "" })
+	if _, outcomes := w.worker.Take(name("apps")); len(outcomes) != 1 || outcomes[0].Edit.Impersonator != "admin" {
+		t.Errorf("the outcomes are %+v", outcomes)
+	}
+}

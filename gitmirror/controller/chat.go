@@ -24,7 +24,8 @@ var chatReasons = []v1alpha1.Reason{
 	v1alpha1.ReasonPushFailed, v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonPushRecovered,
 	v1alpha1.ReasonHolderMissing, v1alpha1.ReasonHolderRunning,
 	v1alpha1.ReasonEditDropped, v1alpha1.ReasonEditOvertaken, v1alpha1.ReasonEditSuperseded, v1alpha1.ReasonEditsNotPushed,
-	v1alpha1.ReasonPullRequestClosed, v1alpha1.ReasonClusterRewound, v1alpha1.ReasonFieldLeft, v1alpha1.ReasonWaitingForReview,
+	v1alpha1.ReasonWaitingForReview, v1alpha1.ReasonPullRequestMerged, v1alpha1.ReasonPullRequestClosed,
+	v1alpha1.ReasonClusterRewound, v1alpha1.ReasonFieldLeft,
 }
 
 // Chat turns Events into messages about the Kustomizations and Applications that they concern.
@@ -33,7 +34,7 @@ type Chat struct {
 	live   client.Reader // for Kustomizations, which gitmirror does not watch
 	send   func(chat.Message)
 
-	inherited *cache.Expiring // see inherit
+	inherited *cache.Expiring // the message of each problem that inherit has noted
 }
 
 // NewChat returns a Chat. send must not wait for a receiver.
@@ -43,13 +44,13 @@ func NewChat(cached, live client.Reader, send func(chat.Message)) *Chat {
 
 // forward sends the messages for an Event, if it is worth one.
 func (c *Chat) forward(ctx context.Context, n notice) error {
-	m := chat.Message{Reason: n.reason, Problem: !n.isGoodNews(), Text: n.note, Link: n.link}
+	m := chat.Message{Reason: n.reason, Problem: n.needsPerson(), Text: n.note, Link: n.link}
 	m.Subject = fmt.Sprintf("%s %s", n.kind, client.ObjectKeyFromObject(n.about))
 	if provider, ok := n.about.(*v1alpha1.GitProvider); ok {
 		m.Text = m.Subject + ": " + m.Text
 		return c.sendAboutProvider(ctx, provider, m)
 	}
-	if !slices.Contains(chatReasons, n.reason) || c.isInherited(n.about, n.reason) {
+	if !slices.Contains(chatReasons, n.reason) || c.isInherited(n) {
 		return nil
 	}
 	if target, ok := n.about.(*v1alpha1.GitTarget); ok {

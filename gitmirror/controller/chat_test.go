@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"testing"
 	"time"
@@ -12,8 +13,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/chat"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // chatRoom has a team's GitTarget and trigger, and the messages about them.
@@ -67,6 +72,11 @@ func (r *chatRoom) commits(ctx context.Context, hash string) {
 	TargetEvents{Client: r, Chat: r.newChat(), Log: logr.Discard()}.Committed(ctx, shop, mirror.Announcement{Commit: hash, Message: "alice changed it"})
 }
 
+// notices has a new gitmirror write the Event for a notice.
+func (r *chatRoom) notices(ctx context.Context, n core.Notice) {
+	TargetEvents{Client: r, Chat: r.newChat(), NewID: rand.Text, Log: logr.Discard()}.Refused(ctx, shop, n)
+}
+
 func TestWhoGetsAMessage(t *testing.T) {
 	neverHeld := func(r *chatRoom) { r.trigger.Status.Conditions = nil }
 	for _, row := range []struct {
@@ -95,24 +105,118 @@ func TestANewGitmirrorSendsNoCommitAgain(t *testing.T) {
 	r.expect(t, "one commit", "Committed, problem false: Alerts of flux-system/shop")
 }
 
-func TestAProblemFromBeforeAFailoverIsNeitherRepeatedNorEnded(t *testing.T) {
+func TestAMergeIsSentAndAnEditThatItLacksIsAProblem(t *testing.T) {
+	for want, id := range map[string]object.Identity{"false": {}, "true": {Kind: "ConfigMap", Name: "web"}} {
+		r := newChatRoom(t, nil)
+		r.notices(t.Context(), core.Notice{Object: id, Reason: v1alpha1.ReasonPullRequestMerged})
+		r.expect(t, id.String(), "PullRequestMerged, problem "+want+": Alerts of flux-system/shop")
+	}
+}
+
+func TestWhatEachStartFindsAgainIsSentOnce(t *testing.T) {
+	const refused = "EditRefused, problem true: Alerts of flux-system/shop"
+	r := newChatRoom(t, nil)
+	for _, message := range []string{"web", "web", "db"} {
+		r.notices(t.Context(), core.Notice{Reason: v1alpha1.ReasonEditRefused, Message: message, FoundAtEachStart: true})
+	}
+	r.expect(t, "two objects", refused, refused)
+}
+
+// failedOver returns a team whose GitTarget has had a condition since before a failover, and the reconciler of the new gitmirror.
+func failedOver(t *testing.T, condition string, reason v1alpha1.Reason) (*chatRoom, *GitTargetReconciler) {
 	r := newChatRoom(t, func(r *chatRoom) {
-		r.target.Status.Conditions = []metav1.Condition{{Type: "Pushed", Status: metav1.ConditionFalse, Reason: "PullRequestFailed"}}
+		r.target.Status.Conditions = []metav1.Condition{
+			{Type: condition, Status: metav1.ConditionFalse, Reason: string(reason), Message: "ConfigMap shop/web (data.a)"},
+		}
 	})
-	mended := []metav1.Condition{{Type: "Pushed", Status: metav1.ConditionTrue, Reason: "Succeeded"}}
 	reconciler := &GitTargetReconciler{Client: r, Chat: r.newChat()}
 	reconciler.Chat.inherit(r.target)
-	reconciler.announceEnds(t.Context(), r.target, mended)
-	for _, reason := range []v1alpha1.Reason{v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonNotAnEditor, v1alpha1.ReasonEditDropped} {
-		if err := tell(t.Context(), r, reconciler.Chat, notice{id: string(reason), kind: "GitTarget", about: r.target, reason: reason}); err != nil {
-			t.Fatal(err)
+	return r, reconciler
+}
+
+func TestWhichProblemsAreSentJustAfterAFailover(t *testing.T) {
+	const failed, overridden, upgrade = v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonEditOverridden, v1alpha1.ReasonUpgradeFailed
+	for _, row := range []struct {
+		rule, condition string
+		was, reason     v1alpha1.Reason
+		edit            string
+		sent            bool
+	}{
+		{"a pull request still fails", "Pushed", failed, failed, "", false},
+		{"an edit is lost", "Pushed", failed, v1alpha1.ReasonEditDropped, "", true},
+		{"an Event is not for the chat", "Pushed", failed, v1alpha1.ReasonNotAnEditor, "", false},
+		{"an edit is still overridden", "EditsApplied", overridden, overridden, "ConfigMap shop/web (data.a)", false},
+		{"a new edit is overridden", "EditsApplied", overridden, overridden, "ConfigMap shop/web (data.b)", true},
+		{"the upgrade of a new edit fails", "EditsApplied", upgrade, upgrade, "", true},
+	} {
+		r, reconciler := failedOver(t, row.condition, row.was)
+		tellOrLog(t.Context(), r, reconciler.Chat, notice{id: "id", kind: "GitTarget", about: r.target, reason: row.reason, edit: row.edit})
+		if sent := len(r.got) > 0; sent != row.sent {
+			t.Errorf("%s: sent %v", row.rule, r.got)
 		}
 	}
-	r.expect(t, "only the lost edit is news", "EditDropped, problem true: Alerts of flux-system/shop")
+}
 
-	reconciler.Chat = r.newChat()
-	reconciler.announceEnds(t.Context(), r.target, mended)
-	r.expect(t, "without a failover", "PushRecovered, problem false: Alerts of flux-system/shop")
+func TestTheEndOfAProblemFromBeforeAFailoverIsDelayed(t *testing.T) {
+	for _, row := range []struct {
+		rule, condition string
+		reason          v1alpha1.Reason
+		later           metav1.ConditionStatus
+		edit            v1alpha1.EditState
+		want            []string
+	}{
+		{"it is over", "Pushed", v1alpha1.ReasonPullRequestFailed, "True", "", []string{"PushRecovered, problem false: Alerts of flux-system/shop"}},
+		{"it is found again", "Pushed", v1alpha1.ReasonPullRequestFailed, "False", "", nil},
+		{"an override is over", "EditsApplied", v1alpha1.ReasonEditOverridden, "True", "", []string{"EditsApplied, problem false: Alerts of flux-system/shop"}},
+		{"only the record has the override", "EditsApplied", v1alpha1.ReasonEditOverridden, "True", v1alpha1.EditOverridden, nil},
+	} {
+		r, reconciler := failedOver(t, row.condition, row.reason)
+		next := v1alpha1.GitTargetStatus{Conditions: []metav1.Condition{{Type: row.condition, Status: metav1.ConditionTrue}}}
+		next.Committed = []v1alpha1.CommittedEdit{{State: row.edit}}
+		if wait := reconciler.announceEnds(t.Context(), r.target, next); wait != time.Minute {
+			t.Errorf("%s: it looks again after %s", row.rule, wait)
+		}
+		r.expect(t, row.rule+", at once")
+
+		reconciler.Chat = r.newChat() // it has inherited nothing, as after that minute
+		next.Conditions[0].Status = row.later
+		r.target.Status = next
+		for _, version := range []string{"2", "3"} {
+			r.target.ResourceVersion = version
+			reconciler.announceEnds(t.Context(), r.target, next)
+		}
+		r.expect(t, row.rule, row.want...)
+	}
+}
+
+func TestAnOutageOfTheGitHostNeitherRepeatsNorHidesAMessageAboutAToken(t *testing.T) {
+	const (
+		expired  = "AuthenticationFailed, problem true: Alerts of flux-system/shop"
+		restored = "AccessRestored, problem false: Alerts of flux-system/shop"
+	)
+	for _, row := range []struct {
+		rule   string
+		probes []v1alpha1.Reason // "" is a success
+		want   []string
+	}{
+		{"an outage alone", []v1alpha1.Reason{"", "Unreachable", ""}, nil},
+		{"the token expires during an outage", []v1alpha1.Reason{"Unreachable", "AuthenticationFailed"}, []string{expired}},
+		{"it stays expired", []v1alpha1.Reason{"", "AuthenticationFailed", "Unreachable", "Unreachable", "AuthenticationFailed"}, []string{expired}},
+		{"it is replaced during an outage", []v1alpha1.Reason{"", "AuthenticationFailed", "Unreachable", "", "Unreachable", ""}, []string{expired, restored}},
+	} {
+		r := newChatRoom(t, nil)
+		reconciler := &GitProviderReconciler{Client: r, Chat: r.newChat()}
+		p := &v1alpha1.GitProvider{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "repo"}}
+		p.Spec.URL = "https://git.example/shop"
+		for i, reason := range row.probes {
+			before, found := status.Get(p.Status.Conditions, v1alpha1.ConditionReady), conditions.Fault{Reason: reason}
+			p.ResourceVersion, p.Status = fmt.Sprint(i), conditions.Provider(p, found, "main", noon)
+			if err := reconciler.announceAccess(t.Context(), p, before, found); err != nil {
+				t.Fatal(err)
+			}
+		}
+		r.expect(t, row.rule, row.want...)
+	}
 }
 
 func TestWhenAMissingHolderIsSent(t *testing.T) {

@@ -2,6 +2,8 @@ package controller
 
 import (
 	"context"
+	"crypto/sha256"
+	"fmt"
 	"strings"
 	"time"
 
@@ -33,6 +35,12 @@ type notice struct {
 	note    string
 	link    string                  // optional
 	related *corev1.ObjectReference // optional
+	edit    string                  // the object and field of an overridden edit, as the condition EditsApplied names them
+}
+
+// needsPerson reports whether the chat gets the Event as a problem. The Event of a merge names an object if its edit is taken back.
+func (n notice) needsPerson() bool {
+	return !n.isGoodNews() || n.reason == v1alpha1.ReasonPullRequestMerged && n.related != nil
 }
 
 // isGoodNews reports whether the Event has the type Normal.
@@ -76,6 +84,9 @@ type TargetEvents struct {
 // Refused writes the Event for a refused edit, or for another notice of a target.
 func (e TargetEvents) Refused(ctx context.Context, target types.NamespacedName, refused core.Notice) {
 	n := notice{id: e.NewID(), reason: refused.Reason, note: refused.Message}
+	if refused.FoundAtEachStart { // while the Event lasts, the next gitmirror writes no second one
+		n.id = fmt.Sprintf("%x", sha256.Sum256([]byte(refused.Message)))
+	}
 	if id := refused.Object; id.Name != "" {
 		n.related = &corev1.ObjectReference{
 			APIVersion: metav1.GroupVersion{Group: id.Group, Version: id.Version}.String(), Kind: id.Kind, Namespace: id.Namespace, Name: id.Name,

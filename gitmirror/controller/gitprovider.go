@@ -2,8 +2,10 @@ package controller
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -43,6 +45,8 @@ type GitProviderReconciler struct {
 	// Probe connects to the server of a GitProvider and returns its default branch, or an error of gitstore.
 	Probe func(ctx context.Context, provider types.NamespacedName, url string, readOnly bool) (string, error)
 	Chat  *Chat // optional
+
+	beforeOutage sync.Map // the last condition Ready of each GitProvider whose server is unreachable, by uid
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gitproviders,verbs=get;list;watch
@@ -75,6 +79,13 @@ func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 
 // announceAccess writes an Event if a GitProvider has lost its access, or has it again. before is its last Ready condition, or nil.
 func (r *GitProviderReconciler) announceAccess(ctx context.Context, p *v1alpha1.GitProvider, before *metav1.Condition, found conditions.Fault) error {
+	if found.Reason == v1alpha1.ReasonUnreachable { // an outage of the server neither ends nor renews an expired token
+		r.beforeOutage.LoadOrStore(p.UID, before.DeepCopy())
+		return nil
+	}
+	if earlier, _ := r.beforeOutage.LoadAndDelete(p.UID); earlier != nil {
+		before = cmp.Or(earlier.(*metav1.Condition), before)
+	}
 	n := notice{id: p.ResourceVersion, kind: "GitProvider", about: p}
 	switch {
 	case losesAccess(before, found):

@@ -78,7 +78,8 @@ type GitTargetReconciler struct {
 	specs *cache.Expiring // see recentSpecs
 	rules resolvedRules
 
-	lastSeen sync.Map // see remember
+	lastSeen    sync.Map // see remember
+	delayedEnds sync.Map // the problems whose end announceEnds has yet to announce
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gittargets,verbs=get;list;watch
@@ -180,8 +181,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	r.remember(req.NamespacedName, seen, next)
 	result, err := again(writeStatus(ctx, r.Client, "GitTarget", &t, t.Status, next))
 	if err == nil && result.IsZero() {
-		result = retry
-		r.announceEnds(ctx, &t, next.Conditions)
+		result.RequeueAfter = cmp.Or(retry.RequeueAfter, r.announceEnds(ctx, &t, next))
 		if isMirrored {
 			r.Mirror.Reported(req.NamespacedName, state.Bookmarks)
 		}

@@ -3,12 +3,12 @@ package controller
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -38,21 +38,36 @@ var targetProblems = []struct {
 	{v1alpha1.ConditionPushed, v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonPushRecovered, "edits reach their pull requests again"},
 }
 
-// announceEnds writes an Event for each problem of t that the new conditions lack.
-func (r *GitTargetReconciler) announceEnds(ctx context.Context, t *v1alpha1.GitTarget, conditions []metav1.Condition) {
+// announceEnds writes an Event for each problem of t that its next status lacks. The end of an inherited problem waits, because
+// the new gitmirror may only not know that problem yet. It returns when to call it again, or 0.
+func (r *GitTargetReconciler) announceEnds(ctx context.Context, t *v1alpha1.GitTarget, next v1alpha1.GitTargetStatus) (wait time.Duration) {
 	for _, p := range targetProblems {
-		was, is := status.Get(t.Status.Conditions, p.condition), status.Get(conditions, p.condition)
-		if was == nil || is == nil || was.Reason != string(p.reason) || r.Chat.isInherited(t, p.reason) {
-			continue
-		}
-		if is.Status != metav1.ConditionTrue && is.Reason != string(v1alpha1.ReasonProgressing) {
-			continue
-		}
-		end := notice{id: t.ResourceVersion + "-" + string(p.end), kind: "GitTarget", about: t, reason: p.end, note: p.note}
-		if err := tell(ctx, r.Client, r.Chat, end); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", p.end)
+		key := problem{t.UID, p.reason}
+		_, isDelayed := r.delayedEnds.Load(key)
+		was, is := status.Get(t.Status.Conditions, p.condition), status.Get(next.Conditions, p.condition)
+		isReported := was != nil && was.Reason == string(p.reason)
+		isOver := is != nil && (is.Status == metav1.ConditionTrue || is.Reason == string(v1alpha1.ReasonProgressing))
+		switch {
+		case !isOver, !isReported && !isDelayed:
+		case r.Chat.isInherited(notice{about: t, reason: p.reason}):
+			r.delayedEnds.Store(key, nil)
+			wait = relearnWithin
+		case isDelayed && p.reason == v1alpha1.ReasonEditOverridden && hasOverriddenEdit(next): // a restart clears only the condition
+		default:
+			r.delayedEnds.Delete(key)
+			tellOrLog(ctx, r.Client, r.Chat, notice{id: t.ResourceVersion + "-" + string(p.end), kind: "GitTarget", about: t, reason: p.end, note: p.note})
 		}
 	}
+	return wait
+}
+
+func hasOverriddenEdit(st v1alpha1.GitTargetStatus) bool {
+	for _, edit := range st.Committed {
+		if edit.State == v1alpha1.EditOverridden {
+			return true
+		}
+	}
+	return false
 }
 
 // problem is one kind of problem of one object.
@@ -61,23 +76,25 @@ type problem struct {
 	reason v1alpha1.Reason
 }
 
-// inherit notes the problems that the last gitmirror has reported for a target. A new process knows them only when it meets them
-// again. For a while, they get no second message, and no message about their end. c may be nil.
+// inherit notes the problems that the last gitmirror has reported for a target, and that a new process knows only when it meets
+// them again. For a while, they get no second message. A failed upgrade is not among them, because its record has the failure.
+// c may be nil.
 func (c *Chat) inherit(t *v1alpha1.GitTarget) {
 	for _, kind := range []v1alpha1.ConditionType{v1alpha1.ConditionPushed, v1alpha1.ConditionEditsApplied} {
-		if was := status.Get(t.Status.Conditions, kind); c != nil && was != nil {
-			c.inherited.Set(problem{t.UID, v1alpha1.Reason(was.Reason)}, nil, relearnWithin)
+		if was := status.Get(t.Status.Conditions, kind); c != nil && was != nil && was.Reason != string(v1alpha1.ReasonUpgradeFailed) {
+			c.inherited.Set(problem{t.UID, v1alpha1.Reason(was.Reason)}, was.Message, relearnWithin)
 		}
 	}
 }
 
-// isInherited reports whether inherit has noted a problem a moment ago. c may be nil.
-func (c *Chat) isInherited(about client.Object, reason v1alpha1.Reason) bool {
+// isInherited reports whether inherit has noted the problem of an Event a moment ago. The override of another edit is a new
+// problem. c may be nil.
+func (c *Chat) isInherited(n notice) bool {
 	if c == nil {
 		return false
 	}
-	_, found := c.inherited.Get(problem{about.GetUID(), reason})
-	return found
+	message, found := c.inherited.Get(problem{n.about.GetUID(), n.reason})
+	return found && strings.Contains(message.(string), n.edit)
 }
 
 // announceHolder writes one Event when a trigger has had no holder for holderGrace, and one when a holder is back. conditions are the

@@ -199,7 +199,9 @@ func (r *RequestReconciler) repair(ctx context.Context, t v1alpha1.Trigger, targ
 					u.Object, t.Applier(), status.DeleteCommand(u.Object.Reference()))
 			}
 			if u.New {
-				r.warn(ctx, "GitTarget", target, v1alpha1.ReasonEditOverridden, note)
+				edit := fmt.Sprintf("%s (%s)", u.Object, u.Field)
+				n := notice{id: r.NewID(), kind: "GitTarget", about: target, reason: v1alpha1.ReasonEditOverridden, note: note, edit: edit}
+				tellOrLog(ctx, r.Client, r.Chat, n)
 			}
 		default:
 			found.repairPending = true
@@ -228,8 +230,13 @@ func applied(op *v1alpha1.Operation) (commit string, ended time.Time) {
 
 // warn writes an Event about obj, an object of Holdfast of that kind: a Warning, unless it is good news.
 func (r *RequestReconciler) warn(ctx context.Context, kind string, obj client.Object, reason v1alpha1.Reason, note string) {
-	if err := tell(ctx, r.Client, r.Chat, notice{id: r.NewID(), kind: kind, about: obj, reason: reason, note: note}); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", reason, "note", note)
+	tellOrLog(ctx, r.Client, r.Chat, notice{id: r.NewID(), kind: kind, about: obj, reason: reason, note: note})
+}
+
+// tellOrLog writes an Event, and only logs a failure.
+func tellOrLog(ctx context.Context, c client.Client, chat *Chat, n notice) {
+	if err := tell(ctx, c, chat, n); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", n.reason, "note", n.note)
 	}
 }
 

@@ -195,7 +195,7 @@ func addedNames(fields []v1alpha1.UndoneField) object.FieldNames {
 }
 
 func removalUnproven(id object.Identity, field object.Path) Notice {
-	return notice(id, v1alpha1.ReasonEditOvertaken,
+	return searchNotice(id, v1alpha1.ReasonEditOvertaken,
 		"%s lacks %s, which an edit has set. Git keeps the field, because an apply or an upgrade may have removed it. "+
 			"If you have removed it while gitmirror did not run, remove it in Git too", id, field)
 }

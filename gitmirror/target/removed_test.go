@@ -95,6 +95,11 @@ func (a absence) search(t *testing.T, manager string) (map[string]any, []Notice)
 			}
 		}
 	}
+	for _, n := range notices {
+		if !n.FoundAtEachStart {
+			t.Errorf("each start would send this again: %s", n.Message)
+		}
+	}
 	return tip, notices
 }
 

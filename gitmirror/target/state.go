@@ -98,6 +98,9 @@ type Notice struct {
 	Reason  v1alpha1.Reason
 	Message string
 	Field   string // the field of a live object that Message names, or ""; its path may have a secret
+
+	// FoundAtEachStart means that no record has the problem, so each new gitmirror finds it again.
+	FoundAtEachStart bool
 }
 
 // Step folds one event into s, and returns what to do.

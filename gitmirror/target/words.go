@@ -32,6 +32,13 @@ func notice(id object.Identity, reason v1alpha1.Reason, format string, args ...a
 	return n
 }
 
+// searchNotice returns a Notice about a difference that the search at each start finds again.
+func searchNotice(id object.Identity, reason v1alpha1.Reason, format string, args ...any) Notice {
+	n := notice(id, reason, format, args...)
+	n.FoundAtEachStart = true
+	return n
+}
+
 const whyUnseen = "is in Git and was not there when gitmirror started, and gitmirror does not know whether a user has deleted it. " +
 	"The next apply creates it; to keep it away, delete its document"
 
@@ -82,13 +89,13 @@ func confirmationDiffers(confirmed, held int) Notice {
 }
 
 func variableLost(id object.Identity, field object.Path) Notice {
-	return notice(id, v1alpha1.ReasonEditRefused,
+	return searchNotice(id, v1alpha1.ReasonEditRefused,
 		"%s was edited before gitmirror started, and %s has a variable whose value is not known any more, or is encrypted. It may be a secret, "+
 			"so of these edits only numbers in other fields are committed; make the rest in Git", id, field)
 }
 
 func foundOvertaken(id object.Identity, field object.Path) Notice {
-	return notice(id, v1alpha1.ReasonEditRefused,
+	return searchNotice(id, v1alpha1.ReasonEditRefused,
 		"an edit of %s was made while gitmirror did not run, and Git has changed too: %s. Git counts; to have the edited value, set it in Git", id, field)
 }
 
