@@ -10,19 +10,14 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/controller"
 )
 
-// connectChat creates the sender of the holder's messages, and decides which Events it gets.
+// connectChat creates the sender of the holder's messages. With --post-all-events, the driver of Flux posts each Event with it.
 func (h *holder) connectChat(ctx context.Context, driver *controller.Flux) (err error) {
 	h.sender, err = chat.NewSender(chat.Options{
 		Reporter: "holdfast-holder", EventsAddress: h.eventsAddr, Scheme: h.mgr.GetScheme(), Posts: h.counts.Posts, Log: ctrl.LoggerFrom(ctx),
 		WebhookSecret: types.NamespacedName{Namespace: h.ownNamespace, Name: h.webhookSecret}, Secrets: h.mgr.GetAPIReader(),
 	})
-	switch {
-	case err != nil:
-		return err
-	case h.postAllEvents && h.applier == flux && h.eventsAddr != "":
+	if err == nil && h.postAllEvents && h.applier == flux && h.eventsAddr != "" {
 		driver.Notify = h.sender
-	default:
-		h.sendToChat = h.sender.Send
 	}
-	return nil
+	return err
 }

@@ -82,7 +82,7 @@ func (s *settings) bind(fs *flag.FlagSet) {
 	fs.BoolVar(&s.postAllEvents, "post-all-events", true,
 		"post each Event to --events-addr, with its own reason; false: leave out what Flux reports itself, and touch no commit status and no incident")
 	fs.StringVar(&s.webhookSecret, "webhook-secret", "",
-		"Secret in --namespace whose key address has the chat's webhook; it gets the messages if there is no --events-addr")
+		"Secret in --namespace whose key address has the chat's webhook; it gets the messages, unless there is an --events-addr with --post-all-events=false")
 	fs.BoolVar(&s.election, "enable-leader-election", false,
 		"the kustomize-controller of this pod runs with --enable-leader-election; operations are started only while it leads")
 	fs.StringVar(&s.namespace, "controller-namespace", podNamespace(os.Getenv(runtimeNamespace), namespaceFile),

@@ -32,8 +32,7 @@ type holder struct {
 	counts    *controller.Metrics
 	heartbeat *leader.Heartbeat
 
-	sender     *chat.Sender
-	sendToChat func(chat.Message) // nil if the driver of Flux posts each Event itself
+	sender *chat.Sender
 
 	strictVariables *bool // as in resolved
 
@@ -105,7 +104,7 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 		Heartbeat:      h.heartbeat.Name(),
 
 		GitmirrorNamespace: h.ownNamespace,
-		SendToChat:         h.sendToChat,
+		SendToChat:         h.sender.Send,
 	}
 	if err := r.SetupWithManager(ctx, h.mgr, appliers); err != nil {
 		return fmt.Errorf("set up: %w", err)

@@ -48,14 +48,16 @@ func (n *notificationController) postBurst(b burst) error {
 	return n.failure
 }
 
-// AnnotatedEventf queues an event for notification-controller with its own reason and metadata, and returns at once.
+// AnnotatedEventf queues an event for notification-controller with its own reason and metadata, and returns at once. Its text
+// may have a user's words, such as the reason of a pause, so it is made plain too.
 func (s *Sender) AnnotatedEventf(about, related runtime.Object, metadata map[string]string, kind, reason, action, format string, args ...any) {
 	if s.opts.EventsAddress == "" {
 		return
 	}
+	text := plain(fmt.Sprintf(format, args...))
 	s.enqueue(s.toFlux, reason, func() error {
 		s.flux.failure = nil
-		s.flux.recorder.AnnotatedEventf(about, related, metadata, kind, reason, action, format, args...)
+		s.flux.recorder.AnnotatedEventf(about, related, metadata, kind, reason, action, "%s", text)
 		return s.flux.failure
 	})
 }

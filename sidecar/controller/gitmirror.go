@@ -83,13 +83,32 @@ func (g *gitmirrorLease) silence() presence.Silence {
 	return g.reads.Silence
 }
 
-// tellAbsence writes an Event if the status of an action is the first to say that gitmirror is absent.
+// mayBeAbsent reports whether gitmirror is absent, or its Lease was not read often enough to know.
+func (g *gitmirrorLease) mayBeAbsent() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.reads.Verdict == presence.Absent || g.reads.Verdict == presence.Undecided
+}
+
+// tellAbsence writes one Event when the status of an action first says that gitmirror is absent, and one when gitmirror is back.
+// The status alone would not do, because it does not name the absence while the applier is not held, as after flux resume.
 func (r *Reconciler) tellAbsence(ctx context.Context, s seen, a hold.Action) {
-	if a.Status == nil || presence.Absence(s.trigger().Reported()) != nil {
+	if a.Status == nil {
 		return
 	}
-	if absence := presence.Absence(a.Status); absence != nil {
+	t := s.trigger()
+	if presence.Absence(t.Reported()) != nil { // the last holder may have written the Event
+		r.memory.absenceTold.Store(t.GetUID(), nil)
+	}
+	_, isTold := r.memory.absenceTold.Load(t.GetUID())
+	switch absence := presence.Absence(a.Status); {
+	case absence != nil && !isTold:
+		r.memory.absenceTold.Store(t.GetUID(), nil)
 		a.Event = hold.Warn(v1alpha1.ReasonGitmirrorAbsent, "%s", absence.Message)
+		r.tell(ctx, s, a)
+	case absence == nil && isTold && !r.gitmirror.mayBeAbsent():
+		r.memory.absenceTold.Delete(t.GetUID())
+		a.Event = &hold.Event{Reason: v1alpha1.ReasonGitmirrorRunning, Message: "gitmirror is running again, so edits reach Git and pushes need no deadline"}
 		r.tell(ctx, s, a)
 	}
 }

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
 func timeOfRead(number int64) time.Time {
@@ -119,5 +122,24 @@ func TestAnAbsenceIsToldOnceAndOutlivesTheHolder(t *testing.T) {
 	s.wrote("back", "status", "event GitmirrorRunning")
 	if left := presence.Absence(s.trigger().Reported()); left != nil {
 		t.Error(left)
+	}
+}
+
+func TestAnAbsenceIsToldOnceAlthoughTheHoldIsInterrupted(t *testing.T) {
+	s := newStage(t)
+	var told []v1alpha1.Reason
+	s.r.SendToChat = func(m chat.Message) { told = append(told, m.Reason) }
+	reports := func(readyReasons ...v1alpha1.Reason) {
+		for _, reason := range readyReasons {
+			next := &v1alpha1.TriggerStatus{Conditions: []metav1.Condition{{Type: "Ready", Reason: string(reason)}}}
+			s.r.tellAbsence(t.Context(), s.seen(), hold.Action{Status: next})
+		}
+	}
+	s.readsLease("x--------")
+	reports(v1alpha1.ReasonGitmirrorAbsent, v1alpha1.ReasonResumedElsewhere, v1alpha1.ReasonGitmirrorAbsent, v1alpha1.ReasonResumedElsewhere)
+	s.readsLease("rrrr")
+	reports(v1alpha1.ReasonSucceeded, v1alpha1.ReasonSucceeded)
+	if want := []v1alpha1.Reason{v1alpha1.ReasonGitmirrorAbsent, v1alpha1.ReasonGitmirrorRunning}; !slices.Equal(told, want) {
+		t.Errorf("told %v, want %v", told, want)
 	}
 }

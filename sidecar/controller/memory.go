@@ -19,6 +19,8 @@ type memory struct {
 	unread  stopwatches[string] // the last request for which the changed objects could not be read, by trigger
 
 	secrets sync.Map // the changedSecrets of the operation in flight, by the name of the trigger
+
+	absenceTold sync.Map // the uids of the triggers that have an Event about the present absence of gitmirror
 }
 
 // follows reports whether this process follows the trigger's operation.

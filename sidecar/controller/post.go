@@ -2,7 +2,6 @@ package controller
 
 import (
 	"cmp"
-	"context"
 	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -12,7 +11,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/internal/status"
-	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -31,7 +29,9 @@ func (r *Reconciler) post(s seen, a hold.Action, e hold.Event) {
 		m.Subject += " in cluster " + t.Common().Cluster()
 	}
 	if flux, ok := s.(fluxSeen); ok {
-		m.Kustomization = flux.kustomization()
+		if flux.flux.Notify == nil { // otherwise its Alerts get the Event as it is, and the message is for the webhook
+			m.Kustomization = flux.kustomization()
+		}
 		flux.postAsItIs(a, e)
 	}
 	if r.SendToChat != nil && !isReportedByApplier(e.Reason, st.Operation) {
@@ -48,16 +48,6 @@ func isReportedByApplier(reason v1alpha1.Reason, op *v1alpha1.Operation) bool {
 		return op != nil && (op.Result == v1alpha1.ReasonNotReady || op.Result == v1alpha1.ReasonSyncFailed)
 	}
 	return false
-}
-
-// tellReturn writes an Event if the status of an action is the first to say that gitmirror is back.
-func (r *Reconciler) tellReturn(ctx context.Context, s seen, a hold.Action) {
-	t := s.trigger()
-	if a.Status == nil || presence.Absence(t.Reported()) == nil || presence.Absence(a.Status) != nil || r.gitmirror.absent(t) {
-		return
-	}
-	a.Event = &hold.Event{Reason: v1alpha1.ReasonGitmirrorRunning, Message: "gitmirror is running again, so edits reach Git and pushes need no deadline"}
-	r.tell(ctx, s, a)
 }
 
 // kustomization returns the trigger's Kustomization. If that was not read, it has only its name.

@@ -58,3 +58,15 @@ func TestAHandBackAcrossNamespacesIsPosted(t *testing.T) {
 		t.Errorf("posted %+v", got)
 	}
 }
+
+func TestAHolderThatPostsAllEventsSendsItsMessagesToTheWebhook(t *testing.T) {
+	s := newStage(t)
+	var events posted
+	var messages []chat.Message
+	s.flux.Notify = &events
+	s.r.SendToChat = func(m chat.Message) { messages = append(messages, m) }
+	s.r.post(s.seen(), hold.Action{}, *hold.Warn(v1alpha1.ReasonGitmirrorAbsent, "absent"))
+	if len(events) != 1 || len(messages) != 1 || messages[0].Kustomization != nil {
+		t.Errorf("posted %+v, and sent %+v", events, messages)
+	}
+}

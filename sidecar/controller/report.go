@@ -28,7 +28,6 @@ func (r *Reconciler) report(ctx context.Context, s seen, a hold.Action) error {
 		r.tell(ctx, s, a)
 	}
 	r.tellAbsence(ctx, s, a)
-	r.tellReturn(ctx, s, a)
 	return nil
 }
 
