@@ -12,7 +12,7 @@ func TestAnAppliersOwnRulesShowThatItGetsNoNewFiles(t *testing.T) {
 	byHand := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "by-hand"}}
 	byHand.ManagedFields = []metav1.ManagedFieldsEntry{{
 		Manager: "kubectl-create", Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: "v1",
-		FieldsType: "FieldsV1", FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:data":{}}`)},
+		FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:data":{}}`),
 	}}
 	adopter := Adopter{Client: d.clientWith(t, byHand)}
 	for pass, want := range []int{1, 0} {
