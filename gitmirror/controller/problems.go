@@ -32,7 +32,7 @@ var targetProblems = []struct {
 	reason, end v1alpha1.Reason
 	note        string
 }{
-	{v1alpha1.ConditionEditsAccepted, v1alpha1.ReasonEditRefused, v1alpha1.ReasonEditsAccepted, "no live object has a refused edit any more"},
+	{v1alpha1.ConditionEditsAccepted, v1alpha1.ReasonEditRefused, v1alpha1.ReasonEditsAccepted, "no live object has a refused edit any more: it was reset, or Git has it now"},
 	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonEditOverridden, v1alpha1.ReasonEditsApplied, "no edit is overridden any more"},
 	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonUpgradeFailed, v1alpha1.ReasonEditsApplied, "no edit waits for a failed upgrade any more"},
 	{v1alpha1.ConditionPushed, v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonPushRecovered, "edits reach their pull requests again"},

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
@@ -63,6 +64,8 @@ func editRefused(r ledger.Record) Notice {
 	switch {
 	case edit.Values != nil && changesServicePort(edit):
 		outlook = "the chart's old port may not fit beside the new one, and then each sync or upgrade fails; set the port back with kubectl"
+	case render.IsSecret(edit.Object) && !edit.Gone:
+		outlook = "gitmirror does not try again, so put the new value into Git with your next push; else an apply may restore the old one"
 	case edit.Values.OfHelmRelease():
 		outlook = "the next upgrade of the release may undo the edit"
 	}

@@ -48,7 +48,7 @@ func warnRefused(v writeback.Verdict, in writeback.Intent, applier string) strin
 	case v.Code == writeback.Unsafe && in.Gone:
 		return notInGit("the document of this object stays", true)
 	case v.Code == writeback.Secret && render.IsSecret(in.Object):
-		return notInGit("of a Secret, gitmirror writes only the data, and only to a SOPS file that its key opens", in.Gone)
+		return notInGit("of a Secret, gitmirror writes only the data, and only if its key opens the SOPS file and that file can take the value", in.Gone)
 	case len(v.SetByApplier) == 0:
 		return notInGit(cmp.Or(causes[v.Code], "this cannot be written"), in.Gone)
 	}

@@ -78,6 +78,11 @@ func (pl Planner) Forecast(folder string, r Reading, t render.Tree, editable fun
 		if text, err := s.Read(o.File); err == nil { // the snapshot keeps an error that matters
 			held.texts[o.File] = text
 		}
+		for _, source := range secretSourcesOf(s, o) {
+			if text, err := s.Read(source.File); err == nil {
+				held.texts[source.File] = text
+			}
+		}
 	}
 	s.Unapplied(object.Identity{}) // its first call reads the other files of the folder
 	if err := s.Prepare(objects...); err != nil {
@@ -120,6 +125,8 @@ func (f *Forecast) Judge(in Intent, behind bool) (Verdict, bool) {
 		return Verdict{Concerned: true, Code: problem.Code}, true
 	case j == nil:
 		return Verdict{Concerned: o != nil}, true
+	case render.IsSecret(in.Object) && p.cannotTakeValues(j):
+		return Verdict{Concerned: true, Code: Secret}, true
 	}
 	if at := p.setByApplier(j); at != nil {
 		return Verdict{Concerned: true, Code: Overridden, SetByApplier: at}, true

@@ -162,6 +162,27 @@ func (d *draft) editSecret(j *job) error {
 	return nil
 }
 
+// cannotTakeValues reports whether a SOPS file refuses a new value of a job, as a dotenv file refuses a line break.
+func (p *plan) cannotTakeValues(j *job) bool {
+	edits, _ := p.secretEdits(j) // jobFor has returned its refusal
+	return slices.ContainsFunc(edits, func(e keyEdit) bool {
+		text, err := p.now.Read(e.file)
+		if err != nil {
+			return false
+		}
+		_, err = p.Keyring.Edit(text, e.SecretEdit)
+		return err != nil
+	})
+}
+
+// secretSourcesOf returns the files that give an object its values, if it is a Secret.
+func secretSourcesOf(s *render.Snapshot, o *render.Object) []render.SecretSource {
+	if !render.IsSecret(o.Identity) {
+		return nil
+	}
+	return s.SecretSources(o)
+}
+
 // checkMasks refuses files that have gained a mask, or a name whose hash comes from masks. A kustomization can copy a value of a
 // Secret into another object, and a writer could take it from there. No live Secret has such a name.
 func (d *draft) checkMasks(files map[string][]byte) error {

@@ -22,7 +22,7 @@ import (
 var (
 	errMalformed = errors.New("sops cannot read it as one encrypted file; mend it in Git")
 	errKeyGroups = errors.New("it has several key groups, and Holdfast opens only files with one; edit it with sops")
-	errWrongKey  = errors.New("no age key of the GitTarget opens it; add that recipient to .sops.yaml, and run sops updatekeys")
+	errWrongKey  = errors.New("no age key of the GitTarget opens it; set the value with sops edit. For later edits, add that recipient to .sops.yaml, and run sops updatekeys")
 	errWrongMAC  = errors.New("its MAC is wrong, so it was changed without sops; check it, and save it again with sops edit --ignore-mac")
 )
 

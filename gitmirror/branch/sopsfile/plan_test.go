@@ -263,6 +263,18 @@ func TestAForecastKnowsTheRefusalsOfASecret(t *testing.T) {
 	}
 }
 
+func TestAForecastKnowsWhichValuesAFileCannotTake(t *testing.T) {
+	k := newKeys(t)
+	repository := k.repository(files{"prod/kustomization.yaml": generator, "prod/login.sops.env": "password=old"})
+	forecast, err := planner.Forecast("prod", k.reading(repository), repository.In("prod"), render.IsSecret)
+	k.must(err)
+	for value, want := range map[string]render.Code{"one line": "", "two\nlines": writeback.Secret} {
+		if verdict, known := forecast.Judge(k.set("login"+hash, "password", "old", value), false); !known || verdict.Code != want {
+			t.Errorf("%q: got %v, want %q", value, verdict, want)
+		}
+	}
+}
+
 func TestThePruningOfAnOldHashIsNoEdit(t *testing.T) {
 	k := newKeys(t)
 	repository := k.repository(files{"prod/kustomization.yaml": generator, "prod/login.sops.env": "a=b"})
