@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/cli/githost"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/program"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 func doctorCommand(c *cluster) *cobra.Command {
@@ -101,6 +103,34 @@ func printChecks(out io.Writer, checks []doctor.Check) {
 			verdict = strings.ToUpper(verdict)
 		}
 		printLine(out, strings.TrimSpace(fmt.Sprintf("%-8s %-9s %s", verdict, check.Name, check.Summary)))
-		printProblems(out, "  ", check.Problems)
+		printProblems(out, "  ", withEachCauseOnce(check.Problems))
 	}
+}
+
+// withEachCauseOnce joins the problems that differ only in their subject, which stands before the first colon. For example, of
+// fifty Kustomizations that have no trigger, the first gets its whole message, and one more line lists the others.
+func withEachCauseOnce(problems []remedy.Problem) []remedy.Problem {
+	var joined []remedy.Problem
+	for len(problems) > 0 {
+		first := problems[0]
+		_, cause, _ := strings.Cut(first.Message, ": ")
+		var (
+			others []string
+			rest   []remedy.Problem
+		)
+		for _, p := range problems[1:] {
+			subject, itsCause, hasCause := strings.Cut(p.Message, ": ")
+			if hasCause && itsCause == cause && p.Remedy == first.Remedy && slices.Equal(p.Lines, first.Lines) {
+				others = append(others, strings.TrimSuffix(subject, doctor.NotHeld))
+			} else {
+				rest = append(rest, p)
+			}
+		}
+		joined, problems = append(joined, first), rest
+		if len(others) > 0 {
+			first.Message = "the same goes for " + strings.Join(others, ", ")
+			joined = append(joined, first)
+		}
+	}
+	return joined
 }

@@ -16,6 +16,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
+// NotHeld follows the name of a Kustomization or an Application in each problem of the check "held".
+const NotHeld = " is not held"
+
 // readUnheld notes each Kustomization and Application that is not held, with the reason.
 func (g gatherer) readUnheld(ctx context.Context) error {
 	for _, list := range []v1alpha1.TriggerList{&v1alpha1.FluxTriggerList{}, &v1alpha1.ArgoCDTriggerList{}} {
@@ -51,11 +54,11 @@ func whyNotHolding(t v1alpha1.Trigger) *remedy.Problem {
 		return nil
 	}
 	ready := cmp.Or(status.Get(conditions, v1alpha1.ConditionReady), &metav1.Condition{Message: "no holder has seen it yet"})
-	return remedy.Problemf("%s %s/%s: %s", v1alpha1.KindOf(t), t.GetNamespace(), t.GetName(), ready.Message)
+	return remedy.Problemf("its %s says: %s", v1alpha1.KindOf(t), ready.Message)
 }
 
 func (f *Facts) noteUnheld(applier v1alpha1.ApplierReference, why remedy.Problem) {
-	why.Message = applier.String() + " is not held: " + why.Message
+	why.Message = applier.String() + NotHeld + ": " + why.Message
 	f.Unheld = append(f.Unheld, why)
 }
 

@@ -151,7 +151,7 @@ func followSteps(prefix string, argoCD bool) {
 		}
 		Eventually(ctx, func() string { return holdfast(ctx, cluster.Admin, "status", "-n", home).out }).WithTimeout(time.Minute).WithPolling(time.Second).Should(And(
 			MatchRegexp(applier+"/"+t.Name+" +False .* NotHeld\n"), MatchRegexp("it has no trigger.*holdfast adopt -n "+home+" \\w+/"+t.Name)))
-		Expect(holdfast(ctx, cluster.Admin, "doctor").out).To(ContainSubstring(applier + " " + home + "/" + t.Name + " is not held: it has no trigger"))
+		Expect(holdfast(ctx, cluster.Admin, "doctor", "-o", "json").out).To(ContainSubstring(applier + " " + home + "/" + t.Name + " is not held: it has no trigger"))
 		Expect(servedAt(page + "/?show=nothold&q=" + t.Name)).To(ContainSubstring("Its next apply undoes live edits: it has no trigger"))
 		answers(ctx, t, cluster.Admin, "why configmap/settings", "NotMirrored reason: NotHeld: .* is not held: it has no trigger")
 
