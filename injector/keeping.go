@@ -105,7 +105,7 @@ func (h *keepHandler) review(ctx context.Context, req admission.Request) ([]byte
 		return nil, nil
 	}
 	if keep.AsksForForce(&written) { // the holder cannot know of it before this write. An applier deletes nothing for this error
-		return nil, errors.New("the new manifest has force on, so the applier may delete the object; get the edit into Git first")
+		return nil, errors.New("the new manifest has force on, so an apply may delete the object; get the edit into Git first")
 	}
 	return json.Marshal(keep.Restore(stored.Object, written.Object, record.Fields, writer.FieldManager))
 }

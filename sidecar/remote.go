@@ -69,7 +69,7 @@ func (h *holder) check(ctx context.Context, connection *remote.Connection, uid s
 	case errProvider != nil:
 		err = errProvider
 	case pinned == h.home:
-		err = errors.New("the KubeProvider is the cluster of Holdfast, whose appliers have holders of their own")
+		err = errors.New("the KubeProvider is the cluster of Holdfast, whose apps have holders of their own")
 	case pinned == "" && uid == "":
 		err = errors.New("gitmirror has not reached the cluster yet; see the status of the KubeProvider")
 	case pinned != "" && uid != "" && pinned != uid:

@@ -121,7 +121,7 @@ func (r Adopter) beginDraft(ctx context.Context, namespace string, selector labe
 		return nil, fmt.Errorf("the HoldPolicy %s/%s has another selector; give that with -l, or change the policy with kubectl", namespace, d.Name)
 	}
 	if r.Watch && d.held() {
-		return nil, fmt.Errorf("the HoldPolicy %s/%s holds already, and --watch ends no hold; to hand its appliers back, set its spec.mode to Watch", namespace, d.Name)
+		return nil, fmt.Errorf("the HoldPolicy %s/%s holds already, and --watch ends no hold; to hand its apps back, set its spec.mode to Watch", namespace, d.Name)
 	}
 	if d.held() && len(d.Spec.Repositories) > 1 && r.Credential.given() && r.Credential.URL == "" {
 		return nil, fmt.Errorf("the HoldPolicy %s/%s lists several repositories; name the one that the credential is for with --url", namespace, d.Name)
@@ -247,7 +247,7 @@ func (r Adopter) completeDraft(ctx context.Context, d *Draft, credited []*Adopti
 	}
 	for _, a := range d.selected(appliers) {
 		if rival := d.rivalFor(a); rival != "" {
-			return fmt.Errorf("the HoldPolicy %s/%s selects %s already; give its selector with -l, or choose other appliers", d.Namespace, rival, a)
+			return fmt.Errorf("the HoldPolicy %s/%s selects %s already; give its selector with -l, or choose other apps", d.Namespace, rival, a)
 		}
 	}
 	d.chooseProviders(c)

@@ -76,7 +76,7 @@ func (a Applier) selfManagedProblem() *remedy.Problem {
 	switch namespaces := a.workloadNamespaces(); {
 	case len(namespaces) > 0:
 		problem.Message += ". So edits of its objects in " + strings.Join(namespaces, ", ") + " do not reach Git"
-		return problem.Mend("move these objects to another applier, or hold this one at a risk. " + accept)
+		return problem.Mend("move these objects to another app, or hold this one at a risk. " + accept)
 	case a.Kind == Kustomization:
 		return problem.Mend("leave it to Flux. "+accept+". Otherwise only adopt its children", adoptChildren(a))
 	}

@@ -375,9 +375,9 @@ func (p *planner) missingGrant(a *Adoption) *remedy.Problem {
 		return nil // the holder and gitmirror will say it
 	}
 	if a.Namespace != a.applier.Namespace && !p.KubeProvider.Spec.AllowCrossNamespace.Appliers {
-		return remedy.Problemf("a trigger in %s may not hold an applier in %s", a.Namespace, a.applier.Namespace).
+		return remedy.Problemf("a trigger in %s may not hold an app in %s", a.Namespace, a.applier.Namespace).
 			Mend("leave out --into, so that the trigger and the credential stay in "+a.applier.Namespace+
-				". Or an administrator lets each namespace that may use Holdfast hold the appliers of all others", remedy.AllowOtherAppliers(p.KubeProvider))
+				". Or an administrator lets each namespace that may use Holdfast hold the apps of all others", remedy.AllowOtherAppliers(p.KubeProvider))
 	}
 	return p.checkLoan(a)
 }

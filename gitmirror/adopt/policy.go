@@ -149,7 +149,7 @@ func (p *planner) followPolicy(a *Adoption) *remedy.Problem {
 	}
 	if rival := p.policy.rivalFor(a.applier); rival != "" {
 		return a.refuse(v1alpha1.ReasonPolicyConflict, remedy.Problemf("the HoldPolicy %s selects it too", rival).
-			Mend("change spec.selector of one of them. Deleting a policy hands back its appliers, and ends their gates and the pauses of their triggers"))
+			Mend("change spec.selector of one of them. Deleting a policy hands back its apps, and ends their gates and the pauses of their triggers"))
 	}
 	r := p.policy.repositoryOf(a.applier.Source.URL)
 	if r == nil {

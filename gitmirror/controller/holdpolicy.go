@@ -80,7 +80,7 @@ func isStale(err error) bool {
 func (r *HoldPolicyReconciler) reportUnread(ctx context.Context, p *v1alpha1.HoldPolicy, cause error) error {
 	next := p.Status.DeepCopy()
 	status.Set(&next.Conditions, v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonProgressing, p.Generation, r.Clock.Now(),
-		"nothing is changed until gitmirror can read the appliers: %v", cause)
+		"nothing is changed until gitmirror can read the Kustomizations or Applications: %v", cause)
 	return writeStatus(ctx, r.Client, "HoldPolicy", p, p.Status, *next)
 }
 

@@ -62,7 +62,7 @@ func TestAWatchedEditNamesItsLineAndItsEnd(t *testing.T) {
 			r.deploy(object, "1")
 			r.awaitState("carol", object, v1alpha1.EditWatchedUndone)
 			r.awaitState("alice", object, v1alpha1.EditWatchedReplaced)
-			r.eventually("an Event", func() bool { return slices.Contains(r.refusals(), "carol"+edit+", and the applier has undone that") })
+			r.eventually("an Event", func() bool { return slices.Contains(r.refusals(), "carol"+edit+", and an apply has undone that") })
 			r.ends()
 			r.expectInGit(object, "1", "bob")
 			for _, action := range r.client.Actions() {

@@ -57,7 +57,7 @@ func (s *State) rebaseWatched(edit ledger.Edit) (ledger.Edit, bool) {
 func editWatched(r ledger.Record) Notice {
 	edit := editstate.Summary(r.Watched)
 	if r.State == v1alpha1.EditWatchedUndone {
-		return notice(r.Intent.Object, v1alpha1.ReasonEditWatchedUndone, "%s, and the applier has undone that", edit)
+		return notice(r.Intent.Object, v1alpha1.ReasonEditWatchedUndone, "%s, and an apply has undone that", edit)
 	}
 	return notice(r.Intent.Object, v1alpha1.ReasonEditWatched, "%s; it %s", edit, editstate.Outcome(r.Watched))
 }

@@ -66,7 +66,7 @@ func Caveats(g *v1alpha1.GateStatus) (text string) {
 		text = "; the stricter policy from before the last change still counts"
 	}
 	if !g.Fenced {
-		text += "; a parent that resumes the applier, or deletes an Application, passes it by, unless the chart has gate.fence"
+		text += "; a parent that resumes a Kustomization, or deletes an Application, passes it by, unless the chart has gate.fence"
 	}
 	return text
 }

@@ -45,7 +45,7 @@ func (f Facts) WhyUnsafe() string {
 	case f.Kind.Group == v1alpha1.GroupVersion.Group, slices.Contains([]string{"holdfast", "flux", "argocd"}, f.PartOf):
 		return "it is a part of Holdfast, Flux or Argo CD" // an applier must be able to repair the injector and itself
 	case f.Forced: // a kept request above a pushed limit is enough to make a Deployment invalid
-		return "its applier has force on, and may delete it if a kept field does not fit a push"
+		return "its app has force on, and an apply may delete it if a kept field does not fit a push"
 	case len(f.WithVariable) > 0: // a rotated password would not arrive, although the run succeeds
 		return fmt.Sprintf("%s has a variable, and a kept field would hide its new value", listed(f.WithVariable))
 	case len(f.Rejected) > 0 && len(f.Pushed) > 0:

@@ -123,7 +123,7 @@ func (s *Snapshot) unlisted(at string) *Problem {
 		return p
 	}
 	if l.File == "" {
-		return NotApplied.In(at, "%s is not applied, because the applier does not take it for a manifest", at)
+		return NotApplied.In(at, "%s is not applied, because Flux or Argo CD does not take it for a manifest", at)
 	}
 	return cmp.Or(l.problem, NotApplied.In(at, "%s is not applied, because %s does not list it; add it to resources there", at, l.File))
 }

@@ -179,9 +179,9 @@ func (s *Snapshot) ask(a Address) (*Base, error) {
 	switch {
 	case asked:
 	case len(s.remote.answers) == maxRemotes:
-		return nil, Remote.In("", "the applier has more than %d remote bases", maxRemotes)
+		return nil, Remote.In("", "the app has more than %d remote bases", maxRemotes)
 	case s.remote.bytes > maxInputBytes:
-		return nil, Remote.In("", "the remote bases of the applier have more than %d MiB", maxInputBytes>>20)
+		return nil, Remote.In("", "the remote bases of the app have more than %d MiB", maxInputBytes>>20)
 	case s.remote.fetching >= maxFetching:
 		return nil, ErrFetching
 	default:

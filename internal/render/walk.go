@@ -162,7 +162,7 @@ func (s *Snapshot) folderResource(l *Layer, at string, depth int) *Layer {
 	case l.inside(file):
 		l.problem = Unreadable.In(file, "%s applies itself, by its resources", file)
 	case len(s.layers) >= maxLayers || depth >= maxNesting:
-		s.root.problem = Unreadable.In(file, "with %s, the applier has more than %d kustomizations, or more than %d within each other", file, maxLayers, maxNesting)
+		s.root.problem = Unreadable.In(file, "with %s, the app has more than %d kustomizations, or more than %d within each other", file, maxLayers, maxNesting)
 	default:
 		below := s.newLayer(l, at, file)
 		s.fill(below, depth+1)
@@ -203,7 +203,7 @@ func (s *Snapshot) addDocuments(l *Layer, file string) {
 	case found.err != nil:
 		s.omit(unreadable(file, found.err))
 	case len(s.sources)+len(found.documents) > maxObjects:
-		s.root.problem = Unreadable.In(file, "with %s, the applier has more than %d objects", file, maxObjects)
+		s.root.problem = Unreadable.In(file, "with %s, the app has more than %d objects", file, maxObjects)
 		return
 	}
 	for _, d := range found.documents {

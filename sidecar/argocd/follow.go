@@ -136,7 +136,7 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 	case s.Applier.Hold != hold.Held:
 		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "the Application is not held"}
 	case op.SpecDigest != s.Applier.SpecDigest:
-		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, Message: "the spec of the Application changed after the operation was recorded"}
+		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRequestFailed, Message: "the spec of the Application changed before the sync began"}
 	}
 	return cmp.Or(s.TakenBack(op), s.overdueObstacle(op))
 }

@@ -23,7 +23,7 @@ import (
 const lookAgainFor = 30 * time.Second
 
 // errOutOfReach means that the holder will never be able to read the objects of an applier.
-var errOutOfReach = errors.New("it lacks the applier's credential for the cluster of the objects")
+var errOutOfReach = errors.New("it lacks the app's credential for the cluster of the objects")
 
 // readObjects returns the live objects of an applier that can have edits. Of its Secrets, only those in secretNamespaces can.
 type readObjects func(ctx context.Context, secretNamespaces []string) ([]hold.LiveObject, error)

@@ -68,7 +68,7 @@ func (r Run) give(ctx context.Context, o v1alpha1.HandedObject) (string, error) 
 		case found.Unclaimed && o.Delete:
 			return nil
 		case found.Unclaimed && !r.Limits.Grants(o.Namespace):
-			return fmt.Errorf("%w: the applier does not have it, and it is in no granted namespace", reach.ErrRefused)
+			return fmt.Errorf("%w: the app does not have it, and it is in no granted namespace", reach.ErrRefused)
 		}
 		edited := editedOf(o, found)
 		live = edited.Live

@@ -25,7 +25,7 @@ func cause(err error) string {
 	case errors.Is(err, reach.ErrRefused):
 		return err.Error()
 	case apierrors.IsForbidden(err):
-		return "the API server forbids that to the applier's account"
+		return "the API server forbids that to the account of Flux or Argo CD"
 	case reach.IsDenial(err):
 		return "validation or admission has rejected the change"
 	}
@@ -52,7 +52,7 @@ func fieldsStay(o v1alpha1.HandedObject, live map[string]any, why string) string
 	if removal != "" && len(removal) <= maxPatch {
 		command = kubectl("patch", o.ObjectReference) + " --type=json -p " + status.ShellWord(removal)
 	}
-	return fmt.Sprintf("edited fields of %s (%.150s) were not handed to the applier: %s. If they stay live although Git lacks them, run: %s",
+	return fmt.Sprintf("edited fields of %s (%.150s) did not get Flux or Argo CD as their field manager: %s. If they stay live although Git lacks them, run: %s",
 		gate.Name(o.ObjectReference), strings.Join(paths, ", "), why, command)
 }
 

@@ -32,7 +32,7 @@ type Access struct {
 }
 
 // notGranted is the same for an applier that does not exist, because a tenant can name any.
-const notGranted = "the trigger does not hold its applier"
+const notGranted = "the trigger does not hold its app"
 
 // Flux finds Kustomizations.
 type Flux struct {

@@ -163,4 +163,4 @@ func checkUnclaimed(m tracking.Marks, o v1alpha1.ObjectReference) error {
 	return nil
 }
 
-var errClaimed = refused("it has the labels or annotations of another applier")
+var errClaimed = refused("it has the labels or annotations of another app")

@@ -80,7 +80,7 @@ func (f *finder) follow(roots []applier) error {
 			}
 			f.seen[sighting{one.key(), one.root}] = true
 			if len(f.seen) > maxAppliers {
-				return fmt.Errorf("with %s, there are more than %d appliers", one.file, maxAppliers)
+				return fmt.Errorf("with %s, there are more than %d Kustomizations and Applications", one.file, maxAppliers)
 			}
 			children, err := f.read(&one)
 			if err != nil {

@@ -53,7 +53,7 @@ func (a *Applier) verdict(f writeback.Finding, clusterScoped bool) Object {
 	case never != "":
 		o.Refusal = &Cause{Code: NotMirrored, File: f.File, Message: "holdfast adopt does not mirror objects of this kind (" + never + ")"}
 	case a.Obstacle != "":
-		o.Refusal = &Cause{Code: NotHeld, File: a.File, Message: "its applier cannot be held"}
+		o.Refusal = &Cause{Code: NotHeld, File: a.File, Message: "its app cannot be held"}
 	default:
 		o.Condition = adopt.WhyLeftOut(kind, clusterScoped, adopt.Options{})
 		o.Values = kind == adopt.HelmRelease

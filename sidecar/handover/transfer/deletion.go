@@ -51,7 +51,7 @@ func (l Limits) Deletions(objects []v1alpha1.HandedObject, prunes bool) (deleted
 func (l Limits) whyNameStays(o v1alpha1.EditedObject, prunes bool) string {
 	switch {
 	case !prunes:
-		return "the applier does not prune"
+		return "the app does not prune"
 	case o.Namespace == "":
 		return "it is cluster-scoped"
 	case !l.Grants(o.Namespace):
