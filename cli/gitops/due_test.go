@@ -49,6 +49,7 @@ func TestWhatARunHasToDo(t *testing.T) {
 		{"and tries it again later", after(now, "a Unhealthy"), timer, time.Minute, needsApply},
 		{"a person does not wait", after(now, "a Unhealthy"), Request{}, 0, needsApply},
 		{"a new commit does not wait", after(now, "b ApplyBlocked"), timer, 0, needsApply},
+		{"after a failed fetch, a new commit waits too", after(now, "b Succeeded", "- FetchFailed"), timer, 0, needsTime},
 		{"an approval does not wait", approved, timer, 0, needsApply},
 		{"a new spec does not wait, and is applied", edited, timer, 0, needsApply},
 	} {

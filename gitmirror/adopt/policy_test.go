@@ -103,6 +103,8 @@ func TestAPolicyTakesOnlyWhatItWasGranted(t *testing.T) {
 		{"a user's trigger", func(d *declared) { d.pass(t); d.Triggers[0].SetLabels(nil) }, "LeftOut NotOwned"},
 		{"a user's GitTarget", func(d *declared) { d.pass(t); d.Targets[0].Labels = nil }, "LeftOut NotOwned"},
 		{"a suspended Kustomization", func(d *declared) { d.k.Spec.Suspend = true }, "LeftOut CannotBeHeld"},
+		{"an app that installs Flux", func(d *declared) { d.appliesFlux() }, "LeftOut CannotBeHeld it manages Namespace flux-system"},
+		{"a self-managed app that the policy accepts", func(d *declared) { d.appliesFlux(); d.policy.Spec.Accept.SelfManaged = []string{"web"} }, "Pending Progressing"},
 		{"a folder of the project", func(d *declared) { d.underArgoCD(); d.app.Spec.Source.Path = "apps/web" }, "Pending Progressing"},
 		{"a folder with a longer name", func(d *declared) { d.underArgoCD(); d.app.Spec.Source.Path = "apps-of-b" }, "LeftOut ProjectNotAllowed"},
 		{"a path that leaves the folder", func(d *declared) { d.underArgoCD(); d.app.Spec.Source.Path = "apps/../b" }, "LeftOut ProjectNotAllowed"},

@@ -21,6 +21,7 @@ func TestWhichEventsOfTheHolderTheChatGets(t *testing.T) {
 		{"Flux reports a run that has failed", v1alpha1.ReasonApplyFailed, v1alpha1.ReasonNotReady, ""},
 		{"Flux knows nothing of a run that never began", v1alpha1.ReasonApplyFailed, v1alpha1.ReasonNothingRan, "app, problem: true"},
 		{"a push without gitmirror needs a person", v1alpha1.ReasonAppliedWithoutGitmirror, v1alpha1.ReasonApplied, "app, problem: true"},
+		{"a commit that the gate blocks needs a person", v1alpha1.ReasonApplyBlocked, "", "app, problem: true"},
 		{"the removal of an app is normal", v1alpha1.ReasonApplierDeleted, v1alpha1.ReasonApplierDeleted, "app, problem: false"},
 	} {
 		s, got := newStage(t), ""
