@@ -34,6 +34,10 @@ spec:
     # For private charts of an Application. The Secret has the keys url, username and password. Default: anonymous pulls.
     #pull:
     #  repositories: [{url: "oci://ghcr.io/acme", secretRef: {name: acme-charts}}]
+  # Commit changed values of Secrets to their SOPS files, with the age key in this Secret (docs/guides/secrets.md).
+  #secrets:
+  #  ageKeyRef: {name: holdfast-age}
+  #  namespaces: [team-a] # of the Secrets. Default: this namespace.
   # For a protected branch: propose edits in pull requests, instead of pushing them (docs/guides/pull-requests.md).
   #pullRequest:
   #  grouping: PerFix # a request for each fix. Default: Together.

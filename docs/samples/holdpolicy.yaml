@@ -38,9 +38,11 @@ spec:
   # By default, only the writes of people and of Argo CD's UI are edits (docs/guides/editors.md).
   #editors: {serviceAccounts: [ci/deployer], excludedUsers: [backup-robot]}
   #resources: {include: [certificates.cert-manager.io], except: [cronjobs.batch], rbac: false, clusterScoped: false}
-  # Each applier gets a gate, which lets a commit only create and update objects (docs/guides/gate.md).
+  # Commit changed values of Secrets to their SOPS files, with the age key in this Secret (docs/guides/secrets.md).
+  #secrets: {ageKeyRef: {name: holdfast-age}}
+  # Each app gets a gate, which lets a commit only create and update objects (docs/guides/gate.md).
   #gate: true
   # What becomes of live changes from before the hold: Commit, Discard or Leave. Default: Leave.
   #existingChanges: Commit
-  # Appliers to hold although holdfast adopt would ask first, by name or as "*".
+  # Apps to hold although holdfast adopt would ask first, by name or as "*".
   #accept: {sharedFolder: [web], newFiles: [web], selfManaged: [flux-system]}

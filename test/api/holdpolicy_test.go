@@ -16,6 +16,7 @@ spec:
       api: {kind: Gitea, url: "https://git.example.org/api/v1"}
       commit: {committer: {name: Holdfast, email: holdfast@example.org}, authors: [{user: a, name: A, email: a@b}], signingKey: {secretRef: {name: key}}}
   editors: {serviceAccounts: [ci/deployer]}
+  secrets: {ageKeyRef: {name: holdfast-age}}
   pullRequest: {labels: [live], reviewers: [bob], grouping: PerFix, gracePeriod: 2m0s, branchPrefix: fix/, titleTemplate: "{subject}", clusterName: prod}
 status:
   observedGeneration: 1
@@ -28,6 +29,7 @@ status:
 var policyRules = slices.Concat(
 	sharedRules("GitProvider", "spec.repositories[].", "secretRef", "noticeSecretRef", "api", "commit"),
 	sharedRules("GitTarget", "spec.", "pullRequest", "editors", "existingChanges"),
+	named("HoldPolicy", "spec.secrets.ageKeyRef.name", 253),
 	[]row{
 		{"HoldPolicy", "spec.mode", "enum", "Watch", "Mirror", unknown},
 		{"HoldPolicy", "spec.repositories", "minItems", repositories(1), []any{}, "should have at least 1 items"},

@@ -63,12 +63,12 @@ func TestOneWordListsEverythingOfHoldfast(t *testing.T) {
 
 func TestKubectlExplainsAField(t *testing.T) {
 	for field, sentence := range map[string]string{
-		"kubeprovider.spec.allowCrossNamespace.appliers": "Appliers lets a trigger hold a Kustomization in another namespace, such as flux-system.",
+		"kubeprovider.spec.allowCrossNamespace.appliers": "Appliers lets a trigger hold a Kustomization or Application in another namespace, such as flux-system.",
 		"kubeprovider.spec.accessFrom":                   "AccessFrom says which namespaces may use this cluster in GitTargets and triggers. Without it, every namespace may.",
 		"gitprovider.spec.secretRef":                     "SecretRef names a Secret in this namespace with the credentials: keys username and password, or bearerToken.",
 		"gittarget.spec.branch":                          "Branch to write. The GitProvider's allowedBranches must allow it.",
 		"watchrule.spec.rules.apiGroups":                 `APIGroups of the resources. "" is the core group.`,
-		"fluxtrigger.spec.quietPeriod":                   "QuietPeriod is how long Holdfast waits after the last edit or commit that touches what the applier applies. Default: 30s. Maximum: 1h.",
+		"fluxtrigger.spec.quietPeriod":                   "QuietPeriod is how long Holdfast waits before an apply, counted from the last edit or commit that touches the app. Default: 30s. Maximum: 1h.",
 		"fluxtrigger.status.operation":                   "Operation is the newest apply.",
 		"fluxtrigger":                                    "FluxTrigger holds one Kustomization: it stays suspended, and the holder resumes it to apply one commit at a time.",
 	} {

@@ -61,6 +61,7 @@ spec:
   helm: {writeValues: true, allowNearSideEffects: true, pull: {repositories: [{url: "oci://ghcr.io/acme", secretRef: {name: charts}}]}}
   pullRequest: {labels: [live], reviewers: [bob], grouping: PerFix, gracePeriod: 2m0s, branchPrefix: fix/, titleTemplate: "{subject}", clusterName: prod}
   applyTriggerRef: {kind: FluxTrigger, name: app}
+  secrets: {ageKeyRef: {name: holdfast-age}, namespaces: [shop]}
 status:
   observedGeneration: 1
   commit: c0ffee
@@ -157,6 +158,7 @@ spec:
   selfManaged: Refuse
   onEdit: RunIfNeeded
   onTakeBack: Remove
+  deadline: 2m0s
   pendingEdits: KeepFields
 ` + triggerStatus,
 	"ArgoCDTrigger": `
@@ -172,6 +174,7 @@ spec:
   selfManaged: Refuse
   onEdit: RunIfNeeded
   onTakeBack: Remove
+  deadline: 2m0s
   pendingEdits: KeepFields
 ` + triggerStatus,
 }
@@ -187,6 +190,8 @@ const triggerStatus = `status:
     - {type: Ready, status: "False", reason: ApplyFailed, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
     - {type: Held, status: "True", reason: Suspended, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
   due: Drift
+  deadline: {reason: ForeignCommit, since: "2030-01-02T03:04:05Z", requestID: deadline-1, cause: gitmirror is down,
+    obstacle: {reason: FetchFailed, message: the token has expired, reviewBranch: holdfast/a}}
   pause: paused
   noticedAt: "2030-01-02T03:04:05Z"
   gate: {source: web, version: v, fenced: true, policy: {safety: {mode: Report}},

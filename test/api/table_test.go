@@ -3,7 +3,8 @@ package api
 import "slices"
 
 // rules and immutable have a row for every rule of every field of every kind; TestEveryRuleHasARow sees to that.
-var rules = slices.Concat(clusterRules, spokeRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules, reviewRules, modeRules, policyRules)
+var rules = slices.Concat(clusterRules, spokeRules, providerRules, targetRules, watchRules, triggerRules, protocolRules, requestRules, reviewRules, modeRules, policyRules,
+	secretRules, deadlineRules("FluxTrigger"), deadlineRules("ArgoCDTrigger"))
 
 var clusterRules = []row{
 	{"KubeProvider", "spec.inCluster", "inCluster must be true", true, false, "inCluster must be true"},
@@ -338,6 +339,28 @@ func statusRules(kind string) []row {
 		handedOver(kind, "status.history[].handOver"),
 		located(kind, "status.source.gitRepository"),
 	)
+}
+
+var secretRules = append(named("GitTarget", "spec.secrets.ageKeyRef.name", 253), []row{
+	{"GitTarget", "spec.secrets.namespaces", "maxItems", list(64, "n%d"), list(65, "n%d"), "must have at most 64 items"},
+	{"GitTarget", "spec.secrets.namespaces", "set", []any{"a", "b"}, []any{"a", "a"}, duplicate},
+	{"GitTarget", "spec.secrets.namespaces[]", "maxLength", letters(63), letters(64), tooLong + "63"},
+	{"GitTarget", "spec.secrets.namespaces[]", "pattern", "team-1", "*", aNamespace},
+}...)
+
+func deadlineRules(kind string) []row {
+	const inRange = "deadline must be between 1s and 24h"
+	return []row{
+		{kind, "spec.deadline", inRange, "1s", "0s", inRange},
+		{kind, "spec.deadline", inRange, "24h", "25h", inRange},
+		{kind, "status.deadline.reason", "enum", "ForeignCommit", "Because", unknown},
+		{kind, "status.deadline.requestID", "maxLength", letters(64), letters(65), tooLong + "64"},
+		{kind, "status.deadline.cause", "maxLength", letters(1024), letters(1025), tooLong + "1024"},
+		{kind, "status.deadline.obstacle.reason", "maxLength", letters(64), letters(65), tooLong + "64"},
+		{kind, "status.deadline.obstacle.reason", "pattern", "PushFailed", "push failed", "should match"},
+		{kind, "status.deadline.obstacle.reviewBranch", "maxLength", letters(300), letters(301), tooLong + "300"},
+		{kind, "status.deadline.obstacle.message", "maxLength", letters(1024), letters(1025), tooLong + "1024"},
+	}
 }
 
 // operations returns n operations of a history.
