@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -30,9 +32,9 @@ const (
 var targetProblems = []struct {
 	condition   v1alpha1.ConditionType
 	reason, end v1alpha1.Reason
-	note        string
+	note        string // "" for refusals, whose note names the edits
 }{
-	{v1alpha1.ConditionEditsAccepted, v1alpha1.ReasonEditRefused, v1alpha1.ReasonEditsAccepted, "no live object has a refused edit any more: it was reset, or Git has it now"},
+	{v1alpha1.ConditionEditsAccepted, v1alpha1.ReasonEditRefused, v1alpha1.ReasonEditsAccepted, ""},
 	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonEditOverridden, v1alpha1.ReasonEditsApplied, "no edit is overridden any more"},
 	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonUpgradeFailed, v1alpha1.ReasonEditsApplied, "no edit waits for a failed upgrade any more"},
 	{v1alpha1.ConditionPushed, v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonPushRecovered, "edits reach their pull requests again"},
@@ -55,10 +57,23 @@ func (r *GitTargetReconciler) announceEnds(ctx context.Context, t *v1alpha1.GitT
 		case isDelayed && p.reason == v1alpha1.ReasonEditOverridden && hasOverriddenEdit(next): // a restart clears only the condition
 		default:
 			r.delayedEnds.Delete(key)
-			tellOrLog(ctx, r.Client, r.Chat, notice{id: t.ResourceVersion + "-" + string(p.end), kind: "GitTarget", about: t, reason: p.end, note: p.note})
+			note := cmp.Or(p.note, endOfRefusals(t.Status.Refused))
+			tellOrLog(ctx, r.Client, r.Chat, notice{id: t.ResourceVersion + "-" + string(p.end), kind: "GitTarget", about: t, reason: p.end, note: note})
 		}
 	}
 	return wait
+}
+
+// endOfRefusals says that the last refused edits have ended. gitmirror does not know whether somebody has made them in Git, because
+// a push that sets an edited field to any value ends its refusal.
+func endOfRefusals(ended []v1alpha1.RefusedEdit) string {
+	var edits []string
+	for _, e := range ended {
+		edits = append(edits, e.Object+" by "+cmp.Or(e.Author, "an unknown user"))
+	}
+	const editsNamed = 3
+	return status.Message("no edit is refused any more. The edit of %s is gone from the cluster, unless somebody has made it in Git too",
+		cmp.Or(remedy.ListFirst(edits, editsNamed), "the refused object"))
 }
 
 func hasOverriddenEdit(st v1alpha1.GitTargetStatus) bool {

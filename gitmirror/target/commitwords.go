@@ -97,7 +97,7 @@ func describeEdits(edits []v1alpha1.CommittedEdit) string {
 	text := shorten(all[0], maxObjectsText)
 	for i := 1; i < len(all); i++ {
 		if len(text)+len(all[i]) > maxObjectsText {
-			return fmt.Sprintf("%s, and edited %d more", text, len(all)-i)
+			return fmt.Sprintf("%s, and %d more objects", text, len(all)-i)
 		}
 		text += ", " + all[i]
 	}

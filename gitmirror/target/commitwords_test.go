@@ -81,7 +81,7 @@ func TestTheEventOfALargeCommitLeavesRoomForItsLink(t *testing.T) {
 		}))
 	}
 	got := commitMessages(v1alpha1.GitTargetStatus{}, outcomes...)[0]
-	if len(got) > 800 || !strings.Contains(got, "web-007 (spec.replicas), and edited 992 more in commit") {
+	if len(got) > 800 || !strings.Contains(got, "web-007 (spec.replicas), and 992 more objects in commit") {
 		t.Errorf("%d bytes: %s", len(got), got)
 	}
 }

@@ -14,9 +14,10 @@ import (
 const gap = "\u200b"
 
 var (
-	// markup breaks <!channel> of Slack, @all of Mattermost and Discord, URLs, and the links and entities of Markdown.
+	// markup breaks <!channel> of Slack, @all of Mattermost and Discord, ~channel of Mattermost, URLs, and the links and entities of Markdown.
 	// notification-controller passes one text to all chats, so the escapes of a single chat would not do.
-	markup = strings.NewReplacer("<", "‹", ">", "›", "@", "@"+gap, "://", ":"+gap+"//", "](", "]"+gap+"(", "&", "&"+gap, "www.", "www"+gap+".")
+	markup = strings.NewReplacer("<", "‹", ">", "›", "@", "@"+gap, "://", ":"+gap+"//", "](", "]"+gap+"(", "&", "&"+gap, "www.", "www"+gap+".",
+		" ~", " ~"+gap, `"~`, `"~`+gap)
 
 	dottedWord = regexp.MustCompile(`[\pL\pN-]+(\.[\pL\pN-]+)+`)
 	// apiGroup matches the domains in the commands of Holdfast's remedies. They stay whole, so that a reader can copy a command.

@@ -44,6 +44,8 @@ func isReportedByApplier(reason v1alpha1.Reason, op *v1alpha1.Operation) bool {
 	switch reason {
 	case v1alpha1.ReasonApplied, v1alpha1.ReasonSyncedElsewhere, v1alpha1.ReasonBlockedByWindow:
 		return true
+	case v1alpha1.ReasonApplierDeleted: // Flux names what it has pruned; it knows nothing of objects that the holder leaves in place
+		return op != nil && op.Result == v1alpha1.ReasonApplierDeleted
 	case v1alpha1.ReasonApplyFailed: // the holder alone knows the other failures, such as that of an apply which never started
 		return op != nil && (op.Result == v1alpha1.ReasonNotReady || op.Result == v1alpha1.ReasonSyncFailed)
 	}

@@ -22,7 +22,8 @@ func TestWhichEventsOfTheHolderTheChatGets(t *testing.T) {
 		{"Flux knows nothing of a run that never began", v1alpha1.ReasonApplyFailed, v1alpha1.ReasonNothingRan, "app, problem: true"},
 		{"a push without gitmirror needs a person", v1alpha1.ReasonAppliedWithoutGitmirror, v1alpha1.ReasonApplied, "app, problem: true"},
 		{"a commit that the gate blocks needs a person", v1alpha1.ReasonApplyBlocked, "", "app, problem: true"},
-		{"the removal of an app is normal", v1alpha1.ReasonApplierDeleted, v1alpha1.ReasonApplierDeleted, "app, problem: false"},
+		{"Flux reports what it prunes of a removed app", v1alpha1.ReasonApplierDeleted, v1alpha1.ReasonApplierDeleted, ""},
+		{"the removal of an app whose objects stay is normal", v1alpha1.ReasonApplierDeleted, v1alpha1.ReasonApplied, "app, problem: false"},
 	} {
 		s, got := newStage(t), ""
 		s.r.SendToChat = func(m chat.Message) { got = fmt.Sprintf("%s, problem: %t", m.Kustomization.Name, m.Problem) }

@@ -51,7 +51,7 @@ var All = []Words{
 		"the next apply or Helm upgrade undoes the edit; without onTakeBack: Remove, delete a created object yourself; to propose the edit again, make it again"},
 	{v1alpha1.EditSuperseded, TakenBack, "Superseded", "a later push has set the field while the edit was in review", "if you still need the edit, make it again"},
 	{v1alpha1.EditDropped, TakenBack, "Lost from Git", "the branch was rewritten, as by a force push, and has lost the edit",
-		"the next apply or Helm upgrade undoes the edit; to keep it, make it again in Git or after that"},
+		"the next apply or Helm upgrade undoes the edit; to keep it, make it in Git, or edit the object again after that apply"},
 	{v1alpha1.EditObsolete, Finished, "Nothing to merge", "later changes have cancelled the edit, or the branch had its values already", ""},
 
 	{v1alpha1.EditWatched, Finished, "Watched", "the GitTarget only watches, so Git does not get the edit",

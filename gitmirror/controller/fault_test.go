@@ -1,0 +1,26 @@
+package controller
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/gitstore"
+)
+
+func TestTheRemedyForAnExpiredTokenNamesTheCommandThatHasStoredIt(t *testing.T) {
+	for _, row := range []struct {
+		rule   string
+		labels map[string]string
+		want   string
+	}{
+		{"a plain adopt", nil, "run holdfast adopt KIND/NAME again"},
+		{"a policy", map[string]string{v1alpha1.PolicyLabel: "all"}, "holdfast adopt --follow has written the HoldPolicy all, run it again"},
+	} {
+		p := &v1alpha1.GitProvider{Spec: v1alpha1.GitProviderSpec{URL: "https://git.example/a", SecretRef: &v1alpha1.LocalReference{Name: "token"}}}
+		p.Labels = row.labels
+		if got := repositoryFault(gitstore.ErrAuthentication, p).Message; !strings.Contains(got, row.want) {
+			t.Errorf("%s: %s", row.rule, got)
+		}
+	}
+}
