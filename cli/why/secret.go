@@ -3,6 +3,7 @@ package why
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
@@ -77,6 +78,10 @@ const (
 	madeByHand
 )
 
+// externalSecretManager begins the field manager of External Secrets Operator, and the name of the ExternalSecret follows. With the
+// creationPolicy Merge or Orphan, the Secret has no owner, and only this shows who writes it.
+const externalSecretManager = "externalsecrets.external-secrets.io/"
+
 // sourceOfSecret returns what sets the values of the live Secret, with its kind and name. A copy of a Secret has its labels too, so
 // a label counts only if that controller has written the Secret.
 func (q Question) sourceOfSecret() (source secretSource, name string) {
@@ -94,6 +99,9 @@ func (q Question) sourceOfSecret() (source secretSource, name string) {
 	}
 	var managers []string
 	for _, entry := range q.Live.GetManagedFields() {
+		if name, found := strings.CutPrefix(entry.Manager, externalSecretManager); found {
+			return fromExternalSecret, "ExternalSecret " + name
+		}
 		managers = append(managers, entry.Manager)
 	}
 	marks, applied := tracking.Of(q.Live), slices.ContainsFunc(managers, writers.IsApplier)

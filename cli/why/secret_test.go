@@ -59,6 +59,7 @@ func TestTheAnswerForASecretNamesWhatResetsItAndWhereToChangeIt(t *testing.T) {
 		{"a HelmRelease makes it", released + managedBy("helm-controller"), "next upgrade of HelmRelease shop/db", "values of the release"},
 		{"helm has installed it", `annotations: {meta.helm.sh/release-name: db}` + managedBy("helm"), "the Helm release db", "values of the release"},
 		{"an ExternalSecret has passed Flux's labels on", byFlux + `, ownerReferences: [{kind: ExternalSecret, name: db}]`, "ExternalSecret db", "secret store"},
+		{"an ExternalSecret writes it without owning it", `labels: {}` + managedBy("externalsecrets.external-secrets.io/db"), "ExternalSecret db", "secret store"},
 		{"a SealedSecret owns it", `ownerReferences: [{kind: SealedSecret, name: db}]`, "SealedSecret db", "kubeseal"},
 		{"a Certificate owns it", `ownerReferences: [{kind: Certificate, name: web}]`, "Certificate web", "its owner"},
 		{"Flux must not update it", byFlux + `, annotations: {kustomize.toolkit.fluxcd.io/ssa: IfNotPresent}` + managedBy("kustomize-controller"), "not to update", "in the cluster"},

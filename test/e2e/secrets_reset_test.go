@@ -104,6 +104,7 @@ var _ = Describe("A person who changes a Secret that is not mirrored", Label("se
 			{"helm", "annotations: {meta.helm.sh/release-name: db}", "next upgrade of the Helm release db"},
 			{"kustomize-controller", fluxLabels + ", annotations: {kustomize.toolkit.fluxcd.io/ssa: IfNotPresent}", ""},
 			{"kubectl-create", fluxLabels, ""},
+			{"externalsecrets.external-secrets.io/db", "labels: {}", "ExternalSecret db will reset the keys that it sets"},
 		} {
 			name := fmt.Sprint("other-", i)
 			piped(ctx, cluster.Admin, "---\n{apiVersion: v1, kind: Secret, metadata: {name: "+name+", "+row.metadata+"}}",
