@@ -52,7 +52,7 @@ func TestCheckSaysOfEachObjectWhetherItsEditsCanBeWritten(t *testing.T) {
 	if !strings.HasPrefix(got, want) || !strings.HasSuffix(got, `
 app/settings.yaml: ConfigMap settings: yes
 web.yaml: Pod web: yes
-web.yaml: Secret key: no: a Secret is never written unencrypted
+web.yaml: Secret key: no: a Secret is never written unencrypted, and web.yaml is no SOPS file; if a patch or a variable gives the value, change it there
 live edits of 2 of 3 objects can be written
 `) {
 		t.Errorf("%s", got)

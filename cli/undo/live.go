@@ -62,7 +62,7 @@ func (all Objects) Describe(plan *v1alpha1.UndoPlan, say func(string)) {
 	}
 	say(fmt.Sprintf("This undoes the edit by %s, %s:", cmp.Or(plan.Author, "an unknown user"), where))
 	for _, o := range all {
-		say(fmt.Sprintf("  %s %s", strings.ToLower(string(o.Action)), object.Referred(o.Object)))
+		say(fmt.Sprintf("  %s %s", strings.ToLower(string(o.Action)), shownName(o.Object)))
 		if o.write != nil {
 			describeWrite(o.write, say)
 			continue

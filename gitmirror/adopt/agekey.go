@@ -44,11 +44,20 @@ func (r Adopter) checkAgeKey(ctx context.Context, name client.ObjectKey) (*remed
 	case err != nil:
 		return nil, fmt.Errorf("read the Secret %s of --age-key: %w", name, err)
 	}
-	for entry := range secret.Data {
-		if strings.HasSuffix(entry, v1alpha1.AgeKeySuffix) {
-			return nil, nil
+	return problemOfAgeKey(name, secret.Data), nil
+}
+
+// problemOfAgeKey returns why the entries of a Secret have no private key of age, or nil. Only gitmirror parses the key.
+func problemOfAgeKey(name client.ObjectKey, entries map[string][]byte) *remedy.Problem {
+	problem := remedy.Problemf("the Secret %s of --age-key has no entry whose name ends with %s", name, v1alpha1.AgeKeySuffix)
+	for entry, text := range entries {
+		if !strings.HasSuffix(entry, v1alpha1.AgeKeySuffix) {
+			continue
 		}
+		if strings.Contains(string(text), "AGE-SECRET-KEY-1") {
+			return nil
+		}
+		problem = remedy.Problemf("the Secret %s of --age-key has no private key, which begins with AGE-SECRET-KEY-1", name)
 	}
-	return remedy.Problemf("the Secret %s of --age-key has no entry whose name ends with %s", name, v1alpha1.AgeKeySuffix).
-		Mend("put the file of age-keygen into such an entry"), nil
+	return problem.Mend("put the file of age-keygen into an entry such as holdfast" + v1alpha1.AgeKeySuffix)
 }

@@ -81,6 +81,16 @@ func (secrets SecretsSeen) setCondition(l *list, s TargetSeen) {
 		"changed values of the Secrets in "+strings.Join(s.Target.SecretNamespaces(), ", ")+" are written to their SOPS files")
 }
 
+// notice returns the fault of spec.secrets that only a person can mend. Ready shows it and stays True, so that holdfast status has
+// it before the night in which a password is changed.
+func (secrets SecretsSeen) notice(s TargetSeen) Fault {
+	if s.Target.Spec.Secrets == nil {
+		return Fault{}
+	}
+	fault := secrets.fault(s)
+	return unless(fault != secrets.KeyFault && fault.Reason != v1alpha1.ReasonSecretsNotAllowed, fault)
+}
+
 func (secrets SecretsSeen) fault(s TargetSeen) Fault {
 	if fault := Validate(s); !fault.None() {
 		return fault

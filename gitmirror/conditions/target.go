@@ -83,6 +83,7 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 	if notice.None() && st.PullRequest != nil {
 		notice = Fault{Reason: v1alpha1.ReasonInReview, Message: status.AllInReview(st.OpenPullRequests())}
 	}
+	notice = cmp.Or(notice, s.Secrets.notice(s))
 	if s.Target.Spec.Suspend {
 		notice = pushed
 	}

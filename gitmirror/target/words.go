@@ -65,7 +65,7 @@ func editRefused(r ledger.Record) Notice {
 	case edit.Values != nil && changesServicePort(edit):
 		outlook = "the chart's old port may not fit beside the new one, and then each sync or upgrade fails; set the port back with kubectl"
 	case render.IsSecret(edit.Object) && !edit.Gone:
-		outlook = "gitmirror does not try again, so put the new value into Git with your next push; else an apply may restore the old one"
+		outlook = "gitmirror does not try again, so put the new value into Git, encrypted, with your next push; else an apply may restore the old one"
 	case edit.Values.OfHelmRelease():
 		outlook = "the next upgrade of the release may undo the edit"
 	}

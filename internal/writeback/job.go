@@ -83,8 +83,10 @@ func (p *plan) jobFor(in *Intent) (j *job, err error) {
 	}
 	isSecret := render.IsSecret(in.Object)
 	switch {
-	case isSecret && (p.Keyring == nil || in.Values != nil):
+	case isSecret && in.Values != nil:
 		return nil, errSecret
+	case isSecret && p.Keyring == nil:
+		return nil, errNoAgeKey
 	case in.Repository != "" && in.Repository != p.Repository: // the maker of a file there could read the value
 		return nil, Secret.In("", "the GitTarget has got another repository since this edit; set the value again, or edit its file with sops")
 	case isSecret && o == nil:

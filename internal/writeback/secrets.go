@@ -17,6 +17,8 @@ import (
 
 var errNoSOPSFile = Secret.In("", "no SOPS file of this folder has it, and Holdfast adds no Secret to Git; add it with sops, or change it where it comes from")
 
+var errNoAgeKey = Secret.In("", "gitmirror has no age key for this folder, and %s; holdfast doctor says what the key lacks", errSecret.Message)
+
 func errSecretStays(o *render.Object) error {
 	return Secret.In(o.File, "Holdfast removes no Secret from Git, so the next apply makes it again; to delete it, remove it from %s", o.File)
 }
@@ -43,7 +45,7 @@ func (p *plan) checkMissingSecret(in *Intent) error {
 // checkSecret returns why no key of a Secret can be written, or nil.
 func (p *plan) checkSecret(o *render.Object) error {
 	if p.Keyring == nil {
-		return errSecret
+		return errNoAgeKey
 	}
 	_, err := p.secretSourceFor(o, "", false) // no file has this key
 	return err
@@ -78,7 +80,7 @@ func (p *plan) secretSourceFor(o *render.Object, key string, removes bool) (rend
 func (p *plan) checkSecretSource(source render.SecretSource) error {
 	switch file := source.File; {
 	case errors.Is(source.Obstacle, render.ErrNotEncrypted):
-		return Secret.In(file, "%s", errSecret.Message)
+		return Secret.In(file, "%s, and %s is no SOPS file; if a patch or a variable gives the value, change it there", errSecret.Message, file)
 	case !p.owns(file):
 		return Outside.In(file, "%s would have to change, and is outside the folder of the GitTarget; edit it with sops", file)
 	case source.Obstacle == nil, errors.Is(source.Obstacle, render.ErrKeyless): // a check without a key takes the file for open

@@ -76,10 +76,9 @@ func (r *Reconciler) tellResets(ctx context.Context, trigger types.NamespacedNam
 	var left []hold.SecretChange
 	for _, change := range changed.changes {
 		keys := changed.resetKeys(ctx, change)
-		switch {
-		case len(keys) == 0:
+		if len(keys) == 0 {
 			left = append(left, change)
-		case !r.isCommitted(ctx, t, change):
+		} else if keys = r.uncommittedKeys(ctx, t, change, keys); len(keys) > 0 {
 			r.tell(ctx, changed.seen, hold.Action{Event: change.WarnOfReset(t.Applier(), keys)})
 		}
 	}
@@ -102,15 +101,13 @@ func (c *changedSecrets) resetKeys(ctx context.Context, change hold.SecretChange
 	return change.ResetKeys(later[0])
 }
 
-// isCommitted reports whether a GitTarget of the trigger has committed the change.
-func (r *Reconciler) isCommitted(ctx context.Context, t v1alpha1.Trigger, change hold.SecretChange) bool {
+// uncommittedKeys returns those of the keys whose change no GitTarget of the trigger has committed.
+func (r *Reconciler) uncommittedKeys(ctx context.Context, t v1alpha1.Trigger, change hold.SecretChange, keys []string) []string {
 	targets, _ := r.candidates(ctx, t) // in doubt, the user gets the Event
 	for _, c := range targets {
-		if change.IsAmong(c.Target.Status.Committed) {
-			return true
-		}
+		keys = change.KeysNotAmong(c.Target.Status.Committed, keys)
 	}
-	return false
+	return keys
 }
 
 func (s fluxSeen) secrets(ctx context.Context, _ *Reconciler) (secrets []v1alpha1.InventoryObject, c client.Reader, err error) {

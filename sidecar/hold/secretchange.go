@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
@@ -70,14 +71,17 @@ func (c SecretChange) ResetKeys(later SecretChange) (keys []string) {
 	return keys
 }
 
-// IsAmong reports whether gitmirror has committed the change. An apply then resets it only after an undo, a revert or a later push.
-func (c SecretChange) IsAmong(committed []v1alpha1.CommittedEdit) bool {
-	for _, edit := range committed {
-		if edit.Object == c.Secret && !edit.At.Time.Before(c.writtenAt) {
-			return true
-		}
+// KeysNotAmong returns those of the keys whose change gitmirror has not committed. An apply resets the others only after an undo, a
+// revert or a later push. If the newest write has no commit, it returns all keys, because that write may have changed any of them.
+func (c SecretChange) KeysNotAmong(committed []v1alpha1.CommittedEdit, keys []string) []string {
+	committed = slices.DeleteFunc(slices.Clone(committed), func(edit v1alpha1.CommittedEdit) bool { return edit.Object != c.Secret })
+	if !slices.ContainsFunc(committed, func(edit v1alpha1.CommittedEdit) bool { return !edit.At.Time.Before(c.writtenAt) }) {
+		return keys
 	}
-	return false
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
+		field := v1alpha1.ChangedFields{Fields: []string{object.Through("data", key).String()}}
+		return slices.ContainsFunc(committed, func(edit v1alpha1.CommittedEdit) bool { return object.MayOverlap(edit.ChangedFields(), field) })
+	})
 }
 
 // WarnOfReset returns the Event for keys that an apply has reset.

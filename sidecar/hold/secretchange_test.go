@@ -1,6 +1,7 @@
 package hold
 
 import (
+	"slices"
 	"fmt"
 	"strings"
 	"testing"
@@ -56,13 +57,26 @@ func TestAnApplyHasResetTheKeysThatItHasTakenFromPeople(t *testing.T) {
 	}
 }
 
-func TestOnlyALaterCommitOfTheSameSecretHasTheChange(t *testing.T) {
+func TestWhichChangedKeysHaveNoCommit(t *testing.T) {
 	change := loginOwnedBy(t, "kubectl-patch 2 data.password")
-	other := v1alpha1.ObjectReference{Kind: "ConfigMap", Namespace: "shop", Name: "login"}
-	if change.IsAmong([]v1alpha1.CommittedEdit{{Object: login, At: atHour(1)}, {Object: other, At: atHour(3)}}) {
-		t.Error("an earlier commit, or that of another object, counts")
+	commit := func(o v1alpha1.ObjectReference, hour int, fields ...string) v1alpha1.CommittedEdit {
+		return v1alpha1.CommittedEdit{Object: o, At: atHour(hour), Changed: &v1alpha1.ChangedFields{Fields: fields}}
 	}
-	if !change.IsAmong([]v1alpha1.CommittedEdit{{Object: login, At: atHour(2)}}) {
-		t.Error("a commit in the second of the write does not count")
+	other := v1alpha1.ObjectReference{Kind: "ConfigMap", Namespace: "shop", Name: "login"}
+	for _, row := range []struct {
+		rule      string
+		committed []v1alpha1.CommittedEdit
+		want      []string
+	}{
+		{"an earlier commit does not count", []v1alpha1.CommittedEdit{commit(login, 1, "data.password")}, []string{"password", "user"}},
+		{"nor does that of another object", []v1alpha1.CommittedEdit{commit(other, 3)}, []string{"password", "user"}},
+		{"a commit in the second of the write counts", []v1alpha1.CommittedEdit{commit(login, 2, "data.password", "data.user")}, nil},
+		{"a commit that names no field may have all keys", []v1alpha1.CommittedEdit{commit(login, 2)}, nil},
+		{"a refused key is not hidden by the commit of a later edit", []v1alpha1.CommittedEdit{commit(login, 2, "data.user")}, []string{"password"}},
+		{"each key has its own commit", []v1alpha1.CommittedEdit{commit(login, 2, "data.user"), commit(login, 1, "data.password")}, nil},
+	} {
+		if got := change.KeysNotAmong(row.committed, []string{"password", "user"}); !slices.Equal(got, row.want) {
+			t.Errorf("%s: got %v", row.rule, got)
+		}
 	}
 }

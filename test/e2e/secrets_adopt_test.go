@@ -124,6 +124,8 @@ var _ = Describe("Edits of Secrets are turned on", Ordered, ContinueOnFailure, L
 		By("without the key, the GitTarget says so and stays Ready")
 		kubectl(ctx, cluster.Admin, "-n", home, "delete", "secret", "of-holdfast")
 		Eventually(secretsMirrored, followBound).WithArguments(ctx, home, t.Name).Should(Equal("False AgeKeyNotFound"))
+		Eventually(ctx, func() string { return holdfast(ctx, cluster.Admin, "status", "-n", home, t.Name).out }).WithTimeout(followBound).WithPolling(time.Second).
+			Should(ContainSubstring("AgeKeyNotFound"))
 		Expect(fieldOf(ctx, home, "gittarget/"+t.Name, `{.status.conditions[?(@.type=="Ready")].status}`)).To(Equal("True"))
 		storeTestAgeKey(ctx, home, "of-holdfast")
 		Eventually(secretsMirrored, followBound).WithArguments(ctx, home, t.Name).Should(Equal("True Succeeded"))
