@@ -69,7 +69,13 @@ func (d *draft) stays(before, now *render.Object, after *view) bool {
 	}
 	was, errBefore := d.now.Content(before)
 	is, errAfter := after.now.Content(now)
-	return errBefore != nil || errAfter == nil && len(differences(d.hashless(was), after.hashless(is))) == 0
+	if errBefore != nil || errAfter != nil {
+		return errBefore != nil
+	}
+	// Each document of a SOPS file has the MAC of the whole file. No live object gets that field.
+	return !slices.ContainsFunc(differences(d.hashless(was), after.hashless(is)), func(c object.Change) bool {
+		return !before.Source.Sealed || c.Path[0].Key != "sops"
+	})
 }
 
 func (d *draft) verifyJob(j *job, o *render.Object, after *view) error {

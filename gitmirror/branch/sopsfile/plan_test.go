@@ -106,6 +106,7 @@ func annotated(annotations, fields string) string {
 func TestAKeyGoesToTheSOPSFileThatGivesIt(t *testing.T) {
 	const rotated, needsHash = "stringData: {user: app, password: new}", "kustomize.config.k8s.io/needs-hash: 'true'"
 	const merges = "kustomize.config.k8s.io/behavior: merge"
+	const namesake = "\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: login, namespace: shop}\ndata: {level: info}\n"
 	k := newKeys(t)
 	for _, row := range []struct {
 		name        string
@@ -116,6 +117,9 @@ func TestAKeyGoesToTheSOPSFileThatGivesIt(t *testing.T) {
 		{"a manifest that kustomize renames",
 			files{"prod/kustomization.yaml": "resources: [a.sops.yaml, web.yaml]\nnamePrefix: eu-", "prod/a.sops.yaml": secret(login), "prod/web.yaml": web},
 			files{"prod/a.sops.yaml": secret(rotated)}, "eu-login"},
+		{"a manifest that shares its file with an object of the same name",
+			files{"prod/kustomization.yaml": "resources: [a.sops.yaml]", "prod/a.sops.yaml": secret(login) + namesake},
+			files{"prod/a.sops.yaml": secret(rotated) + namesake}, "login"},
 		{"a dotenv file beside a literal",
 			files{"prod/kustomization.yaml": "resources: [web.yaml]\n" + generator + "  literals: [user=app]", "prod/login.sops.env": "password=old", "prod/web.yaml": web},
 			files{"prod/login.sops.env": "password=new"}, "login" + hash},
