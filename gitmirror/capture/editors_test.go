@@ -158,13 +158,18 @@ func TestWhatAProgramWritesWithTheStatusIsNoEdit(t *testing.T) {
 
 func TestAFieldThatAnAccountRewritesIsNamedOnce(t *testing.T) {
 	for _, row := range []struct {
-		user  string
-		every time.Duration
-		want  []int
-	}{{account + "db:operator", time.Minute, []int{4}}, {account + "ci:deployer", time.Hour, nil}, {"alice", time.Second, nil}} {
+		user, inArgoCD string
+		every          time.Duration
+		want           []int
+	}{
+		{account + "db:operator", "", time.Minute, []int{4}},
+		{account + "ci:deployer", "", time.Hour, nil},
+		{"alice", "", time.Second, nil},
+		{account + "argocd:argocd-server", "alice", time.Second, nil},
+	} {
 		var r Rewrites
 		var named []int
-		edit := Edit{Username: row.user, Intent: writeback.Intent{Changes: []object.Change{{Path: object.Path{{Key: "stamp"}}}}}}
+		edit := Edit{Username: row.user, ArgoCDUser: row.inArgoCD, Intent: writeback.Intent{Changes: []object.Change{{Path: object.Path{{Key: "stamp"}}}}}}
 		for i := range 30 {
 			if r.Saw(edit, time.Time{}.Add(time.Duration(i)*row.every)) == "stamp" {
 				named = append(named, i)

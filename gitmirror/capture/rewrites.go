@@ -31,7 +31,7 @@ type rewriteCount struct {
 
 // Saw counts an edit. It returns a field that is rewritten again and again, once for each such field; or "".
 func (r *Rewrites) Saw(edit Edit, now time.Time) (field string) {
-	if AccountOf(edit.Username) == "" {
+	if AccountOf(edit.Username) == "" || edit.ArgoCDUser != "" { // people, also those behind Argo CD's page
 		return ""
 	}
 	if r.counts == nil {
