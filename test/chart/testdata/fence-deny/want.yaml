@@ -1397,6 +1397,9 @@ spec:
       expression: dyn(oldObject.metadata).?managedFields.orValue([]).map(entry, entry.manager)
     - name: owners
       expression: dyn(oldObject.metadata).?ownerReferences.orValue([]).filter(owner, owner.kind in ['ExternalSecret', 'SealedSecret'])
+    # With the creationPolicy Merge or Orphan, an ExternalSecret does not own the Secret. Its field manager has its name.
+    - name: externalSecrets
+      expression: variables.managers.filter(manager, manager.startsWith('externalsecrets.external-secrets.io/'))
     - name: fluxSkips
       expression: >-
         [variables.labels, variables.annotations].exists(marks,
@@ -1429,6 +1432,10 @@ spec:
       messageExpression: >-
         'your change is live, but ' + string(variables.owners[0].kind) + ' ' + string(variables.owners[0].name) + ' will reset it; ' +
         (variables.owners[0].kind == 'ExternalSecret' ? 'change the value in its secret store' : 'seal the new value with kubeseal, and commit it')
+    - expression: size(variables.owners) > 0 || size(variables.externalSecrets) == 0
+      messageExpression: >-
+        'your change is live, but ExternalSecret ' + string(variables.externalSecrets[0]).split('/')[1] +
+        ' will reset the keys that it sets; change their values in its secret store'
     - expression: size(variables.owners) > 0 || variables.applier == '' || variables.mayBeMirrored
       messageExpression: >-
         'your change is live, but Git does not get it, and the next apply of ' + string(variables.applier) +
