@@ -2,7 +2,7 @@ package v1alpha1
 
 // Reasons of the Events that report the end of a problem.
 const (
-	// ReasonEditsAccepted means that no live object has a refused edit any more.
+	// ReasonEditsAccepted means that a refused edit has ended: it was reset, or Git has it now.
 	ReasonEditsAccepted Reason = "EditsAccepted"
 	// ReasonEditsApplied means that the edits which were overridden, or whose upgrade had failed, need no action any more.
 	ReasonEditsApplied Reason = "EditsApplied"

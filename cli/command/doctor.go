@@ -108,24 +108,29 @@ func printChecks(out io.Writer, checks []doctor.Check) {
 }
 
 // withEachCauseOnce joins the problems that differ only in their subject, which stands before the first colon. For example, of
-// fifty Kustomizations that have no trigger, the first gets its whole message, and one more line lists the others.
+// fifty Kustomizations that have no trigger, the first gets its whole message, and one more line lists the others. If the remedy
+// has a command for each subject, these commands follow each other.
 func withEachCauseOnce(problems []remedy.Problem) []remedy.Problem {
 	var joined []remedy.Problem
 	for len(problems) > 0 {
 		first := problems[0]
-		_, cause, _ := strings.Cut(first.Message, ": ")
+		lines := slices.Clone(first.Lines)
 		var (
 			others []string
 			rest   []remedy.Problem
 		)
 		for _, p := range problems[1:] {
-			subject, itsCause, hasCause := strings.Cut(p.Message, ": ")
-			if hasCause && itsCause == cause && p.Remedy == first.Remedy && slices.Equal(p.Lines, first.Lines) {
-				others = append(others, strings.TrimSuffix(subject, doctor.NotHeld))
-			} else {
+			if !hasSameCause(first, p) {
 				rest = append(rest, p)
+				continue
+			}
+			subject, _, _ := strings.Cut(p.Message, ": ")
+			others = append(others, strings.TrimSuffix(subject, doctor.NotHeld))
+			if len(p.Lines) == 1 && !slices.Contains(lines, p.Lines[0]) {
+				lines = append(lines, p.Lines[0])
 			}
 		}
+		first.Lines = lines
 		joined, problems = append(joined, first), rest
 		if len(others) > 0 {
 			first.Message = "the same goes for " + strings.Join(others, ", ")
@@ -133,4 +138,11 @@ func withEachCauseOnce(problems []remedy.Problem) []remedy.Problem {
 		}
 	}
 	return joined
+}
+
+func hasSameCause(a, b remedy.Problem) bool {
+	_, causeOfA, _ := strings.Cut(a.Message, ": ")
+	_, causeOfB, hasCause := strings.Cut(b.Message, ": ")
+	eachHasOneCommand := len(a.Lines) == 1 && len(b.Lines) == 1
+	return hasCause && causeOfA == causeOfB && a.Remedy == b.Remedy && (eachHasOneCommand || slices.Equal(a.Lines, b.Lines))
 }

@@ -11,10 +11,10 @@ import (
 func TestDoctorPrintsACauseOnce(t *testing.T) {
 	var out strings.Builder
 	printChecks(&out, []doctor.Check{{Name: "held", Verdict: doctor.Warning, Problems: []remedy.Problem{
-		{Message: "Kustomization apps/shop is not held: it has no trigger", Remedy: "adopt it"},
+		{Message: "Kustomization apps/shop is not held: it has no trigger", Remedy: "adopt it", Lines: []string{"holdfast adopt shop"}},
 		{Message: "Kustomization apps/blog is not held: it is only watched", Remedy: "hold it"},
-		{Message: "Kustomization apps/mail is not held: it has no trigger", Remedy: "adopt it"},
-		{Message: "Application argocd/wiki is not held: it has no trigger", Remedy: "adopt it"},
+		{Message: "Kustomization apps/mail is not held: it has no trigger", Remedy: "adopt it", Lines: []string{"holdfast adopt mail"}},
+		{Message: "Application argocd/wiki is not held: it has no trigger", Remedy: "adopt it", Lines: []string{"holdfast adopt wiki"}},
 		{Message: "Application argocd/chat is not held: it has no trigger", Remedy: "label it"},
 		{Message: "one problem without a cause"},
 		{Message: "another problem without a cause"},
@@ -23,6 +23,9 @@ func TestDoctorPrintsACauseOnce(t *testing.T) {
   Kustomization apps/shop is not held: it has no trigger
   the same goes for Kustomization apps/mail, Application argocd/wiki
     remedy: adopt it
+      holdfast adopt shop
+      holdfast adopt mail
+      holdfast adopt wiki
   Kustomization apps/blog is not held: it is only watched
     remedy: hold it
   Application argocd/chat is not held: it has no trigger

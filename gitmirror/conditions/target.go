@@ -79,11 +79,10 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 		Conditions:         l.ready(worst(validated, unless(pushed.Passing || s.Target.Spec.Suspend, pushed), trigger, edits, streams), s.mirrored()),
 	}
 	st = s.WithRecords(st)
-	notice := refused
+	notice := cmp.Or(s.Secrets.notice(s), refused) // a missing key is the cause of refusals
 	if notice.None() && st.PullRequest != nil {
 		notice = Fault{Reason: v1alpha1.ReasonInReview, Message: status.AllInReview(st.OpenPullRequests())}
 	}
-	notice = cmp.Or(notice, s.Secrets.notice(s))
 	if s.Target.Spec.Suspend {
 		notice = pushed
 	}

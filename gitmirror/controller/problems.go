@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,9 +33,8 @@ const (
 var targetProblems = []struct {
 	condition   v1alpha1.ConditionType
 	reason, end v1alpha1.Reason
-	note        string // "" for refusals, whose note names the edits
+	note        string
 }{
-	{v1alpha1.ConditionEditsAccepted, v1alpha1.ReasonEditRefused, v1alpha1.ReasonEditsAccepted, ""},
 	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonEditOverridden, v1alpha1.ReasonEditsApplied, "no edit is overridden any more"},
 	{v1alpha1.ConditionEditsApplied, v1alpha1.ReasonUpgradeFailed, v1alpha1.ReasonEditsApplied, "no edit waits for a failed upgrade any more"},
 	{v1alpha1.ConditionPushed, v1alpha1.ReasonPullRequestFailed, v1alpha1.ReasonPushRecovered, "edits reach their pull requests again"},
@@ -43,6 +43,10 @@ var targetProblems = []struct {
 // announceEnds writes an Event for each problem of t that its next status lacks. The end of an inherited problem waits, because
 // the new gitmirror may only not know that problem yet. It returns when to call it again, or 0.
 func (r *GitTargetReconciler) announceEnds(ctx context.Context, t *v1alpha1.GitTarget, next v1alpha1.GitTargetStatus) (wait time.Duration) {
+	if note := endOfRefusals(t.Status, next); note != "" {
+		const reason = v1alpha1.ReasonEditsAccepted
+		tellOrLog(ctx, r.Client, r.Chat, notice{id: t.ResourceVersion + "-" + string(reason), kind: "GitTarget", about: t, reason: reason, note: note})
+	}
 	for _, p := range targetProblems {
 		key := problem{t.UID, p.reason}
 		_, isDelayed := r.delayedEnds.Load(key)
@@ -57,23 +61,30 @@ func (r *GitTargetReconciler) announceEnds(ctx context.Context, t *v1alpha1.GitT
 		case isDelayed && p.reason == v1alpha1.ReasonEditOverridden && hasOverriddenEdit(next): // a restart clears only the condition
 		default:
 			r.delayedEnds.Delete(key)
-			note := cmp.Or(p.note, endOfRefusals(t.Status.Refused))
-			tellOrLog(ctx, r.Client, r.Chat, notice{id: t.ResourceVersion + "-" + string(p.end), kind: "GitTarget", about: t, reason: p.end, note: note})
+			tellOrLog(ctx, r.Client, r.Chat, notice{id: t.ResourceVersion + "-" + string(p.end), kind: "GitTarget", about: t, reason: p.end, note: p.note})
 		}
 	}
 	return wait
 }
 
-// endOfRefusals says that the last refused edits have ended. gitmirror does not know whether somebody has made them in Git, because
-// a push that sets an edited field to any value ends its refusal.
-func endOfRefusals(ended []v1alpha1.RefusedEdit) string {
-	var edits []string
-	for _, e := range ended {
-		edits = append(edits, e.Object+" by "+cmp.Or(e.Author, "an unknown user"))
+// endOfRefusals names the refused edits that a status has and the next one lacks, or returns "". gitmirror does not know whether
+// somebody has made them in Git, because a push that sets an edited field to any value ends its refusal.
+func endOfRefusals(before, next v1alpha1.GitTargetStatus) string {
+	listsAll := int(next.RefusedCount) == len(next.Refused)
+	if !listsAll || status.Get(next.Conditions, v1alpha1.ConditionEditsAccepted) == nil { // a watch has no such condition
+		return ""
+	}
+	var ended []string
+	for _, e := range before.Refused {
+		if !slices.ContainsFunc(next.Refused, func(still v1alpha1.RefusedEdit) bool { return still.Object == e.Object }) {
+			ended = append(ended, e.Object+" by "+cmp.Or(e.Author, "an unknown user"))
+		}
+	}
+	if len(ended) == 0 {
+		return ""
 	}
 	const editsNamed = 3
-	return status.Message("no edit is refused any more. The edit of %s is gone from the cluster, unless somebody has made it in Git too",
-		cmp.Or(remedy.ListFirst(edits, editsNamed), "the refused object"))
+	return status.Message("the refused edit of %s is gone from the cluster, unless somebody has made it in Git too", remedy.ListFirst(ended, editsNamed))
 }
 
 func hasOverriddenEdit(st v1alpha1.GitTargetStatus) bool {

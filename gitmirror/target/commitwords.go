@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // An Event has 1,024 bytes. These limits leave room for the link.
@@ -106,6 +107,7 @@ func describeEdits(edits []v1alpha1.CommittedEdit) string {
 
 func describeEdit(e v1alpha1.CommittedEdit) string {
 	id := object.Referred(e.Object)
+	id.Name = render.PublicName(id)
 	id.Group = ""
 	changed := e.ChangedFields()
 	switch {

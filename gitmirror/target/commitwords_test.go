@@ -85,3 +85,12 @@ func TestTheEventOfALargeCommitLeavesRoomForItsLink(t *testing.T) {
 		t.Errorf("%d bytes: %s", len(got), got)
 	}
 }
+
+func TestTheEventLeavesOutTheHashOfAGeneratedSecret(t *testing.T) {
+	edit := pushedScale(func(o *ledger.Outcome) {
+		o.Commit.Object = v1alpha1.ObjectReference{Kind: "Secret", Namespace: "shop", Name: "token-848t2hgdg7"}
+	})
+	if got := commitMessages(v1alpha1.GitTargetStatus{}, edit)[0]; !strings.Contains(got, "changed Secret shop/token (") {
+		t.Errorf("got %q", got)
+	}
+}

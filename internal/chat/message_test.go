@@ -19,7 +19,7 @@ func TestTheTextOfAUserStaysText(t *testing.T) {
 		{"a remedy can be copied", "annotate fluxtrigger/web holdfast.dev/requestedAt=now", "annotate fluxtrigger/web holdfast.dev/requestedAt=now"},
 		{"a mention of Slack", "<!channel> <@U024BE7LH>", "‹!channel› ‹@|U024BE7LH›"},
 		{"a mention of Mattermost or Discord", "@all @everyone", "@|all @|everyone"},
-		{"a link to a channel of Mattermost", `Reason: "~ops or ~town-square"`, `Reason: "~|ops or ~|town-square"`},
+		{"a link to a channel of Mattermost", "~ops (~town-square) HEAD~1", "~|ops (~|town-square) HEAD~1"},
 		{"a mention as an entity", "&#64;all", "&|#64;all"},
 		{"a URL", "https://example.com/login", "https:|//example|.com/login"},
 		{"a link of Markdown", "[commit](/x)", "[commit]|(/x)"},

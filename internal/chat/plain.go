@@ -14,10 +14,12 @@ import (
 const gap = "\u200b"
 
 var (
-	// markup breaks <!channel> of Slack, @all of Mattermost and Discord, ~channel of Mattermost, URLs, and the links and entities of Markdown.
+	// markup breaks <!channel> of Slack, @all of Mattermost and Discord, URLs, and the links and entities of Markdown.
 	// notification-controller passes one text to all chats, so the escapes of a single chat would not do.
-	markup = strings.NewReplacer("<", "‹", ">", "›", "@", "@"+gap, "://", ":"+gap+"//", "](", "]"+gap+"(", "&", "&"+gap, "www.", "www"+gap+".",
-		" ~", " ~"+gap, `"~`, `"~`+gap)
+	markup = strings.NewReplacer("<", "‹", ">", "›", "@", "@"+gap, "://", ":"+gap+"//", "](", "]"+gap+"(", "&", "&"+gap, "www.", "www"+gap+".")
+
+	// channelLink matches the ~ of ~town-square, which Mattermost makes a link. It leaves the one of HEAD~1.
+	channelLink = regexp.MustCompile(`\B~`)
 
 	dottedWord = regexp.MustCompile(`[\pL\pN-]+(\.[\pL\pN-]+)+`)
 	// apiGroup matches the domains in the commands of Holdfast's remedies. They stay whole, so that a reader can copy a command.
@@ -30,7 +32,7 @@ func plain(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
 	text = strings.Map(dropInvisible, text)
 	text = dottedWord.ReplaceAllStringFunc(status.Redact(text), breakDomain)
-	return markup.Replace(text)
+	return markup.Replace(channelLink.ReplaceAllString(text, "~"+gap))
 }
 
 // dropInvisible drops control characters, such as the one that turns the direction of a text.
