@@ -92,9 +92,24 @@ func (t *team) announcePush(ctx context.Context, number int) error {
 	if t.ArgoCD {
 		source.SetAPIVersion("argoproj.io/v1alpha1")
 		source.SetKind("Application")
-		annotation = `"argocd.argoproj.io/refresh":"normal"`
+		annotation = `"` + refreshAnnotation + `":"normal"`
+		if err := t.awaitEndOfRefresh(ctx, source); err != nil {
+			return err
+		}
 	}
 	return t.Client.Patch(ctx, source, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{`+annotation+`}}}`)))
+}
+
+const refreshAnnotation = "argocd.argoproj.io/refresh"
+
+// awaitEndOfRefresh waits for a refresh that may have begun before the push. Argo CD removes the annotation at the end of a refresh,
+// so it would lose the announcement, and know nothing of the push until its next poll.
+func (t *team) awaitEndOfRefresh(ctx context.Context, application *unstructured.Unstructured) error {
+	end := time.Now().Add(patience)
+	return looks.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+		err := t.Client.Get(ctx, t.home(), application)
+		return application.GetAnnotations()[refreshAnnotation] == "" || time.Now().After(end), err
+	})
 }
 
 // readDeploy brings a deploy and the Events of the record up to date.
