@@ -102,7 +102,7 @@ func (f Facts) authors() (c Check) {
 }
 
 // afterOutage ends the remedy for a GitTarget, which can report a failure for longer than its GitProvider does.
-const afterOutage = ". If the Git host was only down, wait, because gitmirror tries again by itself"
+const afterOutage = ". If the token has expired, replace it. If the Git host was only down, wait, because gitmirror tries again by itself"
 
 // gitRemedies say what to do, by the reason of a GitProvider or of the condition Pushed of a GitTarget.
 var gitRemedies = map[v1alpha1.Reason]string{

@@ -58,7 +58,8 @@ func rightsOfPolicy(namespace string) []remedy.Right {
 
 func noRightsIn(namespace string) *remedy.Problem {
 	return remedy.Problemf("gitmirror has no rights for a HoldPolicy in %s", namespace).
-		Mend("an administrator adds "+namespace+" to the value holdPolicy.namespaces of Holdfast's chart. That replaces the list, so LISTED must be the namespaces that it has",
+		Mend("an administrator adds "+namespace+" to the value holdPolicy.namespaces of Holdfast's chart. That replaces the list, "+
+			"so first set LISTED to the namespaces that it has. After a default install, that is LISTED=flux-system, or LISTED=argocd",
 			`holdfast install --set "holdPolicy.namespaces={$LISTED,`+namespace+`}"`)
 }
 

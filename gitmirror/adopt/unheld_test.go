@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
@@ -14,6 +16,8 @@ func TestAnApplierThatIsNotHeldHasAReason(t *testing.T) {
 		p.Status.Appliers = []v1alpha1.PolicyApplier{{Kind: Kustomization, Name: "web", Reason: v1alpha1.ReasonUnknownRepository}}
 		return []v1alpha1.HoldPolicy{p}
 	}
+	forbidden := leftOutIn("flux-system")
+	forbidden[0].Status = v1alpha1.HoldPolicyStatus{Conditions: []metav1.Condition{{Type: "Ready", Reason: "Forbidden"}}}
 	for _, row := range []struct {
 		rule, tag string
 		policies  []v1alpha1.HoldPolicy
@@ -22,6 +26,7 @@ func TestAnApplierThatIsNotHeldHasAReason(t *testing.T) {
 		{"it was never adopted", "", nil, "it has no trigger"},
 		{"the planner would skip it", "v1", nil, "no branch"},
 		{"a policy leaves it out", "v1", leftOutIn("flux-system"), "HoldPolicy all reports UnknownRepository"},
+		{"gitmirror lacks the rights for its policy", "", forbidden, "HoldPolicy all reports Forbidden"},
 		{"the policy of another namespace does not count", "", leftOutIn("shop"), "it has no trigger"},
 	} {
 		s := standard()

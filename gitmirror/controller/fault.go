@@ -39,7 +39,7 @@ func credentialRemedy(p *v1alpha1.GitProvider) string {
 	}
 	again := "If holdfast adopt has created that Secret, run holdfast adopt KIND/NAME again with the new credential."
 	if policy := p.Labels[v1alpha1.PolicyLabel]; policy != "" { // without --follow, the command changes nothing under a policy
-		again = "If holdfast adopt --follow has written the HoldPolicy " + policy + ", run it again with --url and the new credential."
+		again = "If holdfast adopt --follow has written the HoldPolicy " + policy + ", run it again with -n " + p.Namespace + ", --url and the new credential."
 	}
 	return "no edit reaches Git until you let the user or key of spec.secretRef push to the repository, or replace it. " + again + " Or run: " +
 		status.StoreCredentialCommand(p.Namespace, p.Spec.SecretRef.Name, gitstore.OverSSH(p.Spec.URL))

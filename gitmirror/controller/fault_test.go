@@ -15,10 +15,10 @@ func TestTheRemedyForAnExpiredTokenNamesTheCommandThatHasStoredIt(t *testing.T) 
 		want   string
 	}{
 		{"a plain adopt", nil, "run holdfast adopt KIND/NAME again"},
-		{"a policy", map[string]string{v1alpha1.PolicyLabel: "all"}, "holdfast adopt --follow has written the HoldPolicy all, run it again"},
+		{"a policy", map[string]string{v1alpha1.PolicyLabel: "all"}, "holdfast adopt --follow has written the HoldPolicy all, run it again with -n shop"},
 	} {
 		p := &v1alpha1.GitProvider{Spec: v1alpha1.GitProviderSpec{URL: "https://git.example/a", SecretRef: &v1alpha1.LocalReference{Name: "token"}}}
-		p.Labels = row.labels
+		p.Namespace, p.Labels = "shop", row.labels
 		if got := repositoryFault(gitstore.ErrAuthentication, p).Message; !strings.Contains(got, row.want) {
 			t.Errorf("%s: %s", row.rule, got)
 		}

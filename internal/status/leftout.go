@@ -14,5 +14,11 @@ func LeftOutByPolicy(policies []v1alpha1.HoldPolicy, applier v1alpha1.ApplierRef
 			}
 		}
 	}
+	for _, p := range policies {
+		ready := Get(p.Status.Conditions, v1alpha1.ConditionReady)
+		if p.Namespace == applier.Namespace && ready != nil && ready.Reason == string(v1alpha1.ReasonForbidden) { // it could not read any app
+			return Message("HoldPolicy %s reports %s: %s", p.Name, ready.Reason, ready.Message)
+		}
+	}
 	return ""
 }
