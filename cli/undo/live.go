@@ -84,7 +84,7 @@ func (all Objects) Describe(plan *v1alpha1.UndoPlan, say func(string)) {
 // shownValue returns the beginning of a live value. Of a Secret, it says only whether there is one.
 func shownValue(live *unstructured.Unstructured, field v1alpha1.UndoneField) string {
 	value, _ := object.Lookup(live.Object, object.PathIn(live.Object, field))
-	if value != nil && isSecret(object.IdentityOf(live.Object)) {
+	if value != nil && render.IsSecret(object.IdentityOf(live.Object)) {
 		return "a value that is not shown"
 	}
 	return beginning(value)

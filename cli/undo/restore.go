@@ -36,7 +36,7 @@ func (all Objects) Accept(writes []undo.Write, namespace string, named *v1alpha1
 			isSibling := isMeant && all.sharesRelease(o, *named)
 			isMeant = isSibling || o.Object == *named
 		}
-		return isMeant && !isSecret(object.Referred(o.Object)) && o.Object.Group != rbacv1.GroupName && !o.hidden && w.Fits(o.UndoneObject)
+		return isMeant && !render.IsSecret(object.Referred(o.Object)) && o.Object.Group != rbacv1.GroupName && !o.hidden && w.Fits(o.UndoneObject)
 	}
 	if !slices.EqualFunc(all, writes, fits) {
 		return false

@@ -8,8 +8,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-func isSecret(id object.Identity) bool { return id.Group == "" && id.Kind == "Secret" }
-
 // shownName leaves out the hash of a generated Secret. gitmirror computes that from masked values, so no live Secret has it.
 func shownName(o v1alpha1.ObjectReference) object.Identity {
 	id := object.Referred(o)
@@ -20,7 +18,7 @@ func shownName(o v1alpha1.ObjectReference) object.Identity {
 // Warnings returns what the user must know before the undo is confirmed. A password is often changed because it has leaked.
 func (all Objects) Warnings() (warnings []string) {
 	for _, o := range all {
-		if id := shownName(o.Object); isSecret(id) {
+		if id := shownName(o.Object); render.IsSecret(id) {
 			warnings = append(warnings, fmt.Sprintf(
 				"this restores the old values of %s. If the old password has leaked or was revoked, set a new one instead.", id))
 		}
