@@ -93,9 +93,6 @@ func (o *Object) Metadata() *metav1.PartialObjectMetadata {
 	}
 }
 
-// IsSecret reports whether o is a Secret.
-func IsSecret(o v1alpha1.ObjectReference) bool { return o.Group == "" && o.Kind == "Secret" }
-
 // readEdited is read for an object with a uid.
 func readEdited(ctx context.Context, c client.Client, o v1alpha1.EditedObject) (*unstructured.Unstructured, error) {
 	live, err := read(ctx, c, o.InventoryObject)
