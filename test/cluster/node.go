@@ -25,11 +25,8 @@ const (
 	apiServerName = "kubernetes.default.svc"
 )
 
-// ServiceRange is where Services of a world have their addresses, and APIServiceAddress is that of the API server's.
-const (
-	ServiceRange      = "10.96.0.0/24"
-	APIServiceAddress = "10.96.0.1"
-)
+// ServiceRange is where Services of a world have their addresses.
+const ServiceRange = "10.96.0.0/24"
 
 // nodeArgs are what the control plane needs besides when there are nodes; of a list given twice, both count.
 func (w *World) nodeArgs(name string) []string {
