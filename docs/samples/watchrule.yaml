@@ -1,4 +1,4 @@
-# The resources to mirror. Secrets are not possible, because their values would be unencrypted in Git.
+# The resources to mirror. A rule cannot name Secrets; spec.secrets of the GitTarget mirrors them to their SOPS files.
 apiVersion: holdfast.dev/v1alpha1
 kind: WatchRule
 metadata:

@@ -114,8 +114,8 @@ func (h *holding) tryCredential(ctx context.Context, g *provider, old map[string
 	return errors.Join(refused, h.storeCredential(ctx, g, old))
 }
 
-// storeCredential writes the Secret of a GitProvider that this command has created. gitmirror watches no Secrets, so an annotation
-// makes it check the GitProvider at once.
+// storeCredential writes the Secret of a GitProvider that this command has created. gitmirror does not watch that Secret, so an
+// annotation makes it check the GitProvider at once.
 func (h *holding) storeCredential(ctx context.Context, g *provider, data map[string][]byte) error {
 	secret := &corev1.Secret{ObjectMeta: marked(g.Namespace, g.Name), Data: data}
 	isOwn := func(old *corev1.Secret) bool { return adopted(old) }
