@@ -23,7 +23,7 @@ type WatchRuleSpec struct {
 
 // ResourceRule names resources as RBAC does, without wildcards.
 //
-// +kubebuilder:validation:XValidation:rule="!self.apiGroups.exists(g, size(g) == 0) || !self.resources.exists(r, r == 'secrets')",message="secrets cannot be mirrored: their values would reach Git unencrypted"
+// +kubebuilder:validation:XValidation:rule="!self.apiGroups.exists(g, size(g) == 0) || !self.resources.exists(r, r == 'secrets')",message="a WatchRule cannot mirror secrets; to write them to their SOPS files, set spec.secrets of the GitTarget"
 type ResourceRule struct {
 	// APIGroups of the resources. "" is the core group.
 	// +kubebuilder:validation:MinItems=1

@@ -42,7 +42,7 @@ const (
 	anAccount   = "a service account is written as namespace/name, such as argocd/argocd-server or ci/*"
 	aPath       = "path must be a folder of the repository, written as apps/web: without ./ in front, without / at either end, and without .. or .git"
 	aLabel      = "a label's key has at most 317 characters and its value at most 63"
-	noSecrets   = "secrets cannot be mirrored: their values would reach Git unencrypted"
+	noSecrets   = "a WatchRule cannot mirror secrets; to write them to their SOPS files, set spec.secrets of the GitTarget"
 	sameTarget  = "gitProviderRef, branch and path are immutable; make a new GitTarget"
 	sameCluster = "kubeProviderRef is immutable; make a new GitTarget"
 	sameApplier = "kustomizationRef and kubeProviderRef are immutable; make a new FluxTrigger"

@@ -98,8 +98,8 @@ spec:
                   - resources
                   type: object
                   x-kubernetes-validations:
-                  - message: 'secrets cannot be mirrored: their values would reach
-                      Git unencrypted'
+                  - message: a WatchRule cannot mirror secrets; to write them to their
+                      SOPS files, set spec.secrets of the GitTarget
                     rule: '!self.apiGroups.exists(g, size(g) == 0) || !self.resources.exists(r,
                       r == ''secrets'')'
                 maxItems: 32
