@@ -18,6 +18,9 @@ import (
 // defaultIdle is the default of idleTimeout, which holdfast adopt leaves as it is.
 const defaultIdle = 5 * time.Second
 
+// deadlineOfAdopt is the deadline that holdfast adopt gives each trigger.
+const deadlineOfAdopt = 2 * time.Minute
+
 // pushedTeam is a team with ConfigMaps, of which each push changes one.
 type pushedTeam struct {
 	*scene.Team
@@ -56,7 +59,7 @@ type adoptedTeam struct {
 // adoptTeam creates and holds a team, for one part.
 func (b *bench) adoptTeam(ctx context.Context, o scene.Options, objects int, receiver string) (*adoptedTeam, error) {
 	o.Prompt, o.Idle, o.Drift = true, defaultIdle, v1alpha1.DriftCorrectionEnabled
-	o.Gentle = true
+	o.Gentle, o.Deadline = true, deadlineOfAdopt
 	pushed, err := b.newPushedTeam(ctx, o, objects)
 	if err != nil {
 		return nil, err

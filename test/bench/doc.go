@@ -41,6 +41,13 @@
 // because each run of Flux unpacks the whole repository. A push to all of -held folders is then compared as in the part shared.
 // At last both fleets are deleted and pruned. The held one counts until its triggers are gone too.
 //
+// # A quiet fleet
+//
+// The parts quiet and quietapps have as many Kustomizations or Applications as -folders says, with one ConfigMap each. Nobody pushes
+// or edits. Flux corrects drift each minute, and Argo CD refreshes each minute, with self-heal. Two fleets cannot take turns here,
+// because both would keep running. So one fleet is measured alone for -rounds minutes, and then held. What the world used before the
+// fleet existed is subtracted, so the idle use of the holder and gitmirror counts for the held side.
+//
 // # Steady work
 //
 // The part steady runs only if -only names it.

@@ -92,12 +92,20 @@ func (f *fleet) bound() time.Duration {
 	return cycleBound + time.Duration(len(f.Children))*3*time.Second
 }
 
+// settingsOfAdopt returns what holdfast adopt gives each trigger, apart from what scene.Options.Prompt adds.
+func settingsOfAdopt() v1alpha1.TriggerSpec {
+	return v1alpha1.TriggerSpec{
+		DriftCorrection: v1alpha1.DriftCorrectionEnabled, Deadline: &metav1.Duration{Duration: deadlineOfAdopt},
+		OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields,
+	}
+}
+
 // adopt holds the fleet with the settings of holdfast adopt, and returns how long it took until each child had applied.
 func (f *fleet) adopt(ctx context.Context) (time.Duration, error) {
 	f.Prompt = true
 	begin := time.Now()
-	trigger := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{}, DriftCorrection: v1alpha1.DriftCorrectionEnabled}
-	trigger.OnEdit, trigger.OnTakeBack, trigger.PendingEdits = v1alpha1.OnEditRunIfNeeded, v1alpha1.OnTakeBackRemove, v1alpha1.PendingEditsKeepFields
+	trigger := settingsOfAdopt()
+	trigger.QuietPeriod = &metav1.Duration{}
 	if err := f.hold(ctx, trigger, v1alpha1.GitTargetCommit{}); err != nil {
 		return 0, err
 	}

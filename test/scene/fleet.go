@@ -71,19 +71,26 @@ func (f *Fleet) Hold(ctx context.Context, trigger v1alpha1.TriggerSpec, commit v
 	}
 	for _, child := range children {
 		name := metav1.ObjectMeta{Namespace: f.Name, Name: child}
+		var own v1alpha1.Trigger = &v1alpha1.FluxTrigger{ObjectMeta: name, Spec: v1alpha1.FluxTriggerSpec{
+			TriggerSpec: trigger, KustomizationRef: v1alpha1.NamespacedReference(f.In(child)), OnPush: onPush,
+		}}
+		if f.ArgoCD {
+			own = &v1alpha1.ArgoCDTrigger{ObjectMeta: name, Spec: v1alpha1.ArgoCDTriggerSpec{
+				TriggerSpec: trigger, AutomatedSync: v1alpha1.AutomatedSyncTurnOff,
+				ApplicationRef: v1alpha1.NamespacedReference{Namespace: cluster.ArgoCDNamespace, Name: child},
+			}}
+		}
 		objects = append(objects,
 			&v1alpha1.GitTarget{ObjectMeta: name, Spec: v1alpha1.GitTargetSpec{
 				GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: "apps/" + child, Commit: commit,
-				ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: child},
+				ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: v1alpha1.KindOf(own), Name: child},
 			}},
 			&v1alpha1.WatchRule{ObjectMeta: name, Spec: v1alpha1.WatchRuleSpec{
 				GitTargetRef:    v1alpha1.LocalReference{Name: child},
 				SourceNamespace: child,
 				Rules:           []v1alpha1.ResourceRule{{APIGroups: []string{""}, Resources: []string{"configmaps"}}},
 			}},
-			&v1alpha1.FluxTrigger{ObjectMeta: name, Spec: v1alpha1.FluxTriggerSpec{
-				TriggerSpec: trigger, KustomizationRef: v1alpha1.NamespacedReference(f.In(child)), OnPush: onPush,
-			}})
+			own)
 	}
 	return f.create(ctx, objects...)
 }
