@@ -10,7 +10,7 @@ import (
 )
 
 // errNotRead stands for the errors of the readers, which quote the document.
-var errNotRead = errors.New("Flux or Argo CD cannot read the document")
+var errNotRead = errors.New("the document cannot be read by Flux or Argo CD")
 
 // Unpack returns the objects that Flux applies for one that kustomize has built. If that has a list in the top-level
 // field items, they are the items, whatever its kind is. Argo CD does the same.

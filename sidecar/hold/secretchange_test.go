@@ -1,8 +1,8 @@
 package hold
 
 import (
-	"slices"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
