@@ -36,7 +36,7 @@ func (b *bench) quietKustomizations(ctx context.Context) error {
 		k := &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: f.Name, Name: child}}
 		return mergePatch(ctx, f.admin, k, fmt.Sprintf(`{"spec":{"interval":%q}}`, quietInterval))
 	})
-	if err = errors.Join(err, f.awaitFirstApplies(ctx)); err != nil {
+	if err := errors.Join(err, f.awaitFirstApplies(ctx)); err != nil {
 		return err
 	}
 	return b.compareQuiet(ctx, fmt.Sprint(b.siblings, " Kustomizations"), func() error {
