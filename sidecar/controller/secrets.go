@@ -50,9 +50,14 @@ func (r *Reconciler) noteChangedSecrets(ctx context.Context, s seen) {
 	}
 	changed := &changedSecrets{seen: s, reader: reader}
 	for _, change := range changes {
-		if len(change.Keys) > 0 {
-			changed.changes = append(changed.changes, change)
+		if len(change.Keys) == 0 {
+			continue
 		}
+		targets, _ := r.candidates(ctx, s.trigger()) // uncommittedKeys reads them again
+		for _, c := range targets {
+			change.NoteRefusals(c.Target.Status.Refused)
+		}
+		changed.changes = append(changed.changes, change)
 	}
 	if len(changed.changes) > 0 {
 		r.memory.secrets.Store(name, changed)

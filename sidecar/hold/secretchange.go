@@ -25,6 +25,7 @@ type SecretChange struct {
 
 	writtenAt time.Time // the newest write of a person who has one of the Keys
 	appliedAt time.Time // the newest apply that has changed the Secret
+	isRefused bool      // gitmirror has refused an edit of the Secret that is still live
 }
 
 // SecretChangeIn returns the change that the managed fields of a Secret show.
@@ -71,12 +72,22 @@ func (c SecretChange) ResetKeys(later SecretChange) (keys []string) {
 	return keys
 }
 
+// NoteRefusals notes whether the Secret is among the refused edits of a GitTarget. Call it before the apply, which ends a refusal.
+func (c *SecretChange) NoteRefusals(refused []v1alpha1.RefusedEdit) {
+	name := object.Referred(c.Secret).String()
+	c.isRefused = c.isRefused || slices.ContainsFunc(refused, func(edit v1alpha1.RefusedEdit) bool { return edit.Object == name })
+}
+
 // KeysNotAmong returns those of the keys whose change gitmirror has not committed. An apply resets the others only after an undo, a
 // revert or a later push. If the newest write has no commit, it returns all keys, because that write may have changed any of them.
+// Otherwise a key without a commit counts only after a refusal, because kubectl replace --force also takes the keys that it leaves as they are.
 func (c SecretChange) KeysNotAmong(committed []v1alpha1.CommittedEdit, keys []string) []string {
 	committed = slices.DeleteFunc(slices.Clone(committed), func(edit v1alpha1.CommittedEdit) bool { return edit.Object != c.Secret })
 	if !slices.ContainsFunc(committed, func(edit v1alpha1.CommittedEdit) bool { return !edit.At.Time.Before(c.writtenAt) }) {
 		return keys
+	}
+	if !c.isRefused {
+		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
 		field := v1alpha1.ChangedFields{Fields: []string{object.Through("data", key).String()}}

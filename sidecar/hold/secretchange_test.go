@@ -63,6 +63,11 @@ func TestWhichChangedKeysHaveNoCommit(t *testing.T) {
 		return v1alpha1.CommittedEdit{Object: o, At: atHour(hour), Changed: &v1alpha1.ChangedFields{Fields: fields}}
 	}
 	other := v1alpha1.ObjectReference{Kind: "ConfigMap", Namespace: "shop", Name: "login"}
+	change.NoteRefusals([]v1alpha1.RefusedEdit{{Object: "ConfigMap shop/login"}})
+	if got := change.KeysNotAmong([]v1alpha1.CommittedEdit{commit(login, 2, "data.password")}, []string{"password", "user"}); got != nil {
+		t.Errorf("without a refusal, a key that the person has only taken over counts: %v", got)
+	}
+	change.NoteRefusals([]v1alpha1.RefusedEdit{{Object: "Secret shop/login"}})
 	for _, row := range []struct {
 		rule      string
 		committed []v1alpha1.CommittedEdit

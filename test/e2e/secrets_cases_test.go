@@ -122,6 +122,20 @@ func (s *sopsSite) reportedCases() {
 		t.outlivesPush(ctx, "login", "password", "new")
 	})
 
+	It("the commit of one key does not hide that a push resets another, refused one", storyBound, func(ctx SpecContext) {
+		o := s.withLogin(ctx, "sops-partly", loginManifest("old", "", ""))
+		o.Files[loginFile] = s.encrypted(ctx, loginFile, loginManifest("old", "", ""), "--encrypted-regex=^password$")
+		t := adoptedSOPSTeam(ctx, o)
+		badEdit(ctx, t.Team, `patch secret/login -p {"stringData":{"user":"other"}}`)
+		t.awaitEvent(ctx, "cannot be written to Git")
+		t.commits(ctx, setPassword("login", "new"))
+
+		t.pushLevel(ctx, "debug")
+		Expect(secretValue(ctx, t.Team, "login", "user")).To(Equal("app"))
+		Expect(secretValue(ctx, t.Team, "login", "password")).To(Equal("new"))
+		t.awaitEvent(ctx, "Z: user. If that was a new password")
+	})
+
 	It("a key of a generated Secret goes to the dotenv file of the overlay", storyBound, func(ctx SpecContext) {
 		o := scene.Options{Name: "sops-dotenv", Files: scene.Web("sops-dotenv"), SOPS: s.sops, NoHold: true}
 		o.Files["base/web.yaml"] = o.Files["apps/web.yaml"] + "          envFrom:\n            - secretRef: {name: token}\n"
