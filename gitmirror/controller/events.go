@@ -40,7 +40,8 @@ type notice struct {
 
 // needsPerson reports whether the chat gets the Event as a problem. The Event of a merge names an object if its edit is taken back.
 func (n notice) needsPerson() bool {
-	return !n.isGoodNews() || n.reason == v1alpha1.ReasonPullRequestMerged && n.related != nil
+	mergedWithoutEdit := n.reason == v1alpha1.ReasonPullRequestMerged && n.related != nil
+	return !n.isGoodNews() || mergedWithoutEdit
 }
 
 // isGoodNews reports whether the Event has the type Normal.

@@ -91,8 +91,12 @@ func (s *Snapshot) addPatches(l *Layer, field PatchField, entries []types.Patch)
 		if entry.Path != "" {
 			file, found = s.referred(l, entry.Path, asPatch)
 			s.patchUses[file]++
-		} else if found = s.scanText(scanKey{role: asPatch, hash: "inline " + entry.Patch}, func() ([]byte, error) { return []byte(entry.Patch), nil }); found.err != nil {
-			l.problem = Unreadable.In(l.File, "a patch in %s cannot be read: %v", s.nameOf(l), found.err)
+		} else {
+			inline := func() ([]byte, error) { return []byte(entry.Patch), nil }
+			found = s.scanText(scanKey{role: asPatch, hash: "inline " + entry.Patch}, inline)
+			if found.err != nil {
+				l.problem = Unreadable.In(l.File, "a patch in %s cannot be read: %v", s.nameOf(l), found.err)
+			}
 		}
 		for _, p := range found.patches {
 			p.Field, p.Entry, p.File, p.Target, p.options = field, i, file, entry.Target, entry.Options

@@ -32,7 +32,7 @@ type SecretSource struct {
 
 	Keys     []string       // nil: they are not known, so it may give any key
 	Masks    map[string]any // the data that the file gives; nil: it is not opened
-	DataKey  string         // as in OpenedFile; "": it is not opened
+	DataKey  string         // a hash of the key that encrypts the values; "": it is not opened
 	Obstacle error          // why a Keyring cannot edit it; nil: it can
 }
 
@@ -104,7 +104,7 @@ func (s *Snapshot) completeMasks(o *Object, data map[string]any) {
 	}
 }
 
-// openForApplier is open for a file that the applier must decrypt itself.
+// openForApplier opens a SOPS file only if the applier decrypts it too, as a Kustomization with spec.decryption does.
 func (s *Snapshot) openForApplier(file string, format SecretFormat) *scanned {
 	if s.Settings.Tool != AnyTool && !s.Settings.Decrypts {
 		return &scanned{err: errNotDecrypted}
@@ -198,7 +198,8 @@ func (s *Snapshot) readDotenv(l *Layer, entry string) (source SecretSource, lite
 		return source, nil
 	}
 	opened := s.openForApplier(file, SecretDotenv)
-	if source.Obstacle = opened.err; opened.err != nil {
+	if opened.err != nil {
+		source.Obstacle = opened.err
 		return source, nil
 	}
 	secret := decodeJSON(opened.secrets[0])

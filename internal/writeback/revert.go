@@ -237,7 +237,7 @@ func (f hashedFolder) text(file string) ([]byte, error) {
 type reverter struct {
 	Reading
 	tip      renderedFolder
-	restored *render.Snapshot // as in plan
+	restored *render.Snapshot // has the values that an undo brings back; nil: the commit is no undo
 	inverses []inverse
 }
 

@@ -96,10 +96,11 @@ func (p *plan) mayRestoreIn(file render.SecretSource, o *render.Object, key stri
 	if p.restored == nil {
 		return true
 	}
-	if o = p.restored.Find(o.Identity); o == nil {
+	earlier := p.restored.Find(o.Identity)
+	if earlier == nil {
 		return false
 	}
-	for _, source := range p.restored.SecretSources(o) {
+	for _, source := range p.restored.SecretSources(earlier) {
 		if source.MayGive(key) {
 			return source.DataKey == file.DataKey && source.Masks[key] == value // a replacement may have copied it from another Secret
 		}

@@ -53,7 +53,7 @@ func (r *Reconciler) noteChangedSecrets(ctx context.Context, s seen) {
 		if len(change.Keys) == 0 {
 			continue
 		}
-		targets, _ := r.candidates(ctx, s.trigger()) // uncommittedKeys reads them again
+		targets, _ := r.candidates(ctx, s.trigger()) // without them, only an Event can be missing
 		for _, c := range targets {
 			change.NoteRefusals(c.Target.Status.Refused)
 		}
@@ -83,8 +83,10 @@ func (r *Reconciler) tellResets(ctx context.Context, trigger types.NamespacedNam
 		keys := changed.resetKeys(ctx, change)
 		if len(keys) == 0 {
 			left = append(left, change)
-		} else if keys = r.uncommittedKeys(ctx, t, change, keys); len(keys) > 0 {
-			r.tell(ctx, changed.seen, hold.Action{Event: change.WarnOfReset(t.Applier(), keys)})
+			continue
+		}
+		if lost := r.uncommittedKeys(ctx, t, change, keys); len(lost) > 0 {
+			r.tell(ctx, changed.seen, hold.Action{Event: change.WarnOfReset(t.Applier(), lost)})
 		}
 	}
 	changed.changes = left

@@ -34,7 +34,7 @@ type ArgoCDRequest struct {
 	Group string `json:"group,omitempty"`
 	Name  string `json:"name"`
 
-	// Report is nil for a write.
+	// Report is set if the request has created an Event that reports a write. It is nil for the write itself.
 	Report *ArgoCDReport `json:"report,omitempty"`
 }
 

@@ -64,7 +64,7 @@ var ofName = []byte("name")
 
 // HideName returns the name of a Secret encrypted, as one word of ASCII.
 func (k *Key) HideName(name string) string {
-	sealed, _ := k.siv.EncryptDeterministically([]byte(name), ofName) // as in Mask, a name is never too long
+	sealed, _ := k.siv.EncryptDeterministically([]byte(name), ofName) // only a text near the size of the address space fails
 	return base64.RawURLEncoding.EncodeToString(sealed)
 }
 
