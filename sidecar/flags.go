@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/program"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 )
@@ -49,6 +50,7 @@ const (
 type settings struct {
 	applier    string
 	address    string
+	profiles   string
 	level      slog.Level
 	eventsAddr string
 
@@ -76,6 +78,7 @@ func (s *settings) bind(fs *flag.FlagSet) {
 	fs.StringVar(&s.applier, "applier", flux, "what this holder runs beside: flux (a kustomize-controller) or argocd (an application-controller)")
 	fs.StringVar(&s.address, "metrics-bind-address", fmt.Sprintf(":%d", v1alpha1.HolderPort),
 		"where /metrics, /healthz and /readyz are served, and to the loopback interface alone the status page and /status")
+	program.AddProfileFlag(fs, &s.profiles)
 	fs.TextVar(&s.level, "log-level", slog.LevelInfo, "least level that is logged: DEBUG, INFO, WARN or ERROR")
 	fs.StringVar(&s.eventsAddr, "events-addr", "",
 		"the kustomize-controller's --events-addr, where Flux's notification-controller takes events; empty: none are posted")

@@ -27,7 +27,7 @@ const (
 // inOwnWorld measures in a world that has nothing of the other parts, and no Flux. Its users work at the same time.
 func (b *bench) inOwnWorld(measure func(context.Context, *cluster.World, users) error) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
-		w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, WithoutFlux: true, WithoutAudit: true, BuildFlags: b.buildFlags})
+		w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, WithoutFlux: true, WithoutAudit: true, BuildFlags: b.buildFlags, Args: b.profileArgs()})
 		if err != nil {
 			return err
 		}

@@ -3,9 +3,22 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
+
+// profileArgs returns the arguments with which the programs of Holdfast serve profiles, by program.
+func (b *bench) profileArgs() map[string][]string {
+	if b.pprofPort == 0 {
+		return nil
+	}
+	args := map[string][]string{}
+	for i, program := range []string{cluster.Gitmirror, cluster.Holder, cluster.ArgoCDHolder} {
+		args[program] = []string{fmt.Sprint("--pprof-bind-address=127.0.0.1:", b.pprofPort+i)}
+	}
+	return args
+}
 
 // startGitmirror starts gitmirror for one part, and returns the URL of its receiver of push webhooks.
 func (b *bench) startGitmirror(ctx context.Context, args ...string) (string, error) {
