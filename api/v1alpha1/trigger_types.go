@@ -517,7 +517,7 @@ type TriggerSource struct {
 	Ignored []IgnoredFields `json:"ignored,omitempty"`
 
 	// OtherConsumers are the first 20 users of the GitRepository that no trigger holds: Kustomizations, and the HelmCharts
-	// of HelmReleases. They apply each commit that it fetches. Among hundreds of triggers, the names can be a minute old.
+	// of HelmReleases. They apply each commit that it fetches. Among hundreds of triggers, the names can be some minutes old.
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	// +optional
@@ -591,6 +591,11 @@ type TriggerStatus struct {
 	// Due is why the applier would run now if it were alone, without a new commit. gitmirror asks for that at a safe moment.
 	// +optional
 	Due ApplyReason `json:"due,omitempty"`
+
+	// DriftAt is when the next correction of drift is due, UTC. gitmirror asks for it then. If gitmirror does not, due says Drift
+	// some seconds later.
+	// +optional
+	DriftAt *metav1.Time `json:"driftAt,omitempty"`
 
 	// Deadline is there while an apply is due that gitmirror has not asked for. Absent without spec.deadline.
 	// +optional

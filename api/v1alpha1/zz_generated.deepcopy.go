@@ -2907,6 +2907,10 @@ func (in *TriggerStatus) DeepCopyInto(out *TriggerStatus) {
 		in, out := &in.NoticedAt, &out.NoticedAt
 		*out = (*in).DeepCopy()
 	}
+	if in.DriftAt != nil {
+		in, out := &in.DriftAt, &out.DriftAt
+		*out = (*in).DeepCopy()
+	}
 	if in.Deadline != nil {
 		in, out := &in.Deadline, &out.Deadline
 		*out = new(Deadline)

@@ -36,7 +36,7 @@ func (p Planned) Diffs() (all []Diff, _ error) {
 
 func diffOf(c observe.Change) (string, error) {
 	before, after := shown(c.Live), shown(cmp.Or(c.After, c.Document.Unstructured))
-	if c.Object.Group == "" && c.Object.Kind == "Secret" {
+	if c.Object.IsSecret() {
 		hideValues(before, after)
 	}
 	var lines [2][]string

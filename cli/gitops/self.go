@@ -30,7 +30,7 @@ func isSource(o v1alpha1.ObjectReference) bool {
 
 // names reports whether o is the Secret of one of these references, which may be nil.
 func (s self) names(o v1alpha1.ObjectReference, refs ...*v1alpha1.LocalReference) bool {
-	return o.Group == "" && o.Kind == "Secret" && o.Namespace == s.Namespace &&
+	return o.IsSecret() && o.Namespace == s.Namespace &&
 		slices.ContainsFunc(refs, func(ref *v1alpha1.LocalReference) bool { return ref != nil && ref.Name == o.Name })
 }
 

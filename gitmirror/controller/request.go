@@ -162,7 +162,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		r.announceRun(ctx, t, plan, orders)
 	}
 	wait := decision.Wait
-	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable()} {
+	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilDrift, seen.untilUnfetchable()} {
 		wait = apply.Sooner(wait, other)
 	}
 	return ctrl.Result{RequeueAfter: wait}, nil

@@ -26,6 +26,8 @@ type observed struct {
 	parent  apply.Parent
 	holder  apply.HolderClaim
 	memory  *remembered
+
+	untilDrift time.Duration // 0 unless a correction of drift will become due
 }
 
 // observe reads the GitTargets of a trigger, and brings the memory of the trigger up to date.
@@ -36,6 +38,8 @@ func (r *RequestReconciler) observe(ctx context.Context, t v1alpha1.Trigger) (ob
 		return observed{}, err
 	}
 	st := t.Reported()
+	var untilDrift time.Duration
+	st.Due, untilDrift = apply.Due(*st, now) // t is a copy, and gitmirror never writes this field
 	memory := r.recall(t)
 	branch := apply.Fold(targets.bound, targets.others, now.Add(-t.Common().MaxWait.Duration)).Follow(targets.unfetchedFor(t))
 	if len(targets.bound) > 0 {
@@ -59,7 +63,7 @@ func (r *RequestReconciler) observe(ctx context.Context, t v1alpha1.Trigger) (ob
 		targets.repairSince = cmp.Or(targets.repairSince, targets.rewoundAt, branch.MovedAt)
 	}
 	holder := memory.Holder(*st, lease, now)
-	return observed{now: now, trigger: t, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory}, nil
+	return observed{now: now, trigger: t, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory, untilDrift: untilDrift}, nil
 }
 
 // edits returns the input of run.Decide.

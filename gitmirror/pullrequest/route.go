@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // fixLasts is how long after a user's edit the next one counts as part of the same fix.
@@ -42,7 +40,7 @@ func (s State) Route(grouping v1alpha1.Grouping, fix Fix) Request {
 	continued := s.newest(func(r Request) bool { return r.takesOthers() && !r.Approved && fix.continues(r.Commits) })
 	withSecret := s.newest(func(r Request) bool { return r.takesOthers() && !r.Approved && r.hasSecret() })
 	switch {
-	case withSecret != nil && slices.ContainsFunc(fix.Objects, isSecret):
+	case withSecret != nil && slices.ContainsFunc(fix.Objects, v1alpha1.ObjectReference.IsSecret):
 		return *withSecret
 	case continued != nil:
 		return *continued
@@ -57,10 +55,8 @@ func (r Request) takesOthers() bool { return len(r.Edited) > 0 && r.ClosedAt.IsZ
 
 // hasSecret reports whether the request changes a SOPS file. Two Secrets may share a file, and two changes of it always conflict at its MAC.
 func (r Request) hasSecret() bool {
-	return slices.ContainsFunc(r.Edited, func(o Object) bool { return isSecret(o.Object) })
+	return slices.ContainsFunc(r.Edited, func(o Object) bool { return o.Object.IsSecret() })
 }
-
-func isSecret(ref v1alpha1.ObjectReference) bool { return render.IsSecret(object.Referred(ref)) }
 
 func (f Fix) continues(commits []Commit) bool {
 	return slices.ContainsFunc(commits, func(c Commit) bool {

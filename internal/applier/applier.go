@@ -19,6 +19,9 @@ type Target struct {
 
 	// ResourceVersion that was read, when the write must not follow one by anybody else; empty: it may.
 	ResourceVersion string
+
+	// SoleOwner is true if, at that ResourceVersion, only the holder owns spec.suspend. Release then needs one write.
+	SoleOwner bool
 }
 
 // Hold is what a suspend or a resume writes.

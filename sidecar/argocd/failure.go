@@ -7,7 +7,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
-	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
 // progress matches the messages of a sync that only say what it does or waits for.
@@ -49,5 +48,5 @@ func mayDecrypt(a *argocd.Application) bool {
 }
 
 func isSecretResource(r argocd.ResourceStatus) bool {
-	return hold.IsSecret(v1alpha1.ObjectReference(r.Resource))
+	return v1alpha1.ObjectReference(r.Resource).IsSecret()
 }

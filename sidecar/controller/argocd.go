@@ -161,10 +161,19 @@ func (s argocdSeen) trigger() v1alpha1.Trigger {
 	return s.Trigger
 }
 
+func (s argocdSeen) applierVersion() string {
+	if s.Application == nil {
+		return ""
+	}
+	return s.Application.ResourceVersion
+}
+
 func (s argocdSeen) decide() hold.Action { return argocd.Decide(s.Seen) }
 
 // cacheSuffices is never true, because no token proves that an Application in the cache has the holder's last write.
 func (argocdSeen) cacheSuffices(hold.Action) bool { return false }
+
+func (argocdSeen) afterRecord(hold.Action) seen { return nil }
 
 func (s argocdSeen) denied(a hold.Action, why string, forbidden bool) hold.Action {
 	return argocd.Denied(s.Seen, a, why, forbidden)

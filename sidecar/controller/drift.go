@@ -12,7 +12,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/sidecar/argocd"
-	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
 // unchanged returns Seen.Unchanged. It reads only metadata. In another cluster it can read nothing, and returns the Secrets.
@@ -26,7 +25,7 @@ func (r *Reconciler) unchanged(ctx context.Context, s argocd.Seen) ([]v1alpha1.O
 	}
 	objects := argocd.DriftCandidates(s, edits)
 	if !s.HandsOver {
-		return slices.DeleteFunc(objects, func(o v1alpha1.ObjectReference) bool { return !hold.IsSecret(o) }), nil
+		return slices.DeleteFunc(objects, func(o v1alpha1.ObjectReference) bool { return !o.IsSecret() }), nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, marksWithin)
 	defer cancel()

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -94,12 +95,27 @@ func (s fluxSeen) trigger() v1alpha1.Trigger {
 	if s.Trigger == nil { // a nil pointer in an interface is not nil
 		return nil
 	}
-	return s.Trigger
+	return cmp.Or(s.Stored, s.Trigger)
+}
+
+func (s fluxSeen) applierVersion() string {
+	if s.Kustomization == nil {
+		return ""
+	}
+	return s.Kustomization.ResourceVersion
 }
 
 func (s fluxSeen) decide() hold.Action { return flux.WithoutPassing(s.Seen, flux.Decide(s.Seen)) }
 
 func (s fluxSeen) cacheSuffices(a hold.Action) bool { return flux.CacheSuffices(s.Seen, a) }
+
+func (s fluxSeen) afterRecord(a hold.Action) seen {
+	var resumes bool
+	if s.Seen, resumes = flux.AfterRecord(s.Seen, a); !resumes {
+		return nil
+	}
+	return s
+}
 
 func (s fluxSeen) denied(a hold.Action, why string, forbidden bool) hold.Action {
 	return flux.Denied(s.Seen, a, why, forbidden)
@@ -148,11 +164,11 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 	s := flux.Seen{Now: r.Now().UTC(), FreshToken: r.NewToken(), ClusterUID: r.ClusterUID}
 	trigger, err := get(ctx, read, key, &v1alpha1.FluxTrigger{})
 	if err != nil || trigger == nil {
-		r.memory.waiting.elapsed(key, "", s.Now)
-		r.memory.unread.elapsed(key, "", s.Now)
 		return s, err
 	}
 	s.Trigger, s.Followed, s.Controller = trigger, r.memory.follows(trigger), f.controller(r, nil)
+	s = flux.WithUnwritten(s, r.memory.unwritten(key))
+	trigger = s.Trigger
 	s.GitmirrorAbsent, s.GitmirrorSilence = r.gitmirror.absent(trigger), r.gitmirror.silence()
 	if s.Gate, err = r.gate(ctx, trigger); err != nil {
 		return s, err

@@ -97,17 +97,19 @@ func (r *Reconciler) tellAbsence(ctx context.Context, s seen, a hold.Action) {
 		return
 	}
 	t := s.trigger()
+	name := client.ObjectKeyFromObject(t)
 	if presence.Absence(t.Reported()) != nil { // the last holder may have written the Event
-		r.memory.absenceTold.Store(t.GetUID(), nil)
+		r.memory.absenceTold.Store(name, t.GetUID())
 	}
-	_, isTold := r.memory.absenceTold.Load(t.GetUID())
+	told, _ := r.memory.absenceTold.Load(name)
+	isTold := told == t.GetUID()
 	switch absence := presence.Absence(a.Status); {
 	case absence != nil && !isTold:
-		r.memory.absenceTold.Store(t.GetUID(), nil)
+		r.memory.absenceTold.Store(name, t.GetUID())
 		a.Event = hold.Warn(v1alpha1.ReasonGitmirrorAbsent, "%s", absence.Message)
 		r.tell(ctx, s, a)
 	case absence == nil && isTold && !r.gitmirror.mayBeAbsent():
-		r.memory.absenceTold.Delete(t.GetUID())
+		r.memory.absenceTold.Delete(name)
 		a.Event = &hold.Event{Reason: v1alpha1.ReasonGitmirrorRunning, Message: "gitmirror is running again, so edits reach Git and pushes need no deadline"}
 		r.tell(ctx, s, a)
 	}

@@ -93,7 +93,7 @@ func (r *Reconciler) liveObjectsOf(ctx context.Context, s argocd.Seen, secretNam
 
 // liveObjectOf reads one object of an Application. Of a Secret, it reads only the metadata.
 func (r *Reconciler) liveObjectOf(ctx context.Context, o v1alpha1.ObjectReference) (hold.LiveObject, error) {
-	if hold.IsSecret(o) {
+	if o.IsSecret() {
 		secret := &metav1.PartialObjectMetadata{}
 		err := r.readLive(ctx, o, secret)
 		return hold.LiveObject{ObjectReference: o, Entries: secret.ManagedFields}, err

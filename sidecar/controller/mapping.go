@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -13,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
 
 // The functions below return the triggers to reconcile after a change of an object. controller-runtime calls them with the
@@ -38,21 +40,23 @@ func (r *Reconciler) ofSource(ctx context.Context, o client.Object) []reconcile.
 	return all
 }
 
-// sourceChanged reconciles the triggers of a GitRepository, and the bystanders among them later.
+// sourceChanged reconciles the triggers of a GitRepository, and the bystanders among them later, if the change concerns them.
 func (f *Flux) sourceChanged(r *Reconciler) handler.EventHandler {
-	wake := func(ctx context.Context, g client.Object, q queue) {
+	wake := func(ctx context.Context, g client.Object, concernsIdle bool, q queue) {
 		for _, req := range slices.Concat(r.ofSource(ctx, g), f.rounds.withCopies(client.ObjectKeyFromObject(g))) {
-			if f.rounds.isBystander(req.NamespacedName) {
-				q.AddAfter(req, unhurried)
-			} else {
+			if !f.rounds.isBystander(req.NamespacedName) {
 				q.Add(req)
+			} else if concernsIdle {
+				q.AddAfter(req, unhurried)
 			}
 		}
 	}
 	return handler.Funcs{
-		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) { wake(ctx, e.Object, q) },
-		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) { wake(ctx, e.ObjectNew, q) },
-		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) { wake(ctx, e.Object, q) },
+		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) { wake(ctx, e.Object, true, q) },
+		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) {
+			wake(ctx, e.ObjectNew, flux.ConcernsIdle(e.ObjectOld.(*sourcev1.GitRepository), e.ObjectNew.(*sourcev1.GitRepository)), q)
+		},
+		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) { wake(ctx, e.Object, true, q) },
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
@@ -12,7 +13,9 @@ import (
 // memory is the state that a holder does not write to the API. A restart may lose it, because every operation is recorded.
 type memory struct {
 	mu       sync.Mutex
-	followed map[types.UID]string // token of the operation this process follows, by trigger
+	followed map[types.NamespacedName]followed // by trigger
+
+	written ownWrites
 
 	waiting stopwatches[string] // the newest token that kustomize-controller has not handled, by trigger
 	behind  stopwatches[bool]   // whether a trigger is behind and its status does not say so
@@ -20,29 +23,68 @@ type memory struct {
 
 	secrets sync.Map // the changedSecrets of the operation in flight, by the name of the trigger
 
-	absenceTold sync.Map // the uids of the triggers that have an Event about the present absence of gitmirror
+	absenceTold sync.Map // the uid of each trigger that has an Event about the present absence of gitmirror, by its name
+}
+
+// followed is an operation that this process follows.
+type followed struct {
+	trigger   types.UID
+	token     string
+	unwritten *v1alpha1.Operation // nil if the status has all its steps
 }
 
 // follows reports whether this process follows the trigger's operation.
 func (m *memory) follows(t v1alpha1.Trigger) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	op := t.Reported().Operation
-	return op != nil && m.followed[t.GetUID()] == op.Token
+	op, known := t.Reported().Operation, m.followed[client.ObjectKeyFromObject(t)]
+	return op != nil && known.trigger == t.GetUID() && known.token == op.Token
 }
 
 // follow notes that this process follows the trigger's operation. It forgets the trigger if op is nil or final.
-func (m *memory) follow(trigger types.UID, op *v1alpha1.Operation) {
+func (m *memory) follow(t v1alpha1.Trigger, op *v1alpha1.Operation) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	name := client.ObjectKeyFromObject(t)
+	switch known := m.followed[name]; {
+	case !op.InFlight():
+		delete(m.followed, name)
+	case known.trigger != t.GetUID(), known.token != op.Token, op.Phase != v1alpha1.OperationRequested:
+		m.set(t, followed{trigger: t.GetUID(), token: op.Token})
+	}
+}
+
+// keepUnwritten follows an operation whose newest step is not in the status.
+func (m *memory) keepUnwritten(t v1alpha1.Trigger, op *v1alpha1.Operation) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.set(t, followed{t.GetUID(), op.Token, op})
+}
+
+// set needs the lock.
+func (m *memory) set(t v1alpha1.Trigger, op followed) {
 	if m.followed == nil {
-		m.followed = map[types.UID]string{}
+		m.followed = map[types.NamespacedName]followed{}
 	}
-	if !op.InFlight() {
-		delete(m.followed, trigger)
-		return
-	}
-	m.followed[trigger] = op.Token
+	m.followed[client.ObjectKeyFromObject(t)] = op
+}
+
+// unwritten returns the operation of keepUnwritten, or nil.
+func (m *memory) unwritten(trigger types.NamespacedName) *v1alpha1.Operation {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.followed[trigger].unwritten
+}
+
+// forget removes all that is known about a deleted trigger.
+func (m *memory) forget(trigger types.NamespacedName) {
+	m.written.forget(trigger)
+	m.waiting.elapsed(trigger, "", time.Time{})
+	m.unread.elapsed(trigger, "", time.Time{})
+	m.absenceTold.Delete(trigger)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.followed, trigger)
 }
 
 // stopwatches measure for each trigger how long a value has stayed the same.

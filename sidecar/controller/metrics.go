@@ -179,7 +179,7 @@ func (m *Metrics) time(t v1alpha1.Trigger, now time.Time, op *v1alpha1.Operation
 		delete(m.entered, t.GetUID())
 	}
 	before := t.Reported().Operation
-	if !op.InFlight() || before != nil && before.Token == op.Token && before.Phase == op.Phase {
+	if _, isTimed := m.entered[t.GetUID()]; isTimed || !op.InFlight() || before != nil && before.Token == op.Token && before.Phase == op.Phase {
 		return
 	}
 	m.entered[t.GetUID()] = entry{op.Token, op.Phase, now}

@@ -101,11 +101,17 @@ type seen interface {
 	// trigger returns the trigger, or nil if it is deleted.
 	trigger() v1alpha1.Trigger
 
+	// applierVersion returns the resourceVersion of the applier, or "" if there is none.
+	applierVersion() string
+
 	// decide returns the next action.
 	decide() hold.Action
 
 	// cacheSuffices reports whether an action may be performed although this was read from the cache.
 	cacheSuffices(a hold.Action) bool
+
+	// afterRecord returns what the next decision needs after an action, or nil if that must be read.
+	afterRecord(a hold.Action) seen
 
 	// denied returns what to do if the API server did not accept the effect of an action. why is its answer, and forbidden
 	// reports whether a permission is missing.
@@ -141,12 +147,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	live, tries := false, 0
 	var moved error
-	var s seen
+	var s, recorded seen
 	var act hold.Action
 	for range maxPasses {
 		var err error
-		if s, err = r.Kind.observe(ctx, r, req.NamespacedName, live); err != nil {
+		if recorded != nil {
+			s, recorded = recorded, nil
+		} else if s, err = r.Kind.observe(ctx, r, req.NamespacedName, live); err != nil {
 			return ctrl.Result{}, err
+		}
+		if s.trigger() == nil {
+			r.memory.forget(req.NamespacedName)
 		}
 		act = r.located(s.decide())
 		if act.Survey != "" && live {
@@ -155,6 +166,9 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		if !writes(s, act) && (live || act.Survey == "") {
 			r.follow(s, act)
 			return ctrl.Result{RequeueAfter: act.Recheck}, nil
+		}
+		if wait := r.memory.written.awaitCache(s, act.Verb, r.Now()); wait > 0 && !live {
+			return ctrl.Result{RequeueAfter: wait}, nil
 		}
 		confirm := !live && !s.cacheSuffices(act)
 		live = true // also after a conflict
@@ -183,6 +197,8 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			return ctrl.Result{}, err
 		case !act.Again:
 			return ctrl.Result{RequeueAfter: act.Recheck}, nil
+		default:
+			recorded = s.afterRecord(act)
 		}
 	}
 	err := errors.Join(errStillMoving, moved)
@@ -201,7 +217,7 @@ func (r *Reconciler) located(a hold.Action) hold.Action {
 // whether the operation was followed before.
 func (r *Reconciler) follow(s seen, a hold.Action) {
 	if t := s.trigger(); t != nil && a.Reason != v1alpha1.ReasonStandby {
-		r.memory.follow(t.GetUID(), t.Reported().Operation)
+		r.memory.follow(t, t.Reported().Operation)
 	}
 }
 

@@ -16,6 +16,13 @@ import (
 // repeat it. What was done to an applier is told before the write, because the next pass finds it done. Two things are told after it,
 // because the next pass finds them again: a verdict, and a resume that was taken back (see ResumedBy).
 func (r *Reconciler) report(ctx context.Context, s seen, a hold.Action) error {
+	if a.Guarded && (a.Verb == hold.Resume || a.Verb == hold.Suspend) {
+		r.memory.written.replacedApplier(s, r.Now())
+	}
+	if a.Unwritten != nil {
+		r.memory.keepUnwritten(s.trigger(), a.Unwritten)
+		r.Metrics.time(s.trigger(), r.Now(), a.Unwritten)
+	}
 	first := a.Verb != hold.Wait && a.ResumedBy == ""
 	if first {
 		r.tell(ctx, s, a)
@@ -49,7 +56,10 @@ func (r *Reconciler) write(ctx context.Context, t v1alpha1.Trigger, a hold.Actio
 	if err != nil {
 		return err
 	}
-	r.memory.follow(t.GetUID(), next.Operation)
+	if !equality.Semantic.DeepEqual(now, next) {
+		r.memory.written.replacedTrigger(t, r.Now())
+	}
+	r.memory.follow(t, next.Operation)
 	return nil
 }
 

@@ -37,6 +37,9 @@ type line struct {
 	charts    charts
 	consumers flux.Consumers
 	changedAt time.Time // of consumers
+
+	newest   flux.Consumers // as the last step has found them
+	newestAt time.Time      // when they last changed
 }
 
 // place is where a trigger is a member.
@@ -187,11 +190,14 @@ func (f *Flux) step(ctx context.Context, r *Reconciler, source types.NamespacedN
 
 // noteConsumers has the triggers of a line report its consumers, now or at a later step. The caller holds the lock.
 func (f *Flux) noteConsumers(source types.NamespacedName, l *line, consumers flux.Consumers, now time.Time) {
+	if !consumers.Equal(l.newest) {
+		l.newest, l.newestAt = consumers, now
+	}
 	if consumers.Equal(l.consumers) {
 		return
 	}
-	if due := l.changedAt.Add(l.consumers.LastsBefore(consumers, l.Len())); due.After(now) {
-		f.WakeSource.call(source, due.Sub(now))
+	if wait := l.consumers.WaitBefore(consumers, l.Len(), now.Sub(l.changedAt), now.Sub(l.newestAt)); wait > 0 {
+		f.WakeSource.call(source, wait)
 		return
 	}
 	l.consumers, l.changedAt = consumers, now

@@ -26,17 +26,21 @@ func TestManyTriggersReportNewNamesOfConsumersLater(t *testing.T) {
 		says     string
 		triggers int
 		was, is  flux.Consumers
-		after    time.Duration
+		after    time.Duration // from the last report
+		stable   time.Duration // how long the new names have stayed the same
 		left     time.Duration // 0: they report it now
 	}{
-		{"one trigger", 1, two, one, 0, 0},
-		{"many triggers", 101, two, one, time.Second, 9 * time.Second},
-		{"after the wait", 101, two, one, 10 * time.Second, 0},
-		{"the last consumer is held", 101, one, none, 0, 0},
-		{"a first consumer ends the prefetches", 101, none, one, 0, 0},
+		{"one trigger", 1, two, one, 0, 0, 0},
+		{"many triggers", 101, two, one, time.Second, time.Second, 9 * time.Second},
+		{"after the wait", 101, two, one, 10 * time.Second, 10 * time.Second, 0},
+		{"names that still change", 101, two, one, time.Minute, time.Second, 9 * time.Second},
+		{"names that never stop changing", 101, two, one, 200 * time.Second, 0, 0},
+		{"the last consumer is held", 101, one, none, 0, 0, 0},
+		{"a first consumer ends the prefetches", 101, none, one, 0, 0, 0},
 	} {
 		began := time.Now()
 		l := &line{triggers: map[string]types.NamespacedName{}, consumers: row.was, changedAt: began}
+		l.newest, l.newestAt = row.is, began.Add(row.after-row.stable)
 		for i := range row.triggers {
 			l.Join(fmt.Sprint(i), round.Member{}, began)
 			l.triggers[fmt.Sprint(i)] = types.NamespacedName{}

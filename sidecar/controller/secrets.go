@@ -120,7 +120,7 @@ func (r *Reconciler) uncommittedKeys(ctx context.Context, t v1alpha1.Trigger, ch
 func (s fluxSeen) secrets(ctx context.Context, _ *Reconciler) (secrets []v1alpha1.InventoryObject, c client.Reader, err error) {
 	k, accounts := s.Kustomization, s.flux.Accounts
 	for _, o := range ownership.Inventory(k) {
-		if hold.IsSecret(o.ObjectReference) {
+		if o.IsSecret() {
 			secrets = append(secrets, o)
 		}
 	}
@@ -138,7 +138,7 @@ func (s argocdSeen) secrets(_ context.Context, r *Reconciler) (secrets []v1alpha
 	}
 	for _, resource := range s.Application.Status.Resources {
 		o := v1alpha1.ObjectReference(resource.Resource)
-		if hold.IsSecret(o) && resource.Status != application.Synced {
+		if o.IsSecret() && resource.Status != application.Synced {
 			secrets = append(secrets, v1alpha1.InventoryObject{ObjectReference: o, Version: "v1"})
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -81,6 +82,28 @@ func TestOnlyTheRecordAndTheResumeReadFromTheAPIServer(t *testing.T) {
 	s.wrote("answered", "status Succeeded")
 	if answer := s.trigger().Status.LastHandledRequest; s.live != 0 || answer.Outcome != v1alpha1.OutcomeCurrent {
 		t.Errorf("%d live reads, answer %+v", s.live, answer)
+	}
+}
+
+func TestACorrectionOfDriftWritesTheStatusTwiceAndReadsOnce(t *testing.T) {
+	s := newStage(t)
+	s.hold()
+	s.request("r1")
+	patch := client.RawPatch(types.MergePatchType, []byte(`{"status":{"request":{"orNewer":true,"reason":"Drift"}}}`))
+	if err := s.store.Status().Patch(t.Context(), s.trigger(), patch); err != nil {
+		t.Fatal(err)
+	}
+	s.live = 0
+	s.wrote("recorded, then resumed", "status Requested", "resume guarded")
+	s.fluxWrites(starts)
+	s.wrote("suspended", "suspend guarded")
+	s.fluxWrites(succeeds)
+	s.wrote("not judged yet")
+	s.fluxWrites(handlesToken)
+	s.wrote("judged", "status Succeeded", "event Applied")
+	const triggerKustomizationAndSource = 3
+	if op := s.trigger().Status.Operation; s.live != triggerKustomizationAndSource || op.SuspendToken == "" || op.StartedAt == nil {
+		t.Errorf("%d live reads, operation %+v", s.live, op)
 	}
 }
 
@@ -458,13 +481,19 @@ func TestACacheThatLagsStartsNoSecondOperation(t *testing.T) {
 	s.stale = s.trigger() // with the request, without the answer
 	s.pass()
 	s.fluxWrites(starts)
-	s.pass()
+	s.wrote("suspended at once", "suspend guarded", "status Settling")
 	s.fluxWrites(succeeds)
 	s.fluxWrites(handlesToken)
+	s.live = 0
+	if w := s.pass(); len(w) != 0 || s.live != 0 {
+		t.Errorf("%d live reads and the writes %v, although the cache may still catch up", s.live, w)
+	}
+	s.now = s.now.Add(cacheCatchesUp)
 	s.pass()
 	if op := s.trigger().Status.Operation; op == nil || op.Phase != v1alpha1.OperationSucceeded {
 		t.Fatalf("operation %+v", op)
 	}
+	s.now = s.now.Add(cacheCatchesUp)
 	if w := s.pass(); len(w) != 0 {
 		t.Errorf("wrote %v, based on the old cache", w)
 	}

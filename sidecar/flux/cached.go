@@ -5,13 +5,13 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-// CacheSuffices reports whether act may be performed although seen is from the cache. That is so for three steps of an
-// undisturbed trigger without a gate. None of them starts an apply.
+// CacheSuffices reports whether act may be performed although seen is from the cache. That is so for a report of progress
+// and three steps of an undisturbed trigger without a gate. None of them starts an apply.
 //
 // If the trigger in the cache is old, the write of its status fails. If the Kustomization is old, the guarded suspend fails.
 // The other two steps need a Kustomization that has handled the newest suspend. A later change of it is found afterwards.
 func CacheSuffices(seen Seen, act hold.Action) bool {
-	if seen.Trigger == nil || act.Status == nil {
+	if seen.Trigger == nil || act.Status == nil && act.Unwritten == nil {
 		return false
 	}
 	s := Observe(seen)
@@ -22,13 +22,54 @@ func CacheSuffices(seen Seen, act hold.Action) bool {
 	if act.Verb == hold.Suspend {
 		return s.Seen.Followed && (s.Run == Started || s.Run == Ended)
 	}
-	if act.Verb != hold.Wait || requested(seen.Kustomization) != op.SuspendToken || s.Applier.Hold != hold.Held {
+	if act.Verb != hold.Wait || act.Status == nil {
+		return false
+	}
+	if s.onlyReportsProgress(act) {
+		return true
+	}
+	if requested(seen.Kustomization) != op.SuspendToken || s.Applier.Hold != hold.Held {
 		return false
 	}
 	if s.InFlight() {
 		return AwaitsVerdict(seen) && s.succeeds(*op, act.Status.Operation)
 	}
 	return s.answersCurrent(act.Status.LastHandledRequest)
+}
+
+// onlyReportsProgress reports whether act only says that a request waits in line, or that a routine run goes on.
+func (s State) onlyReportsProgress(act hold.Action) bool {
+	op, next := s.Trigger.Status.Operation, act.Status.Operation
+	if act.Event != nil || next == nil || next.Token != op.Token || !differsOnlyInProgress(s.Trigger.Status, *act.Status) {
+		return false
+	}
+	if !s.InFlight() {
+		return s.Pending() != nil && act.Reason == v1alpha1.ReasonProgressing
+	}
+	return s.Seen.Followed && s.isRoutine(*op) && next.InFlight() && (s.Run == Resumed || s.Run == Suspended)
+}
+
+// AfterRecord returns seen as it is after act, if act has recorded a routine run that can be resumed at once. seen must be from the
+// API server. No second read is needed then: the trigger was current at the write of the record, the resume fails if the
+// Kustomization has changed, and the request accepts a newer commit.
+func AfterRecord(seen Seen, act hold.Action) (Seen, bool) {
+	if act.Verb != hold.Wait || act.Status == nil || !act.Status.Operation.InFlight() || seen.Trigger.Status.Operation.InFlight() {
+		return seen, false
+	}
+	recorded := *seen.Trigger
+	recorded.Status = hold.WithOwn(recorded.Status, *act.Status)
+	seen.Trigger, seen.Followed = &recorded, true
+	if !Observe(seen).isRoutine(*act.Status.Operation) {
+		return seen, false
+	}
+	next := WithoutPassing(seen, Decide(seen))
+	return seen, next.Verb == hold.Resume && next.Status == nil // a status would need the trigger's new resourceVersion
+}
+
+// isRoutine reports whether op is an undisturbed run for a push or for drift: it protects no edit, and takes none back.
+func (s State) isRoutine(op v1alpha1.Operation) bool {
+	isAsked := op.Origin == v1alpha1.OriginRequest && s.TakesNewer(op) && !op.Reason.ChangesLive()
+	return isAsked && s.undisturbed(op) && !s.pinsCommit(op)
 }
 
 // AwaitsVerdict reports whether kustomize-controller has handled the suspend of an operation that this process follows.

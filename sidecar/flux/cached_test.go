@@ -27,6 +27,8 @@ func TestTheCacheSufficesOnlyForStepsThatStartNoApply(t *testing.T) {
 		{"no other verdict", seen(settled, ready("False", "BuildFailed")), false},
 		{"the answer Current", seen(current), true},
 		{"not if the Kustomization lacks the last suspend", seen(current, suspended("older"), handled("older")), false},
+		{"a routine run that has not started", seen(held, operation("Requested"), reported, takesNewer, resumedWith(t1)), true},
+		{"not another run", seen(held, operation("Requested"), reported, resumedWith(t1)), false},
 		{"no fetch", seen(current, request("r2", c2)), false},
 		{"no record", seen(current, because(v1alpha1.ApplyRepair)), false},
 		{"no resume", seen(held, operation("Requested")), false},
@@ -37,5 +39,45 @@ func TestTheCacheSufficesOnlyForStepsThatStartNoApply(t *testing.T) {
 				t.Errorf("%t for %s", got, tell(act))
 			}
 		})
+	}
+}
+
+func TestOnlyARoutineRunIsResumedWithoutASecondRead(t *testing.T) {
+	asked := all(held, reported, request("r1", c1), takesNewer)
+	for _, row := range []struct {
+		name string
+		seen Seen
+		want bool
+	}{
+		{"a request that accepts a newer commit", seen(asked), true},
+		{"not a request for one commit", seen(held, reported, request("r1", c1)), false},
+		{"not a Repair", seen(asked, because(v1alpha1.ApplyRepair)), false},
+		{"not while the controller's cache may be old", seen(asked, func(s *Seen) { s.Controller.CachesSources = true }), false},
+		{"not if the source must be frozen first", seen(asked, func(s *Seen) { s.Controller.CancelsHealthChecks = true }), false},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			record := Decide(row.seen)
+			if _, got := AfterRecord(row.seen, record); got != row.want || !record.Status.Operation.InFlight() {
+				t.Errorf("%t after %s", got, tell(record))
+			}
+		})
+	}
+}
+
+func TestAFreezeDoesNotConcernAnIdleTrigger(t *testing.T) {
+	for _, row := range []struct {
+		name   string
+		change edit
+		want   bool
+	}{
+		{"the holder's freeze does not", frozen(true), false},
+		{"a fetch that finds nothing does not", source("fetch", "fetch"), false},
+		{"a new commit does", hasArtifact(c2), true},
+		{"a user's suspend does", func(s *Seen) { s.GitRepository.Spec.Suspend = true }, true},
+		{"another URL does", func(s *Seen) { s.GitRepository.Spec.URL += "-2" }, true},
+	} {
+		if got := ConcernsIdle(seen(held).GitRepository, seen(held, row.change).GitRepository); got != row.want {
+			t.Errorf("%s: %t", row.name, got)
+		}
 	}
 }

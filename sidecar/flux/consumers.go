@@ -13,9 +13,11 @@ import (
 // maxConsumers is how many other consumers a trigger's status names.
 const maxConsumers = 20
 
-// namesPace is how long a change of only the names waits for each other trigger of the source. Each trigger must write the names, and
-// they change with each hold that begins.
-const namesPace = 100 * time.Millisecond
+// Each trigger must write the names, and they change with each hold that begins. So new names must stay the same for some time first.
+const (
+	namesPace     = 100 * time.Millisecond // for each other trigger of the source
+	pacesOfChange = 20                     // how many times as long old names are reported at most
+)
 
 // Consumers says what else uses a GitRepository.
 type Consumers struct {
@@ -28,12 +30,15 @@ func (c Consumers) Equal(other Consumers) bool {
 	return c.AllHeld == other.AllHeld && slices.Equal(c.Others, other.Others)
 }
 
-// LastsBefore returns the least time between a report of c and a report of next. It grows with the number of triggers.
-func (c Consumers) LastsBefore(next Consumers, triggers int) time.Duration {
+// WaitBefore returns how long the triggers of a source still report c in place of next. They have reported c for reportedFor, and
+// next has stayed the same for stableFor. For example, the names change all the time while a policy holds 500 Kustomizations. The
+// triggers then write them when that has ended.
+func (c Consumers) WaitBefore(next Consumers, triggers int, reportedFor, stableFor time.Duration) time.Duration {
 	if len(c.Others) == 0 || len(next.Others) == 0 {
 		return 0
 	}
-	return time.Duration(triggers-1) * namesPace
+	pace := time.Duration(triggers-1) * namesPace
+	return max(0, min(pace-stableFor, pacesOfChange*pace-reportedFor))
 }
 
 // ConsumersOf returns the consumers of a source. chartsKnown reports whether its HelmCharts could be listed.

@@ -24,7 +24,7 @@
 // client changes the token or spec.suspend, the run is Disturbed, and the holder suspends again with a new T2. What happened
 // meanwhile is judged at the end.
 //
-// Running is written only if the run does not start at once; see WithoutPassing.
+// Running is written only if the run does not start at once, and a quick correction of drift skips Settling too; see WithoutPassing.
 //
 // An operation may spare objects whose edits the branch lacks. It marks them before T1, and removes the marks before its verdict.
 // It may also hand edited fields over. Give is the last step before T1, and Sweep the last one before the verdict.

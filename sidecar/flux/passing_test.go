@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
@@ -17,12 +18,44 @@ func reported(s *Seen) {
 	*st = *next
 }
 
+func takesNewer(s *Seen) { s.Trigger.Status.Request.OrNewer = true }
+
+func correctsDrift(s *Seen) {
+	s.Trigger.Spec.DriftCorrection, s.Kustomization.Spec.Interval.Duration = v1alpha1.DriftCorrectionEnabled, time.Hour
+	op := s.Trigger.Status.Operation
+	op.SpecDigest, op.FinishedAt = SpecDigest(s.Kustomization), new(status.Moment(s.Now))
+}
+
+func atDriftAt(s *Seen) { s.Now = s.Trigger.Status.DriftAt.Time }
+
+// unwritten keeps the next step in memory, as the holder does after the suspend with the token t2.
+func unwritten(s *Seen) {
+	fresh := s.FreshToken
+	s.FreshToken = t2
+	*s = WithUnwritten(*s, WithoutPassing(*s, Decide(*s)).Unwritten)
+	s.FreshToken = fresh
+}
+
+func TestTheStatusSaysWhenDriftIsDue(t *testing.T) {
+	s := seen(held, succeeded, correctsDrift, reported)
+	if st := s.Trigger.Status; st.DriftAt == nil || st.DriftAt.Sub(st.Operation.FinishedAt.Time) != time.Hour {
+		t.Errorf("drift is due at %v, after a run that ended at %v", st.DriftAt, st.Operation.FinishedAt)
+	}
+	if st := seen(held, succeeded, reported).Trigger.Status; st.DriftAt != nil {
+		t.Errorf("drift is due at %v, without drift correction", st.DriftAt)
+	}
+}
+
 func TestAStepIsWrittenOnlyIfItLasts(t *testing.T) {
 	recorded := all(held, operation("Requested"), reported)
 	inLine := func(s *Seen) { s.Turn.Since = s.Now }
 	caches := func(s *Seen) { s.Controller.CachesSources = true }
 	noRequest := func(s *Seen) { s.Trigger.Status.Request = nil }
 	otherHolder := func(s *Seen) { s.Trigger.Status.Holder, s.Controller.Heartbeat = "old", "new" }
+	forPush := all(recorded, takesNewer, resumedWith(t1), progressing(8))
+	started := all(forPush, op(func(o *v1alpha1.Operation) { o.Reason = v1alpha1.ApplyDrift }))
+	settling := all(started, unwritten, suspended(t2))
+	atRest := all(held, succeeded, correctsDrift, reported)
 	for _, row := range []struct {
 		name string
 		seen Seen
@@ -37,6 +70,14 @@ func TestAStepIsWrittenOnlyIfItLasts(t *testing.T) {
 		{"a resume by another holder", seen(recorded, otherHolder), hold.Resume, 0},
 		{"a resume with a frozen source", seen(held, frozenOp("Requested"), frozen(true), reported), hold.Resume, 0},
 		{"the suspend of a run that has started", seen(recorded, resumedWith(t1), progressing(8)), hold.Suspend, 0},
+		{"the suspend of a correction of drift", seen(started), hold.Suspend, passesWithin},
+		{"the suspend of a run that may prune", seen(forPush), hold.Suspend, 0},
+		{"a suspend that finds another spec", seen(started, func(s *Seen) { s.Kustomization.Spec.Path = "other" }), hold.Suspend, 0},
+		{"a correction of drift that goes on", seen(settling, later(time.Second)), hold.Wait, passesWithin - time.Second},
+		{"a correction of drift that lasts", seen(settling, later(passesWithin)), hold.Wait, 0},
+		{"the verdict on a correction of drift", seen(settling, handled(t2), ran), hold.Wait, 0},
+		{"drift that has just become due", seen(atRest, atDriftAt), hold.Wait, behindWithin},
+		{"drift for which gitmirror does not ask", seen(atRest, atDriftAt, later(behindWithin)), hold.Wait, 0},
 		{"a record", seen(held, reported, request("r1", c1), inLine), hold.Wait, 0},
 		{"a fetch", seen(held, reported, request("r1", c2), inLine), hold.Fetch, passesWithin},
 		{"a fetch for a request that has waited", seen(held, reported, request("r1", c2), inLine, later(passesWithin)), hold.Fetch, 0},

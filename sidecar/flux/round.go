@@ -8,7 +8,9 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/fluxcd/pkg/apis/meta"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -40,6 +42,7 @@ func MemberOf(seen Seen) (round.Member, bool) {
 	switch op := s.Trigger.Status.Operation; {
 	case s.InFlight():
 		m.Phase, m.Commit, m.Gated = round.Running, op.Commit, s.pinsCommit(*op)
+		m.Drift = op.Reason == v1alpha1.ApplyDrift && !m.Gated
 		m.Prefetch = "" // it only says that a commit waits
 		if op.SourceRef != "" && (op.SuspendToken == "" || op.FreezeToken != "") {
 			m.Phase = round.Starting
@@ -53,6 +56,7 @@ func MemberOf(seen Seen) (round.Member, bool) {
 			m.Phase, m.Ask, m.Commit, m.Priority = round.Waiting, fetchToken(ask), ask.Commit, s.priority(ask)
 			spares := s.protectsEdits(ask)
 			m.Gated = m.Gated || spares
+			m.Drift = ask.Reason == v1alpha1.ApplyDrift && !m.Gated
 			m.AnyCommit = !spares && ask.EditedSince == "" && ask.Reason == v1alpha1.ApplyDependency && hold.IsAt(s.Applier.Applied, ask.SameAs)
 		}
 	}
@@ -86,6 +90,22 @@ func (s State) awaitTurn() hold.Action {
 		r.Progress = fmt.Sprintf("waiting for the next fetch of GitRepository %s, which other Kustomizations use too", source)
 	}
 	return act
+}
+
+// ConcernsIdle reports whether a trigger that has nothing to apply must see the change of its source. A freeze changes the source
+// four times, and says nothing new to such a trigger.
+func ConcernsIdle(before, after *sourcev1.GitRepository) bool {
+	return !equality.Semantic.DeepEqual(seenByIdle(before), seenByIdle(after))
+}
+
+// seenByIdle returns a copy of g without what a freeze or a fetch that finds nothing changes.
+func seenByIdle(g *sourcev1.GitRepository) *sourcev1.GitRepository {
+	seen := &sourcev1.GitRepository{Spec: g.Spec, Status: g.Status}
+	seen.UID, seen.DeletionTimestamp = g.UID, g.DeletionTimestamp
+	seen.Spec.Suspend = paused(g) != ""
+	seen.Status.ObservedGeneration, seen.Status.LastHandledReconcileAt = 0, ""
+	seen.Status.Conditions = []metav1.Condition{{Message: sourceFailure(g)}}
+	return seen
 }
 
 // RoundSource returns what a round must know of g.

@@ -32,6 +32,9 @@ type Seen struct {
 	Binding       binding.Verdict
 	Gate          hold.Gate
 
+	// Stored is the trigger as the API server has it, if Trigger has an operation that is only in the holder's memory. Else it is nil.
+	Stored *v1alpha1.FluxTrigger
+
 	// Others are the other triggers that name the same Kustomization. Each has what decides whether it may hold it.
 	Others []Seen
 

@@ -80,6 +80,7 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 		a.Source.OtherConsumers, a.Source.Prefetch = s.Seen.Consumers.Others, s.Seen.Consumers.AllHeld
 	}
 	a.InputsDigest, a.Needed, a.DriftAfter = inputsDigest(s.Seen.InputVersions, s.Seen.GitRepository), s.Seen.Turn.Needed, k.Spec.Interval.Duration
+	a.DriftsByInterval = true
 	a.HandsOver = s.Seen.Controller.HandsOver
 	a.RanAt, a.Failure = ranAt(k), lastFailure(k)
 	a.Written = lastWritten(k)

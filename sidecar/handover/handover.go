@@ -26,7 +26,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/sidecar/handover/transfer"
-	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/reach"
 )
 
@@ -121,7 +120,7 @@ func Planned(objects []v1alpha1.HandedObject) (planned []observe.Handed) {
 
 func editedOf(o v1alpha1.HandedObject, found *reach.Object) transfer.Edited {
 	edited := transfer.Edited{HandedObject: o, Live: found.Live.Object, Applier: found.Manager}
-	if hold.IsSecret(o.ObjectReference) {
+	if o.IsSecret() {
 		edited.Live = transfer.WithSecretKeys(edited.Live)
 	}
 	return edited
@@ -137,7 +136,7 @@ func write(ctx context.Context, found *reach.Object, edited transfer.Edited) (er
 		return nil
 	case found.Method == reach.ServerSide:
 		wanted = edited.ForServerSide()
-	case found.Method == reach.HelmClientSide, hold.IsSecret(edited.ObjectReference):
+	case found.Method == reach.HelmClientSide, edited.IsSecret():
 		wanted = edited.WithoutAdditions()
 	default:
 		if wanted, err = edited.ForClientSide(); err != nil {

@@ -82,6 +82,9 @@ type Action struct {
 	// Status is Report as a status, without the fields of gitmirror.
 	Status *v1alpha1.TriggerStatus
 
+	// Unwritten is the operation after the effect, if the holder keeps it in memory in place of a Status. Optional.
+	Unwritten *v1alpha1.Operation
+
 	// Event tells users about a change. Nil: there is nothing to tell.
 	Event *Event
 

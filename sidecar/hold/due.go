@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Due returns why the applier would run now if it were alone, although no commit asks for it; or "".
@@ -39,6 +42,19 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 		return "", a.DriftAfter - s.Since(*last.FinishedAt)
 	}
 	return v1alpha1.ApplyDrift, 0
+}
+
+// driftAt returns status.driftAt for the results of due. The time stays in the status until the correction begins.
+func (s State) driftAt(due v1alpha1.ApplyReason, wait time.Duration) *metav1.Time {
+	switch {
+	case !s.Applier.DriftsByInterval:
+		return nil
+	case due == v1alpha1.ApplyDrift:
+		return s.Trigger.Status.DriftAt
+	case wait > 0:
+		return new(status.Moment(s.Now.Add(wait)))
+	}
+	return nil
 }
 
 // IsRollback reports whether, in op, a user applied other files than gitmirror has asked for last. op may be nil.

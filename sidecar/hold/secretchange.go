@@ -14,9 +14,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 )
 
-// IsSecret reports whether an object is a Secret of Kubernetes.
-func IsSecret(o v1alpha1.ObjectReference) bool { return o.Group == "" && o.Kind == "Secret" }
-
 // SecretChange is what people have changed in the values of a Secret. The holder reads no value, so it goes by the managed fields:
 // a person who changes a value becomes its only manager. The removal of a key leaves no trace there.
 type SecretChange struct {

@@ -141,6 +141,8 @@ type Applier struct {
 	Undecided    bool          // it is not Ready and has not failed, and only a run changes that
 	DriftAfter   time.Duration // how long after an operation it would correct drift if it were alone; 0: it would not
 
+	DriftsByInterval bool // DriftAfter is a fixed interval, and does not depend on the live objects
+
 	Charts            v1alpha1.ChartVersions // the versions that a plan is made with; InputsDigest identifies them
 	FirstInputsDigest string                 // the inputs that need no apply if the hold begins now; empty if they do not count before an operation
 }

@@ -109,6 +109,15 @@ func Own(st v1alpha1.TriggerStatus) v1alpha1.TriggerStatus {
 	return st
 }
 
+// WithOwn returns st after the holder has written own. It lacks the condition of gitmirror, which no rule reads.
+func WithOwn(st, own v1alpha1.TriggerStatus) v1alpha1.TriggerStatus {
+	own.Request, own.RepairPending = st.Request, st.RepairPending
+	own.Prefetch, own.NoticedAt = st.Prefetch, st.NoticedAt
+	own.Clearance, own.Obstacle = st.Clearance, st.Obstacle
+	own.Keep, own.Kept = st.Keep, st.Kept
+	return own
+}
+
 // Write returns the action with its report as a status. No other function builds a status.
 func (s State) Write(a Action) Action {
 	if a.Report == nil {
@@ -138,10 +147,11 @@ func (s State) Write(a Action) Action {
 		st.Holder = s.Lease
 	}
 	s.remember(&st, r, held)
-	st.Due, st.ClearanceRequest = "", s.clearanceRequest(r)
+	st.Due, st.DriftAt, st.ClearanceRequest = "", nil, s.clearanceRequest(r)
 	if held.status == metav1.ConditionTrue {
 		var wait time.Duration
 		st.Due, wait = s.due(r)
+		st.DriftAt = s.driftAt(st.Due, wait)
 		a.RecheckWithin(wait)
 		wait, _ = s.requestDue(r)
 		a.RecheckWithin(wait)

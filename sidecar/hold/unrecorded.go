@@ -45,7 +45,7 @@ type LiveObject struct {
 // MayHaveEdits reports whether a change of the object would be an edit. Holdfast's own objects are never committed, and Secrets only
 // in the namespaces that a GitTarget names for that.
 func MayHaveEdits(o v1alpha1.ObjectReference, secretNamespaces []string) bool {
-	if IsSecret(o) {
+	if o.IsSecret() {
 		return slices.Contains(secretNamespaces, o.Namespace)
 	}
 	return o.Group != v1alpha1.GroupVersion.Group

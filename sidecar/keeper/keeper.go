@@ -26,7 +26,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/internal/report"
-	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
 const (
@@ -117,7 +116,7 @@ func (k *Keeper) pass(ctx context.Context, cached v1alpha1.Trigger, access Acces
 // hasNewFailure leaves Secrets out, because their fields are never kept. An apply skips such a Secret, or waits.
 func hasNewFailure(before, after *v1alpha1.Kept) bool {
 	return after != nil && slices.ContainsFunc(after.Failed, func(o v1alpha1.ObjectReference) bool {
-		return !hold.IsSecret(o) && (before == nil || !slices.Contains(before.Failed, o))
+		return !o.IsSecret() && (before == nil || !slices.Contains(before.Failed, o))
 	})
 }
 

@@ -54,7 +54,9 @@ func Action(ctx context.Context, c client.Client, to applier.Applier, s flux.See
 				log.FromContext(ctx).Error(err, "cannot ask for a fetch before the hand-back")
 			}
 		}
-		return to.Release(ctx, target(s.Kustomization, a))
+		k, released := s.Kustomization, target(s.Kustomization, a)
+		released.SoleOwner = ownership.Suspend(k) && len(ownership.Others(k)) == 0 && k.DeletionTimestamp.IsZero()
+		return to.Release(ctx, released)
 	case hold.GiveUp:
 		return to.GiveUp(ctx, target(s.Kustomization, a))
 	case flux.Orphan:

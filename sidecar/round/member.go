@@ -44,6 +44,7 @@ type Member struct {
 	AnyCommit bool   // each commit of the source has the member's edits
 	Priority  Priority
 	Gated     bool   // it starts only while the source is frozen
+	Drift     bool   // it only corrects drift, which any commit of the source does
 	Elsewhere bool   // the holder in another pod acts for it
 	Prefetch  string // a commit that gitmirror will ask for; empty if there is none
 	NoticedAt int64  // when the Git host last announced a push, in Unix seconds; 0 if it never has

@@ -37,6 +37,13 @@ type queue struct {
 	unfetched []*entry
 }
 
+// needsOneCommit reports whether several members run in the round, and one of them for more than drift. Each freeze makes the source
+// fetch again, so a fleet in which nothing changes would otherwise load its Git host.
+func (q queue) needsOneCommit() bool {
+	isSeveral := len(q.hopeful) > 0 || len(q.starting) > 1
+	return isSeveral && slices.ContainsFunc(slices.Concat(q.hopeful, q.starting), func(e *entry) bool { return !e.Drift })
+}
+
 // Step ends or begins a round, and gives each member its Turn.
 func (l *Line) Step(s Seen) Plan {
 	for _, e := range l.members {
@@ -160,7 +167,7 @@ func (l *Line) plan(s Seen, q queue) Plan {
 	case source.Fetching: // a suspended source would report the fetch as handled
 	case l.isOpen():
 		isFresh := s.Now.Sub(l.began) < Bound // the holder of another shard would end an older freeze at once
-		if isFresh && source.Freezable && !s.Serial && (len(q.hopeful) > 0 || len(q.starting) > 1 || slices.ContainsFunc(gated, (*entry).isStarting)) {
+		if isFresh && source.Freezable && !s.Serial && (q.needsOneCommit() || slices.ContainsFunc(gated, (*entry).isStarting)) {
 			l.mark, p.Freeze, p.Confirm = mark, mark, len(gated) > 0
 		}
 	case source.Prefetches && len(q.starting)+len(q.hopeful)+len(q.unfetched) == 0:

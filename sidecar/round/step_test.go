@@ -66,6 +66,17 @@ func (s *stage) step(want string) {
 	}
 }
 
+func TestARoundThatOnlyCorrectsDriftLeavesTheSourceAlone(t *testing.T) {
+	s := newStage(t)
+	for _, name := range []string{"a", "b"} {
+		s.held(name)
+		s.Join(name, Member{Phase: Waiting, Ask: name, Commit: "c1", Drift: true}, s.Now)
+	}
+	s.step("start a, start b")
+	s.asks("c", "c1", Changed)
+	s.step("freeze, start a, start b, start c")
+}
+
 func TestOneFetchServesTheRequestsThatCameBeforeIt(t *testing.T) {
 	s := newStage(t)
 	s.asks("a", "c2", Changed)

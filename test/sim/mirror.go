@@ -77,9 +77,14 @@ func (m *mirror) ask(f *v1alpha1.FluxTrigger) {
 		m.retries = 2
 	}
 	m.asked++
+	// The holder reads and writes less for a request that accepts a newer commit, and least for drift.
+	reason, orNewer := v1alpha1.ApplyForeignCommit, m.ofChain || len(m.spare) == 0 && m.asked%3 != 0
+	if orNewer && !m.ofChain && m.asked%3 == 1 {
+		reason = v1alpha1.ApplyDrift
+	}
 	request := &v1alpha1.ApplyRequest{
-		ID: fmt.Sprintf("%s-%d", f.Name, m.asked), Reason: cmp.Or(f.Status.Due, v1alpha1.ApplyForeignCommit), Commit: head.Hash, Revision: head.Revision(),
-		OrNewer: m.ofChain, Spare: m.spare, HandOver: m.handOver, RequestedAt: metav1.NewTime(m.w.now),
+		ID: fmt.Sprintf("%s-%d", f.Name, m.asked), Reason: cmp.Or(f.Status.Due, reason), Commit: head.Hash, Revision: head.Revision(),
+		OrNewer: orNewer, Spare: m.spare, HandOver: m.handOver, RequestedAt: metav1.NewTime(m.w.now),
 	}
 	if m.write(f, "asks", v1alpha1.TriggerStatus{Request: request, Clearance: f.Status.Clearance}) {
 		m.wants, m.again = false, time.Time{}

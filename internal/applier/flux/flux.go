@@ -48,7 +48,12 @@ func (a Applier) Resume(ctx context.Context, t applier.Target, h applier.Hold) e
 // Release first applies spec.suspend false by force: giving the field up at once would leave it true where somebody else
 // owns it too. The finalizer stays until then, so that a Kustomization being deleted does not go in between. The second
 // write follows the first and nothing else: should it arrive late, it must not take anything away that came since.
+//
+// Each of the two writes changes the generation, so Flux can run twice. For a sole owner, the second one is enough.
 func (a Applier) Release(ctx context.Context, t applier.Target) error {
+	if t.SoleOwner && t.ResourceVersion != "" {
+		return a.GiveUp(ctx, t)
+	}
 	resumed, err := a.apply(ctx, "release", kustomizationKind, t, fields{suspend: new(false), finalizer: true})
 	if err != nil {
 		return err

@@ -116,6 +116,14 @@ func TestWrites(t *testing.T) {
 			[]any{kustomization(held(map[string]any{"annotations": mark("T1"), "resourceVersion": "42"}), map[string]any{"suspend": false})},
 		},
 		{
+			"the release of a sole owner is one write, so that Flux runs once", func(a Applier) error {
+				sole := guarded
+				sole.SoleOwner = true
+				return a.Release(t.Context(), sole)
+			},
+			[]any{kustomization(map[string]any{"resourceVersion": "42"}, nil)},
+		},
+		{
 			"a release resumes by force before it gives the field up", func(a Applier) error { return a.Release(t.Context(), guarded) },
 			[]any{
 				kustomization(held(map[string]any{"resourceVersion": "42"}), map[string]any{"suspend": false}),

@@ -679,6 +679,12 @@ spec:
                 - reason
                 - since
                 type: object
+              driftAt:
+                description: |-
+                  DriftAt is when the next correction of drift is due, UTC. gitmirror asks for it then. If gitmirror does not, due says Drift
+                  some seconds later.
+                format: date-time
+                type: string
               due:
                 description: Due is why the applier would run now if it were alone,
                   without a new commit. gitmirror asks for that at a safe moment.
@@ -2594,7 +2600,7 @@ spec:
                   otherConsumers:
                     description: |-
                       OtherConsumers are the first 20 users of the GitRepository that no trigger holds: Kustomizations, and the HelmCharts
-                      of HelmReleases. They apply each commit that it fetches. Among hundreds of triggers, the names can be a minute old.
+                      of HelmReleases. They apply each commit that it fetches. Among hundreds of triggers, the names can be some minutes old.
                     items:
                       description: ObjectReference names an object of any kind.
                       properties:
