@@ -46,7 +46,7 @@ type GitProviderReconciler struct {
 	Probe func(ctx context.Context, provider types.NamespacedName, url string, readOnly bool) (string, error)
 	Chat  *Chat // optional
 
-	beforeOutage sync.Map // the last condition Ready of each GitProvider whose server is unreachable, by uid
+	beforeOutage sync.Map // the last condition Ready of each GitProvider whose server is unreachable, by its name
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gitproviders,verbs=get;list;watch
@@ -57,6 +57,7 @@ type GitProviderReconciler struct {
 func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	var p v1alpha1.GitProvider
 	if err := r.Get(ctx, req.NamespacedName, &p); err != nil {
+		r.beforeOutage.Delete(req.NamespacedName)
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	defaultBranch, found := r.ask(ctx, &p)
@@ -80,10 +81,10 @@ func (r *GitProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 // announceAccess writes an Event if a GitProvider has lost its access, or has it again. before is its last Ready condition, or nil.
 func (r *GitProviderReconciler) announceAccess(ctx context.Context, p *v1alpha1.GitProvider, before *metav1.Condition, found conditions.Fault) error {
 	if found.Reason == v1alpha1.ReasonUnreachable { // an outage of the server neither ends nor renews an expired token
-		r.beforeOutage.LoadOrStore(p.UID, before.DeepCopy())
+		r.beforeOutage.LoadOrStore(client.ObjectKeyFromObject(p), before.DeepCopy())
 		return nil
 	}
-	if earlier, _ := r.beforeOutage.LoadAndDelete(p.UID); earlier != nil {
+	if earlier, _ := r.beforeOutage.LoadAndDelete(client.ObjectKeyFromObject(p)); earlier != nil {
 		before = cmp.Or(earlier.(*metav1.Condition), before)
 	}
 	n := notice{id: p.ResourceVersion, kind: "GitProvider", about: p}

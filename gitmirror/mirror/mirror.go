@@ -139,6 +139,7 @@ func (m *Mirror) Start(ctx context.Context) error {
 	teller.Go(func() { repeat(ctx, sampleEvery, m.all, (*running).reportPins) })
 	teller.Go(func() {
 		_ = wait.PollUntilContextCancel(ctx, sweepEvery, false, func(ctx context.Context) (bool, error) { // only ctx ends it
+			m.age()
 			if err := m.sweep(ctx); err != nil {
 				m.opts.Log.Error(err, "stores of deleted GitProviders stay on disk")
 			}

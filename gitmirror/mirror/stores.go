@@ -32,6 +32,17 @@ func noteJournal(store, journal string) error {
 	return os.WriteFile(filepath.Join(store, filepath.Base(journal)), nil, 0o600)
 }
 
+// age lets the caches forget old commits. Their bounds are for the largest folders, so a small install would grow for days.
+func (m *Mirror) age() {
+	m.index.Age()
+	m.history.Age()
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for _, repo := range m.repos {
+		repo.Age()
+	}
+}
+
 // sweep removes the stores of deleted GitProviders, also those of an earlier process. It never removes a journal.
 func (m *Mirror) sweep(ctx context.Context) error {
 	providers, err := m.opts.Providers(ctx)

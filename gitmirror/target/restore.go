@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
@@ -21,8 +19,6 @@ import (
 const (
 	// restoredWithin is how long applies wait for the write. After that, a run takes the edit back.
 	restoredWithin = 10 * time.Second
-	// maxBeforeEdits is how many objects a target remembers as they were before an edit.
-	maxBeforeEdits = 128
 )
 
 // expectedRestore is a write that holdfast undo is expected to make.
@@ -56,16 +52,6 @@ const (
 	UndoSucceeded
 	UndoFailed
 )
-
-// ObjectsBeforeEdits returns live objects as they were before their newest edits, oldest first.
-func (s *State) ObjectsBeforeEdits() []*unstructured.Unstructured { return slices.Clone(s.beforeEdits) }
-
-func (s *State) rememberBeforeEdit(old *unstructured.Unstructured) {
-	if old != nil && s.spec.LetsUndoRestore() {
-		s.beforeEdits = append(s.beforeEdits, old)
-		s.beforeEdits = slices.Delete(s.beforeEdits, 0, max(0, len(s.beforeEdits)-maxBeforeEdits))
-	}
-}
 
 // AwaitsEdits reports whether an undo should wait, because the ledger is about to change.
 func (s *State) AwaitsEdits() bool {

@@ -32,7 +32,7 @@ type State struct {
 	unproven  int // see maxUnproven
 
 	restores    []*expectedRestore
-	beforeEdits []*unstructured.Unstructured // see ObjectsBeforeEdits
+	beforeEdits pastObjects // see ObjectsBeforeEdits
 
 	resumption      resumption
 	comparison      comparison

@@ -65,6 +65,7 @@ var Holdfast = Rules{
 		"cli/doctor/mirror.go",
 		"cli/doctor/replicas.go",
 		"cli/doctor/teams.go",
+		"internal/recent",
 		"internal/remedy",
 		"cli/gitops/due.go",
 		"cli/gitops/record.go",
@@ -206,7 +207,7 @@ var Holdfast = Rules{
 			"warning", "helm", "apply", "undo", "branch", "conditions", "adopt", "mirror", "controller",
 		},
 		"internal": {
-			"program", "object", "status", "report", "chat", "repourl", "remote", "ownership", "argocd", "applier", "binding",
+			"program", "recent", "object", "status", "report", "chat", "repourl", "remote", "ownership", "argocd", "applier", "binding",
 			"keep", "undo", "yamledit", "kustomize", "render", "writeback", "gitstore", "forge", "helm", "gate", "remedy", "access",
 		},
 	},

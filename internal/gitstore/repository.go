@@ -17,7 +17,6 @@ import (
 
 	"github.com/go-git/go-billy/v5/osfs"
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/cache"
 	"github.com/go-git/go-git/v5/plumbing/transport"
 	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
 	gitssh "github.com/go-git/go-git/v5/plumbing/transport/ssh"
@@ -63,13 +62,10 @@ type Repository struct {
 
 	mu               sync.Mutex // guards store, which go-git does not
 	store            *filesystem.Storage
-	cached           cache.Object        // of store
+	cached           objectCache         // of store
 	retired          *filesystem.Storage // what renew has replaced, or nil; only for reading
 	renewed, checked time.Time           // when renew has replaced the store, and when it has looked last
 }
-
-// maxObjectCache bounds the decoded objects kept in memory.
-const maxObjectCache = 16 * cache.MiByte
 
 // openPacks is how many packs of a store stay open. Otherwise go-git opens a pack twice for each object that is read. The garbage
 // collector closes those of a Repository that is not used any more.
@@ -93,7 +89,7 @@ func Open(dataDir, rawURL string, opts Options) (*Repository, error) {
 	if err := tidy(dir); err != nil {
 		return nil, fmt.Errorf("tidy the object store: %w", err)
 	}
-	r := &Repository{url: rawURL, dir: dir, opts: opts, cached: cache.NewObjectLRU(maxObjectCache)}
+	r := &Repository{url: rawURL, dir: dir, opts: opts, cached: newObjectCache()}
 	r.parents, _ = lru.New[plumbing.Hash, []plumbing.Hash](2 * MaxHistory) // only a size of 0 fails
 	var err error
 	r.store, err = r.openStore(dir)

@@ -71,7 +71,7 @@ func (b *sandbox) build() (map[*Object]built, error) {
 
 // buildOnce returns the outcome that is remembered for a key, or else that of run. It counts only if s.err is nil afterwards.
 func (s *Snapshot) buildOnce(key string, run func() *outcome) *outcome {
-	result, known := s.renderer.builds.get(key)
+	result, known := s.renderer.builds.Get(key)
 	if known || s.err != nil {
 		return result
 	}
@@ -80,7 +80,7 @@ func (s *Snapshot) buildOnce(key string, run func() *outcome) *outcome {
 		s.fail(result.err)
 	}
 	if s.err == nil {
-		s.renderer.builds.add(key, result)
+		s.renderer.builds.Add(key, result)
 	}
 	return result
 }

@@ -175,7 +175,7 @@ func (s *Snapshot) input(file string, as role) *scanned {
 }
 
 func (s *Snapshot) scanText(key scanKey, read func() ([]byte, error)) *scanned {
-	if known, ok := s.renderer.scans.get(key); ok {
+	if known, ok := s.renderer.scans.Get(key); ok {
 		return known
 	}
 	text, err := read()
@@ -184,7 +184,7 @@ func (s *Snapshot) scanText(key scanKey, read func() ([]byte, error)) *scanned {
 	}
 	found := parse(text, key.role)
 	if key.hash != "" {
-		s.renderer.scans.add(key, found)
+		s.renderer.scans.Add(key, found)
 	}
 	return found
 }

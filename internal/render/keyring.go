@@ -73,7 +73,7 @@ func (s *Snapshot) open(file string, format SecretFormat) *scanned {
 	f, _ := s.stat(file)
 	keys, _ := s.Settings.Keyring.MarshalText() // no Keyring fails
 	key := scanKey{role: asSecrets, hash: f.Hash, keys: string(keys), format: format}
-	if known, ok := s.renderer.scans.get(key); ok {
+	if known, ok := s.renderer.scans.Get(key); ok {
 		return known
 	}
 	text, err := s.Read(file)
@@ -87,7 +87,7 @@ func (s *Snapshot) open(file string, format SecretFormat) *scanned {
 		opened.kept += len(opened.secrets[index])
 	}
 	if f.Hash != "" {
-		s.renderer.scans.add(key, opened)
+		s.renderer.scans.Add(key, opened)
 	}
 	return opened
 }

@@ -3,10 +3,10 @@ package render
 import (
 	"crypto/sha256"
 	"encoding/json"
-	"sync"
 
 	lru "github.com/hashicorp/golang-lru/v2"
-	"github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"github.com/holdfast-gitops/holdfast/internal/recent"
 )
 
 // Bounds of what a Renderer remembers.
@@ -25,18 +25,29 @@ type Build func(folder string, files map[string][]byte) ([]json.RawMessage, erro
 type Renderer struct {
 	build     Build
 	remotes   Remotes // nil: no URL is fetched
-	scans     *cache[scanKey, *scanned]
-	builds    *cache[string, *outcome]
-	manifests *cache[manifestKey, *outcome] // what kustomize reads in files that need no build
-	ignored   *lru.Cache[string, bool]      // by path: whether source-controller ignores it by default
+	scans     *recent.Cache[scanKey, *scanned]
+	builds    *recent.Cache[string, *outcome]
+	manifests *recent.Cache[manifestKey, *outcome] // what kustomize reads in files that need no build
+	ignored   *lru.Cache[string, bool]             // by path: whether source-controller ignores it by default
 }
 
 // New returns a Renderer that remembers maxFiles files, at least one.
 func New(maxFiles int, build Build) *Renderer {
 	maxFiles = max(maxFiles, 1)
 	ignored, _ := lru.New[string, bool](maxFiles) // only a size below 1 fails
-	return &Renderer{build: build, ignored: ignored, manifests: newCache[manifestKey, *outcome](maxFiles, maxReadBytes),
-		scans: newCache[scanKey, *scanned](maxFiles, maxScannedBytes), builds: newCache[string, *outcome](maxBuilds, maxBuiltBytes)}
+	return &Renderer{
+		build: build, ignored: ignored,
+		manifests: recent.New[manifestKey](maxFiles, maxReadBytes, (*outcome).size),
+		scans:     recent.New[scanKey](maxFiles, maxScannedBytes, (*scanned).size),
+		builds:    recent.New[string](maxBuilds, maxBuiltBytes, (*outcome).size),
+	}
+}
+
+// Age forgets the files and builds that were not used for some time; see recent.Cache.Age.
+func (r *Renderer) Age() {
+	r.scans.Age()
+	r.builds.Age()
+	r.manifests.Age()
 }
 
 // With returns a Renderer that shares what r remembers, and builds with another function.
@@ -56,33 +67,4 @@ func (r *Renderer) WithRemotes(remotes Remotes) *Renderer {
 func digest(text []byte) string {
 	sum := sha256.Sum256(text)
 	return string(sum[:])
-}
-
-// cache forgets what was used longest ago, when it has too many values or too many bytes.
-type cache[K comparable, V interface{ size() int }] struct {
-	mu     sync.Mutex
-	values *simplelru.LRU[K, V]
-	free   int
-}
-
-func newCache[K comparable, V interface{ size() int }](values, maxBytes int) *cache[K, V] {
-	c := &cache[K, V]{free: maxBytes}
-	c.values, _ = simplelru.NewLRU(values, func(_ K, v V) { c.free += v.size() }) // only a size below 1 fails
-	return c
-}
-
-func (c *cache[K, V]) get(key K) (V, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.values.Get(key)
-}
-
-func (c *cache[K, V]) add(key K, v V) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.values.Remove(key)
-	c.values.Add(key, v)
-	for c.free -= v.size(); c.free < 0 && c.values.Len() > 1; {
-		c.values.RemoveOldest()
-	}
 }

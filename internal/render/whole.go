@@ -144,7 +144,7 @@ type manifestKey struct{ digest, namespace string }
 // manifest returns the objects of a file in a namespace. It reads the file only if its content is new.
 func (s *Snapshot) manifest(file, inNamespace string) (*outcome, error) {
 	key := manifestKey{s.inputs[file].digest, inNamespace}
-	if known, ok := s.renderer.manifests.get(key); ok {
+	if known, ok := s.renderer.manifests.Get(key); ok {
 		return known, nil
 	}
 	text, err := s.Read(file)
@@ -159,7 +159,7 @@ func (s *Snapshot) manifest(file, inNamespace string) (*outcome, error) {
 		return nil, Unreadable.In(file, "kustomize cannot read %s: %.200s", file, noise.ReplaceAllString(err.Error(), ""))
 	}
 	read := &outcome{objects: objects}
-	s.renderer.manifests.add(key, read)
+	s.renderer.manifests.Add(key, read)
 	return read, nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger/trailer"
 	"github.com/holdfast-gitops/holdfast/internal/gitstore"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/recent"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -31,7 +32,7 @@ const (
 // Cache remembers the commits of this process, and what appliers read at commits. All workers share one. It is safe for concurrent use.
 type Cache struct {
 	made    *lru.Cache[string, madeCommit]
-	digests *lru.Cache[digestKey, string]
+	digests *recent.Cache[digestKey, string]
 	added   *lru.Cache[types.NamespacedName, addedValues]
 }
 
@@ -49,10 +50,13 @@ type digestKey struct{ commit, folder, components, sources string }
 // NewCache returns a Cache that knows no commit.
 func NewCache() *Cache {
 	made, _ := lru.New[string, madeCommit](rememberedCommits) // only a size of 0 fails
-	digests, _ := lru.New[digestKey, string](rememberedDigests)
+	digests := recent.NewCounted[digestKey, string](rememberedDigests)
 	added, _ := lru.New[types.NamespacedName, addedValues](rememberedTargets)
 	return &Cache{made: made, digests: digests, added: added}
 }
+
+// Age forgets the digests that were not used for some time; see recent.Cache.Age. Each commit brings one for each applier.
+func (h *Cache) Age() { h.digests.Age() }
 
 // Record notes a commit that a branch worker has made of edits of these live objects.
 func (h *Cache) Record(commit string, target types.NamespacedName, objects []object.Identity, plan writeback.Result) {
