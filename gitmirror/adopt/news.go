@@ -6,6 +6,7 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -15,8 +16,8 @@ import (
 
 // Each run changes an applier and its trigger several times. These functions tell the few changes that need a new plan.
 
-// ChangesPlan reports whether the planner reads something else from the next version of a Kustomization, a GitRepository or an
-// Application.
+// ChangesPlan reports whether the planner reads something else from the next version of an object: a Kustomization, a GitRepository,
+// an Application, an unstructured HelmRelease, or the metadata of any other.
 func ChangesPlan(old, next any) bool {
 	read := func(o any) []any {
 		switch o := o.(type) {
@@ -26,10 +27,43 @@ func ChangesPlan(old, next any) bool {
 			return []any{o.Spec.URL, o.Spec.Reference, o.Spec.Verification}
 		case *argocd.Application:
 			return []any{OfApplication(o, &Applications{})}
+		case *unstructured.Unstructured:
+			return []any{kindsOfRelease(o)}
+		case *metav1.PartialObjectMetadata:
+			if o.Generation == 0 { // roles have none
+				return []any{o.ResourceVersion}
+			}
+			return []any{o.Generation}
 		}
 		return nil
 	}
 	return !reflect.DeepEqual(read(old), read(next))
+}
+
+// TrimRelease returns a HelmRelease with only what ChangesPlan reads. Its values and its history can be large.
+func TrimRelease(release *unstructured.Unstructured) *unstructured.Unstructured {
+	trimmed := &unstructured.Unstructured{Object: map[string]any{}}
+	for _, path := range [][]string{
+		{"apiVersion"}, {"kind"}, {"metadata", "namespace"}, {"metadata", "name"}, {"metadata", "resourceVersion"},
+		{"spec", "kubeConfig"}, {"spec", "targetNamespace"}, {"status", "inventory"},
+	} {
+		if value, found, _ := unstructured.NestedFieldNoCopy(release.Object, path...); found {
+			_ = unstructured.SetNestedField(trimmed.Object, value, path...) // it fails only below a field that is no map
+		}
+	}
+	return trimmed
+}
+
+// AwaitsUnwatched reports whether a policy waits for something that no watch reports, so that it must look again by itself.
+// Examples are the live objects that would become files, another cluster's applier in Git, and the install of Flux.
+func AwaitsUnwatched(st *v1alpha1.HoldPolicyStatus) bool {
+	for _, applier := range st.Appliers {
+		switch applier.Reason {
+		case v1alpha1.ReasonNewFiles, v1alpha1.ReasonSharedFolder, v1alpha1.ReasonNotConfigured, v1alpha1.ReasonProgressing:
+			return true
+		}
+	}
+	return len(st.Appliers) == 0
 }
 
 // ProgressOf returns what a policy reads from the status of a GitProvider, a GitTarget or a trigger. The result is only for comparing.

@@ -289,8 +289,13 @@ func (p *planner) collision(a *Adoption) *remedy.Problem {
 			return taken("the trigger of " + t.Applier().String() + " in the cluster " + t.Common().Cluster())
 		}
 	}
-	for _, t := range p.Targets {
-		own, writesFolder := t.Namespace == a.Namespace && t.Name == a.Name, p.writesFolder(t, a)
+	for i := range p.Targets {
+		own := p.Targets[i].Namespace == a.Namespace && p.Targets[i].Name == a.Name
+		if !own && p.Targets[i].Spec.Path != a.Folder { // most GitTargets are far from it, and need no copy
+			continue
+		}
+		t := p.Targets[i]
+		writesFolder := p.writesFolder(t, a)
 		switch ref := t.Spec.ApplyTriggerRef; {
 		case a.followed.has(t): // its policy keeps or replaces it
 		case t.Watches() && !own: // it writes nothing

@@ -181,12 +181,13 @@ func (p *planner) followPolicy(a *Adoption) *remedy.Problem {
 // a trigger without a GitTarget hands back. So a successor needs another name while its predecessor exists.
 func (p *planner) chooseTarget(a *Adoption) *remedy.Problem {
 	f := &a.followed
-	for _, t := range p.Targets {
-		switch {
-		case p.policy.keeps(&t) && a.applier.isServedBy(&t, a.trigger()):
-			f.targets = append(f.targets, t)
+	trigger := a.trigger()
+	for i := range p.Targets {
+		switch t := &p.Targets[i]; {
+		case a.applier.isServedBy(t, trigger) && p.policy.keeps(t):
+			f.targets = append(f.targets, *t)
 		case t.Namespace == a.Namespace && t.Name == a.Name:
-			return a.notOwned(&t, "GitTarget")
+			return a.notOwned(t, "GitTarget")
 		}
 	}
 	slices.SortFunc(f.targets, func(x, y v1alpha1.GitTarget) int { return x.CreationTimestamp.Compare(y.CreationTimestamp.Time) })

@@ -91,10 +91,10 @@ func (p *planner) inheritSettings(a *Adoption) {
 		a.PullRequest = f.current.Spec.PullRequest
 		a.Warnings = append(a.Warnings, "its edits become pull requests until the open ones have ended")
 	}
-	for _, rule := range p.Rules {
-		if f.model != nil && p.policy.keeps(&rule) && rule.Spec.GitTargetRef.Name == model.Name {
-			f.rules = append(f.rules, rule)
-			f.inherited = append(f.inherited, p.unplannedIn(rule, a)...)
+	for i := range p.Rules {
+		if rule := &p.Rules[i]; f.model != nil && rule.Spec.GitTargetRef.Name == model.Name && p.policy.keeps(rule) {
+			f.rules = append(f.rules, *rule)
+			f.inherited = append(f.inherited, p.unplannedIn(*rule, a)...)
 		}
 	}
 }

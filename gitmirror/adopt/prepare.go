@@ -72,7 +72,7 @@ func planned(all []*Adoption) []*Adoption {
 }
 
 func (r Adopter) readCluster(ctx context.Context, appliers []Applier) (Cluster, error) {
-	c := Cluster{Mapper: r.Client.RESTMapper()}
+	c := Cluster{Mapper: access.Remembering(r.Client.RESTMapper())}
 	var kube v1alpha1.KubeProvider
 	switch err := r.Client.Get(ctx, client.ObjectKey{Name: v1alpha1.DefaultKubeProvider}, &kube); {
 	case err == nil:
@@ -139,7 +139,7 @@ func (r Adopter) checkReads(ctx context.Context, all []*Adoption) error {
 	var scopes []remedy.Scope
 	for _, a := range all {
 		for _, m := range a.Mirrored {
-			if !a.followed.mirrors(m.Scope) { // a policy would otherwise ask the same questions each minute
+			if !a.followed.mirrors(m.Scope) { // a policy would otherwise ask the same questions in each pass
 				scopes = append(scopes, m.Scope)
 			}
 		}
@@ -207,7 +207,7 @@ func (r Adopter) findNewFiles(ctx context.Context, all []*Adoption, c Cluster) {
 			continue
 		}
 		for _, m := range a.Mirrored {
-			if !a.Watch && a.followed.mirrors(m.Scope) { // a policy would otherwise search all WatchRules for each resource, each minute
+			if !a.Watch && a.followed.mirrors(m.Scope) { // a policy would otherwise search all WatchRules for each resource, in each pass
 				continue
 			}
 			byTarget := func(t v1alpha1.GitTarget) bool {

@@ -30,17 +30,18 @@ func (p *planner) planWatch(a *Adoption) {
 		a.HoldProblem = p.holdObstacle(a)
 		return
 	}
-	for _, t := range p.Targets {
+	for i := range p.Targets {
+		t := &p.Targets[i]
 		near := t.Namespace == a.Namespace || t.Namespace == a.applier.Namespace
 		own := t.Namespace == a.Namespace && t.Name == a.Name
 		switch {
 		case own && t.Annotations[beganAsWatchAnnotation] != "":
 			a.beganAsWatch = true
-		case !near || !a.applier.watchedBy(&t):
+		case !near || !a.applier.watchedBy(t):
 		case p.Export:
-			a.Warnings = append(a.Warnings, "remove the watching "+describe(&t)+" before this export is applied, because its GitProvider cannot be changed")
-		case adopted(&t):
-			a.watchers = append(a.watchers, t)
+			a.Warnings = append(a.Warnings, "remove the watching "+describe(t)+" before this export is applied, because its GitProvider cannot be changed")
+		case adopted(t):
+			a.watchers = append(a.watchers, *t)
 			a.beganAsWatch = true
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/holdfast-gitops/holdfast/internal/access"
 )
 
 const (
@@ -28,7 +30,9 @@ func (m *Mapper) Get(now time.Time) (_ meta.RESTMapper, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.current == nil || now.Sub(m.made) >= mapperLasts {
-		m.current, err = m.New()
+		if m.current, err = m.New(); err == nil {
+			m.current = access.Remembering(m.current)
+		}
 		m.made = now
 	}
 	return m.current, err

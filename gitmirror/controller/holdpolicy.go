@@ -27,7 +27,7 @@ type HoldPolicyReconciler struct {
 	Chat     *Chat // optional
 	Sharers  *Sharers
 
-	appliers *applierWatches
+	inputs *policyInputs
 }
 
 // The other rights of this reconciler are in the chart's files/policy, because gitmirror gets them only for listed namespaces.
@@ -53,8 +53,8 @@ func (r *HoldPolicyReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 	}
 	ready := status.Get(next.Conditions, v1alpha1.ConditionReady)
 	if ready.Reason == string(v1alpha1.ReasonForbidden) {
-		r.appliers.stop(p.Namespace)
-	} else if err := r.appliers.start(ctx, p.Namespace); err != nil {
+		r.inputs.stop(p.Namespace)
+	} else if err := r.inputs.start(ctx, p.Namespace); err != nil {
 		return ctrl.Result{}, err
 	}
 	result, err := again(writeStatus(ctx, r.Client, "HoldPolicy", p, p.Status, *next))
@@ -67,8 +67,10 @@ func (r *HoldPolicyReconciler) Reconcile(ctx context.Context, req ctrl.Request) 
 		return ctrl.Result{}, errFollow
 	case !status.IsTrue(next.Conditions, v1alpha1.ConditionReady): // no watch reports a Secret or a new right
 		return ctrl.Result{RequeueAfter: min(max(r.Clock.Since(ready.LastTransitionTime.Time), firstRetry), recheck)}, nil
+	case adopt.AwaitsUnwatched(next):
+		return ctrl.Result{RequeueAfter: recheck}, nil
 	}
-	return ctrl.Result{RequeueAfter: recheck}, nil
+	return ctrl.Result{}, nil
 }
 
 // isStale reports whether a write has failed because the cache was behind.
@@ -94,7 +96,7 @@ func (r *HoldPolicyReconciler) cleanUp(ctx context.Context, name client.ObjectKe
 		return ctrl.Result{}, nil // the cache will have it in a moment
 	}
 	if len(policies.Items) == 0 {
-		r.appliers.stop(name.Namespace)
+		r.inputs.stop(name.Namespace)
 	}
 	err := r.follower().CleanUp(ctx, name)
 	switch {

@@ -2,20 +2,13 @@ package controller
 
 import (
 	"context"
-	"fmt"
-	"sync"
 	"time"
 
-	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
-	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
-	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -25,32 +18,26 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
-	"github.com/holdfast-gitops/holdfast/internal/argocd"
 )
 
 // settleFor lets the changes that one push causes share one pass over a policy.
 const settleFor = 300 * time.Millisecond
+
+// othersSettleFor is settleFor for roles, projects and HelmReleases. A large cluster changes some of those all day.
+const othersSettleFor = 10 * time.Second
 
 // policiesAtOnce is how many policies are followed at the same time, so that a slow repository delays no other policy.
 const policiesAtOnce = 4
 
 // SetupWithManager registers the reconciler.
 func (r *HoldPolicyReconciler) SetupWithManager(mgr ctrl.Manager) error {
-	r.appliers = &applierWatches{mgr: mgr, changed: make(Wakes), cancels: map[string]context.CancelFunc{}}
-	type queue = workqueue.TypedRateLimitingInterface[ctrl.Request]
-	enqueue := func(ctx context.Context, o client.Object, q queue) {
-		for _, name := range r.policiesOf(ctx, o) {
-			q.AddAfter(ctrl.Request{NamespacedName: name}, settleFor)
-		}
-	}
-	soon := handler.Funcs{
-		CreateFunc:  func(ctx context.Context, e event.CreateEvent, q queue) { enqueue(ctx, e.Object, q) },
-		UpdateFunc:  func(ctx context.Context, e event.UpdateEvent, q queue) { enqueue(ctx, e.ObjectNew, q) },
-		DeleteFunc:  func(ctx context.Context, e event.DeleteEvent, q queue) { enqueue(ctx, e.Object, q) },
-		GenericFunc: func(ctx context.Context, e event.GenericEvent, q queue) { enqueue(ctx, e.Object, q) },
-	}
+	r.inputs = newPolicyInputs(mgr)
+	soon := r.enqueueAfter(settleFor)
 	matters := builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return mattersToPolicies(e.ObjectOld, e.ObjectNew) }})
-	b := ctrl.NewControllerManagedBy(mgr).Named("holdpolicy").WatchesRawSource(source.Channel(r.appliers.changed, soon))
+	b := ctrl.NewControllerManagedBy(mgr).Named("holdpolicy").
+		WatchesRawSource(source.Channel(r.inputs.appliersChanged, soon)).
+		WatchesRawSource(source.Channel(r.inputs.othersChanged, r.enqueueAfter(othersSettleFor))).
+		WatchesMetadata(namespaceMetadata(), r.enqueueAfter(othersSettleFor), builder.WithPredicates(labelsChanged))
 	for _, kind := range []client.Object{
 		&v1alpha1.HoldPolicy{}, &v1alpha1.KubeProvider{}, &v1alpha1.GitProvider{}, &v1alpha1.GitTarget{}, &v1alpha1.WatchRule{},
 		&v1alpha1.FluxTrigger{}, &v1alpha1.ArgoCDTrigger{}, &v1alpha1.GitOpsSource{},
@@ -60,7 +47,31 @@ func (r *HoldPolicyReconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return b.WithOptions(controller.Options{MaxConcurrentReconciles: policiesAtOnce}).Complete(r)
 }
 
+// labelsChanged passes a namespace whose labels have changed, because a KubeProvider can select namespaces by them.
+var labelsChanged = predicate.Funcs{
+	CreateFunc: func(event.CreateEvent) bool { return false },
+	DeleteFunc: func(event.DeleteEvent) bool { return false },
+	UpdateFunc: predicate.LabelChangedPredicate{}.Update,
+}
+
+// enqueueAfter reconciles the policies of an object after a delay, so that further changes share that pass.
+func (r *HoldPolicyReconciler) enqueueAfter(delay time.Duration) handler.EventHandler {
+	type queue = workqueue.TypedRateLimitingInterface[ctrl.Request]
+	enqueue := func(ctx context.Context, o client.Object, q queue) {
+		for _, name := range r.policiesOf(ctx, o) {
+			q.AddAfter(ctrl.Request{NamespacedName: name}, delay)
+		}
+	}
+	return handler.Funcs{
+		CreateFunc:  func(ctx context.Context, e event.CreateEvent, q queue) { enqueue(ctx, e.Object, q) },
+		UpdateFunc:  func(ctx context.Context, e event.UpdateEvent, q queue) { enqueue(ctx, e.ObjectNew, q) },
+		DeleteFunc:  func(ctx context.Context, e event.DeleteEvent, q queue) { enqueue(ctx, e.Object, q) },
+		GenericFunc: func(ctx context.Context, e event.GenericEvent, q queue) { enqueue(ctx, e.Object, q) },
+	}
+}
+
 // policiesOf returns the policies in the namespace of an object, and the one that it is or belongs to. That one may be deleted.
+// An object without a namespace concerns all policies.
 func (r *HoldPolicyReconciler) policiesOf(ctx context.Context, o client.Object) []types.NamespacedName {
 	var all v1alpha1.HoldPolicyList
 	if err := r.List(ctx, &all, client.InNamespace(o.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
@@ -82,61 +93,4 @@ func mattersToPolicies(old, next client.Object) bool {
 		return append(adopt.ProgressOf(o), o.GetGeneration(), o.GetLabels(), o.GetAnnotations(), o.GetOwnerReferences(), o.GetDeletionTimestamp())
 	}
 	return !equality.Semantic.DeepEqual(facts(old), facts(next))
-}
-
-// applierWatches watches the appliers in each namespace with a policy. gitmirror may not watch Kustomizations in all namespaces.
-type applierWatches struct {
-	mgr     ctrl.Manager
-	changed Wakes // has only a namespace
-
-	mu      sync.Mutex
-	cancels map[string]context.CancelFunc // by namespace
-}
-
-// start watches a namespace until stop, or until ctx ends. It does nothing if the namespace is watched already.
-func (w *applierWatches) start(ctx context.Context, namespace string) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.cancels[namespace] != nil {
-		return nil
-	}
-	informers, err := cache.New(w.mgr.GetConfig(), cache.Options{
-		HTTPClient: w.mgr.GetHTTPClient(), Scheme: w.mgr.GetScheme(), Mapper: w.mgr.GetRESTMapper(),
-		DefaultNamespaces: map[string]cache.Config{namespace: {}},
-	})
-	if err != nil {
-		return fmt.Errorf("watch the appliers of %s: %w", namespace, err)
-	}
-	wake := func(any) { w.changed.Wake(ctx, types.NamespacedName{Namespace: namespace}) }
-	onChange := toolscache.ResourceEventHandlerFuncs{AddFunc: wake, DeleteFunc: wake, UpdateFunc: func(old, next any) {
-		if adopt.ChangesPlan(old, next) {
-			wake(next)
-		}
-	}}
-	for _, kind := range []client.Object{&kustomizev1.Kustomization{}, &sourcev1.GitRepository{}, &argocd.Application{}} {
-		informer, err := informers.GetInformer(ctx, kind)
-		if err == nil {
-			_, err = informer.AddEventHandler(onChange)
-		}
-		if err != nil && !meta.IsNoMatchError(err) {
-			return fmt.Errorf("watch the appliers of %s: %w", namespace, err)
-		}
-	}
-	watching, cancel := context.WithCancel(ctx)
-	w.cancels[namespace] = cancel
-	go func() {
-		if err := informers.Start(watching); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "the watch of appliers has ended", "namespace", namespace)
-		}
-	}()
-	return nil
-}
-
-func (w *applierWatches) stop(namespace string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if cancel := w.cancels[namespace]; cancel != nil {
-		cancel()
-		delete(w.cancels, namespace)
-	}
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// +kubebuilder:rbac:groups=helm.toolkit.fluxcd.io,resources=helmreleases,verbs=get;list
+// +kubebuilder:rbac:groups=helm.toolkit.fluxcd.io,resources=helmreleases,verbs=get;list;watch
 
 // requestWithin bounds the requests that follow an upgrade, and the one that changes managedFields.
 const requestWithin = 5 * time.Second

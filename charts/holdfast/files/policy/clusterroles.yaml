@@ -16,7 +16,10 @@ rules:
     verbs: [list, watch]
   - apiGroups: [argoproj.io]
     resources: [applicationsets]
-    verbs: [get]
+    verbs: [get, list, watch]
+  - apiGroups: [argoproj.io]
+    resources: [appprojects]
+    verbs: [list, watch]
 ---
 # gitmirror finds the editors of each mirrored namespace in these objects. Bind it with a ClusterRoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -26,4 +29,4 @@ metadata:
 rules:
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles, clusterrolebindings, roles, rolebindings]
-    verbs: [list]
+    verbs: [list, watch]

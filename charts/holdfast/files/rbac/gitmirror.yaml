@@ -61,6 +61,7 @@ rules:
   verbs:
   - get
   - list
+  - watch
 - apiGroups:
   - holdfast.dev
   resources:

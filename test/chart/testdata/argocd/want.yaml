@@ -264,6 +264,7 @@ rules:
     verbs:
     - get
     - list
+    - watch
   - apiGroups:
     - holdfast.dev
     resources:

@@ -582,6 +582,7 @@ rules:
     verbs:
     - get
     - list
+    - watch
   - apiGroups:
     - holdfast.dev
     resources:

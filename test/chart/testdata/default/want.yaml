@@ -183,6 +183,7 @@ rules:
     verbs:
     - get
     - list
+    - watch
   - apiGroups:
     - holdfast.dev
     resources:

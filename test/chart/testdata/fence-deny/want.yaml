@@ -270,6 +270,7 @@ rules:
     verbs:
     - get
     - list
+    - watch
   - apiGroups:
     - holdfast.dev
     resources:

@@ -174,6 +174,7 @@ rules:
     verbs:
     - get
     - list
+    - watch
   - apiGroups:
     - holdfast.dev
     resources:
