@@ -152,6 +152,10 @@ func (j *Joiner[P]) join(ctx context.Context) {
 		} else {
 			out = nil
 		}
+		proofs := added
+		if line.count == 0 { // each batch of audit events would otherwise wake hundreds of idle GitTargets
+			proofs = nil
+		}
 		if at, ok := line.nextAt(); ok && readUntil(at).Equal(at) {
 			timer.Reset(time.Until(at))
 		} else {
@@ -171,7 +175,7 @@ func (j *Joiner[P]) join(ctx context.Context) {
 			ready = ready[1:]
 		case o := <-in:
 			ready = append(ready, j.observe(&line, o)...)
-		case <-added:
+		case <-proofs:
 			ready = append(ready, j.prove(&line)...)
 		case <-timer.C:
 			read := readUntil(time.Now().UTC())

@@ -68,7 +68,7 @@ func (s Snapshot) with(e Edited) Snapshot {
 
 // Concerned returns the targets that must hear at once of the change from was to s. all reports whether it concerns the whole branch.
 func (s Snapshot) Concerned(was Snapshot) (names []types.NamespacedName, all bool) {
-	all = len(s.Targets) == 1 || len(s.Saves) > 0 || s.Tip != was.Tip && !s.TipOurs || s.Restoring != was.Restoring
+	all = len(s.Targets) == 1 || !reflect.DeepEqual(s.Saves, was.Saves) || s.Tip != was.Tip && !s.TipOurs || s.Restoring != was.Restoring
 	for name, t := range s.Targets {
 		before, known := was.Targets[name]
 		if all || !known || t.Busy || !reflect.DeepEqual(t, before) {
@@ -76,6 +76,13 @@ func (s Snapshot) Concerned(was Snapshot) (names []types.NamespacedName, all boo
 		}
 	}
 	return names, all
+}
+
+// IsNewsToAll reports whether the change from was to s tells each target something. That is so for a commit of another target, and
+// during a failure, whose age matters. It is not so for a poll that finds nothing, or for a new target.
+func (s Snapshot) IsNewsToAll(was Snapshot) bool {
+	hasMoved := s.Tip != was.Tip || s.TipKnown != was.TipKnown || s.ForeignMoves != was.ForeignMoves
+	return hasMoved || s.Err != nil || was.Err != nil || s.Restoring
 }
 
 // The cores read these types, and cannot import this package, which holds a shell too.

@@ -6,11 +6,18 @@ import (
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
+	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
+	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -22,11 +29,12 @@ const (
 	watchedSpecLasts = 5 * time.Minute
 )
 
-// recentSpecs reads the Kustomization of one trigger. Each poll of Git and each step of an operation reconciles its GitTargets, and would
-// read the same spec again.
+// recentSpecs reads the applier of one trigger, with its source or its project. Each commit and each step of an operation reconciles
+// its GitTargets, and would read the same specs again.
 type recentSpecs struct {
 	client.Reader
 	cluster string          // that Reader reads
+	streams *watch.Streams  // of that cluster; may be nil
 	known   *cache.Expiring // nil: nothing is kept
 	trigger v1alpha1.TriggerStatus
 	now     time.Time
@@ -38,7 +46,7 @@ type knownSpec[Spec any] struct {
 	readAt time.Time
 }
 
-// Get reads an object. Of a Kustomization and a GitRepository, it may read only the name and the spec.
+// Get reads an object. Of a Kustomization, a GitRepository and an AppProject, it may read only the name and the spec.
 func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
 	read := func() error { return r.Reader.Get(ctx, key, into, opts...) }
 	uid, digest := r.reported()
@@ -60,8 +68,28 @@ func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.
 		return recent(r.known, uid+digest, maxAge, r.now, &obj.Spec, read)
 	case *sourcev1.GitRepository:
 		return recent(r.known, r.cluster+"/"+key.String(), specLasts, r.now, &obj.Spec, read)
+	case *argocd.AppProject:
+		return recent(r.known, "project/"+r.cluster+"/"+key.String(), specLasts, r.now, &obj.Spec, read)
+	case *argocd.Application:
+		if watched := r.watchedApplication(key); watched != nil {
+			return runtime.DefaultUnstructuredConverter.FromUnstructured(watched.Object, obj)
+		}
 	}
 	return read()
+}
+
+// watchedApplication returns an Application from the watch that reports its commits, or nil. During an operation, the trigger may
+// be ahead of that watch.
+func (r recentSpecs) watchedApplication(key client.ObjectKey) *unstructured.Unstructured {
+	if r.streams == nil || r.trigger.Operation.InFlight() {
+		return nil
+	}
+	return r.streams.Find(watch.Scope{Resource: mirror.Applications, Namespace: key.Namespace}, key.Name)
+}
+
+// recentSpecsOf returns the reader for the applier of a target, which is in that cluster.
+func (r *GitTargetReconciler) recentSpecsOf(s conditions.TargetSeen, in *cluster.Cluster) recentSpecs {
+	return recentSpecs{Reader: in.Client, cluster: in.UID, streams: in.Streams, known: r.specs, trigger: *s.Trigger.Reported(), now: s.Now}
 }
 
 // reported returns the Kustomization and the spec with which the holder compares the present one. Each is empty if it is unknown.

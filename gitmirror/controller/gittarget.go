@@ -203,7 +203,10 @@ func (r *GitTargetReconciler) readApplier(ctx context.Context, s conditions.Targ
 	if err != nil {
 		return err
 	}
-	err = readAs(ctx, recentSpecs{in.Client, in.UID, r.specs, *s.Trigger.Reported(), s.Now}, s.Trigger, target)
+	err = readAs(ctx, r.recentSpecsOf(s, in), s.Trigger, target)
+	if target.Applications != nil { // the search for an edit's Helm values needs the newest state
+		target.Applications = in.Client
+	}
 	if target.Fetcher != (mirror.Fetcher{}) {
 		target.Fetcher.Cluster = in
 	}

@@ -33,7 +33,7 @@ func (r *GitTargetReconciler) rejection(ctx context.Context, s conditions.Target
 	var why string
 	read := func() (err error) {
 		if ofArgoCD {
-			why, err = rejectedByProject(ctx, in.Client, s.Trigger)
+			why, err = rejectedByProject(ctx, r.recentSpecsOf(s, in), s.Trigger)
 		} else {
 			why, err = rejectedByFlux(ctx, in.Client, r.Secrets, s)
 		}
@@ -42,7 +42,7 @@ func (r *GitTargetReconciler) rejection(ctx context.Context, s conditions.Target
 		}
 		return err
 	}
-	if r.specs == nil {
+	if r.specs == nil || ofArgoCD {
 		err = read()
 	} else {
 		err = recent(r.specs, fmt.Sprint("signatures/", s.Trigger.GetUID(), s.Provider.UID, s.Provider.Generation), specLasts, s.Now, &why, read)

@@ -103,7 +103,7 @@ func listTargetsOfTrigger(ctx context.Context, c client.Client, trigger client.O
 func listTriggersOfTarget(kind string) lister {
 	return func(ctx context.Context, c client.Client, obj client.Object) (found []types.NamespacedName) {
 		var t v1alpha1.GitTarget
-		if err := c.Get(ctx, client.ObjectKeyFromObject(obj), &t); err != nil {
+		if err := c.Get(ctx, client.ObjectKeyFromObject(obj), &t, client.UnsafeDisableDeepCopy); err != nil {
 			return nil // the GitTarget is deleted, or the cache is stopping
 		}
 		provider, errProvider := get(ctx, c, t.Namespace, t.Spec.GitProviderRef.Name, &v1alpha1.GitProvider{})

@@ -23,6 +23,13 @@ const patience = time.Hour
 // the one with an edit.
 const bystandersAfter = 2 * time.Second
 
+// Each target is also woken without news, because no watch reports some of its settings, such as the keys that its applier
+// trusts. A branch with more targets does that less often.
+const (
+	idleWakePerTarget = 600 * time.Millisecond
+	slowestIdleWake   = time.Minute
+)
+
 // repoKey identifies a repository of a GitProvider. Two GitProviders share nothing, not even the objects on disk, so
 // that no GitTarget writes with the credentials of another GitProvider.
 type repoKey struct {
@@ -70,6 +77,7 @@ type owned struct {
 
 	told     branch.Snapshot // as of the last branchChanged; only the worker uses it
 	owesRest atomic.Bool     // the bystanders will be told
+	owesIdle atomic.Bool     // all targets will be woken without news
 }
 
 // branch returns the worker of a branch, and starts it if necessary. If the URL has changed, the worker continues at
@@ -198,17 +206,30 @@ func (m *Mirror) Probe(ctx context.Context, provider types.NamespacedName, url s
 func (m *Mirror) branchChanged(b *owned) {
 	m.news.Add(news{}) // reap the branch if nothing is left there
 	is := b.worker.Snapshot()
-	names, forAll := is.Concerned(b.told)
+	was := b.told
 	b.told = is
+	names, forAll := is.Concerned(was)
 	for _, name := range names {
 		m.news.Add(news{target: name})
 	}
-	if !forAll && b.owesRest.CompareAndSwap(false, true) {
-		time.AfterFunc(bystandersAfter, func() {
-			b.owesRest.Store(false)
-			for name := range b.worker.Snapshot().Targets {
-				m.news.Add(news{target: name})
-			}
-		})
+	switch {
+	case forAll:
+	case is.IsNewsToAll(was):
+		m.wakeAll(b, &b.owesRest, bystandersAfter)
+	default:
+		m.wakeAll(b, &b.owesIdle, min(max(time.Duration(len(is.Targets))*idleWakePerTarget, bystandersAfter), slowestIdleWake))
 	}
+}
+
+// wakeAll wakes the targets of a branch after a delay, unless isOwed says that an earlier call will do so.
+func (m *Mirror) wakeAll(b *owned, isOwed *atomic.Bool, after time.Duration) {
+	if !isOwed.CompareAndSwap(false, true) {
+		return
+	}
+	time.AfterFunc(after, func() {
+		isOwed.Store(false)
+		for name := range b.worker.Snapshot().Targets {
+			m.news.Add(news{target: name})
+		}
+	})
 }

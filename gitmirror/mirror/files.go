@@ -1,12 +1,10 @@
 package mirror
 
 import (
-	"reflect"
 	"slices"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 const (
@@ -18,10 +16,9 @@ const (
 
 // listing is what a list of files was made from.
 type listing struct {
-	at        time.Time
-	commit    string
-	settings  render.Settings
-	resources []target.Resource
+	at     time.Time
+	commit string
+	target *setup // nil before the first list
 }
 
 // listFiles lists the files of a target again if they may have changed.
@@ -31,10 +28,13 @@ func (r *running) listFiles() {
 		return
 	}
 	t := r.target.Load()
-	now := listing{at: time.Now(), commit: r.branchState().Head(), settings: t.Reading.Settings, resources: t.Resources}
+	now := listing{at: time.Now(), commit: r.branchState().Head(), target: t}
+	if now.commit == "" || now.commit == before.commit && t == before.target {
+		return
+	}
 	commits := r.commits(t).OfFolder()
-	if now.commit == "" || slices.Equal(now.resources, before.resources) && reflect.DeepEqual(now.settings, before.settings) &&
-		commits.Same(before.commit, now.commit) {
+	if before.target != nil && readsAs(before.target, t) && commits.Same(before.commit, now.commit) {
+		r.listing.commit, r.listing.target = now.commit, t
 		return
 	}
 	rendered, err := commits.Render(now.commit)

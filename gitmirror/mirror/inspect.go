@@ -73,9 +73,8 @@ func (t *setup) isListed() bool {
 // inspectAt reads the folder only if that has changed, or a release needs it.
 func (r *running) inspectAt(t *setup, head string) {
 	in := &r.inspection
-	commits := r.commitsInBackground(t)
-	folder := sync.OnceValues(func() (*render.Snapshot, error) { return commits.Render(head) })
-	isSame := in.target != nil && readsAs(in.target, t) && commits.OfFolder().Same(in.commit, head)
+	folder := sync.OnceValues(func() (*render.Snapshot, error) { return r.commitsInBackground(t).Render(head) })
+	isSame := in.target != nil && readsAs(in.target, t) && (in.commit == head || r.commitsInBackground(t).OfFolder().Same(in.commit, head))
 	if !isSame || in.book.FolderDue(time.Now()) {
 		r.inspectFolder(t, folder)
 	}

@@ -30,7 +30,7 @@ type Fetcher struct {
 
 // commitIn returns the commit in a state of the fetcher, or "". o may be nil.
 func (f Fetcher) commitIn(o *unstructured.Unstructured) string {
-	if o == nil || o.GetName() != f.Name {
+	if o == nil {
 		return ""
 	}
 	if f.Resource == Applications {
@@ -66,7 +66,7 @@ func (r *running) follow(f Fetcher) {
 	}
 	var ctx context.Context
 	ctx, r.unfollow = context.WithCancel(r.ctx)
-	sub := f.Cluster.Streams.Subscribe(watch.Scope{Resource: f.Resource, Namespace: f.Namespace})
+	sub := f.Cluster.Streams.SubscribeTo(watch.Scope{Resource: f.Resource, Namespace: f.Namespace}, f.Name)
 	r.mirror.lines.Go(func() {
 		defer sub.Close()
 		for ev, err := sub.Next(ctx); err == nil; ev, err = sub.Next(ctx) {

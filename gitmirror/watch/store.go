@@ -108,11 +108,13 @@ func (s *states) take(obj *unstructured.Unstructured, deleted bool) []Event {
 
 func (s *states) progress() Event { return Event{Type: Progress, Version: s.version} }
 
-// snapshot returns the known objects as Initial events for a new subscription.
-func (s *states) snapshot() []Event {
-	events := make([]Event, 0, len(s.known))
+// snapshot returns the known objects as Initial events for a new subscription. If name is set, it returns only that object.
+func (s *states) snapshot(name string) []Event {
+	var events []Event
 	for _, obj := range s.known {
-		events = append(events, Event{Type: Initial, New: obj})
+		if name == "" || obj.GetName() == name {
+			events = append(events, Event{Type: Initial, New: obj})
+		}
 	}
 	slices.SortFunc(events, func(a, b Event) int { return byName(a.New, b.New) })
 	return events

@@ -201,8 +201,12 @@ func (s *stream) fold(change func() []Event) {
 		s.changed(s.scope)
 	}
 	for _, e := range events {
+		var name string
+		if obj := cmp.Or(e.New, e.Old); obj != nil {
+			name = obj.GetName()
+		}
 		for _, sub := range subs {
-			if e.Type == Progress && !sub.progresses {
+			if e.Type == Progress && !sub.progresses || sub.name != "" && sub.name != name {
 				continue
 			}
 			select {

@@ -45,6 +45,8 @@ type Subscription struct {
 	closed  chan struct{}
 	once    sync.Once
 
+	name string // of the only object whose events it gets; "": all
+
 	progresses bool  // it gets Progress
 	start      Start // zero after the replay
 }
@@ -52,6 +54,31 @@ type Subscription struct {
 // Subscribe returns a new subscription to the stream of a scope, and starts the stream if necessary. Close ends the
 // subscription.
 func (s *Streams) Subscribe(scope Scope) *Subscription { return s.subscribe(scope, &Subscription{}) }
+
+// SubscribeTo returns a subscription that gets only the events of the object with that name. All subscriptions of a scope share one
+// watch, so hundreds of Applications in a namespace cost one.
+func (s *Streams) SubscribeTo(scope Scope, name string) *Subscription {
+	return s.subscribe(scope, &Subscription{name: name})
+}
+
+// Find returns the last known state of the object with that name. It returns nil unless a stream of the scope runs and has the
+// object. The result is shared and must not be written to.
+func (s *Streams) Find(scope Scope, name string) *unstructured.Unstructured {
+	s.mu.Lock()
+	shared := s.running[scope]
+	s.mu.Unlock()
+	if shared == nil || !shared.status().Running() {
+		return nil
+	}
+	shared.mu.Lock()
+	defer shared.mu.Unlock()
+	for _, obj := range shared.states.known {
+		if obj.GetName() == name {
+			return obj
+		}
+	}
+	return nil
+}
 
 // Resume is Subscribe with Progress events. It begins with the changes since start, which may be zero. Only the objects
 // without such a change get an Initial event. The first Progress follows those.
@@ -72,7 +99,7 @@ func (s *Streams) subscribe(scope Scope, sub *Subscription) *Subscription {
 	sub.events, sub.closed = make(chan Event, ahead), make(chan struct{})
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
-	sub.backlog = shared.states.snapshot()
+	sub.backlog = shared.states.snapshot(sub.name)
 	if sub.progresses && shared.states.synced {
 		sub.backlog = append(sub.backlog, shared.states.progress())
 	}

@@ -201,6 +201,30 @@ func TestOneStreamServesAllAndEndsWithTheLast(t *testing.T) {
 	expect(t, third, "Initial a -→4")
 }
 
+func TestOneObjectOfAStreamCanBeFollowedAndRead(t *testing.T) {
+	a, client := newAPI(t, true)
+	a.put("a", "1")
+	a.put("b", "1")
+	streams := begin(t, client, func(Scope) {})
+	if found := streams.Find(configMaps, "b"); found != nil {
+		t.Errorf("found %v without a stream", found)
+	}
+	ofA := streams.SubscribeTo(configMaps, "a")
+	expect(t, ofA, "Initial a -→1")
+	ofB := streams.SubscribeTo(configMaps, "b")
+	expect(t, ofB, "Initial b -→1")
+	a.put("a", "2")
+	a.put("b", "2")
+	expect(t, ofB, "Modified b 1→2")
+	expect(t, ofA, "Modified a 1→2")
+	if found := said(Event{Type: Initial, New: streams.Find(configMaps, "b")}); found != "Initial b -→2" {
+		t.Errorf("found %s", found)
+	}
+	if open, lists := a.counts(); open != 1 || lists != 1 {
+		t.Errorf("two subscriptions cost %d watches and %d lists", open, lists)
+	}
+}
+
 func TestTheStatusSaysWhyAStreamDoesNotRun(t *testing.T) {
 	both(t, func(t *testing.T, a *api, client dynamic.Interface) {
 		a.locked(func() { a.forbidden = true })
