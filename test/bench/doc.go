@@ -24,6 +24,8 @@
 // for each program, the least of three samples from before the turns.
 // Requests are from the API server's metrics, without watches and Leases.
 //
+// With -pprof-port 6060, this takes a profile of gitmirror while a part runs: go tool pprof http://127.0.0.1:6060/debug/pprof/profile
+//
 // # Pushes
 //
 // From the webhook until a Kustomization has the commit as lastAppliedRevision, so the push delay counts. The Kustomizations
@@ -41,6 +43,11 @@
 // because each run of Flux unpacks the whole repository. A push to all of -held folders is then compared as in the part shared.
 // At last both fleets are deleted and pruned. The held one counts until its triggers are gone too.
 //
+// # A policy
+//
+// The part policy has a HoldPolicy hold a tenth of -held Kustomizations that have applied, and then all of them. It compares the CPU time
+// of the whole adoption, and of one further pass, which an annotation causes. It then counts the passes and requests of an idle minute.
+//
 // # A quiet fleet
 //
 // The parts quiet and quietapps have as many Kustomizations or Applications as -folders says, with one ConfigMap each. Nobody pushes
@@ -52,7 +59,7 @@
 //
 // The part steady runs only if -only names it.
 // It has 50 Kustomizations on one source, for the time of -steady. One of them gets an edit every four seconds. Each
-// minute also has a push, a save with an apply, and a request for an apply. After each minute, bench reads the memory and the goroutines
+// minute also has a push, a save with an apply, and a request for an apply. After each minute and a garbage collection, bench reads the memory and the goroutines
 // of the holder and gitmirror, and the sizes of all triggers, all GitTargets and the data folder. A size is flat if its mean in the last
 // quarter is at most 1.1 times that in the third. At the end, the cluster must equal Git.
 //

@@ -21,7 +21,7 @@ const (
 	calmBound   = 5 * time.Minute
 	sampleEvery = 250 * time.Millisecond
 
-	// How long idle use is sampled. Each poll of gitmirror wakes all GitTargets, so a sample with many of them needs a whole period.
+	// How long idle use is sampled. With many GitTargets, a sample needs a whole period of the polls of gitmirror.
 	briefly = 2 * time.Second
 	onePoll = 10 * time.Second
 

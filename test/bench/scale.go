@@ -53,7 +53,7 @@ func (b *bench) scale(ctx context.Context) error {
 	b.table.addTurns(what, p, 1.5, 0)
 	what = fmt.Sprintf("the deletion of %d Kustomizations", b.held)
 	if p, err = b.meter.profileTurns(ctx, what, 1, side{"held", held.timeRemoval}, side{"alone", alone.timeRemoval}); err == nil {
-		b.table.addTurns(what, p, 0, 0)
+		b.table.addTurns(what, p, 3, 0)
 	}
 	return err
 }

@@ -47,7 +47,7 @@ func (b *bench) touched(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.table.addTurns(what, p, 0.5, 0.15)
+	b.table.addTurns(what, p, 0.5, 0.1)
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"time"
@@ -54,6 +55,9 @@ func (b *bench) steady(ctx context.Context) error {
 				return err
 			}
 		}
+		if err := errors.Join(collectGarbage(ctx, b.pprofPort), collectGarbage(ctx, b.pprofPort+1)); err != nil {
+			return err
+		}
 		sizes, err := f.sizes(ctx)
 		if err != nil {
 			return err
@@ -93,6 +97,20 @@ func (f *fleet) work(ctx context.Context, beat int) error {
 		return mergePatch(ctx, f.admin, f.trigger(child), fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.RequestedAtAnnotation, level))
 	}
 	return nil
+}
+
+// collectGarbage has the program with that port for profiles collect its garbage. A collection during a commit would count the garbage
+// of that commit as live.
+func collectGarbage(ctx context.Context, port int) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("http://127.0.0.1:%d/debug/pprof/heap?gc=1", port), nil)
+	if err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return fmt.Errorf("start a garbage collection: %w", err)
+	}
+	return response.Body.Close()
 }
 
 // sizes reads all that must not grow.
