@@ -62,7 +62,7 @@ func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.
 	switch obj := into.(type) {
 	case *kustomizev1.Kustomization:
 		maxAge := specLasts
-		if digest != "" && !r.trigger.Operation.InFlight() && status.IsTrue(r.trigger.Conditions, v1alpha1.ConditionHolderAvailable) {
+		if digest != "" && !r.runsForLong() && status.IsTrue(r.trigger.Conditions, v1alpha1.ConditionHolderAvailable) {
 			maxAge = watchedSpecLasts
 		}
 		return recent(r.known, uid+digest, maxAge, r.now, &obj.Spec, read)
@@ -76,6 +76,13 @@ func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.
 		}
 	}
 	return read()
+}
+
+// runsForLong reports whether an operation has lasted for specLasts. The holder has compared the spec at its record, and reports a
+// later change only at its end.
+func (r recentSpecs) runsForLong() bool {
+	op := r.trigger.Operation
+	return op.InFlight() && r.now.Sub(op.RequestedAt.Time) >= specLasts
 }
 
 // watchedApplication returns an Application from the watch that reports its commits, or nil. During an operation, the trigger may

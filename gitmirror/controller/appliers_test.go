@@ -30,6 +30,9 @@ func TestASpecIsReadAgainUnlessItsHolderWouldReportAChange(t *testing.T) {
 	atRest := func(*v1alpha1.TriggerStatus) {}
 	neverRan := func(st *v1alpha1.TriggerStatus) { st.Operation = nil }
 	running := func(st *v1alpha1.TriggerStatus) { st.Operation.Phase = v1alpha1.OperationRunning }
+	justBegun := func(st *v1alpha1.TriggerStatus) {
+		st.Operation.Phase, st.Operation.RequestedAt = v1alpha1.OperationRequested, metav1.NewTime(time.Now().Add(time.Minute))
+	}
 	due := func(st *v1alpha1.TriggerStatus) { st.Due = v1alpha1.ApplySpecChanged }
 	otherSpec := func(st *v1alpha1.TriggerStatus) { st.Operation.SpecDigest = "other" }
 	external := func(st *v1alpha1.TriggerStatus) { st.Operation.SpecDigest = "" }
@@ -45,6 +48,7 @@ func TestASpecIsReadAgainUnlessItsHolderWouldReportAChange(t *testing.T) {
 		{"at rest for long", []change{atRest, atRest}, watchedSpecLasts, 2},
 		{"a hold without a run", []change{neverRan, neverRan}, time.Minute, 1},
 		{"the steps of an operation", []change{atRest, running}, time.Second, 1},
+		{"an operation that has just been recorded with that spec", []change{atRest, justBegun}, time.Minute, 1},
 		{"a long operation", []change{atRest, running}, specLasts, 2},
 		{"a change, and its revert", []change{atRest, due, atRest}, time.Second, 3},
 		{"a change that is applied", []change{atRest, otherSpec}, time.Second, 2},

@@ -45,13 +45,12 @@ type inspection struct {
 
 // inspect keeps the list up to date until the target ends, or the mirror stops.
 func (r *running) inspect() {
-	tick := time.NewTicker(inspectEvery)
-	defer tick.Stop()
 	for {
+		next := time.Now().Truncate(inspectEvery).Add(inspectEvery) // the same for all targets, so that an idle gitmirror wakes only once
 		select {
 		case <-r.waits.Done():
 			return
-		case <-tick.C:
+		case <-time.After(time.Until(next)):
 		}
 		t, head := r.target.Load(), r.branchState().Head()
 		if head != "" && t.isListed() && r.cluster.Err() == nil {
