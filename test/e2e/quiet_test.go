@@ -1,0 +1,84 @@
+package e2e
+
+import (
+	"context"
+	"regexp"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/scene"
+)
+
+// writesOfCorrections sends, for each further correction of drift, how often the team's trigger was written since the one before.
+func writesOfCorrections(ctx context.Context, t *scene.Team) <-chan int {
+	GinkgoHelper()
+	c, err := client.NewWithWatch(world.RESTConfig(cluster.Admin), client.Options{Scheme: t.Client.Scheme()})
+	Expect(err).NotTo(HaveOccurred())
+	trigger, err := t.Trigger(ctx)
+	Expect(err).NotTo(HaveOccurred())
+	stream, err := c.Watch(ctx, &v1alpha1.FluxTriggerList{}, client.InNamespace(t.Name),
+		&client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: trigger.ResourceVersion}})
+	Expect(err).NotTo(HaveOccurred())
+	DeferCleanup(stream.Stop)
+	counts := make(chan int, 100)
+	go func() {
+		writes, last := 0, trigger.Status.Operation.Token
+		for event := range stream.ResultChan() {
+			written, ok := event.Object.(*v1alpha1.FluxTrigger)
+			if !ok {
+				return
+			}
+			writes++
+			op := written.Status.Operation
+			if op.Phase != v1alpha1.OperationSucceeded || op.Token == last {
+				continue
+			}
+			if op.Reason == v1alpha1.ApplyDrift {
+				counts <- writes
+			}
+			writes, last = 0, op.Token
+		}
+	}()
+	return counts
+}
+
+var passesOfPolicies = regexp.MustCompile(`(?m)^controller_runtime_reconcile_time_seconds_count\{controller="holdpolicy"\} .*`)
+
+var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
+	It("has its drift corrected with three writes of the trigger", storyBound, func(ctx SpecContext) {
+		t := team(ctx, scene.Options{Name: "quiet-drift", Drift: v1alpha1.DriftCorrectionEnabled})
+		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "warn"))).NotTo(BeNil())
+		by(ctx, t, "kustomization", `{"spec":{"interval":"2s"}}`)
+		Eventually(writesOfCorrections(ctx, t), time.Minute).Should(Receive(Equal(3)), "the request, the record and the verdict")
+
+		By("the correction undoes what a controller has changed")
+		kubectl(ctx, cluster.Admin, "--as=system:serviceaccount:kube-system:operator", "--as-group=system:masters",
+			"-n", t.Name, "patch", "configmap", "settings", "-p", `{"data":{"level":"drifted"}}`)
+		Eventually(level, time.Minute).WithArguments(ctx, t).Should(Equal("warn"))
+	})
+
+	It("makes a HoldPolicy do nothing, until a team gets a new member", Label("policy", "alone", "soak"), monthBound, func(ctx SpecContext) {
+		e, web := newEstate(ctx, "quiet-policy", false)
+		e.policy(ctx, "apps", "repositories: [{REPOSITORY}]")
+		e.awaitHeld(ctx, web)
+		const longerThanARecheck = 70 * time.Second
+		var passes string
+		var since time.Time
+		Eventually(func() time.Duration {
+			if now := passesOfPolicies.FindString(servedAt(world.GitmirrorMetricsURL())); now != passes || now == "" {
+				passes, since = now, time.Now()
+			}
+			return time.Since(since)
+		}, 3*time.Minute, time.Second).Should(BeNumerically(">", longerThanARecheck))
+
+		kubectl(ctx, cluster.Admin, "-n", web.namespace, "create", "rolebinding", "newcomer", "--clusterrole=edit", "--user=carol")
+		Eventually(fieldOf, followBound).WithArguments(ctx, e.home, "rolebinding/holdfast-editors."+web.name, "{.subjects[*].name}").
+			Should(ContainSubstring("carol"))
+	})
+})
