@@ -52,14 +52,13 @@ var passesOfPolicies = regexp.MustCompile(`(?m)^controller_runtime_reconcile_tim
 
 var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 	It("has its drift corrected with three writes of the trigger", storyBound, func(ctx SpecContext) {
-		t := team(ctx, scene.Options{Name: "quiet-drift", Drift: v1alpha1.DriftCorrectionEnabled})
+		t := team(ctx, scene.Options{Name: "quiet-drift", Drift: v1alpha1.DriftCorrectionEnabled, Editors: &v1alpha1.Editors{}})
 		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "warn"))).NotTo(BeNil())
 		by(ctx, t, "kustomization", `{"spec":{"interval":"2s"}}`)
 		Eventually(writesOfCorrections(ctx, t), time.Minute).Should(Receive(Equal(3)), "the request, the record and the verdict")
 
-		By("the correction undoes what a controller has changed")
-		kubectl(ctx, cluster.Admin, "--as=system:serviceaccount:kube-system:operator", "--as-group=system:masters",
-			"-n", t.Name, "patch", "configmap", "settings", "-p", `{"data":{"level":"drifted"}}`)
+		By("the correction undoes what a service account has changed that is no editor")
+		editLevel(ctx, cluster.Deployer, t.Name, "drifted")
 		Eventually(level, time.Minute).WithArguments(ctx, t).Should(Equal("warn"))
 	})
 
