@@ -196,3 +196,10 @@ func TestAHandBackFirstRecordsAResumeThatAKilledHolderCouldNotReport(t *testing.
 		t.Errorf("it decides %s", tell(act))
 	}
 }
+
+func TestAHandBackNamesTheClientThatHasJustResumed(t *testing.T) {
+	act := Decide(seen(held, resumedBy("flux"), deleting))
+	if act.Verb != hold.GiveUp || !strings.Contains(act.Event.Message, "resumed by field manager flux") {
+		t.Errorf("it decides %s, with the Event %+v", tell(act), act.Event)
+	}
+}

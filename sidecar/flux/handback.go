@@ -36,7 +36,11 @@ func (s State) leave() hold.Action {
 		act.RecheckWithin(last.Left)
 		return act
 	}
-	return s.GatedHandBack(s.refresh(), Halt)
+	act := s.GatedHandBack(s.refresh(), Halt)
+	if act.Verb == hold.GiveUp && s.Applier.Hold == hold.ResumedByOther { // no operation will record that resume
+		act.Event.Message += ". It was resumed by " + resumer(s.Seen.Kustomization)
+	}
+	return act
 }
 
 // mustStay returns why the Kustomization must not be resumed although it is being deleted, or "".

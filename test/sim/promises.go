@@ -103,7 +103,8 @@ func (p *promises) changed(c apiserver.Change) {
 	case "Event":
 		if c.New != nil {
 			note, _ := c.New.Object["note"].(string)
-			if reason, _ := c.New.Object["reason"].(string); reason == string(v1alpha1.ReasonResumedElsewhere) {
+			reason, _ := c.New.Object["reason"].(string)
+			if reason == string(v1alpha1.ReasonResumedElsewhere) || reason == string(v1alpha1.ReasonReleased) {
 				p.told = append(p.told, named{p.w.steps, note})
 			}
 		}
