@@ -89,7 +89,17 @@ func (o observed) edits() run.Seen {
 		HasReview:   o.branch.Review.Request != "",
 		FetchFails:  o.branch.FetchErr != "",
 		Blind:       o.branch.Blind,
+
+		BehindByEdits: o.isBehindByEdits(),
 	}
+}
+
+func (o observed) isBehindByEdits() bool {
+	st := o.trigger.Reported()
+	if st.Due != v1alpha1.ApplyDependency || st.AtRest == nil || st.AtRest.Commit == o.branch.Tip {
+		return false
+	}
+	return !o.targets.commits.HasPush(st.AtRest.Commit, o.branch.Tip)
 }
 
 // timing returns the input of apply.Decide. newID is the id that a new request gets.

@@ -62,6 +62,27 @@ var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 		Eventually(level, time.Minute).WithArguments(ctx, t).Should(Equal("warn"))
 	})
 
+	It("keeps a hot-fix in a dependency, if a correction of drift meets the commit of another app's edit", storyBound, func(ctx SpecContext) {
+		f := newFleet(ctx, "quiet-chain", 3, 2)
+		dependency, dependent, edited := f.Children[0], f.Children[1], f.Children[2]
+		Expect(world.Apply(ctx, scene.HolderAsControllerIn(dependency))).To(Succeed())
+		short := &metav1.Duration{Duration: 500 * time.Millisecond}
+		settings := v1alpha1.TriggerSpec{QuietPeriod: short, OnEdit: v1alpha1.OnEditRunIfNeeded, DriftCorrection: v1alpha1.DriftCorrectionEnabled}
+		Expect(f.Hold(ctx, settings, v1alpha1.GitTargetCommit{IdleTimeout: short}, f.Children...)).To(Succeed())
+		patched(ctx, f.Name, "gittarget", dependency, `{"spec":{"editors":{}}}`)
+		fleetRests(ctx, f)
+		patched(ctx, f.Name, "kustomization", dependent, `{"spec":{"interval":"3s"}}`)
+		editLevel(ctx, cluster.Deployer, dependency, "hot-fix")
+
+		before := head(ctx, f.Team)
+		editLevel(ctx, cluster.Alice, edited, "debug")
+		commit, err := f.AwaitCommit(ctx, before, cluster.Alice)
+		Expect(err).NotTo(HaveOccurred())
+		Eventually(f.Revisions, time.Minute).WithArguments(ctx).Should(HaveKeyWithValue(dependent, HaveSuffix(commit.Hash)))
+		Expect(f.Revisions(ctx)).To(HaveKeyWithValue(dependency, HaveSuffix(commit.Hash)), "Flux wants both at one commit")
+		Expect(levelIn(ctx, dependency)).To(Equal("hot-fix"))
+	})
+
 	It("makes a HoldPolicy do nothing, until a team gets a new member", Label("policy", "alone", "soak"), monthBound, func(ctx SpecContext) {
 		e, web := newEstate(ctx, "quiet-policy", false)
 		e.policy(ctx, "apps", "repositories: [{REPOSITORY}]")
