@@ -270,6 +270,8 @@ func printOverview(out io.Writer, rows []overviewRow, withNamespace bool) {
 			held += " (applying)"
 		case v1alpha1.ReasonTriggerSuspended:
 			held += " (suspended)"
+		case v1alpha1.ReasonSourceSuspended:
+			held += " (source suspended)"
 		}
 		if len(r.GitTargets) > 0 {
 			waiting, refused = strconv.Itoa(r.Waiting), strconv.Itoa(r.Refused)

@@ -230,6 +230,9 @@ func printLeftOut(out io.Writer, rows []overviewRow) {
 		}
 		printLine(out, "warning: these edits are not in Git, because their kinds are not mirrored: "+remedy.ListFirst(row.LeftOut, shownLeftOut))
 		printLine(out, "  remedy: make them in Git, or an administrator mirrors these kinds too")
-		printLine(out, "    holdfast adopt -A "+strings.ToLower(row.Applier)+" --include "+strings.Join(slices.Compact(resources), ","))
+		include := " --include " + strings.Join(slices.Compact(resources), ",")
+		printLine(out, "    holdfast adopt -A "+strings.ToLower(row.Applier)+include)
+		printLine(out, "  or, if a HoldPolicy holds the app")
+		printLine(out, "    holdfast adopt -n "+row.Namespace+" --all --follow"+include)
 	}
 }

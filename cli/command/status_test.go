@@ -34,6 +34,7 @@ func TestTheOverviewJoinsATriggerWithItsGitTargets(t *testing.T) {
 		{"a review is no problem", held(), nil, target("Reason", "InReview", "Message", "u7"), "web Kustomization/k True 0123456789 0 (in review) 0 - - shop/web InReview: u7"},
 		{"a problem is named once", held("Ready", "False", "Reason", "ApplyBlocked", "Message", "no", "Plan", "Blocked"), nil, target("Reason", "ApplyBlocked"), "web Kustomization/k True 0123456789 0 0 Blocked ApplyBlocked shop/web ApplyBlocked: no"},
 		{"without a holder the hold is unknown", held("Holder", "False"), nil, nil, "web Kustomization/k Unknown 0123456789 - - - HolderMissing shop/web HolderMissing: no holder is running beside Flux or Argo CD to start its applies; run holdfast doctor"},
+		{"a suspended source is named", nil, held("Held", "SourceSuspended"), target(), "fleet - - - 0 0 - - web Application/k True (source suspended) 0123456789 - - - -"},
 		{"a GitTarget of the other kind has its own row", nil, held("Held", "TriggerSuspended"), target(), "fleet - - - 0 0 - - web Application/k True (suspended) 0123456789 - - - -"},
 		{"a message cannot steer the terminal", nil, nil, target("Reason", "PushFailed", "Message", "a\x1b[2J\nb"), "fleet - - - 0 0 - GitTarget fleet: PushFailed shop/fleet PushFailed: a [2J b"},
 		{"rows share a message", held("Ready", "False", "Reason", "A", "Message", "down"), nil, printed("db", "Reason", "A", "Message", "down"),
