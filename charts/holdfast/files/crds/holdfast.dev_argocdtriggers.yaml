@@ -686,7 +686,7 @@ spec:
               driftAt:
                 description: |-
                   DriftAt is when the next correction of drift is due, UTC. gitmirror asks for it then. If gitmirror does not, due says Drift
-                  some seconds later.
+                  some seconds later. The time stays in the past while a pause or an unpushed edit delays the correction. Absent during an apply.
                 format: date-time
                 type: string
               due:
@@ -867,7 +867,8 @@ spec:
                 type: object
               history:
                 description: |-
-                  History is the last operations that changed something or failed, newest first, up to spec.historyLimit. It always keeps the
+                  History is the last operations, newest first, up to spec.historyLimit. One that only repeats the newest entry, as a correction
+                  of drift at the same commit does, gets no entry. It always keeps the
                   last one that applied all objects, and the last resume by another client. If the spec has pushDelay or onPush, all but the
                   newest lack before, generation, controller, specDigest, inputsDigest, sourceRef and freezeToken.
                 items:
