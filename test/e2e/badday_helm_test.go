@@ -40,6 +40,18 @@ func migratingRelease(strategy string) func(namespace string) map[string]string 
 	}
 }
 
+// awaitKeptFields waits until the holder has labelled each object whose fields gitmirror wants to keep.
+func (d badDay) awaitKeptFields(ctx context.Context) {
+	GinkgoHelper()
+	Eventually(ctx, func(g Gomega) {
+		trigger, err := d.held.AnyTrigger(ctx)
+		g.Expect(err).NotTo(HaveOccurred())
+		st := trigger.Reported()
+		g.Expect(st.Keep).NotTo(BeNil())
+		g.Expect(st.Kept).To(HaveField("ID", st.Keep.ID))
+	}).WithTimeout(time.Minute).Should(Succeed())
+}
+
 // undoBesideFix takes back one of two edits that share a commit, and then the other.
 func (d badDay) undoBesideFix(ctx context.Context) {
 	GinkgoHelper()
@@ -139,6 +151,7 @@ var _ = Describe("On a bad day, with a HelmRelease,", Label("badday", "helm"), f
 			awaitExactly(ctx, t, "jobs/migrate", "{.metadata.name}", "migrate")
 		}
 		commit := d.commit(ctx, "scale deployment/web --replicas=1")
+		d.awaitKeptFields(ctx) // an upgrade that comes before the label has the story about the repair
 		for _, t := range d.both() {
 			Expect(t.EndJob(ctx, "migrate")).To(Succeed())
 			awaitExactly(ctx, t, "helmreleases/web", newestRelease, "2 deployed")
