@@ -54,6 +54,8 @@ type overviewRow struct {
 	// Watches is true for a GitTarget in the mode Watch, and Watched are its newest edits.
 	Watches bool                   `json:"watches,omitempty"`
 	Watched []v1alpha1.WatchedEdit `json:"watched,omitempty"`
+
+	hasPolicy bool // a HoldPolicy keeps the WatchRules of the row; only addLeftOut finds that out
 }
 
 // overviewProblem is what the Ready condition of a trigger or of a GitTarget has to report.

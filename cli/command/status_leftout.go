@@ -154,6 +154,7 @@ func adoptedNamespaces(rows []overviewRow, rules []v1alpha1.WatchRule) map[strin
 			return r.Namespace == rule.Namespace && slices.Contains(r.GitTargets, target)
 		})
 		if i >= 0 && rows[i].Applier != "" && !rows[i].Watches {
+			rows[i].hasPolicy = rule.Labels[v1alpha1.PolicyLabel] != ""
 			all[from] = adoptedNamespace{row: &rows[i], since: rule.CreationTimestamp.Time}
 		}
 	}
@@ -230,9 +231,10 @@ func printLeftOut(out io.Writer, rows []overviewRow) {
 		}
 		printLine(out, "warning: these edits are not in Git, because their kinds are not mirrored: "+remedy.ListFirst(row.LeftOut, shownLeftOut))
 		printLine(out, "  remedy: make them in Git, or an administrator mirrors these kinds too")
-		include := " --include " + strings.Join(slices.Compact(resources), ",")
-		printLine(out, "    holdfast adopt -A "+strings.ToLower(row.Applier)+include)
-		printLine(out, "  or, if a HoldPolicy holds the app")
-		printLine(out, "    holdfast adopt -n "+row.Namespace+" --all --follow"+include)
+		adoptAgain := "holdfast adopt -A " + strings.ToLower(row.Applier)
+		if row.hasPolicy { // the policy would set its WatchRule back
+			adoptAgain = "holdfast adopt -n " + row.Namespace + " --all --follow"
+		}
+		printLine(out, "    "+adoptAgain+" --include "+strings.Join(slices.Compact(resources), ","))
 	}
 }

@@ -47,6 +47,24 @@ func TestOnlyTheNamespacesOfAdoptAreSearchedForEdits(t *testing.T) {
 	}
 }
 
+func TestTheRemedyForALeftOutKindChangesThePolicyIfThereIsOne(t *testing.T) {
+	for policy, want := range map[string]string{
+		"":     "    holdfast adopt -A kustomization/web --include roles\n",
+		"apps": "    holdfast adopt -n flux-system --all --follow --include roles\n",
+	} {
+		rule := v1alpha1.WatchRule{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "flux-system", Name: "web.shop", Labels: map[string]string{v1alpha1.PolicyLabel: policy}},
+			Spec:       v1alpha1.WatchRuleSpec{GitTargetRef: v1alpha1.LocalReference{Name: "web"}, SourceNamespace: "shop"},
+		}
+		rows := []overviewRow{{Namespace: "flux-system", Applier: "Kustomization/web", GitTargets: []string{"web"}}}
+		adoptedNamespaces(rows, []v1alpha1.WatchRule{rule})["shop"].row.LeftOut = []leftOutEdit{{Resource: "roles"}}
+		var out strings.Builder
+		if printLeftOut(&out, rows); !strings.HasSuffix(out.String(), "too\n"+want) {
+			t.Errorf("with the policy %q, it prints:\n%s", policy, &out)
+		}
+	}
+}
+
 func TestVersionPrintsTheSameAsItsFlag(t *testing.T) {
 	var command, flag strings.Builder
 	code := Run(t.Context(), []string{"version"}, nil, &command, &command)
