@@ -160,6 +160,10 @@ func (g *Gitea) furnish(ca *authority) (*syscall.SysProcAttr, error) {
 	g.HostKey = public
 	g.KnownHosts = fmt.Sprintf("[127.0.0.1]:%d %s\n", g.ssh, public)
 	attr := dieWithParent()
+
+	// A process that another goroutine starts now would inherit the open copy of the program, which could then not run: "text file busy".
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	for name, content := range map[string][]byte{"gitea": program, "tls.crt": serving.cert, "tls.key": serving.key, "host.key": []byte(hostKey), "app.ini": fmt.Appendf(nil, `
 [server]
 PROTOCOL=https

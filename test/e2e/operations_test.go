@@ -127,9 +127,13 @@ var _ = Describe("A request that needs no operation", Label("flux"), func() {
 			Expect(answered(ctx, t, id, v1alpha1.OutcomeStale).Message).To(ContainSubstring(tip))
 		}
 
+		Expect(kustomization(ctx, t).ResourceVersion).To(Equal(before.ResourceVersion))
+
 		By("Rejected, while the trigger cannot hold")
 		by(ctx, t, "gitrepository", `{"spec":{"ref":{"tag":"v1"}}}`)
 		readyOf(ctx, t, v1alpha1.ReasonUnsupportedSource)
+		before = kustomization(ctx, t)
+		Expect(before.Annotations).NotTo(HaveKey(v1alpha1.NoteAnnotation), "the note would promise deploys")
 		ask(ctx, t, "pinned", tip)
 		Expect(answered(ctx, t, "pinned", v1alpha1.OutcomeRejected).Message).To(ContainSubstring("branch"))
 
