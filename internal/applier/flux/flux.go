@@ -52,7 +52,7 @@ func (a Applier) Resume(ctx context.Context, t applier.Target, h applier.Hold) e
 // Each of the two writes changes the generation, so Flux can run twice. For a sole owner, the second one is enough.
 func (a Applier) Release(ctx context.Context, t applier.Target) error {
 	if t.SoleOwner && t.ResourceVersion != "" {
-		return a.GiveUp(ctx, t)
+		return a.endHold(ctx, "release", t, fields{})
 	}
 	resumed, err := a.apply(ctx, "release", kustomizationKind, t, fields{suspend: new(false), finalizer: true})
 	if err != nil {
