@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -76,7 +77,7 @@ func (b *bench) measurePolicy(ctx context.Context, n int) (policyCost, error) {
 	policy := &v1alpha1.HoldPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: f.Name, Name: "apps"}, Spec: v1alpha1.HoldPolicySpec{
 		Repositories: []v1alpha1.PolicyRepository{{URL: b.world.Git.URL(f.Name), SecretRef: &v1alpha1.LocalReference{Name: secret.GetName()}}},
 	}}
-	b.afterPart(func(ctx context.Context) error { return client.IgnoreNotFound(f.admin.Delete(ctx, policy)) })
+	b.afterPart(func(ctx context.Context) error { return f.removePolicy(ctx, policy) })
 
 	say("policy: holding %s", spent.name)
 	_, spent.adoption, err = b.meter.measure(ctx, func(ctx context.Context) (time.Duration, error) { return 0, f.holdByPolicy(ctx, policy) })
@@ -109,6 +110,20 @@ func (f *fleet) holdByPolicy(ctx context.Context, policy *v1alpha1.HoldPolicy) e
 		return len(p.Status.Appliers) == len(f.Children)
 	})
 	return err
+}
+
+// removePolicy deletes the policy and the fleet, and waits until the garbage collector of Kubernetes has deleted the Roles of the
+// GitTargets. It does that at a low, steady rate, which the next part would take for idle use.
+func (f *fleet) removePolicy(ctx context.Context, policy *v1alpha1.HoldPolicy) error {
+	if err := errors.Join(client.IgnoreNotFound(f.admin.Delete(ctx, policy)), f.remove(ctx)); err != nil {
+		return err
+	}
+	say("policy: waiting for the garbage collector")
+	return f.Within(f.bound()).Await(ctx, "the Roles of the GitTargets are gone", func(ctx context.Context) (bool, string, error) {
+		var roles rbacv1.RoleList
+		err := f.admin.List(ctx, &roles, client.InNamespace(f.Name), client.Limit(1))
+		return len(roles.Items) == 0, "a Role is left", err
+	})
 }
 
 // causePasses changes an annotation of the policy several times, and waits for the pass after each change.

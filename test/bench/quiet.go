@@ -123,6 +123,9 @@ func (m *meter) measureQuiet(ctx context.Context, intervals int) (cost, error) {
 	spent.cpu.add(cpuBefore, -1)
 	spent.cpu.add(m.idle, -span.Seconds())
 	spent.requests.add(requestsBefore, -1)
+	if spent.cpu[cluster.APIServer] < 0 {
+		return cost{}, errors.New("the API server was busier before the fleet existed than with it, so its idle use is not known")
+	}
 	return spent.per(intervals), nil
 }
 
