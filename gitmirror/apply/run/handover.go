@@ -70,8 +70,7 @@ func (p Plan) tipLacksEdit(edit ledger.Undeployed) bool {
 			return field.Remove && object.Has(manifest, object.PathOf(field))
 		})
 	case mayBeAtTip && p.releaseOf(edit) == releasePushed && len(edit.Values) > 0:
-		manifest, _ := p.seen.atTip(edit.InGit())
-		return manifest != nil && !slices.ContainsFunc(edit.Values, func(c object.Change) bool { return !c.Reversed().In(manifest) })
+		return p.tipHasOldValues(edit)
 	}
 	return isOffBranch(edit)
 }

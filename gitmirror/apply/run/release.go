@@ -57,10 +57,27 @@ func (p Plan) stateFor(edit ledger.Undeployed) releaseState {
 		return releaseTakenBack
 	case !isOnBranch(edit):
 		return releaseUnchanged
+	case p.isMergeReverted(edit):
+		return releasePushed
 	case edit.State == v1alpha1.EditNotDeployed && p.editsMayWait() && canWait:
 		return releaseDeferred
 	}
 	return releaseDeployed
+}
+
+// isMergeReverted reports whether a push has reverted the merge of a Helm edit. isPushed does not see that, because the merge is a
+// push too, and the two cancel out. The ledger learns of the revert only some seconds later.
+func (p Plan) isMergeReverted(edit ledger.Undeployed) bool {
+	return edit.Proposed && p.tipHasOldValues(edit) && p.seen.Git.Includes(p.seen.Commits.To, edit.Commit)
+}
+
+// tipHasOldValues reports whether each Helm value of an edit is known to be at the tip as it was before the edit.
+func (p Plan) tipHasOldValues(edit ledger.Undeployed) bool {
+	if len(edit.Values) == 0 {
+		return false
+	}
+	manifest, _ := p.seen.atTip(edit.InGit())
+	return manifest != nil && !slices.ContainsFunc(edit.Values, func(c object.Change) bool { return !c.Reversed().In(manifest) })
 }
 
 // isInUnhashedConfigMap reports whether the values of an edit are in a ConfigMap without a hash. Its HelmRelease then stays the same, so

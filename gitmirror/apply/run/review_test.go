@@ -180,6 +180,17 @@ func TestWhatARunDoesDuringAReview(t *testing.T) {
 	}
 }
 
+func TestARevertedMergeUpgradesItsReleaseBeforeTheLedgerKnows(t *testing.T) {
+	w := played(t, "propose chart b; push chart a: x, b: b; end Merged; push chart a: x")
+	ask := w.request(w.plan(), v1alpha1.ApplyRefusal)
+	if len(ask.Spare) > 0 || len(ask.HandOver) != 1 || !ask.HandOver[0].Upgrade {
+		t.Fatalf("the run skips %v, and hands over %+v; want no skip, and one object with an upgrade", ask.Spare, ask.HandOver)
+	}
+	if fields := ask.HandOver[0].Fields; len(fields) != 1 || !fields[0].Remove {
+		t.Errorf("the hand-over has %+v; want the removal of the added key", fields)
+	}
+}
+
 func TestASupersededEditStaysSoAfterTheMergeOfItsRequest(t *testing.T) {
 	w := played(t, "propose web b; propose web c; push web b: z; restart; push web b: z, c: c; end Merged")
 	if got := w.ledger.Committed(); got[0].State != v1alpha1.EditCommitted || got[1].State != v1alpha1.EditSuperseded {
