@@ -23,10 +23,15 @@ var looks = wait.Backoff{Duration: 600 * time.Millisecond, Factor: 1.2, Steps: 1
 
 // await waits until done reports true, or the patience is over. The latter is no error.
 func await(ctx context.Context, done func() (bool, error)) error {
+	return awaitWithin(ctx, patience, done)
+}
+
+// awaitWithin is await with another bound.
+func awaitWithin(ctx context.Context, bound time.Duration, done func() (bool, error)) error {
 	begin := time.Now()
 	return looks.DelayFunc().Until(ctx, true, true, func(context.Context) (bool, error) {
 		isDone, err := done()
-		return isDone || time.Since(begin) > patience, err
+		return isDone || time.Since(begin) > bound, err
 	})
 }
 

@@ -179,7 +179,7 @@ func (t *team) settle(ctx context.Context) ([]history.Violation, error) {
 	if err := errors.Join(t.awaitAnswers(ctx), t.judgeMoment(ctx)); err != nil {
 		return nil, err
 	}
-	err := await(ctx, func() (bool, error) { // the end of a request can open the next one
+	err := awaitWithin(ctx, verdictRounds*patience, func() (bool, error) { // the end of a request can open the next one
 		if err := t.mergeAll(ctx); err != nil {
 			return false, err
 		}
