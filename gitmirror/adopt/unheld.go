@@ -32,11 +32,35 @@ type Unheld struct {
 // FindUnheld returns the appliers of a namespace that no trigger and no watch names. An empty namespace means all. It leaves out a
 // kind that the user may not list, and the appliers for which skip is true. skip may be nil.
 func FindUnheld(ctx context.Context, c client.Client, namespace string, skip func(v1alpha1.ApplierReference) bool) ([]Unheld, error) {
-	named, err := namedAppliers(ctx, c, namespace)
+	unmarked, err := unmarkedAppliers(ctx, c, namespace)
+	if skip != nil {
+		unmarked = slices.DeleteFunc(unmarked, skip)
+	}
+	if err != nil || len(unmarked) == 0 {
+		return nil, err
+	}
+	named, err := namedAppliers(ctx, c, namespace) // this takes seconds in a cluster with hundreds of triggers
 	if err != nil {
 		return nil, err
 	}
 	byNamespace := map[string][]v1alpha1.ApplierReference{}
+	for _, ref := range unmarked {
+		if !named[ref] {
+			byNamespace[ref.Namespace] = append(byNamespace[ref.Namespace], ref)
+		}
+	}
+	var all []Unheld
+	for namespace, refs := range byNamespace {
+		all = append(all, explainUnheld(ctx, c, namespace, refs)...)
+	}
+	slices.SortFunc(all, func(a, b Unheld) int { return strings.Compare(a.String(), b.String()) })
+	return all, nil
+}
+
+// unmarkedAppliers returns the appliers of a namespace that no holder has marked with a trigger. A marked one counts as held,
+// because the user may have no right to list its trigger.
+func unmarkedAppliers(ctx context.Context, c client.Client, namespace string) ([]v1alpha1.ApplierReference, error) {
+	var unmarked []v1alpha1.ApplierReference
 	for _, kind := range []schema.GroupVersionKind{
 		kustomizev1.GroupVersion.WithKind(Kustomization), {Group: "argoproj.io", Version: "v1alpha1", Kind: Application},
 	} {
@@ -46,21 +70,12 @@ func FindUnheld(ctx context.Context, c client.Client, namespace string, skip fun
 			return nil, fmt.Errorf("list %ss: %w", kind.Kind, err)
 		}
 		for _, o := range listed.Items {
-			ref := reference(kind.Kind, o.Namespace, o.Name)
-			isMarked := o.Annotations[v1alpha1.TriggerAnnotation] != "" // the user may have no right to list that trigger
-			switch {
-			case o.DeletionTimestamp != nil, isMarked, named[ref]:
-			case skip == nil || !skip(ref):
-				byNamespace[o.Namespace] = append(byNamespace[o.Namespace], ref)
+			if o.DeletionTimestamp == nil && o.Annotations[v1alpha1.TriggerAnnotation] == "" {
+				unmarked = append(unmarked, reference(kind.Kind, o.Namespace, o.Name))
 			}
 		}
 	}
-	var all []Unheld
-	for namespace, refs := range byNamespace {
-		all = append(all, explainUnheld(ctx, c, namespace, refs)...)
-	}
-	slices.SortFunc(all, func(a, b Unheld) int { return strings.Compare(a.String(), b.String()) })
-	return all, nil
+	return unmarked, nil
 }
 
 // namedAppliers returns the appliers that a trigger or a watch names. These may be in any namespace. If the user may not list all

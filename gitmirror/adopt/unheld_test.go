@@ -1,12 +1,19 @@
 package adopt
 
 import (
+	"context"
 	"strings"
 	"testing"
 
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
 )
 
 func TestAnApplierThatIsNotHeldHasAReason(t *testing.T) {
@@ -40,6 +47,47 @@ func TestAnApplierThatIsNotHeldHasAReason(t *testing.T) {
 		}
 		if got := whyUnheld(applier.ApplierReference, row.policies, plans, nil); !strings.Contains(got.Message, row.want) {
 			t.Errorf("%s: %s", row.rule, got.Message)
+		}
+	}
+}
+
+func TestTriggersAreReadOnlyForAnApplierWithoutAMark(t *testing.T) {
+	scheme := runtime.NewScheme()
+	for _, add := range []func(*runtime.Scheme) error{v1alpha1.AddToScheme, kustomizev1.AddToScheme, argocd.AddToScheme} {
+		if err := add(scheme); err != nil {
+			t.Fatal(err)
+		}
+	}
+	objects := []client.Object{
+		&kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "marked", Name: "web", Annotations: map[string]string{v1alpha1.TriggerAnnotation: "marked/web"}}},
+		&kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "named", Name: "web"}},
+		&kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "free", Name: "web"}},
+		&v1alpha1.FluxTrigger{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "platform", Name: "web"},
+			Spec:       v1alpha1.FluxTriggerSpec{KustomizationRef: v1alpha1.NamespacedReference{Namespace: "named", Name: "web"}},
+		},
+	}
+	for _, row := range []struct {
+		namespace     string
+		readsTriggers bool
+		unheld        int
+	}{
+		{"marked", false, 0},
+		{"named", true, 0},
+		{"free", true, 1},
+		{"", true, 1},
+	} {
+		readsTriggers := false
+		noteTriggers := func(ctx context.Context, c client.WithWatch, into client.ObjectList, options ...client.ListOption) error {
+			if _, isTriggers := into.(*v1alpha1.FluxTriggerList); isTriggers {
+				readsTriggers = true
+			}
+			return c.List(ctx, into, options...)
+		}
+		cluster := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{List: noteTriggers}).Build()
+		unheld, err := FindUnheld(t.Context(), cluster, row.namespace, nil)
+		if err != nil || len(unheld) != row.unheld || readsTriggers != row.readsTriggers {
+			t.Errorf("%+v: got %v and the error %v; the triggers were read: %t", row, unheld, err, readsTriggers)
 		}
 	}
 }
