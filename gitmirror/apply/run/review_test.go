@@ -191,6 +191,20 @@ func TestARevertedMergeUpgradesItsReleaseBeforeTheLedgerKnows(t *testing.T) {
 	}
 }
 
+func TestATipFromBeforeAMergeDoesNotCountAsItsRevert(t *testing.T) {
+	w := played(t, "propose chart b; push db")
+	beforeMerge := w.tip
+	w.play("push chart a: x, b: b")
+	w.play("end Merged")
+	seen := w.seen()
+	seen.Commits.To = beforeMerge
+	for _, o := range w.request(run.Decide(seen), v1alpha1.ApplyForeignCommit).HandOver {
+		if o.Upgrade || slices.ContainsFunc(o.Fields, func(f v1alpha1.UndoneField) bool { return f.Remove }) {
+			t.Errorf("the run hands over %+v; want no upgrade, and no removal of the merged key", o)
+		}
+	}
+}
+
 func TestASupersededEditStaysSoAfterTheMergeOfItsRequest(t *testing.T) {
 	w := played(t, "propose web b; propose web c; push web b: z; restart; push web b: z, c: c; end Merged")
 	if got := w.ledger.Committed(); got[0].State != v1alpha1.EditCommitted || got[1].State != v1alpha1.EditSuperseded {
