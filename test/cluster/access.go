@@ -97,7 +97,7 @@ func (w *World) CreateNamespace(ctx context.Context, name string) error {
 
 // bind gives user a role in a namespace, or in the whole cluster if namespace is empty.
 func (w *World) bind(ctx context.Context, namespace, role, kind, user string) error {
-	meta := metav1.ObjectMeta{Namespace: namespace, Name: strings.NewReplacer(":", ".", "@", ".").Replace(role + "." + user)}
+	meta := metav1.ObjectMeta{Namespace: namespace, Name: bindingName(role, user)}
 	ref := rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: kind, Name: role}
 	subjects := []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}}
 	var binding client.Object = &rbacv1.RoleBinding{ObjectMeta: meta, RoleRef: ref, Subjects: subjects}
@@ -108,4 +108,9 @@ func (w *World) bind(ctx context.Context, namespace, role, kind, user string) er
 		return fmt.Errorf("bind %s to %s: %w", role, user, err)
 	}
 	return nil
+}
+
+// bindingName returns the name of the binding that gives a user a role.
+func bindingName(role, user string) string {
+	return strings.NewReplacer(":", ".", "@", ".").Replace(role + "." + user)
 }

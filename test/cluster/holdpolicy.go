@@ -5,7 +5,14 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
+
+// editorsRole lets gitmirror read the roles and bindings of all namespaces, so that a HoldPolicy finds the editors of an app.
+const editorsRole = "holdfast-gitmirror-editors"
 
 // AllowHoldPolicies gives gitmirror the rights that the chart gives it for a namespace in holdPolicy.namespaces.
 func (w *World) AllowHoldPolicies(ctx context.Context, namespace string) error {
@@ -15,7 +22,13 @@ func (w *World) AllowHoldPolicies(ctx context.Context, namespace string) error {
 	}
 	return errors.Join(
 		w.Apply(ctx, string(roles)),
-		w.bind(ctx, "", "holdfast-gitmirror-editors", "ClusterRole", GitmirrorUser),
+		w.bind(ctx, "", editorsRole, "ClusterRole", GitmirrorUser),
 		w.bind(ctx, namespace, "holdfast-gitmirror-policy", "ClusterRole", GitmirrorUser),
 	)
+}
+
+// RevokeRBACReads takes back the right to read roles and bindings, which AllowHoldPolicies gives gitmirror for the whole cluster.
+func (w *World) RevokeRBACReads(ctx context.Context) error {
+	binding := &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: bindingName(editorsRole, GitmirrorUser)}}
+	return client.IgnoreNotFound(w.client.Delete(ctx, binding))
 }

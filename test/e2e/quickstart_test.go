@@ -167,6 +167,7 @@ var _ = Describe("The quick start", Label("quickstart"), func() {
 	})
 
 	It("mirrors the everyday kinds, and holdfast status names the edits of others", Label("soak"), storyBound, func(ctx SpecContext) {
+		Expect(world.RevokeRBACReads(ctx)).To(Succeed()) // a story of a HoldPolicy may have run in this world
 		t := team(ctx, scene.Options{Name: "quick-kinds", NoHold: true})
 		forget(cluster.FluxNamespace, t.Name)
 		target := cluster.FluxNamespace + "/" + t.Name
