@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -131,6 +132,10 @@ func bootstrapStories() {
 
 		By("one push changes the policy and an app")
 		uid := liveField(ctx, cluster.FluxNamespace, policy, "{.metadata.uid}")
+		// The first install fails if the lockdown restarts helm-controller in the middle of it. The release is then at version 2.
+		eventuallyField(ctx, cluster.FluxNamespace, "helmrelease/holdfast", conditionStatus("Ready")).Should(Equal("True"))
+		version, err := strconv.Atoi(liveField(ctx, cluster.FluxNamespace, "helmrelease/holdfast", "{.status.history[0].version}"))
+		Expect(err).NotTo(HaveOccurred())
 		const export = "clusters/production/holdfast.yaml"
 		Expect(world.Git.Commit(ctx, rebuilt, "main", gitserver.Author{Name: "Carol", Email: colleague}, "Add a gate", map[string]string{
 			export: strings.Replace(files[export], "          repositories:", "          gate: true\n          repositories:", 1),
@@ -138,7 +143,8 @@ func bootstrapStories() {
 		})).Error().NotTo(HaveOccurred())
 		eventuallyField(ctx, rebuiltApps[1], "configmap/settings", "{.data.level}").Should(Equal("warn"))
 		eventuallyField(ctx, cluster.FluxNamespace, "gitopssources", "{.items[*].metadata.name}").Should(Equal(strings.Join(rebuiltApps, " ")))
-		eventuallyField(ctx, cluster.FluxNamespace, "helmrelease/holdfast", "{.status.history[0].version} "+conditionStatus("Ready")).Should(Equal("2 True"))
+		eventuallyField(ctx, cluster.FluxNamespace, "helmrelease/holdfast", "{.status.history[0].version} "+conditionStatus("Ready")).
+			Should(Equal(fmt.Sprintf("%d True", version+1)))
 		Expect(liveField(ctx, cluster.FluxNamespace, policy, "{.metadata.uid}")).To(Equal(uid))
 	})
 }
