@@ -230,7 +230,7 @@ func printLeftOut(out io.Writer, rows []overviewRow) {
 			resources = append(resources, edit.Resource)
 		}
 		printLine(out, "warning: these edits are not in Git, because their kinds are not mirrored: "+remedy.ListFirst(row.LeftOut, shownLeftOut))
-		printLine(out, "  remedy: make them in Git, or an administrator mirrors these kinds too")
+		printLine(out, "  remedy: make them in Git; so that later edits get there by themselves, an administrator mirrors these kinds too")
 		adoptAgain := "holdfast adopt -A " + strings.ToLower(row.Applier)
 		if row.hasPolicy { // the policy would set its WatchRule back
 			adoptAgain = "holdfast adopt -n " + row.Namespace + " --all --follow"
