@@ -88,6 +88,8 @@ func (m *fakeMirror) HasOpenRange(string) bool { return false }
 
 func (m *fakeMirror) HasPush(string, string) bool { return false }
 
+func (m *fakeMirror) EndsWithEdit(string, string) bool { return false }
+
 func (m *fakeMirror) Edited([]types.NamespacedName, string, string) ([]object.Identity, bool) {
 	return nil, false
 }

@@ -90,16 +90,13 @@ func (o observed) edits() run.Seen {
 		FetchFails:  o.branch.FetchErr != "",
 		Blind:       o.branch.Blind,
 
-		BehindByEdits: o.isBehindByEdits(),
+		NeededAtEdit: o.isNeededAtEdit(),
 	}
 }
 
-func (o observed) isBehindByEdits() bool {
+func (o observed) isNeededAtEdit() bool {
 	st := o.trigger.Reported()
-	if st.Due != v1alpha1.ApplyDependency || st.AtRest == nil || st.AtRest.Commit == o.branch.Tip {
-		return false
-	}
-	return !o.targets.commits.HasPush(st.AtRest.Commit, o.branch.Tip)
+	return st.Due == v1alpha1.ApplyDependency && st.AtRest != nil && o.targets.commits.EndsWithEdit(st.AtRest.Commit, o.branch.Tip)
 }
 
 // timing returns the input of apply.Decide. newID is the id that a new request gets.

@@ -193,4 +193,9 @@ func TestAPushDuringARestartIsToldFromAnEdit(t *testing.T) {
 			t.Errorf("after %s: %v, want %v", from, got, want)
 		}
 	}
+	for ends, want := range map[[2]string]bool{{first, tip}: true, {pushed, tip}: true, {first, pushed}: false, {tip, tip}: false} {
+		if got := commits.EndsWithEdit(ends[0], ends[1]); got != want {
+			t.Errorf("the commits %s end with an edit: %v, want %v", ends, got, want)
+		}
+	}
 }

@@ -50,6 +50,21 @@ func writesOfCorrections(ctx context.Context, t *scene.Team) <-chan int {
 
 var passesOfPolicies = regexp.MustCompile(`(?m)^controller_runtime_reconcile_time_seconds_count\{controller="holdpolicy"\} .*`)
 
+// heldChain returns three held Kustomizations on one source. The second depends on the first, whose GitTarget mirrors no edit of a
+// service account.
+func heldChain(ctx context.Context, name string) *scene.Fleet {
+	GinkgoHelper()
+	f := newFleet(ctx, name, 3, 2)
+	f.Prompt = true
+	Expect(world.Apply(ctx, scene.HolderAsControllerIn(f.Children[0]))).To(Succeed())
+	short := &metav1.Duration{Duration: 500 * time.Millisecond}
+	settings := v1alpha1.TriggerSpec{QuietPeriod: short, OnEdit: v1alpha1.OnEditRunIfNeeded, DriftCorrection: v1alpha1.DriftCorrectionEnabled}
+	Expect(f.Hold(ctx, settings, v1alpha1.GitTargetCommit{IdleTimeout: short}, f.Children...)).To(Succeed())
+	patched(ctx, f.Name, "gittarget", f.Children[0], `{"spec":{"editors":{}}}`)
+	fleetRests(ctx, f)
+	return f
+}
+
 var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 	It("has its drift corrected with three writes of the trigger", storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "quiet-drift", Drift: v1alpha1.DriftCorrectionEnabled, Editors: &v1alpha1.Editors{}})
@@ -63,14 +78,8 @@ var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 	})
 
 	It("keeps a hot-fix in a dependency, if a correction of drift meets the commit of another app's edit", storyBound, func(ctx SpecContext) {
-		f := newFleet(ctx, "quiet-chain", 3, 2)
+		f := heldChain(ctx, "quiet-chain")
 		dependency, dependent, edited := f.Children[0], f.Children[1], f.Children[2]
-		Expect(world.Apply(ctx, scene.HolderAsControllerIn(dependency))).To(Succeed())
-		short := &metav1.Duration{Duration: 500 * time.Millisecond}
-		settings := v1alpha1.TriggerSpec{QuietPeriod: short, OnEdit: v1alpha1.OnEditRunIfNeeded, DriftCorrection: v1alpha1.DriftCorrectionEnabled}
-		Expect(f.Hold(ctx, settings, v1alpha1.GitTargetCommit{IdleTimeout: short}, f.Children...)).To(Succeed())
-		patched(ctx, f.Name, "gittarget", dependency, `{"spec":{"editors":{}}}`)
-		fleetRests(ctx, f)
 		patched(ctx, f.Name, "kustomization", dependent, `{"spec":{"interval":"3s"}}`)
 		editLevel(ctx, cluster.Deployer, dependency, "hot-fix")
 
@@ -79,6 +88,24 @@ var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 		commit, err := f.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
 		Eventually(f.Revisions, time.Minute).WithArguments(ctx).Should(HaveKeyWithValue(dependent, HaveSuffix(commit.Hash)))
+		Expect(f.Revisions(ctx)).To(HaveKeyWithValue(dependency, HaveSuffix(commit.Hash)), "Flux wants both at one commit")
+		Expect(levelIn(ctx, dependency)).To(Equal("hot-fix"))
+	})
+
+	It("keeps a hot-fix in a dependency that has skipped a push, if an edit of its dependent is applied", storyBound, func(ctx SpecContext) {
+		f := heldChain(ctx, "quiet-skipped")
+		dependency, dependent, pushedTo := f.Children[0], f.Children[1], f.Children[2]
+		pushed := push(ctx, f.Team, "Log less", scene.Levels("error", pushedTo))
+		Eventually(f.Revisions, time.Minute).WithArguments(ctx).Should(HaveKeyWithValue(pushedTo, HaveSuffix(pushed)))
+		fleetRests(ctx, f)
+		Expect(f.Revisions(ctx)).NotTo(HaveKeyWithValue(dependency, HaveSuffix(pushed)))
+		editLevel(ctx, cluster.Deployer, dependency, "hot-fix")
+
+		editLevel(ctx, cluster.Alice, dependent, "debug")
+		commit, err := f.AwaitCommit(ctx, pushed, cluster.Alice)
+		Expect(err).NotTo(HaveOccurred())
+		said := holdfast(ctx, cluster.Admin, "apply", f.Name+"/"+dependent)
+		Expect(said.code).To(BeZero(), said.errs)
 		Expect(f.Revisions(ctx)).To(HaveKeyWithValue(dependency, HaveSuffix(commit.Hash)), "Flux wants both at one commit")
 		Expect(levelIn(ctx, dependency)).To(Equal("hot-fix"))
 	})

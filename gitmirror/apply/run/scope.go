@@ -52,10 +52,11 @@ func (p Plan) scopeOf(ask *v1alpha1.ApplyRequest, skipped []v1alpha1.ObjectRefer
 
 // onlyFollowsOtherEdits reports whether a run has nothing to write, and only brings a dependency to the commit of other apps' edits.
 // Example: alice edits web, and shop then corrects drift at her commit. Flux wants its dependency db at that commit too. Without
-// Holdfast there would be no commit, so the hot-fixes in db must stay.
+// Holdfast there would be no commit, so the hot-fixes in db must stay. Pushes that db has skipped before her edit change nothing
+// about that: Flux alone would have applied them long ago.
 func (p Plan) onlyFollowsOtherEdits(ask *v1alpha1.ApplyRequest) bool {
 	isUntouched := ask.SameAs != "" && ask.Reason == v1alpha1.ApplyDependency
-	return isUntouched && p.seen.BehindByEdits && p.seen.RunsOnlyIfNeeded() && !p.seen.UserWaits && !slices.ContainsFunc(p.seen.Edits, isUnapplied)
+	return isUntouched && p.seen.NeededAtEdit && p.seen.RunsOnlyIfNeeded() && !p.seen.UserWaits && !slices.ContainsFunc(p.seen.Edits, isUnapplied)
 }
 
 // selectiveSync returns a scope with only the edited objects, if this process has made all commits that concern an Application

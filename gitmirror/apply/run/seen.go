@@ -28,9 +28,9 @@ type Seen struct {
 	Fetched string // the newest commit that gitmirror has fetched; it differs from the tip only with FetchFails
 	Proven  Proof  // from the last Plan; zero after gitmirror has started
 
-	// BehindByEdits is true if a dependent waits for the applier, and the branch has only commits of edits since the applier's last
-	// run. They may be edits of any GitTarget.
-	BehindByEdits bool
+	// NeededAtEdit is true if a dependent waits for the applier to reach the tip, and the tip is the commit of an edit. That may be
+	// an edit of any GitTarget.
+	NeededAtEdit bool
 
 	// These are of the GitTargets that bind the trigger.
 	Edits     []ledger.Undeployed // the edits that no run has dealt with

@@ -101,6 +101,15 @@ func (r Reader) HasPush(from, to string) bool {
 	return false
 }
 
+// EndsWithEdit reports whether to is newer than from, and is a commit of live edits. It returns false if it cannot read that commit.
+func (r Reader) EndsWithEdit(from, to string) bool {
+	if r.Repository == nil || to == "" {
+		return false
+	}
+	newest, _, err := r.Repository.Line(to, from, 1)
+	return err == nil && len(newest) == 1 && trailer.Write.Of(newest[0].Message) != ""
+}
+
 // Edited returns the objects that were edited between two commits. It reports whether the edits of these targets are
 // all that has changed for the applier. An edit that a push has reverted counts too, because it is still live.
 func (r Reader) Edited(targets []types.NamespacedName, from, to string) (objects []object.Identity, only bool) {

@@ -42,6 +42,7 @@ type Reader struct {
 // Commits is what a request for an apply needs of a Reader.
 type Commits interface {
 	HasPush(from, to string) bool
+	EndsWithEdit(from, to string) bool
 	SameManifest(a, b string) bool
 	ChildrenIn(commit string) []object.Identity
 	run.Git
