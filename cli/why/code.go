@@ -37,11 +37,17 @@ const (
 	UpgradeFailed       Code = "UpgradeFailed"       // the newest upgrade of the object's HelmRelease has failed
 )
 
+// forLaterEdits begins each remedy that has gitmirror watch more objects, because that commits no edit that was made before.
+const forLaterEdits = "make this change in Git; so that later edits get there by themselves, "
+
+// clusterScopedRemedy is for an object without a namespace, whose app may well be held.
+const clusterScopedRemedy = forLaterEdits + "run holdfast adopt --all --follow --cluster-scoped; the kinds of RBAC also need --rbac"
+
 // remedies says for each code what the user can do.
 var remedies = map[Code]string{
-	NamespaceNotWatched: "hold the app of this object, as with holdfast adopt --all --follow, or create a GitTarget and a WatchRule",
+	NamespaceNotWatched: forLaterEdits + "hold the app of this object, as with holdfast adopt --all --follow, or create a GitTarget and a WatchRule",
 	NotHeld:             "make the change in Git, or ask an administrator: holdfast status -A has the reason. If it is held, an administrator must run holdfast adopt again, so that you may read its GitTarget",
-	KindNotWatched:      "add the resource with holdfast adopt --all --follow --include RESOURCE; without a HoldPolicy, add it to a WatchRule, and let gitmirror list and watch it",
+	KindNotWatched:      forLaterEdits + "add the resource with holdfast adopt --all --follow --include RESOURCE; without a HoldPolicy, add it to a WatchRule, and let gitmirror list and watch it",
 	WatchRuleNotReady:   "correct the WatchRule as its message says",
 	GitTargetNotReady:   "correct what the message names; holdfast doctor checks the installation",
 	GitmirrorAbsent:     "this answer lacks the edits since gitmirror stopped; holdfast doctor checks the installation",

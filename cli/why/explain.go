@@ -143,7 +143,9 @@ func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
 		rule := mirrors[0].Rules[0]
 		return NotMirrored, KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources", resource, rule.Namespace, rule.Name))
 	case q.Object.Namespace == "":
-		return NotMirrored, NamespaceNotWatched.because(`it has no namespace, and no GitTarget has a WatchRule with sourceNamespace "*"`)
+		reason := NamespaceNotWatched.because(`it has no namespace, and no GitTarget has a WatchRule with sourceNamespace "*"`)
+		reason.Remedy = clusterScopedRemedy
+		return NotMirrored, reason
 	}
 	return NotMirrored, NamespaceNotWatched.because("no GitTarget has a WatchRule for the namespace " + q.Object.Namespace)
 }

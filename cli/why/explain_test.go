@@ -163,6 +163,27 @@ func TestWithoutARuleTheAnswerSaysOnlyWhatTheCallerCanKnow(t *testing.T) {
 	}
 }
 
+func TestTheRemedyForAnUnwatchedObjectSendsItsEditToGit(t *testing.T) {
+	role, priorityClass := question(t, byFlux), question(t, byFlux)
+	role.Resource = "roles"
+	priorityClass.Object.Namespace = ""
+	for _, row := range []struct {
+		says     string
+		question Question
+		mirrors  []Mirror
+		flag     string
+	}{
+		{"its namespace is not mirrored", question(t, byFlux), nil, "--follow"},
+		{"its kind is not mirrored", role, []Mirror{mirror(t, "")}, "--include"},
+		{"it has no namespace", priorityClass, nil, "--cluster-scoped"},
+	} {
+		got := Explain(row.question, row.mirrors).Findings[0].Reason.Remedy
+		if !strings.HasPrefix(got, "make this change in Git") || !strings.Contains(got, row.flag) {
+			t.Errorf("%s: got %q, want the advice to use Git, and %s", row.says, got, row.flag)
+		}
+	}
+}
+
 func TestAnAnswerWaitsOnlyForAnEditThatWasMadeJustNow(t *testing.T) {
 	now := time.Now().Truncate(time.Second)
 	for _, row := range []struct {
