@@ -151,6 +151,7 @@ Kustomization flux-system/adopt-one is held by the trigger flux-system/adopt-one
 	})
 
 	It("deletes its objects again if gitmirror refuses what a team's user could not check", Label("soak"), storyBound, func(ctx SpecContext) {
+		Expect(world.RevokeRBACReads(ctx)).To(Succeed()) // a story of a HoldPolicy may have run in this world
 		files := scene.Web("adopt-undo")
 		files["apps/role.yaml"] = "{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: reader}}\n"
 		t := team(ctx, scene.Options{Name: "adopt-undo", Files: files, NoHold: true})

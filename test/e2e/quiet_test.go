@@ -66,7 +66,8 @@ func heldChain(ctx context.Context, name string) *scene.Fleet {
 }
 
 var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
-	It("has its drift corrected with three writes of the trigger", storyBound, func(ctx SpecContext) {
+	// A slow correction reports its progress in a fourth write, so no other story may keep kustomize-controller busy.
+	It("has its drift corrected with three writes of the trigger", Label("alone"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "quiet-drift", Drift: v1alpha1.DriftCorrectionEnabled, Editors: &v1alpha1.Editors{}})
 		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "warn"))).NotTo(BeNil())
 		by(ctx, t, "kustomization", `{"spec":{"interval":"2s"}}`)
