@@ -54,7 +54,9 @@ func warnings(ctx context.Context, namespace string) string {
 func stalledRound(ctx context.Context, name string) *scene.Fleet {
 	GinkgoHelper()
 	f := newFleet(ctx, name, 3, 2)
-	patched(ctx, f.Name, "kustomization", f.Children[0], `{"spec":{"wait":true,"timeout":"70s"}}`)
+	// With kubectl's own field manager, the parent's next apply would remove these fields.
+	kubectl(ctx, cluster.Admin, "-n", f.Name, "patch", "kustomization", f.Children[0], "--field-manager=story", "--type=merge",
+		"-p", `{"spec":{"wait":true,"timeout":"70s"}}`)
 	holdQuickly(ctx, f, f.Children...)
 	files := scene.Levels("debug", f.Children[1])
 	files["apps/"+f.Children[0]+"/data.yaml"] = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: " + f.Name +
