@@ -227,7 +227,7 @@ soak-rest:
 	@$(MAKE) --no-print-directory histories HISTORY=inline-4
 	@$(MAKE) --no-print-directory histories HISTORY=remote-4
 	@echo '== the image, built in two places'
-	@$(GO) -C hack/image test $(race) -count=1 ./...
+	@$(GO) -C hack/image test $(race) -count=1 -timeout 30m ./...
 
 # The stories on a node mostly wait, so the simulator runs beside them.
 .PHONY: soak-sim
