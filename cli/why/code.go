@@ -37,10 +37,10 @@ const (
 	UpgradeFailed       Code = "UpgradeFailed"       // the newest upgrade of the object's HelmRelease has failed
 )
 
-// forLaterEdits begins each remedy that has gitmirror watch more objects, because that commits no edit that was made before.
+// forLaterEdits begins each remedy that adds a kind or a namespace. gitmirror commits only the edits that are made after that.
 const forLaterEdits = "make this change in Git; so that later edits get there by themselves, "
 
-// clusterScopedRemedy is for an object without a namespace, whose app may well be held.
+// clusterScopedRemedy is for an object such as a PriorityClass. Holding its app is not enough to mirror it.
 const clusterScopedRemedy = forLaterEdits + "run holdfast adopt --all --follow --cluster-scoped; the kinds of RBAC also need --rbac"
 
 // remedies says for each code what the user can do.
