@@ -93,7 +93,8 @@ func (s *Streams) subscribe(scope Scope, sub *Subscription) *Subscription {
 	if shared == nil {
 		shared = newStream(s.ctx, scope, s.changed)
 		s.running[scope] = shared
-		s.wg.Go(func() { shared.run(s.client) })
+		// The stream starts only after the subscriber is added below, so that this subscriber gets each of its events.
+		defer s.wg.Go(func() { shared.run(s.client) })
 	}
 	sub.streams, sub.stream = s, shared
 	sub.events, sub.closed = make(chan Event, ahead), make(chan struct{})
