@@ -21,7 +21,7 @@ import (
 // again.
 //
 // The phases follow each other in this order. The comparison waits again after a failed EditSearch, when a watch changes its API
-// version after the end, and for the changes from before a hold.
+// version after the end, and for the changes from before a hold. An added resource gets a search of its own.
 type phase int
 
 const (
@@ -56,20 +56,36 @@ func (s *State) beginComparison(w World) {
 		s.comparison.phase = waiting
 	}
 	switch {
-	case s.comparison.phase != waiting, s.stopping, !w.watching(), s.isReplaying():
+	case s.stopping, !w.watching(), s.isReplaying():
+	case s.comparison.phase == compared:
+		s.compareAddedResources(w)
+	case s.comparison.phase != waiting:
 	case s.hasNoGap() && w.Branch.Ready && !s.choosingVersions() && !s.existingNeedsComparison():
 		s.comparison.phase = compared
 	case s.spec.Unheld:
 	case !s.spec.Compare:
 		s.comparison = comparison{phase: compared, existing: s.comparison.existing}
-	case w.Branch.Ready && s.spec.Applied != "" && !s.choosingVersions():
-		s.comparison.phase = searching
-		s.out.EditSearch = &EditSearch{Spec: s.spec, Tip: w.Branch.Tip, Live: w.live(), pullRequests: s.pullRequests, records: s.Ledger.ByObject()}
-		s.addExistingTo(s.out.EditSearch)
+	case s.canSearch(w):
+		s.beginSearch(w)
 	}
 	if s.comparison.phase != waiting {
 		s.resumption.before.Compared = false // the bookmarks stand in for the first comparison only
 	}
+}
+
+// canSearch reports whether the commits and the versions are known that an EditSearch needs.
+func (s *State) canSearch(w World) bool {
+	return w.Branch.Ready && s.spec.Applied != "" && !s.choosingVersions()
+}
+
+// beginSearch asks for an EditSearch of all resources.
+func (s *State) beginSearch(w World) {
+	s.comparison.phase = searching
+	s.out.EditSearch = &EditSearch{
+		Spec: s.spec, Tip: w.Branch.Tip, Live: w.live(), pullRequests: s.pullRequests, records: s.Ledger.ByObject(), added: s.addedResources,
+	}
+	s.addedResources = nil
+	s.addExistingTo(s.out.EditSearch)
 }
 
 // EditsSearched says that an EditSearch has ended. Without an error, a FoundAttributed follows for each Found, and then Compared.

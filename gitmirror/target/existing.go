@@ -91,8 +91,8 @@ func (q EditSearch) mayBeExisting(id object.Identity, uid types.UID, at object.P
 // splitAtHold returns up to two copies of f: one with the object's changes from before the hold, and one with the later edits.
 // changesSince returns the object's changes since a time.
 func (q EditSearch) splitAtHold(f Found, changesSince func(time.Time) []object.Change) []Found {
-	id, live := f.Intent.Object, f.Object
-	isExisting := func(field object.Path) bool { return q.mayBeExisting(id, live.GetUID(), field) }
+	live := f.Object
+	isExisting := func(field object.Path) bool { return q.mayPredateHold(live, field) }
 	before := f
 	before.Existing = true
 	if isExisting(nil) {
@@ -121,7 +121,7 @@ func (q EditSearch) isOldWriteOfProgram(live *unstructured.Unstructured, c objec
 func (q EditSearch) ExistingWithoutChart(live *unstructured.Unstructured) []Found {
 	f := Found{Object: live, Intent: writeback.Intent{Object: capture.IdentityOf(live)}, Existing: true, onlyPaths: true}
 	for _, path := range capture.ChangedByPeople(live) {
-		if q.mayBeExisting(f.Intent.Object, live.GetUID(), path) {
+		if q.mayPredateHold(live, path) {
 			f.Intent.Changes = append(f.Intent.Changes, object.Change{Path: path})
 		}
 	}

@@ -235,7 +235,7 @@ func (q EditSearch) HelmObjects(editors capture.Editors) (objects []*unstructure
 		}
 		written := editors.EditedSince(live, q.Spec.AppliedAt) || q.mayLackEdit(live)
 		edited := written && !q.wasRefused(live)
-		existing := q.mayBeExisting(capture.IdentityOf(live), live.GetUID(), nil) && capture.SetByPerson(live, nil)
+		existing := q.mayPredateHold(live, nil) && capture.SetByPerson(live, nil)
 		if edited || existing {
 			objects = append(objects, live)
 		}

@@ -25,6 +25,8 @@ const flux = "kustomize-controller"
 
 var configMaps = Resource{GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: "configmaps"}, Kind: "ConfigMap", Namespace: "shop"}
 
+var roles = Resource{GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: "roles"}, Kind: "Role", Namespace: "shop"}
+
 // player is the shell of a story. Its objects are ConfigMaps with one value. Each command takes a second.
 type player struct {
 	*testing.T
@@ -145,7 +147,11 @@ func (p *player) world() World {
 	w.Branch.Tip = p.tip
 	w.Live = func(yield func(Resource, *unstructured.Unstructured) bool) {
 		for _, obj := range p.live {
-			if !yield(configMaps, obj) {
+			res := configMaps
+			if obj.GetKind() == roles.Kind {
+				res = roles
+			}
+			if resourceSet(p.spec.Resources).has(res) && !yield(res, obj) {
 				return
 			}
 		}
@@ -170,6 +176,13 @@ func (p *player) set(settings []string) Effects {
 			p.spec.Helm.WriteValues = true
 		case "charts":
 			p.spec.Charts, p.spec.Applier = true, chartedApplication
+		case "watch": // RESOURCE+RESOURCE
+			p.spec.Resources = nil
+			for _, res := range []Resource{configMaps, roles} {
+				if strings.Contains(value, res.Resource) {
+					p.spec.Resources = append(p.spec.Resources, res)
+				}
+			}
 		case "versioned":
 			p.spec.Resources[0].Served = "v1 v2"
 		default:

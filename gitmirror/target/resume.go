@@ -195,7 +195,7 @@ func (s *State) bookmarks(now time.Time) bookmark.Set {
 	if s.isReplaying() {
 		set.At = r.before.At
 	}
-	isCompared := s.comparison.phase == compared && !s.Ledger.HasUnpushedFoundEdits()
+	isCompared := s.comparison.phase == compared && len(s.addedResources) == 0 && !s.Ledger.HasUnpushedFoundEdits()
 	set.Compared = isCompared || s.hasNoGap()
 	for _, res := range s.spec.Resources {
 		p := s.positionOf(res)

@@ -30,6 +30,8 @@ type EditSearch struct {
 	heldAt       time.Time               // zero unless the hold has begun without a run
 	isFirst      bool                    // no comparison has listed the changes from before that hold yet
 	existing     []v1alpha1.EditedObject // the changes from before that hold
+	added        resourceSet             // no earlier EditSearch has covered these resources
+	isPartial    bool                    // Live has only the objects of the added resources
 }
 
 // comparedDocuments are the documents at four commits: the applied one, that of a failed apply, gitmirror's newest, and the tip.
@@ -83,7 +85,9 @@ func (q EditSearch) Run(git Git, editors capture.Editors, began time.Time) (out 
 		return out, fmt.Errorf("look for edits from before the start, which each apply waits for: %w", err)
 	}
 	out.Found, out.Notices = q.edits(comparedDocuments{Applied: applied, Tried: tried, Own: own, Tip: newest}, editors, began)
-	out.Found = append(out.Found, q.deletionsSince(git, commit)...)
+	if !q.isPartial {
+		out.Found = append(out.Found, q.deletionsSince(git, commit)...)
+	}
 	return out, nil
 }
 

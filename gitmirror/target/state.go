@@ -36,6 +36,7 @@ type State struct {
 
 	resumption      resumption
 	comparison      comparison
+	addedResources  resourceSet  // their watches have begun after the newest EditSearch
 	searchingValues *ledger.Edit // the edit of the running ValuesSearch, until ValuesSubmitted; may be nil
 	folder          folder
 	told            told
@@ -140,6 +141,7 @@ func (e Set) fold(s *State) {
 	s.spec = is
 	s.Ledger.Follow(is.Settings, s.now)
 	s.editors = s.editors.WithList(is.Editors)
+	s.noteAddedResources(was.Resources)
 	s.chooseVersions(was.Resources)
 }
 

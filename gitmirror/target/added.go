@@ -1,0 +1,78 @@
+package target
+
+import (
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/object"
+)
+
+// The watch of a resource that is added to a running target has missed the earlier edits. Example: alice edits a Role, and an
+// administrator then adds Roles to the WatchRule. So the objects of such a resource are compared with Git once.
+
+// resourceSet is a list of resources in which the versions do not count.
+type resourceSet []Resource
+
+func (set resourceSet) has(res Resource) bool { return slices.ContainsFunc(set, res.isSameResource) }
+
+// noteAddedResources remembers the resources that were not watched before. A comparison that has yet to begin covers them anyway.
+func (s *State) noteAddedResources(before resourceSet) {
+	for _, res := range s.spec.Resources {
+		if !before.has(res) && s.comparison.phase != waiting {
+			s.addedResources = append(s.addedResources, res)
+		}
+	}
+}
+
+// compareAddedResources asks for an EditSearch of those added resources in which a person has written an object. Usually a push
+// has brought the resource, and there is no such object. Then no apply has to wait for a search.
+func (s *State) compareAddedResources(w World) {
+	if len(s.addedResources) == 0 || !s.spec.Compare {
+		s.addedResources = nil
+		return
+	}
+	var written resourceSet
+	for res, live := range w.Live {
+		if s.addedResources.has(res) && !written.has(res) && capture.SetByPerson(live, nil) {
+			written = append(written, res)
+		}
+	}
+	s.addedResources = written
+	if len(written) > 0 && s.canSearch(w) {
+		s.beginSearch(w)
+		s.limitToAddedResources(s.out.EditSearch)
+	}
+}
+
+// limitToAddedResources takes the other resources out of a new EditSearch, because their watches have judged each write already.
+// Their changes from before the hold stay listed.
+func (s *State) limitToAddedResources(q *EditSearch) {
+	q.isPartial = true
+	maps.DeleteFunc(q.Live.Objects, func(id object.Identity, _ *unstructured.Unstructured) bool {
+		return !q.added.has(q.Live.Resources[id])
+	})
+	next := s.comparison.existing.next
+	for _, listed := range q.existing {
+		id := object.Referred(listed.ObjectReference)
+		id.Version = listed.Version
+		if q.Live.Objects[id] == nil {
+			next.Objects = append(next.Objects, listed)
+		}
+	}
+}
+
+// mayPredateHold reports whether a change that overlaps a field of a live object may be from before the hold. A nil field is the
+// whole object. No comparison has listed such changes for an added resource, so the times of the field managers decide there.
+func (q EditSearch) mayPredateHold(live *unstructured.Unstructured, field object.Path) bool {
+	id := capture.IdentityOf(live)
+	switch {
+	case q.mayBeExisting(id, live.GetUID(), field):
+		return true
+	case q.heldAt.IsZero(), !q.added.has(q.Live.Resources[id]):
+		return false
+	}
+	return field == nil || !capture.SetAfter(live, field, q.heldAt)
+}
