@@ -307,7 +307,7 @@ func (f *adoptFlags) verdict(all []*adopt.Adoption) error {
 		return nil
 	}
 	if failures := len(withOutcome(all, adopt.Failed)); failures > 0 {
-		return fmt.Errorf("%d of %d apps failed", failures, len(all))
+		return fmt.Errorf("%d of %d apps failed; correct the cause that is printed above, and run this again", failures, len(all))
 	}
 	if waiting := len(all) - reached - skipped; waiting > 0 {
 		return fmt.Errorf("stopped waiting for %d of %d apps; Holdfast goes on in the cluster. To wait longer, run this again", waiting, len(all))

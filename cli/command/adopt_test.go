@@ -83,7 +83,7 @@ func TestOnlyAYesCommitsOrDiscardsChanges(t *testing.T) {
 
 func TestTheVerdictTellsFailedFromSkippedAndWaiting(t *testing.T) {
 	for outcome, want := range map[adopt.Outcome]string{
-		adopt.Failed:  "1 of 2 apps failed",
+		adopt.Failed:  "1 of 2 apps failed; correct the cause that is printed above, and run this again",
 		adopt.Planned: "stopped waiting for 1 of 2",
 		adopt.Skipped: "skipped 2 of 2",
 	} {

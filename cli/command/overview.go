@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -55,7 +56,9 @@ type overviewRow struct {
 	Watches bool                   `json:"watches,omitempty"`
 	Watched []v1alpha1.WatchedEdit `json:"watched,omitempty"`
 
-	hasPolicy bool // a HoldPolicy keeps the WatchRules of the row; only addLeftOut finds that out
+	// Only addLeftOut sets these two.
+	hasPolicy bool      // a HoldPolicy keeps the WatchRules of the row
+	adoptedAt time.Time // when the oldest of its WatchRules from holdfast adopt was created; zero if it has none
 }
 
 // overviewProblem is what the Ready condition of a trigger or of a GitTarget has to report.

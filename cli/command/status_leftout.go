@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -13,12 +14,14 @@ import (
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
@@ -35,18 +38,18 @@ const (
 
 // neverLookedAt are the resources that nobody would add to a WatchRule: they are secret, short-lived, or made by controllers.
 var neverLookedAt = []string{
-	"secrets", "pods", "events", "endpoints", "events.events.k8s.io", "endpointslices.discovery.k8s.io", "leases.coordination.k8s.io",
+	"secrets", "nodes", "pods", "events", "endpoints", "events.events.k8s.io", "endpointslices.discovery.k8s.io", "leases.coordination.k8s.io",
 	"replicasets.apps", "controllerrevisions.apps", "jobs.batch", "pods.metrics.k8s.io",
 }
 
 // leftOutEdit is a live object that kubectl has written, of a kind that is not mirrored in its namespace.
 type leftOutEdit struct {
-	Resource  string `json:"resource"` // such as roles.rbac.authorization.k8s.io
-	Namespace string `json:"namespace"`
+	Resource  string `json:"resource"`  // such as roles.rbac.authorization.k8s.io
+	Namespace string `json:"namespace"` // "" for a cluster-scoped object
 	Name      string `json:"name"`
 }
 
-func (e leftOutEdit) String() string { return e.Resource + " " + e.Namespace + "/" + e.Name }
+func (e leftOutEdit) String() string { return e.Resource + " " + path.Join(e.Namespace, e.Name) }
 
 // adoptedNamespace is a namespace that holdfast adopt has made a GitTarget mirror.
 type adoptedNamespace struct {
@@ -54,10 +57,11 @@ type adoptedNamespace struct {
 	since time.Time
 }
 
-// servedKind is a namespaced resource of the cluster.
+// servedKind is a resource of the cluster.
 type servedKind struct {
 	schema.GroupResource
-	kind schema.GroupVersionKind
+	kind       schema.GroupVersionKind
+	namespaced bool
 }
 
 // addLeftOut adds to the rows the edits of kinds that are left out, as far as the caller may list them.
@@ -82,7 +86,11 @@ func addLeftOut(ctx context.Context, reach client.Client, server discovery.Disco
 	listing.SetLimit(listsAtOnce)
 	for i, kind := range kinds {
 		isMirrored := func(namespace string) bool { return binding.Mirrors(rules, kind.GroupResource, namespace) }
-		namespaces := slices.DeleteFunc(slices.Sorted(maps.Keys(adopted)), isMirrored)
+		namespaces := []string{metav1.NamespaceNone}
+		if kind.namespaced {
+			namespaces = slices.Sorted(maps.Keys(adopted))
+		}
+		namespaces = slices.DeleteFunc(namespaces, isMirrored)
 		listing.Go(func() (err error) {
 			live[i], err = listMetadata(ctx, reach, kind, namespaces)
 			return err
@@ -91,12 +99,35 @@ func addLeftOut(ctx context.Context, reach client.Client, server discovery.Disco
 	err = listing.Wait() // the other kinds still count
 	for i, kind := range kinds {
 		for _, o := range live[i] {
-			if in := adopted[o.Namespace]; editedSince(&o, in.since) {
-				in.row.LeftOut = append(in.row.LeftOut, leftOutEdit{Resource: kind.String(), Namespace: o.Namespace, Name: o.Name})
+			if row := rowOfEdit(&o, rows, adopted); row != nil {
+				row.LeftOut = append(row.LeftOut, leftOutEdit{Resource: kind.String(), Namespace: o.Namespace, Name: o.Name})
 			}
 		}
 	}
 	return err
+}
+
+// rowOfEdit returns the row whose folder lacks an edit of a live object, or nil if the object has no such edit. A cluster-scoped
+// object counts only if an adopted app has applied it, because most of them have nothing to do with any app.
+func rowOfEdit(o metav1.Object, rows []overviewRow, adopted map[string]adoptedNamespace) *overviewRow {
+	in := adopted[o.GetNamespace()]
+	if !editedSince(o, in.since) {
+		return nil
+	}
+	if o.GetNamespace() != "" {
+		return in.row
+	}
+	var marked unstructured.Unstructured
+	marked.SetLabels(o.GetLabels())
+	marked.SetAnnotations(o.GetAnnotations())
+	for i, row := range rows {
+		kind, name, _ := strings.Cut(row.Applier, "/")
+		applier := v1alpha1.ApplierReference{Kind: kind, NamespacedReference: v1alpha1.NamespacedReference{Namespace: row.Namespace, Name: name}}
+		if !row.adoptedAt.IsZero() && capture.NamesApplier(&marked, applier) && editedSince(o, row.adoptedAt) {
+			return &rows[i]
+		}
+	}
+	return nil
 }
 
 // visibleRules returns all WatchRules. If the caller may not list them, it returns those beside the rows that the caller may read.
@@ -147,23 +178,30 @@ func adoptedNamespaces(rows []overviewRow, rules []v1alpha1.WatchRule) map[strin
 	all := map[string]adoptedNamespace{}
 	for _, rule := range rules {
 		target, from := rule.Spec.GitTargetRef.Name, rule.Spec.SourceNamespace
-		if _, known := all[from]; known || rule.Name != adopt.RuleName(target, from) {
+		if rule.Name != adopt.RuleName(target, from) {
 			continue
 		}
 		i := slices.IndexFunc(rows, func(r overviewRow) bool {
 			return r.Namespace == rule.Namespace && slices.Contains(r.GitTargets, target)
 		})
-		if i >= 0 && rows[i].Applier != "" && !rows[i].Watches {
-			rows[i].hasPolicy = rule.Labels[v1alpha1.PolicyLabel] != ""
-			all[from] = adoptedNamespace{row: &rows[i], since: rule.CreationTimestamp.Time}
+		if i < 0 || rows[i].Applier == "" || rows[i].Watches {
+			continue
+		}
+		row, created := &rows[i], rule.CreationTimestamp.Time
+		row.hasPolicy = rule.Labels[v1alpha1.PolicyLabel] != ""
+		if row.adoptedAt.IsZero() || created.Before(row.adoptedAt) {
+			row.adoptedAt = created
+		}
+		if _, known := all[from]; !known {
+			all[from] = adoptedNamespace{row: row, since: created}
 		}
 	}
 	return all
 }
 
-// servedKinds returns the namespaced resources that a WatchRule could name, sorted. It lacks those of an API that is down.
+// servedKinds returns the resources that a WatchRule could name, sorted. It lacks those of an API that is down.
 func servedKinds(server discovery.DiscoveryInterface) ([]servedKind, error) {
-	lists, err := server.ServerPreferredNamespacedResources()
+	lists, err := server.ServerPreferredResources()
 	if err != nil && !discovery.IsGroupDiscoveryFailedError(err) {
 		return nil, err
 	}
@@ -174,7 +212,7 @@ func servedKinds(server discovery.DiscoveryInterface) ([]servedKind, error) {
 			return nil, err
 		}
 		for _, resource := range list.APIResources {
-			served := servedKind{version.WithResource(resource.Name).GroupResource(), version.WithKind(resource.Kind)}
+			served := servedKind{version.WithResource(resource.Name).GroupResource(), version.WithKind(resource.Kind), resource.Namespaced}
 			if !adopt.Steers(served.kind.GroupKind()) && !slices.Contains(neverLookedAt, served.String()) {
 				all = append(all, served)
 			}
@@ -225,16 +263,17 @@ func printLeftOut(out io.Writer, rows []overviewRow) {
 		if len(row.LeftOut) == 0 {
 			continue
 		}
-		var resources []string
+		var scopes []remedy.Scope
 		for _, edit := range row.LeftOut {
-			resources = append(resources, edit.Resource)
+			resource := schema.ParseGroupResource(edit.Resource)
+			scopes = append(scopes, remedy.Scope{Namespace: edit.Namespace, Group: resource.Group, Resource: resource.Resource})
 		}
 		printLine(out, "warning: these edits are not in Git, because their kinds are not mirrored: "+remedy.ListFirst(row.LeftOut, shownLeftOut))
-		printLine(out, "  remedy: make them in Git; so that later edits get there by themselves, an administrator mirrors these kinds too")
+		printLine(out, "  remedy: make them in Git, or before the next apply, an administrator mirrors these kinds too")
 		adoptAgain := "holdfast adopt -A " + strings.ToLower(row.Applier)
 		if row.hasPolicy { // the policy would set its WatchRule back
 			adoptAgain = "holdfast adopt -n " + row.Namespace + " --all --follow"
 		}
-		printLine(out, "    "+adoptAgain+" --include "+strings.Join(slices.Compact(resources), ","))
+		printLine(out, "    "+adoptAgain+" "+remedy.FlagsToMirror(scopes...))
 	}
 }

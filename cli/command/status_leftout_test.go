@@ -47,6 +47,25 @@ func TestOnlyTheNamespacesOfAdoptAreSearchedForEdits(t *testing.T) {
 	}
 }
 
+func TestAClusterScopedEditBelongsToTheAppThatAppliesIt(t *testing.T) {
+	edited := metav1.Now()
+	rows := []overviewRow{
+		{Namespace: "argocd", Applier: "Application/web", adoptedAt: edited.Add(-time.Hour)},
+		{Namespace: "argocd", Applier: "Application/db", adoptedAt: edited.Add(-time.Hour)},
+		{Namespace: "argocd", Applier: "Application/adopted-later", adoptedAt: edited.Add(time.Hour)},
+		{Namespace: "argocd", Applier: "Application/held-by-hand"},
+	}
+	for app, want := range map[string]*overviewRow{"db": &rows[1], "adopted-later": nil, "held-by-hand": nil, "not-held": nil, "": nil} {
+		o := &metav1.ObjectMeta{
+			Annotations:   map[string]string{"argocd.argoproj.io/tracking-id": app + ":scheduling.k8s.io/PriorityClass:shop/urgent"},
+			ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl-edit", Time: &edited}},
+		}
+		if got := rowOfEdit(o, rows, nil); got != want {
+			t.Errorf("an object of the app %q: got %v, want %v", app, got, want)
+		}
+	}
+}
+
 func TestTheRemedyForALeftOutKindChangesThePolicyIfThereIsOne(t *testing.T) {
 	for policy, want := range map[string]string{
 		"":     "    holdfast adopt -A kustomization/web --include roles\n",
@@ -57,7 +76,7 @@ func TestTheRemedyForALeftOutKindChangesThePolicyIfThereIsOne(t *testing.T) {
 			Spec:       v1alpha1.WatchRuleSpec{GitTargetRef: v1alpha1.LocalReference{Name: "web"}, SourceNamespace: "shop"},
 		}
 		rows := []overviewRow{{Namespace: "flux-system", Applier: "Kustomization/web", GitTargets: []string{"web"}}}
-		adoptedNamespaces(rows, []v1alpha1.WatchRule{rule})["shop"].row.LeftOut = []leftOutEdit{{Resource: "roles"}}
+		adoptedNamespaces(rows, []v1alpha1.WatchRule{rule})["shop"].row.LeftOut = []leftOutEdit{{Resource: "roles", Namespace: "shop"}}
 		var out strings.Builder
 		if printLeftOut(&out, rows); !strings.HasSuffix(out.String(), "too\n"+want) {
 			t.Errorf("with the policy %q, it prints:\n%s", policy, &out)

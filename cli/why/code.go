@@ -37,17 +37,11 @@ const (
 	UpgradeFailed       Code = "UpgradeFailed"       // the newest upgrade of the object's HelmRelease has failed
 )
 
-// forLaterEdits begins each remedy that adds a kind or a namespace. gitmirror commits only the edits that are made after that.
-const forLaterEdits = "make this change in Git; so that later edits get there by themselves, "
-
-// clusterScopedRemedy is for an object such as a PriorityClass. Holding its app is not enough to mirror it.
-const clusterScopedRemedy = forLaterEdits + "run holdfast adopt --all --follow --cluster-scoped; the kinds of RBAC also need --rbac"
-
 // remedies says for each code what the user can do.
 var remedies = map[Code]string{
-	NamespaceNotWatched: forLaterEdits + "hold the app of this object, as with holdfast adopt --all --follow, or create a GitTarget and a WatchRule",
+	NamespaceNotWatched: "make this change in Git; for later edits, hold the app of this object, as with holdfast adopt --all --follow, or create a GitTarget and a WatchRule",
 	NotHeld:             "make the change in Git, or ask an administrator: holdfast status -A has the reason. If it is held, an administrator must run holdfast adopt again, so that you may read its GitTarget",
-	KindNotWatched:      forLaterEdits + "add the resource with holdfast adopt --all --follow --include RESOURCE; without a HoldPolicy, add it to a WatchRule, and let gitmirror list and watch it",
+	KindNotWatched:      "make this change in Git, or add its kind to a WatchRule before the next apply, and let gitmirror list and watch it",
 	WatchRuleNotReady:   "correct the WatchRule as its message says",
 	GitTargetNotReady:   "correct what the message names; holdfast doctor checks the installation",
 	GitmirrorAbsent:     "this answer lacks the edits since gitmirror stopped; holdfast doctor checks the installation",

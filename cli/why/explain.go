@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -141,13 +142,21 @@ func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
 		return Unknown, NotVisible.because(fmt.Sprintf("no WatchRule that you may read names %s, and one in another namespace may", resource))
 	case len(mirrors) > 0:
 		rule := mirrors[0].Rules[0]
-		return NotMirrored, KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources", resource, rule.Namespace, rule.Name))
+		reason := KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources", resource, rule.Namespace, rule.Name))
+		reason.Remedy = q.howToMirrorKind()
+		return NotMirrored, reason
 	case q.Object.Namespace == "":
 		reason := NamespaceNotWatched.because(`it has no namespace, and no GitTarget has a WatchRule with sourceNamespace "*"`)
-		reason.Remedy = clusterScopedRemedy
+		reason.Remedy = q.howToMirrorKind()
 		return NotMirrored, reason
 	}
 	return NotMirrored, NamespaceNotWatched.because("no GitTarget has a WatchRule for the namespace " + q.Object.Namespace)
+}
+
+// howToMirrorKind returns the remedy for an object whose kind no WatchRule names.
+func (q Question) howToMirrorKind() string {
+	flags := remedy.FlagsToMirror(remedy.Scope{Namespace: q.Object.Namespace, Group: q.Object.Group, Resource: q.Resource})
+	return remedies[KindNotWatched] + ". Under a HoldPolicy, this adds the kind: holdfast adopt --all --follow " + flags
 }
 
 // refusedRule returns why gitmirror refuses all of these rules, or nil if it does not.

@@ -166,7 +166,10 @@ func TestWithoutARuleTheAnswerSaysOnlyWhatTheCallerCanKnow(t *testing.T) {
 func TestTheRemedyForAnUnwatchedObjectSendsItsEditToGit(t *testing.T) {
 	role, priorityClass := question(t, byFlux), question(t, byFlux)
 	role.Resource = "roles"
+	role.Object.Group = "rbac.authorization.k8s.io"
 	priorityClass.Object.Namespace = ""
+	clusterRole := role
+	clusterRole.Object.Namespace = ""
 	for _, row := range []struct {
 		says     string
 		question Question
@@ -174,8 +177,9 @@ func TestTheRemedyForAnUnwatchedObjectSendsItsEditToGit(t *testing.T) {
 		flag     string
 	}{
 		{"its namespace is not mirrored", question(t, byFlux), nil, "--follow"},
-		{"its kind is not mirrored", role, []Mirror{mirror(t, "")}, "--include"},
+		{"its kind is not mirrored", role, []Mirror{mirror(t, "")}, "--include roles.rbac.authorization.k8s.io"},
 		{"it has no namespace", priorityClass, nil, "--cluster-scoped"},
+		{"it is a ClusterRole", clusterRole, nil, "--cluster-scoped --rbac"},
 	} {
 		got := Explain(row.question, row.mirrors).Findings[0].Reason.Remedy
 		if !strings.HasPrefix(got, "make this change in Git") || !strings.Contains(got, row.flag) {
