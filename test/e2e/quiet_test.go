@@ -81,7 +81,9 @@ var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 	It("keeps a hot-fix in a dependency, if a correction of drift meets the commit of another app's edit", storyBound, func(ctx SpecContext) {
 		f := heldChain(ctx, "quiet-chain")
 		dependency, dependent, edited := f.Children[0], f.Children[1], f.Children[2]
-		patched(ctx, f.Name, "kustomization", dependent, `{"spec":{"interval":"3s"}}`)
+		// The parent would set the interval back, and the dependent would then run for its changed spec.
+		patched(ctx, f.Name, "kustomization", dependent,
+			`{"metadata":{"annotations":{"kustomize.toolkit.fluxcd.io/reconcile":"disabled"}},"spec":{"interval":"3s"}}`)
 		editLevel(ctx, cluster.Deployer, dependency, "hot-fix")
 
 		before := head(ctx, f.Team)
@@ -91,6 +93,7 @@ var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 		Eventually(f.Revisions, time.Minute).WithArguments(ctx).Should(HaveKeyWithValue(dependent, HaveSuffix(commit.Hash)))
 		Expect(f.Revisions(ctx)).To(HaveKeyWithValue(dependency, HaveSuffix(commit.Hash)), "Flux wants both at one commit")
 		Expect(levelIn(ctx, dependency)).To(Equal("hot-fix"))
+		Expect(fieldOf(ctx, f.Name, "kustomization/"+dependent, "{.spec.interval}")).To(Equal("3s"))
 	})
 
 	It("keeps a hot-fix in a dependency that has skipped a push, if an edit of its dependent is applied", storyBound, func(ctx SpecContext) {
