@@ -3,6 +3,7 @@ package target
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -20,6 +21,9 @@ func (set resourceSet) has(res Resource) bool { return slices.ContainsFunc(set, 
 
 // noteAddedResources remembers the resources that were not watched before. A comparison that has yet to begin covers them anyway.
 func (s *State) noteAddedResources(before resourceSet) {
+	if len(s.addedResources) == 0 {
+		s.addedAt = s.now
+	}
 	for _, res := range s.spec.Resources {
 		if !before.has(res) && s.comparison.phase != waiting {
 			s.addedResources = append(s.addedResources, res)
@@ -42,6 +46,7 @@ func (s *State) compareAddedResources(w World) {
 	}
 	s.addedResources = written
 	if len(written) > 0 && s.canSearch(w) {
+		s.comparison.since = s.addedAt // the resource may have been mirrored once before, and those edits are older
 		s.beginSearch(w)
 		s.limitToAddedResources(s.out.EditSearch)
 	}
@@ -71,8 +76,32 @@ func (q EditSearch) mayPredateHold(live *unstructured.Unstructured, field object
 	switch {
 	case q.mayBeExisting(id, live.GetUID(), field):
 		return true
-	case q.heldAt.IsZero(), !q.added.has(q.Live.Resources[id]):
+	case q.heldAt.IsZero(), !q.isAdded(live):
 		return false
+	case field == nil:
+		return true
+	case capture.SetAfter(live, field, time.Time{}):
+		return !capture.SetAfter(live, field, q.heldAt)
 	}
-	return field == nil || !capture.SetAfter(live, field, q.heldAt)
+	// A scale or a removal has no time. It is taken for an edit if an apply or an earlier watch has dealt with the object since the hold.
+	return !q.Spec.AppliedAt.After(q.heldAt) && len(q.records[id.Reference()]) == 0
+}
+
+// isAdded reports whether a live object belongs to an added resource.
+func (q EditSearch) isAdded(live *unstructured.Unstructured) bool {
+	return q.added.has(q.Live.Resources[capture.IdentityOf(live)])
+}
+
+// unseenSince returns the time from which a field that Git lacks may be an edit that gitmirror has missed. For an added resource,
+// that is earlier than the last apply, because a sync of Argo CD leaves an added label in place. The creation of the object does
+// not count, because its field manager also owns the defaults.
+func (q EditSearch) unseenSince(live *unstructured.Unstructured) time.Time {
+	if !q.isAdded(live) {
+		return q.Spec.AppliedAt
+	}
+	afterCreation := live.GetCreationTimestamp().Add(time.Second)
+	if afterCreation.After(q.Spec.Created) {
+		return afterCreation
+	}
+	return q.Spec.Created
 }

@@ -1,6 +1,12 @@
 package target
 
-import "testing"
+import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+)
 
 func TestAnAddedResourceIsComparedWithGit(t *testing.T) {
 	// In each row, the target first watches only Roles. A person has set the ConfigMap web to 2 before the hold.
@@ -13,12 +19,51 @@ func TestAnAddedResourceIsComparedWithGit(t *testing.T) {
 		{"the comparison runs once", add + ", live db=2, compare", "list web"},
 		{"the comparison waits for the end of an apply", "live web=3, set apply=, " + add + ", set applied=a1, compare", "submit web=3"},
 		{"a missing object is not taken for a deletion", "live db, " + add, "list web"},
-		{"no comparison runs if no person has written an object", "live web=3 mesh-operator, " + add, ""},
+		{"a write of a controller is no edit", "live db=2 mesh-operator, " + add, "list web"},
 	} {
 		p := adopted(t)
 		p.outcome("set watch=roles, compare")
 		if got := p.outcome(row.commands); got != row.want {
 			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
+		}
+	}
+}
+
+func TestAnAddedResourceThatNoPersonHasWrittenDelaysNoApply(t *testing.T) {
+	p := adopted(t)
+	p.outcome("set watch=roles, compare, live web=1 kustomize-controller, set watch=roles+configmaps, look")
+	if p.state.Report(p.now, p.world()).Blind {
+		t.Error("a comparison has begun")
+	}
+}
+
+func TestAScaleOfAnAddedResourceIsJudgedWithoutItsTime(t *testing.T) {
+	for _, row := range []struct{ rule, before, want string }{
+		{"it may be from before the hold", "set watch=roles applied=a1, compare", "list web"},
+		{"an apply would have reset an older scale", "set watch=roles, compare, set apply=a1", "submit web=4"},
+		{"an edit from an earlier watch does not hide it", "compare, edit web=3, set watch=roles applied=a1", "submit web=4"},
+	} {
+		p := adopted(t)
+		p.outcome(row.before + ", live web=4")
+		managers := p.live["web"].GetManagedFields()
+		managers[0].Time = nil
+		p.live["web"].SetManagedFields(managers)
+		if got := p.outcome("set watch=roles+configmaps, compare"); got != row.want {
+			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
+		}
+	}
+}
+
+func TestAFieldThatHasOutlastedAnApplyIsCommittedUnlessItCameWithTheObject(t *testing.T) {
+	for cameWithObject, want := range map[bool]string{false: "submit web=3", true: ""} {
+		p := adopted(t)
+		p.commits["a1"][capture.IdentityOf(p.live["web"])]["data"] = map[string]any{}
+		p.outcome("set watch=roles, compare, live web=3")
+		if cameWithObject {
+			p.live["web"].SetCreationTimestamp(metav1.NewTime(p.now))
+		}
+		if got := p.outcome("set apply=a1, set watch=roles+configmaps, compare"); got != want {
+			t.Errorf("it came with the object: %t: got %q, want %q", cameWithObject, got, want)
 		}
 	}
 }

@@ -103,17 +103,18 @@ func (q EditSearch) splitAtHold(f Found, changesSince func(time.Time) []object.C
 		}
 	}
 	if !q.wasRefused(live) {
-		f.Intent.Changes = slices.DeleteFunc(changesSince(q.Spec.AppliedAt), func(c object.Change) bool {
+		f.Intent.Changes = slices.DeleteFunc(changesSince(q.unseenSince(live)), func(c object.Change) bool {
 			return isExisting(c.Path) || q.isOldWriteOfProgram(live, c)
 		})
 	}
 	return slices.DeleteFunc([]Found{before, f}, func(part Found) bool { return len(part.Intent.Changes) == 0 })
 }
 
-// isOldWriteOfProgram reports whether a controller has made a change before the hold. That is no edit, and status.existing does
-// not list it.
+// isOldWriteOfProgram reports whether a controller has made a change before the hold, or before its resource was added. That is
+// no edit, and status.existing does not list it.
 func (q EditSearch) isOldWriteOfProgram(live *unstructured.Unstructured, c object.Change) bool {
-	return !q.heldAt.IsZero() && capture.SetByProgram(live, c) && !capture.SetAfter(live, c.Path, q.heldAt)
+	beforeHold := !q.heldAt.IsZero() && !capture.SetAfter(live, c.Path, q.heldAt)
+	return (beforeHold || q.isAdded(live)) && capture.SetByProgram(live, c)
 }
 
 // ExistingWithoutChart returns the changes from before the hold for an object whose chart cannot be read. They come from its

@@ -233,7 +233,7 @@ func (q EditSearch) HelmObjects(editors capture.Editors) (objects []*unstructure
 		if !q.Spec.WritesValuesOf(live) {
 			continue
 		}
-		written := editors.EditedSince(live, q.Spec.AppliedAt) || q.mayLackEdit(live)
+		written := editors.EditedSince(live, q.unseenSince(live)) || q.mayLackEdit(live)
 		edited := written && !q.wasRefused(live)
 		existing := q.mayPredateHold(live, nil) && capture.SetByPerson(live, nil)
 		if edited || existing {

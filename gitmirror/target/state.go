@@ -37,6 +37,7 @@ type State struct {
 	resumption      resumption
 	comparison      comparison
 	addedResources  resourceSet  // their watches have begun after the newest EditSearch
+	addedAt         time.Time    // when the first of those watches began
 	searchingValues *ledger.Edit // the edit of the running ValuesSearch, until ValuesSubmitted; may be nil
 	folder          folder
 	told            told
