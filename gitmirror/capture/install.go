@@ -3,6 +3,7 @@ package capture
 import (
 	"slices"
 
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -19,4 +20,10 @@ func byInstall(c object.Change, obj *unstructured.Unstructured) bool {
 	isOnlyKey := slices.Equal(c.Path, podAnnotations) && len(object.MapOf(value)) == 1
 	isRestart := isOnlyKey || slices.Equal(c.Path, RestartField)
 	return isRestart && setBy(writers.Install, obj, RestartField)
+}
+
+// isGrant reports whether obj is a role or a binding that a remedy has created for gitmirror. It belongs to the install and not to
+// an app, unless a user has put it into Git.
+func isGrant(obj *unstructured.Unstructured) bool {
+	return obj.GroupVersionKind().Group == rbacv1.GroupName && setBy(writers.Grant, obj, nil) && !placed(obj)
 }

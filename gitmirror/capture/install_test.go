@@ -30,3 +30,13 @@ func TestTheInstallMakesNoEdit(t *testing.T) {
 		}
 	}
 }
+
+func TestAGrantForGitmirrorGetsNoFile(t *testing.T) {
+	const role = `{"apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role","rules":[],
+		"metadata":{"name":"reader","managedFields":[{"manager":"MANAGER","operation":"Apply","fieldsV1":{"f:rules":{}}}]}}`
+	for manager, want := range map[string]Skip{"holdfast-grant": Derived, "kubectl": ""} {
+		if _, skip := Consider(Seen{New: parsed(t, role, "MANAGER", manager)}); skip != want {
+			t.Errorf("a Role from %s: got %q, want %q", manager, skip, want)
+		}
+	}
+}

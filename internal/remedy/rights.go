@@ -10,6 +10,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -61,7 +62,7 @@ func CannotRead(user string, scopes []Scope) *Problem {
 	}
 	list := `{"apiVersion":"v1","kind":"List","items":[` + "\n" + strings.Join(objects, ",\n") + "\n]}"
 	// With kubectl's own field manager, the grant itself would get a file in Git.
-	command := "printf %s " + status.ShellWord(list) + " | kubectl apply --server-side --field-manager=holdfast-grant -f -"
+	command := "printf %s " + status.ShellWord(list) + " | kubectl apply --server-side --field-manager=" + writers.Grant + " -f -"
 	return Problemf("gitmirror may not read %s", strings.Join(names, ", ")).
 		Mend("an administrator gives it that right, with this command", strings.Split(command, "\n")...)
 }

@@ -24,6 +24,7 @@ const (
 	ArgoCD              = "argocd-controller"
 	Kubernetes          = "kube-controller-manager"
 	Install             = "holdfast-install" // of holdfast install, which runs under the name of its user
+	Grant               = "holdfast-grant"   // of the printed command that lets gitmirror read a resource
 
 	argoCDReplace = "argocd-application-controller" // Argo CD's user agent, and its field manager with Replace=true
 )
