@@ -134,7 +134,7 @@ func (r Adopter) beginDraft(ctx context.Context, namespace string, selector labe
 	spec.PullRequest = r.extendPullRequest(spec.PullRequest)
 	spec.Editors.ServiceAccounts = appendMissing(spec.Editors.ServiceAccounts, r.Editors)
 	spec.Resources.Include = appendMissing(spec.Resources.Include, r.Include)
-	spec.Resources.Except = appendMissing(spec.Resources.Except, r.Except)
+	spec.Resources.Except = appendMissing(withoutResources(spec.Resources.Except, r.Include), r.Except)
 	spec.Resources.RBAC = spec.Resources.RBAC || r.RBAC
 	spec.Resources.ClusterScoped = spec.Resources.ClusterScoped || r.ClusterScoped
 	spec.Gate = spec.Gate || r.Gate

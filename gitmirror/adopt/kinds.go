@@ -154,6 +154,18 @@ func (a *Adoption) dropOptional(scopes []remedy.Scope, why string) {
 	a.Mirrored = kept
 }
 
+// withoutResources removes resources from a list. Each may be named with its group, as deployments.apps, or without it.
+func withoutResources(list, resources []string) []string {
+	for _, resource := range resources {
+		short, _, _ := strings.Cut(resource, ".")
+		list = slices.DeleteFunc(list, func(listed string) bool {
+			listedShort, _, _ := strings.Cut(listed, ".")
+			return listed == resource || listed == short || listedShort == resource
+		})
+	}
+	return list
+}
+
 // Steers reports whether the objects of a kind say what is applied. They are never mirrored.
 func Steers(kind schema.GroupKind) bool {
 	return slices.Contains(steering, kind) || kind.Group == v1alpha1.GroupVersion.Group

@@ -247,3 +247,16 @@ func TestAPolicyThatHoldsGetsANewRepositoryOnlyByItsURL(t *testing.T) {
 		t.Error("--url must add a repository")
 	}
 }
+
+func TestIncludingAResourceEndsItsException(t *testing.T) {
+	for included, want := range map[string]string{
+		"deployments.apps":        "cronjobs",
+		"deployments":             "cronjobs",
+		"cronjobs.batch":          "deployments.apps",
+		"deployments.example.org": "deployments.apps cronjobs",
+	} {
+		if got := withoutResources([]string{"deployments.apps", "cronjobs"}, []string{included}); strings.Join(got, " ") != want {
+			t.Errorf("--include %s leaves the exceptions %v, want %s", included, got, want)
+		}
+	}
+}
