@@ -15,7 +15,11 @@ import (
 // jobForMissing is jobFor for an object that the snapshot does not have.
 func (p *plan) jobForMissing(in *Intent) (*job, error) {
 	switch guessed := p.now.Guess(in.Object); {
-	case in.Foreign, in.Made && !in.Create, in.Create && !p.takes(in.Object.Namespace):
+	case in.Foreign, in.Made && !in.Create:
+		return nil, nil
+	case in.Made && in.Object.Namespace == "" && !p.takes(""):
+		return nil, NoDocument.In("", "it is cluster-scoped, and this folder is applied to the namespace %s, so it gets no file; add it in Git", p.now.Settings.Namespace)
+	case in.Create && !p.takes(in.Object.Namespace):
 		return nil, nil
 	case in.Gone && byHelm(in.Whole):
 		return nil, p.omitted(render.Chart)
