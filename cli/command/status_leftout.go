@@ -269,7 +269,7 @@ func printLeftOut(out io.Writer, rows []overviewRow) {
 			scopes = append(scopes, remedy.Scope{Namespace: edit.Namespace, Group: resource.Group, Resource: resource.Resource})
 		}
 		printLine(out, "warning: these edits are not in Git, because their kinds are not mirrored: "+remedy.ListFirst(row.LeftOut, shownLeftOut))
-		printLine(out, "  remedy: make them in Git, or before the next apply, an administrator mirrors these kinds too")
+		printLine(out, "  remedy: make them in Git, or an administrator mirrors these kinds too; repeat an edit that an apply resets meanwhile")
 		adoptAgain := "holdfast adopt -A " + strings.ToLower(row.Applier)
 		if row.hasPolicy { // the policy would set its WatchRule back
 			adoptAgain = "holdfast adopt -n " + row.Namespace + " --all --follow"

@@ -78,7 +78,7 @@ func TestTheRemedyForALeftOutKindChangesThePolicyIfThereIsOne(t *testing.T) {
 		rows := []overviewRow{{Namespace: "flux-system", Applier: "Kustomization/web", GitTargets: []string{"web"}}}
 		adoptedNamespaces(rows, []v1alpha1.WatchRule{rule})["shop"].row.LeftOut = []leftOutEdit{{Resource: "roles", Namespace: "shop"}}
 		var out strings.Builder
-		if printLeftOut(&out, rows); !strings.HasSuffix(out.String(), "too\n"+want) {
+		if printLeftOut(&out, rows); !strings.HasSuffix(out.String(), "meanwhile\n"+want) {
 			t.Errorf("with the policy %q, it prints:\n%s", policy, &out)
 		}
 	}

@@ -142,6 +142,11 @@ func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
 		return Unknown, NotVisible.because(fmt.Sprintf("no WatchRule that you may read names %s, and one in another namespace may", resource))
 	case len(mirrors) > 0:
 		rule := mirrors[0].Rules[0]
+		for _, other := range mirrors[0].Rules {
+			if binding.SourceNamespace(&other) == q.Object.Namespace { // it fits better than a rule for all namespaces
+				rule = other
+			}
+		}
 		reason := KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources", resource, rule.Namespace, rule.Name))
 		reason.Remedy = q.howToMirrorKind()
 		return NotMirrored, reason
