@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
@@ -55,6 +56,7 @@ func (s *State) compareAddedResources(w World) {
 // limitToAddedResources takes the other resources out of a new EditSearch, because their watches have judged each write already.
 // Their changes from before the hold stay listed.
 func (s *State) limitToAddedResources(q *EditSearch) {
+	s.comparison.phase = searchingAdded
 	q.isPartial = true
 	maps.DeleteFunc(q.Live.Objects, func(id object.Identity, _ *unstructured.Unstructured) bool {
 		return !q.added.has(q.Live.Resources[id])
@@ -67,6 +69,15 @@ func (s *State) limitToAddedResources(q *EditSearch) {
 			next.Objects = append(next.Objects, listed)
 		}
 	}
+}
+
+// abandonAddedResources ends a failed search of added resources with an Event. No push waits for another try, because gitmirror
+// cannot name an edit that the push would undo.
+func (s *State) abandonAddedResources(cause error) {
+	s.comparison = comparison{phase: compared, existing: s.comparison.existing}
+	s.out.News = true
+	s.tell(notice(object.Identity{}, v1alpha1.ReasonEditRefused,
+		"gitmirror cannot compare the newly mirrored kinds with Git, so their earlier edits are not committed; make those in Git. The cause: %v", cause))
 }
 
 // mayPredateHold reports whether a change that overlaps a field of a live object may be from before the hold. A nil field is the

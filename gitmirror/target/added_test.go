@@ -79,3 +79,17 @@ func TestTheComparisonOfAnAddedResourceLeavesTheOthersAlone(t *testing.T) {
 		t.Errorf("the search has the objects %v, want only the Role", p.search.Live.Objects)
 	}
 }
+
+func TestAFailedComparisonOfAnAddedResourceIsReportedAndDelaysNoApply(t *testing.T) {
+	p := adopted(t)
+	p.outcome("set watch=roles, compare, set watch=roles+configmaps, look")
+	if out := p.searched("disk full"); len(out.Notices) != 1 {
+		t.Errorf("got the Events %v, want one", out.Notices)
+	}
+	if p.state.Report(p.now, p.world()).Blind {
+		t.Error("applies wait")
+	}
+	if got := p.outcome("compare"); got != "" {
+		t.Errorf("got %q, want no commit of the change from before the hold", got)
+	}
+}

@@ -25,9 +25,10 @@ import (
 type phase int
 
 const (
-	waiting     phase = iota // for the watches, the tip and the applied commit
-	searching                // an EditSearch reads Git
-	attributing              // the edits that it has found wait for their authors
+	waiting        phase = iota // for the watches, the tip and the applied commit
+	searching                   // an EditSearch reads Git
+	searchingAdded              // in place of searching: the EditSearch covers only added resources
+	attributing                 // the edits that it has found wait for their authors
 	compared
 )
 
@@ -92,6 +93,10 @@ func (s *State) beginSearch(w World) {
 type EditsSearched struct{ Err error }
 
 func (e EditsSearched) fold(s *State) {
+	if e.Err != nil && s.comparison.phase == searchingAdded {
+		s.abandonAddedResources(e.Err)
+		return
+	}
 	s.comparison.phase, s.comparison.err = attributing, e.Err
 	if e.Err != nil {
 		s.comparison.phase = waiting // there is no news, so the next poll tries again

@@ -113,8 +113,13 @@ func (q EditSearch) splitAtHold(f Found, changesSince func(time.Time) []object.C
 // isOldWriteOfProgram reports whether a controller has made a change before the hold, or before its resource was added. That is
 // no edit, and status.existing does not list it.
 func (q EditSearch) isOldWriteOfProgram(live *unstructured.Unstructured, c object.Change) bool {
-	beforeHold := !q.heldAt.IsZero() && !capture.SetAfter(live, c.Path, q.heldAt)
-	return (beforeHold || q.isAdded(live)) && capture.SetByProgram(live, c)
+	switch {
+	case !capture.SetByProgram(live, c):
+		return false
+	case q.isAdded(live):
+		return true
+	}
+	return !q.heldAt.IsZero() && !capture.SetAfter(live, c.Path, q.heldAt)
 }
 
 // ExistingWithoutChart returns the changes from before the hold for an object whose chart cannot be read. They come from its
