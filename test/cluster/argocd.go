@@ -31,7 +31,7 @@ const argoCDModule = "github.com/argoproj/argo-cd/v3"
 //go:embed manifests/argocd.yaml
 var argoCDYAML string
 
-// argoCD is both programs of Argo CD.
+// argoCD is the two controllers and the repo-server of Argo CD.
 func argoCD(root string, v versions) buildcache.Program {
 	return buildcache.Program{Name: "argocd", Dir: pins(root, v.argoCD), Package: ".", LDFlags: "-s -w"}
 }
@@ -71,7 +71,9 @@ func (w *World) StartArgoCDServers(ctx context.Context) (ArgoCDServers, error) {
 		return ArgoCDServers{}, err
 	}
 	// git asks a program named argocd for the password.
-	programs := binaries{Redis: redis, ApplicationController: built, RepoServer: built, "argocd": built, "kustomize": built}
+	programs := binaries{
+		Redis: redis, ApplicationController: built, ApplicationSetController: built, RepoServer: built, "argocd": built, "kustomize": built,
+	}
 	if err := programs.linkInto(w.path("bin")); err != nil {
 		return ArgoCDServers{}, err
 	}
@@ -179,6 +181,35 @@ func (w *World) installArgoCD(ctx context.Context, module string) error {
 		}
 	}
 	return w.Apply(ctx, argoCDYAML)
+}
+
+// addArgoCDAccount gives a program's user a kubeconfig, and applies its roles and bindings, which are files below Argo CD's manifests/.
+func (w *World) addArgoCDAccount(ctx context.Context, user string, manifests ...string) error {
+	module, err := w.ArgoCDModule(ctx)
+	if err != nil {
+		return err
+	}
+	for _, name := range manifests {
+		content, err := os.ReadFile(filepath.Join(module, "manifests", name))
+		if err != nil {
+			return err
+		}
+		namespaced := strings.Replace(string(content), "\nmetadata:\n", "\nmetadata:\n  namespace: "+ArgoCDNamespace+"\n", 1)
+		if err := w.Apply(ctx, namespaced); err != nil {
+			return err
+		}
+	}
+	return w.AddUser(user)
+}
+
+// listenAddress returns host:port of a server of Argo CD, or "" if it has no flag --port.
+func listenAddress(server component) string {
+	for _, arg := range server.args {
+		if port, found := strings.CutPrefix(arg, "--port="); found {
+			return "127.0.0.1:" + port
+		}
+	}
+	return ""
 }
 
 // argoCDEnv is the environment of Argo CD's programs.

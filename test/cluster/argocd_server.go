@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -25,6 +26,9 @@ const (
 
 // argoCDPassword is that of each user of the world's argocd-server.
 const argoCDPassword = "only-on-loopback"
+
+// argoCDCommand is the command that users type. It has a folder of its own, because bin/argocd is the program that git asks for a password.
+const argoCDCommand = "bin/users/argocd"
 
 // ArgoCDSession is a user who has signed in to argocd-server.
 type ArgoCDSession struct{ url, token string }
@@ -79,27 +83,23 @@ func (w *World) installArgoCDServer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := (binaries{ArgoCDServer: built}).linkInto(w.path("bin")); err != nil {
+	if err := os.MkdirAll(filepath.Dir(w.path(argoCDCommand)), 0o755); err != nil {
 		return err
 	}
-	module, err := w.ArgoCDModule(ctx)
-	if err != nil {
+	if err := (binaries{"bin/" + ArgoCDServer: built, argoCDCommand: built}).linkInto(w.path(".")); err != nil {
 		return err
 	}
-	for _, name := range []string{
+	return w.addArgoCDAccount(ctx, ArgoCDServerUser,
 		"base/server/argocd-server-role.yaml", "base/server/argocd-server-rolebinding.yaml",
-		"cluster-rbac/server/argocd-server-clusterrole.yaml", "cluster-rbac/server/argocd-server-clusterrolebinding.yaml",
-	} {
-		content, err := os.ReadFile(filepath.Join(module, "manifests", name))
-		if err != nil {
-			return err
-		}
-		namespaced := strings.Replace(string(content), "\nmetadata:\n", "\nmetadata:\n  namespace: "+ArgoCDNamespace+"\n", 1)
-		if err := w.Apply(ctx, namespaced); err != nil {
-			return err
-		}
-	}
-	return w.AddUser(ArgoCDServerUser)
+		"cluster-rbac/server/argocd-server-clusterrole.yaml", "cluster-rbac/server/argocd-server-clusterrolebinding.yaml")
+}
+
+// ArgoCDCommand returns the command `argocd` with these arguments, signed in to the world's argocd-server as the user of the session.
+func (w *World) ArgoCDCommand(ctx context.Context, session ArgoCDSession, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, w.path(argoCDCommand), args...)
+	server := strings.TrimPrefix(session.url, "http://")
+	cmd.Env = w.environment("ARGOCD_SERVER="+server, "ARGOCD_AUTH_TOKEN="+session.token, "ARGOCD_OPTS=--plaintext")
+	return cmd
 }
 
 // addArgoCDUsers creates local accounts of Argo CD, which may do everything there.
