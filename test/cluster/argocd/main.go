@@ -1,4 +1,4 @@
-// Command argocd is the application-controller and the repo-server of Argo CD, and kustomize, in one binary. The name it is called by picks the
+// Command argocd is the two controllers and the repo-server of Argo CD, and kustomize, in one binary. The name it is called by picks the
 // program. Argo CD's own main has all its programs, and takes much longer to build.
 package main
 
@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	controller "github.com/argoproj/argo-cd/v3/cmd/argocd-application-controller/commands"
+	applicationset "github.com/argoproj/argo-cd/v3/cmd/argocd-applicationset-controller/commands"
 	askpass "github.com/argoproj/argo-cd/v3/cmd/argocd-git-ask-pass/commands"
 	reposerver "github.com/argoproj/argo-cd/v3/cmd/argocd-repo-server/commands"
 	"github.com/spf13/cobra"
@@ -21,10 +22,11 @@ const binaryName = "ARGOCD_BINARY_NAME"
 const kustomize = "kustomize"
 
 var programs = map[string]func() *cobra.Command{
-	"argocd-application-controller": controller.NewCommand,
-	"argocd-git-ask-pass":           askpass.NewCommand,
-	"argocd-repo-server":            reposerver.NewCommand,
-	kustomize:                       commands.NewDefaultCommand,
+	"argocd-application-controller":    controller.NewCommand,
+	"argocd-applicationset-controller": applicationset.NewCommand,
+	"argocd-git-ask-pass":              askpass.NewCommand,
+	"argocd-repo-server":               reposerver.NewCommand,
+	kustomize:                          commands.NewDefaultCommand,
 }
 
 func main() {

@@ -1,15 +1,22 @@
-// Command argocdserver is argocd-server, the API behind the page and the command of Argo CD. It has a module of its own, because
-// it takes long to build, and only a story of `make soak` needs it. The versions are those of test/cluster/argocd.
+// Command argocdserver is argocd-server, the API behind the page of Argo CD. If it is called by the name argocd, it is the command that
+// users type. It has a module of its own, because it takes long to build, and only stories of `make soak` need it. The versions are
+// those of test/cluster/argocd.
 package main
 
 import (
 	"os"
+	"path/filepath"
 
-	"github.com/argoproj/argo-cd/v3/cmd/argocd-server/commands"
+	server "github.com/argoproj/argo-cd/v3/cmd/argocd-server/commands"
+	cli "github.com/argoproj/argo-cd/v3/cmd/argocd/commands"
 )
 
 func main() {
-	if commands.NewCommand().Execute() != nil { // it has printed the error
+	program := server.NewCommand
+	if filepath.Base(os.Args[0]) == "argocd" {
+		program = cli.NewCommand
+	}
+	if program().Execute() != nil { // it has printed the error
 		os.Exit(1)
 	}
 }
