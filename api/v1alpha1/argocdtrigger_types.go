@@ -17,7 +17,12 @@ type ArgoCDTriggerSpec struct {
 	// +optional
 	ParentRef *NamespacedReference `json:"parentRef,omitempty"`
 
-	// AutomatedSync says what to do if the Application has automated sync. With Refuse (default), it is not held until a user
+	// Hold is Stored (default) or Local. A stored hold needs automated sync off. A local hold leaves the Application as it is, and
+	// automated sync that is off is then a pause. It needs the chart's value argocd.localHold. status.hold says which is in force.
+	// +optional
+	Hold HoldType `json:"hold,omitempty"`
+
+	// AutomatedSync says what a stored hold does if the Application has automated sync. With Refuse (default), it is not held until a user
 	// turns that off. With TurnOff, Holdfast turns it off during the hold, and restores it afterwards.
 	// +kubebuilder:default=Refuse
 	// +optional
@@ -41,7 +46,7 @@ const (
 	AutomatedSyncTurnOff AutomatedSync = "TurnOff"
 )
 
-// ArgoCDTrigger holds one Application of Argo CD: its automated sync is off, and the holder syncs one commit at a time.
+// ArgoCDTrigger holds one Application of Argo CD: it does not sync on its own, and the holder syncs one commit at a time.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

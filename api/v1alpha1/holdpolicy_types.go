@@ -62,6 +62,11 @@ type HoldPolicySpec struct {
 	// +optional
 	Mode HoldPolicyMode `json:"mode,omitempty"`
 
+	// Hold sets spec.hold of the triggers of Applications: Stored or Local. A change switches them without a sync. Without this field, a new
+	// trigger gets a stored hold. Kustomizations always have a stored hold.
+	// +optional
+	Hold HoldType `json:"hold,omitempty"`
+
 	// Repositories lists the Git repositories whose apps the policy holds. Each credential is sent only to the URL of its own
 	// entry.
 	// +kubebuilder:validation:MinItems=1

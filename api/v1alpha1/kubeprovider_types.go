@@ -185,6 +185,10 @@ type KubeProviderStatus struct {
 	// +optional
 	Server string `json:"server,omitempty"`
 
+	// LocalHold is true if the Applications of this cluster can have a local hold. The chart's value argocd.localHold turns that on.
+	// +optional
+	LocalHold bool `json:"localHold,omitempty"`
+
 	// Conditions: Ready, AuditFactsReceived, AdmissionCallsReceived, CommitRequestsServed.
 	// +listType=map
 	// +listMapKey=type

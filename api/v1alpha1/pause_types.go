@@ -17,6 +17,11 @@ type Pause struct {
 	// Until is when the holder removes spec.suspend. Default: the pause does not end by itself.
 	// +optional
 	Until *metav1.Time `json:"until,omitempty"`
+
+	// Rollback is true if the holder has paused, because a user has rolled the Application back. Turning automated sync on ends this
+	// pause too, unless the Application has a gate, a parent or an ApplicationSet.
+	// +optional
+	Rollback bool `json:"rollback,omitempty"`
 }
 
 // MaxPauseReason is how many characters the reason of a Pause may have.

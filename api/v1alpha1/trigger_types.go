@@ -326,6 +326,11 @@ type Operation struct {
 	// +optional
 	HandOver *HandOver `json:"handOver,omitempty"`
 
+	// OffTarget is true if another client has synced the Application to another revision or source than its spec asks for, as a
+	// rollback does. A sync is then due as soon as nothing is paused.
+	// +optional
+	OffTarget bool `json:"offTarget,omitempty"`
+
 	// Repeats is how many syncs in a row before this one failed with the same commit, or corrected drift.
 	// +optional
 	Repeats int32 `json:"repeats,omitempty"`
@@ -650,6 +655,10 @@ type TriggerStatus struct {
 	// is held, an apply ran that the holder did not begin.
 	// +optional
 	AtRest *Rest `json:"atRest,omitempty"`
+
+	// Hold says whether an Application has a stored or a local hold, and why. Absent for a Kustomization.
+	// +optional
+	Hold *HoldStatus `json:"hold,omitempty"`
 
 	// Parent says what the Application of spec.parentRef has given to the held one. Absent without that field.
 	// +optional

@@ -74,8 +74,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'ArgoCDTrigger holds one Application of Argo CD: its automated
-          sync is off, and the holder syncs one commit at a time.'
+        description: 'ArgoCDTrigger holds one Application of Argo CD: it does not
+          sync on its own, and the holder syncs one commit at a time.'
         properties:
           apiVersion:
             description: |-
@@ -120,7 +120,7 @@ spec:
               automatedSync:
                 default: Refuse
                 description: |-
-                  AutomatedSync says what to do if the Application has automated sync. With Refuse (default), it is not held until a user
+                  AutomatedSync says what a stored hold does if the Application has automated sync. With Refuse (default), it is not held until a user
                   turns that off. With TurnOff, Holdfast turns it off during the hold, and restores it afterwards.
                 enum:
                 - Refuse
@@ -154,6 +154,14 @@ spec:
                 maximum: 20
                 minimum: 5
                 type: integer
+              hold:
+                description: |-
+                  Hold is Stored (default) or Local. A stored hold needs automated sync off. A local hold leaves the Application as it is, and
+                  automated sync that is off is then a pause. It needs the chart's value argocd.localHold. status.hold says which is in force.
+                enum:
+                - Stored
+                - Local
+                type: string
               kubeProviderRef:
                 default:
                   name: default
@@ -233,6 +241,11 @@ spec:
                     description: Reason says why pushes must wait.
                     maxLength: 256
                     type: string
+                  rollback:
+                    description: |-
+                      Rollback is true if the holder has paused, because a user has rolled the Application back. Turning automated sync on ends this
+                      pause too, unless the Application has a gate, a parent or an ApplicationSet.
+                    type: boolean
                   until:
                     description: 'Until is when the holder removes spec.suspend. Default:
                       the pause does not end by itself.'
@@ -1198,6 +1211,11 @@ spec:
                       maxItems: 200
                       type: array
                       x-kubernetes-list-type: atomic
+                    offTarget:
+                      description: |-
+                        OffTarget is true if another client has synced the Application to another revision or source than its spec asks for, as a
+                        rollback does. A sync is then due as soon as nothing is paused.
+                      type: boolean
                     origin:
                       description: Origin says where the operation comes from.
                       enum:
@@ -1376,6 +1394,72 @@ spec:
                 maxItems: 20
                 type: array
                 x-kubernetes-list-type: atomic
+              hold:
+                description: Hold says whether an Application has a stored or a local
+                  hold, and why. Absent for a Kustomization.
+                properties:
+                  automated:
+                    description: |-
+                      Automated has the last settings of spec.syncPolicy.automated that the holder has seen. If a user removes that field, the holder
+                      starts no sync until it is back. Absent if the Application has not had the field during this hold.
+                    properties:
+                      allowEmpty:
+                        description: AllowEmpty is true if a sync may delete all objects.
+                        type: boolean
+                      prune:
+                        description: Prune is true if a sync deletes the objects that
+                          Git lacks.
+                        type: boolean
+                      selfHeal:
+                        description: SelfHeal is true if drift starts a sync.
+                        type: boolean
+                    type: object
+                  cause:
+                    description: Cause says why the holder has chosen another hold
+                      than spec.hold asks for. Absent if it has not.
+                    maxLength: 1024
+                    type: string
+                  syncOff:
+                    description: |-
+                      SyncOff says what it means that a client other than the holder has automated sync off. With Pause, the holder starts no sync.
+                      With Hold, the holder syncs each push, as for an ApplicationSet whose template has `enabled: false` for a stored hold.
+                    enum:
+                    - Pause
+                    - Hold
+                    type: string
+                  type:
+                    description: 'Type is the hold that is in force: Stored or Local.'
+                    enum:
+                    - Stored
+                    - Local
+                    type: string
+                  webhook:
+                    description: Webhook tells the injector whose automated syncs
+                      to drop. Absent if it must drop none.
+                    properties:
+                      applierUID:
+                        description: ApplierUID is the uid of the Application.
+                        type: string
+                      phase:
+                        description: Phase is Holding, Ending or Ended. The injector
+                          drops automated syncs until it is Ended.
+                        enum:
+                        - Holding
+                        - Ending
+                        - Ended
+                        type: string
+                      since:
+                        description: Since is when that phase began, UTC.
+                        format: date-time
+                        type: string
+                    required:
+                    - applierUID
+                    - phase
+                    - since
+                    type: object
+                required:
+                - type
+                type: object
               holder:
                 description: Holder is namespace and name of the Lease that the acting
                   holder renews.
@@ -2041,6 +2125,11 @@ spec:
                     maxItems: 200
                     type: array
                     x-kubernetes-list-type: atomic
+                  offTarget:
+                    description: |-
+                      OffTarget is true if another client has synced the Application to another revision or source than its spec asks for, as a
+                      rollback does. A sync is then due as soon as nothing is paused.
+                    type: boolean
                   origin:
                     description: Origin says where the operation comes from.
                     enum:

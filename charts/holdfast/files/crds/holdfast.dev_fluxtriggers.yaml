@@ -229,6 +229,11 @@ spec:
                     description: Reason says why pushes must wait.
                     maxLength: 256
                     type: string
+                  rollback:
+                    description: |-
+                      Rollback is true if the holder has paused, because a user has rolled the Application back. Turning automated sync on ends this
+                      pause too, unless the Application has a gate, a parent or an ApplicationSet.
+                    type: boolean
                   until:
                     description: 'Until is when the holder removes spec.suspend. Default:
                       the pause does not end by itself.'
@@ -1194,6 +1199,11 @@ spec:
                       maxItems: 200
                       type: array
                       x-kubernetes-list-type: atomic
+                    offTarget:
+                      description: |-
+                        OffTarget is true if another client has synced the Application to another revision or source than its spec asks for, as a
+                        rollback does. A sync is then due as soon as nothing is paused.
+                      type: boolean
                     origin:
                       description: Origin says where the operation comes from.
                       enum:
@@ -1372,6 +1382,72 @@ spec:
                 maxItems: 20
                 type: array
                 x-kubernetes-list-type: atomic
+              hold:
+                description: Hold says whether an Application has a stored or a local
+                  hold, and why. Absent for a Kustomization.
+                properties:
+                  automated:
+                    description: |-
+                      Automated has the last settings of spec.syncPolicy.automated that the holder has seen. If a user removes that field, the holder
+                      starts no sync until it is back. Absent if the Application has not had the field during this hold.
+                    properties:
+                      allowEmpty:
+                        description: AllowEmpty is true if a sync may delete all objects.
+                        type: boolean
+                      prune:
+                        description: Prune is true if a sync deletes the objects that
+                          Git lacks.
+                        type: boolean
+                      selfHeal:
+                        description: SelfHeal is true if drift starts a sync.
+                        type: boolean
+                    type: object
+                  cause:
+                    description: Cause says why the holder has chosen another hold
+                      than spec.hold asks for. Absent if it has not.
+                    maxLength: 1024
+                    type: string
+                  syncOff:
+                    description: |-
+                      SyncOff says what it means that a client other than the holder has automated sync off. With Pause, the holder starts no sync.
+                      With Hold, the holder syncs each push, as for an ApplicationSet whose template has `enabled: false` for a stored hold.
+                    enum:
+                    - Pause
+                    - Hold
+                    type: string
+                  type:
+                    description: 'Type is the hold that is in force: Stored or Local.'
+                    enum:
+                    - Stored
+                    - Local
+                    type: string
+                  webhook:
+                    description: Webhook tells the injector whose automated syncs
+                      to drop. Absent if it must drop none.
+                    properties:
+                      applierUID:
+                        description: ApplierUID is the uid of the Application.
+                        type: string
+                      phase:
+                        description: Phase is Holding, Ending or Ended. The injector
+                          drops automated syncs until it is Ended.
+                        enum:
+                        - Holding
+                        - Ending
+                        - Ended
+                        type: string
+                      since:
+                        description: Since is when that phase began, UTC.
+                        format: date-time
+                        type: string
+                    required:
+                    - applierUID
+                    - phase
+                    - since
+                    type: object
+                required:
+                - type
+                type: object
               holder:
                 description: Holder is namespace and name of the Lease that the acting
                   holder renews.
@@ -2037,6 +2113,11 @@ spec:
                     maxItems: 200
                     type: array
                     x-kubernetes-list-type: atomic
+                  offTarget:
+                    description: |-
+                      OffTarget is true if another client has synced the Application to another revision or source than its spec asks for, as a
+                      rollback does. A sync is then due as soon as nothing is paused.
+                    type: boolean
                   origin:
                     description: Origin says where the operation comes from.
                     enum:

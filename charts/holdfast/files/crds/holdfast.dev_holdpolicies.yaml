@@ -135,6 +135,14 @@ spec:
                   Gate gives each trigger a GitOpsSource, which lets a commit only create and update objects. You may change that object.
                   Turning this off removes no gate.
                 type: boolean
+              hold:
+                description: |-
+                  Hold sets spec.hold of the triggers of Applications: Stored or Local. A change switches them without a sync. Without this field, a new
+                  trigger gets a stored hold. Kustomizations always have a stored hold.
+                enum:
+                - Stored
+                - Local
+                type: string
               mode:
                 default: Hold
                 description: Mode is Hold (default) or Watch. With Watch, nothing

@@ -303,6 +303,11 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              localHold:
+                description: LocalHold is true if the Applications of this cluster
+                  can have a local hold. The chart's value argocd.localHold turns
+                  that on.
+                type: boolean
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that
                   the conditions describe.
