@@ -1,6 +1,6 @@
 // Command injector adds a holder to new pods of the controllers that Holdfast knows, unless the cluster refuses such pods. It
 // reports the pods that should have a holder and have none, and can evict them. It also keeps edited fields through the writes
-// of appliers.
+// of appliers, and drops the automated syncs of Applications that have a local hold.
 package main
 
 import (
@@ -14,6 +14,8 @@ import (
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -23,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/injector/inject"
 	"github.com/holdfast-gitops/holdfast/internal/program"
 )
@@ -43,6 +46,7 @@ type settings struct {
 
 	host           string // of the webhook
 	restartMissing bool
+	localHold      bool
 }
 
 func main() {
@@ -58,6 +62,7 @@ func main() {
 	flag.StringVar(&s.probes, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	flag.TextVar(&level, "log-level", level, "least level that is logged: DEBUG, INFO, WARN or ERROR")
 	flag.BoolVar(&s.restartMissing, "restart-missing", false, "evict a controller's pod that has no holder, if a dry run shows that the next pod gets one")
+	flag.BoolVar(&s.localHold, "local-hold", false, "serve the webhook that drops the automated syncs of Applications that have a local hold")
 	s.bindDeprecated(flag.CommandLine)
 	program.AddVersionFlag(flag.CommandLine, "injector", os.Stdout, os.Exit)
 	flag.Parse() // controller-runtime has added --kubeconfig
@@ -94,11 +99,16 @@ func run(ctx context.Context, config *rest.Config, s settings) error {
 	policy.Namespace = s.namespace
 	certified := make(chan struct{})
 	server := webhook.NewServer(webhook.Options{Host: s.host, Port: s.port, CertDir: s.certificates})
+	scheme := runtime.NewScheme()
+	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		return fmt.Errorf("register kinds: %w", err)
+	}
 	mgr, err := ctrl.NewManager(config, ctrl.Options{
+		Scheme:                 scheme,
 		Metrics:                metricsserver.Options{BindAddress: s.metrics},
 		HealthProbeBindAddress: s.probes,
 		WebhookServer:          certifiedServer{server, certified},
-		Cache:                  cache.Options{ByObject: map[client.Object]cache.ByObject{&corev1.Namespace{}: labelledNamespaces()}},
+		Cache:                  cache.Options{DefaultTransform: trimTrigger, ByObject: map[client.Object]cache.ByObject{&corev1.Namespace{}: labelledNamespaces()}},
 	})
 	if err != nil {
 		return fmt.Errorf("set up: %w", err)
@@ -114,6 +124,11 @@ func run(ctx context.Context, config *rest.Config, s settings) error {
 	migrating := migrations{client: mgr.GetClient(), live: mgr.GetAPIReader(), namespace: s.namespace, now: time.Now}
 	mgr.GetWebhookServer().Register(migrationPath, &webhook.Admission{Handler: migrating})
 	mgr.GetWebhookServer().Register(pausePath, &webhook.Admission{Handler: pauses{migrating}})
+	if s.localHold {
+		if err := serveLocalHolds(ctx, mgr); err != nil {
+			return fmt.Errorf("set up local holds: %w", err)
+		}
+	}
 	missing := &missingHolders{client: mgr.GetClient(), live: mgr.GetAPIReader(), policy: policy, attempts: attempts}
 	if s.restartMissing {
 		missing.restarter = newRestarter(mgr.GetClient(), mgr.GetAPIReader(), policy)

@@ -4,6 +4,7 @@ flux:
 argocd:
   enabled: true
   authors: true # an edit in Argo CD's UI is committed under its user
+  localHold: true # a held Application keeps automated sync as its team wrote it
 gate:
   fence: true # keeps a commit from bypassing a gate, once you have one
 gitmirror:

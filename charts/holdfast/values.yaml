@@ -72,6 +72,9 @@ argocd:
   # -- ServiceAccount of argocd-server, in `argocd.namespace`. Only its Events name a user. The default depends on
   # `argocd.flavour`.
   serverServiceAccount: ""
+  # -- Install the webhook for local holds, which leave Applications and ApplicationSets as they are. `holdfast adopt` then gives new
+  # triggers and policies a local hold; existing ones keep theirs. It has no effect with `fence.mode: Deny`. The recommended values turn it on.
+  localHold: false
 
 holder:
   # -- Image of the holder, with its tag or digest. Default: the image above.

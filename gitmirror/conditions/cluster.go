@@ -21,6 +21,7 @@ type ClusterSeen struct {
 	UID, Server string // "" if they are not known now
 	Own         bool   // it is the cluster of gitmirror
 	Unreachable Fault
+	LocalHold   bool // the install has the webhook for local holds
 
 	Audited   bool           // an audit event has arrived since gitmirror started
 	Admission *AdmissionSeen // nil: the webhook is off for this cluster
@@ -74,6 +75,7 @@ func KubeProvider(s ClusterSeen) v1alpha1.KubeProviderStatus {
 		ObservedGeneration: p.Generation,
 		ClusterUID:         cmp.Or(s.UID, p.Status.ClusterUID),
 		Server:             cmp.Or(s.Server, p.Status.Server),
+		LocalHold:          s.LocalHold && !p.Remote(),
 		Conditions:         l.ready(s.Unreachable, ready),
 	}
 }

@@ -74,7 +74,9 @@ func (g Gauges) collectTrigger(to chan<- prometheus.Metric, trigger v1alpha1.Tri
 	if status.HolderMissing(trigger.Reported().Conditions) != nil {
 		missing = 1
 	}
-	if since := trigger.Reported().BehindSince; since != nil {
+	hold := trigger.Reported().Hold
+	onlyPeopleSync := hold != nil && hold.SyncOff == v1alpha1.SyncOffPause
+	if since := trigger.Reported().BehindSince; since != nil && !onlyPeopleSync {
 		behind = max(0, g.Clock.Since(since.Time).Seconds()) // the holder's clock may be ahead
 	}
 	if obstacle := trigger.Reported().Obstacle; obstacle != nil && obstacle.Reason == v1alpha1.ReasonWaitingForReview {

@@ -206,6 +206,7 @@ func (r *GitTargetReconciler) readApplier(ctx context.Context, s conditions.Targ
 	err = readAs(ctx, r.recentSpecsOf(s, in), s.Trigger, target)
 	if target.Applications != nil { // the search for an edit's Helm values needs the newest state
 		target.Applications = in.Client
+		target.Triggers = r.Client
 	}
 	if target.Fetcher != (mirror.Fetcher{}) {
 		target.Fetcher.Cluster = in

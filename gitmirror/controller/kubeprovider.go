@@ -46,6 +46,7 @@ type KubeProviderReconciler struct {
 	Requests  *SourceRequests
 	Secrets   client.Reader // without a cache
 	Namespace string        // of the Secrets with kubeconfigs
+	LocalHold bool          // the install has the webhook for local holds
 
 	// Turned is called when a cluster has become reachable or unreachable, with its GitTargets. It may block.
 	Turned func(context.Context, []types.NamespacedName)
@@ -67,7 +68,7 @@ func (r *KubeProviderReconciler) Reconcile(ctx context.Context, req ctrl.Request
 	if p == nil {
 		return ctrl.Result{}, nil
 	}
-	seen := conditions.ClusterSeen{Provider: p}
+	seen := conditions.ClusterSeen{Provider: p, LocalHold: r.LocalHold}
 	var with cluster.Credential
 	if p.Remote() {
 		with = r.credential(ctx, p.Spec.KubeConfig.SecretRef)

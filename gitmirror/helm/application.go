@@ -31,6 +31,7 @@ type Application struct {
 	Releases
 	Name         v1alpha1.NamespacedReference
 	Applications client.Reader // of the cluster that has the Application; nil: that has no chart
+	Triggers     client.Reader // of the cluster of Holdfast; nil: no parent has a local hold
 	Pull         values.Pull
 
 	CorrectsDrift bool // its trigger does
@@ -187,17 +188,26 @@ func (a Application) traceOfChart(ctx context.Context, q target.ValuesSearch) (*
 	if err != nil {
 		return nil, err
 	}
-	return found, s.checkParent(found.Document, all.Items)
+	return found, s.checkParent(ctx, found.Document, all.Items)
 }
 
 // checkParent returns a problem if a document has inline values, and their parent is not held. That parent would answer the commit
 // with a full sync.
-func (s *synced) checkParent(document object.Identity, all []argocd.Application) error {
+func (s *synced) checkParent(ctx context.Context, document object.Identity, all []argocd.Application) error {
 	o, parent := s.Folder.Find(document), s.Folder.Settings.Parent
-	isHeldParent := func(a argocd.Application) bool {
-		return a.Namespace == parent.Namespace && a.Name == parent.Name && a.IsHeld()
+	if o == nil || o.Inline == nil || s.IsWatched {
+		return nil
 	}
-	if o == nil || o.Inline == nil || s.IsWatched || slices.ContainsFunc(all, isHeldParent) {
+	var triggers v1alpha1.ArgoCDTriggerList
+	if s.Triggers != nil {
+		if err := s.Triggers.List(ctx, &triggers, client.UnsafeDisableDeepCopy); err != nil {
+			return fmt.Errorf("list the triggers that may hold the parent: %w", err)
+		}
+	}
+	isHeldParent := func(a argocd.Application) bool {
+		return a.Namespace == parent.Namespace && a.Name == parent.Name && a.IsHeld(triggers.Items)
+	}
+	if slices.ContainsFunc(all, isHeldParent) {
 		return nil
 	}
 	return render.Chart.In(o.File, "its values are in %s, and no held parent applies that file; adopt %s, or change the values in Git", o.File, parent.Settings.Applier)

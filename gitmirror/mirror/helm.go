@@ -43,7 +43,7 @@ func (r *running) ownFolder(t *setup) *render.Snapshot {
 func (r *running) application(t *setup, all helm.Releases) helm.Application {
 	return helm.Application{
 		Releases: all, Name: t.Applier.NamespacedReference, Applications: t.Applications, Pull: all.Charts.Pull(r.name.Namespace, t.Helm),
-		CorrectsDrift: t.CorrectsDrift, IsWatched: t.Watches, Applied: t.Applied, FolderAt: r.commits(t).Render,
+		CorrectsDrift: t.CorrectsDrift, IsWatched: t.Watches, Applied: t.Applied, FolderAt: r.commits(t).Render, Triggers: t.Triggers,
 	}
 }
 

@@ -36,7 +36,8 @@ type Target struct {
 
 	// Applications reads the cluster of the applier. It is nil unless that is an Application that may have a chart.
 	Applications  client.Reader
-	CorrectsDrift bool // the trigger of that Application does
+	Triggers      client.Reader // reads the cluster of Holdfast; it is set together with Applications
+	CorrectsDrift bool          // the trigger of that Application does
 
 	Proposes *pullrequest.Origin // nil: edits are pushed to Branch
 	Proposal branch.ProposalSettings

@@ -176,6 +176,16 @@ type SyncOperation struct {
 	Revision  string     `json:"revision,omitempty"`
 	DryRun    bool       `json:"dryRun,omitempty"`
 	Resources []Resource `json:"resources,omitempty"` // empty: all
+
+	Revisions    []string               `json:"revisions,omitempty"` // in place of Revision, one for each source
+	Source       *runtime.RawExtension  `json:"source,omitempty"`    // nil: that of the spec
+	Sources      []runtime.RawExtension `json:"sources,omitempty"`   // nil: those of the spec
+	SyncStrategy SyncStrategy           `json:"syncStrategy,omitzero"`
+}
+
+// SyncStrategy says whether a sync runs hooks.
+type SyncStrategy struct {
+	Apply *runtime.RawExtension `json:"apply,omitempty"` // if it is set, as in each Rollback, no hook runs
 }
 
 // Resource is one applied object.

@@ -83,8 +83,13 @@ func (a *Application) ApplicationSet() string {
 	return ""
 }
 
-// IsHeld reports whether a holder has marked the Application, and its automated sync is off.
-func (a *Application) IsHeld() bool {
+// IsHeld reports whether one of the triggers holds the Application locally, or a holder has marked it and its automated sync is off.
+func (a *Application) IsHeld(triggers []v1alpha1.ArgoCDTrigger) bool {
+	for i := range triggers {
+		if triggers[i].Status.Hold.DropsSyncsOf(string(a.UID)) {
+			return true
+		}
+	}
 	return a.Annotations[v1alpha1.TriggerAnnotation] != "" && !a.Automates()
 }
 

@@ -19,7 +19,7 @@ func (s *State) observeCharts(a *argocd.Application) {
 	to.Charts, to.InputsDigest = compared.Charts(), chartsDigest(compared)
 	synced := chartsDigest(a.Align(a.LastFullSync()))
 	to.FirstInputsDigest = cmp.Or(to.InputsDigest, synced)
-	if to.Owned { // automated sync would have synced a version that came just before the hold
+	if to.Owned || s.isPausedByApplication() { // automated sync would have synced a version that came just before the hold
 		to.FirstInputsDigest = cmp.Or(synced, to.InputsDigest)
 	}
 	if compared == nil && s.needsComparison() { // a repository that is down is no new version

@@ -22,19 +22,32 @@ func Decide(seen Seen) hold.Action {
 	if s.Applier.Blocked != "" {
 		act.RecheckWithin(recheckWindows)
 	}
+	act.RecheckWithin(s.untilArgoCDTakesOver())
+	if s.lacksProof() && !s.Leaving() {
+		act.RecheckWithin(ProveEvery)
+	}
 	act = s.Write(act)
-	if act.Status != nil {
+	if act.Report != nil {
 		act.Status.Parent = s.Parent
+		act.Status.Hold = s.holdStatus()
+		if act.Verb == hold.Release || act.Verb == hold.GiveUp {
+			act.Status.Hold = nil
+		}
 	}
 	return act
 }
 
 func (s State) decide() hold.Action {
+	step, switches := s.switchHold()
 	switch refusal := s.Refusal(); {
 	case s.InFlight():
 		return s.follow()
 	case s.Leaving():
 		return s.leave()
+	case s.userEndsRollback():
+		return hold.Action{Verb: hold.EndPause, Reason: v1alpha1.ReasonPauseEnded, Again: true}
+	case switches:
+		return step
 	case refusal != nil:
 		return s.refuse(*refusal)
 	case !s.Adopted():
@@ -51,7 +64,7 @@ func (s State) decide() hold.Action {
 		return s.awaitOther(s.Report())
 	case s.otherSynced():
 		return s.recordOther()
-	case s.noteDiffers():
+	case s.noteDiffers() && !s.holdsLocally():
 		return hold.Action{Verb: Annotate, Reason: v1alpha1.ReasonAutomatedSyncOff, Again: true}
 	}
 	return s.serve()
@@ -59,6 +72,10 @@ func (s State) decide() hold.Action {
 
 // takeBack turns automated sync off again.
 func (s State) takeBack() hold.Action {
+	if s.pauseHasJustEnded() {
+		ended := &hold.Event{Reason: v1alpha1.ReasonPauseEnded, Message: "the pause of " + s.Applier.Name + " is over, because its automated sync was turned on"}
+		return hold.Action{Verb: hold.Suspend, Token: s.FreshToken, Reason: ended.Reason, Report: s.Report(), Event: ended}
+	}
 	return hold.Action{
 		Verb: hold.Suspend, Token: s.FreshToken, ResumedBy: "a client that turned automated sync on",
 		Reason: v1alpha1.ReasonResumedElsewhere, Report: s.Report(),
@@ -97,6 +114,7 @@ func (s State) recordOther() hold.Action {
 		op.Charts = synced.Charts()
 	}
 	op.RequestedAt, op.StartedAt = state.StartedAt, &state.StartedAt
+	op.OffTarget = s.syncedOffTarget()
 	v := applied(op)
 	if n := len(state.Operation.Sync.Resources); n > 0 {
 		v.Message = fmt.Sprintf("synced %d of its objects to %s, and not the others", n, describe(op.Commit, synced.Charts()))
@@ -104,8 +122,15 @@ func (s State) recordOther() hold.Action {
 	if state.Phase != argocd.Succeeded {
 		v = hold.Failed(v1alpha1.ReasonSyncFailed, "%s", syncMessage(s.Seen.Application))
 	}
+	if s.needsRollbackPause() { // the record comes second, so that a crash cannot lose the pause
+		return hold.Action{Verb: PauseForRollback, Reason: v1alpha1.ReasonRolledBack, Again: true, Event: hold.Warn(v1alpha1.ReasonRolledBack,
+			"%s has rolled %s back, so its deploys are paused. To go on, run: holdfast resume %s/%s", by, s.Applier.Name, s.Trigger.Namespace, s.Trigger.Name)}
+	}
 	act := s.recordSynced(op, v)
 	act.Event = &hold.Event{Reason: v1alpha1.ReasonSyncedElsewhere, Message: fmt.Sprintf("%s was synced by %s, without a request: %s", s.Applier.Name, by, v.Message)}
+	if s.holdsLocally() && state.Operation.InitiatedBy == (argocd.Initiator{Automated: true}) {
+		act.Event.Message += ". Argo CD syncs alone while the injector or the holder is down, and while no GitTarget writes its source"
+	}
 	return act
 }
 

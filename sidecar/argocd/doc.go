@@ -4,7 +4,10 @@
 // for every applier are in package hold. This package has the others: how an Application is kept from syncing on its own, and how
 // one sync is started, followed and judged. Patch returns what an action writes to the Application.
 //
-// An Application is held if its automated sync is off and nothing automated is on its way any more. An automated sync can still
+// chooseHold picks one of two holds. Under a local hold, the injector drops the automated syncs, and local.go tells it when. pause.go and
+// rollback.go have the ways in which a team stops the syncs of the holder.
+//
+// Under a stored hold, an Application is held if its automated sync is off and nothing automated is on its way any more. An automated sync can still
 // start shortly after automated sync was turned off. So the holder asks for a refresh, and the hold begins when Argo CD has handled it.
 //
 //	             ask for a refresh                 handled

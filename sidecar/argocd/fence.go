@@ -27,5 +27,11 @@ func (s State) leave() hold.Action {
 	if s.Released() && a.Annotations[v1alpha1.GatedAnnotation] == t.Namespace+"/"+t.Name {
 		return hold.Action{Verb: Unfence, Reason: v1alpha1.ReasonReleasing, Report: s.Report(), Again: true}
 	}
+	if s.Adopted() && s.recordedHold().Webhook != nil {
+		return s.leaveWebhook()
+	}
+	if s.mustStayOff() {
+		s.Applier.Owned = false
+	}
 	return s.GatedHandBack(hold.Refresh{Verb: Wake, Running: a.Annotations[refreshAnnotation] != ""}, hold.GiveUp)
 }

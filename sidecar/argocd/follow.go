@@ -92,8 +92,14 @@ func (s State) await(op v1alpha1.Operation) hold.Action {
 // before the sync began: Argo CD removes it together with the one before if the two meet.
 func (s State) start(op v1alpha1.Operation) hold.Action {
 	a := s.Seen.Application
+	mustRecordOther := s.hasNewRollback() || s.holdsLocally() && s.otherSynced()
 	switch done := entryOf(&op, a); {
+	case done == nil && mustRecordOther: // the request of op waits again
+		return s.recordOther()
 	case done != nil: // another sync has replaced its state already
+		if mustRecordOther { // the next pass must still find that sync new
+			s.Applier.Baseline.Sync = s.Trigger.Status.AtRest.Sync
+		}
 		synced := a.ResolutionOf(*done)
 		if !hasRevisions(op, synced) {
 			return s.RecordVerdict(op, mismatched(op, synced))
@@ -133,6 +139,8 @@ func (s State) obstacle(op v1alpha1.Operation) *v1alpha1.HandledRequest {
 		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "the trigger hands its Application back"}
 	case refusal != nil:
 		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: refusal.Message}
+	case s.isPausedByApplication():
+		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "automated sync was turned off before the sync began"}
 	case s.Applier.Hold != hold.Held:
 		return &v1alpha1.HandledRequest{Outcome: v1alpha1.OutcomeRejected, Message: "the Application is not held"}
 	case op.SpecDigest != s.Applier.SpecDigest:

@@ -81,7 +81,7 @@ func (s State) refuseChild() *hold.Refusal {
 	switch {
 	case s.Adopted():
 		return nil
-	case !parent.IsHeld():
+	case !parent.IsHeld(s.Seen.ParentTriggers):
 		waiting.Message = fmt.Sprintf("no held parent applies the manifest of %s; hold %s too", s.Applier.Name, name)
 	case s.Parent == nil:
 		waiting.Message = fmt.Sprintf("%s has not applied %s; correct spec.parentRef, or let it sync", name, s.Applier.Name)

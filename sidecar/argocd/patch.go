@@ -21,6 +21,9 @@ func Patch(seen Seen, act hold.Action) map[string]any {
 	case hold.Resume:
 		// Who turned automated sync on before this sync does not count any more. Only two in a row end the hold.
 		marks := object{v1alpha1.ResumedByAnnotation: nil, v1alpha1.NoteAnnotation: Observe(seen).wantedNote()}
+		if Observe(seen).holdsLocally() {
+			marks = nil
+		}
 		return guarded(a, marks, object{"operation": operation(seen), "status": object{"operationState": nil}})
 	case Annotate:
 		return guarded(a, object{v1alpha1.NoteAnnotation: Observe(seen).wantedNote()}, object{})
@@ -28,19 +31,33 @@ func Patch(seen Seen, act hold.Action) map[string]any {
 		return guarded(a, nil, object{"status": object{"operationState": object{"phase": argocd.Terminating}}})
 	case Wake:
 		return guarded(a, object{refreshAnnotation: cmp.Or(a.Annotations[refreshAnnotation], "normal")}, object{}) // a hard refresh stays one
+	case RefreshForAutomatedSync:
+		return guarded(a, object{refreshAnnotation: cmp.Or(a.Annotations[refreshAnnotation], "normal")}, forgetLastSync(seen, object{}))
 	case Fence:
 		return guarded(a, object{v1alpha1.GatedAnnotation: seen.Trigger.Namespace + "/" + seen.Trigger.Name}, object{})
 	case Unfence:
 		return guarded(a, object{v1alpha1.GatedAnnotation: nil}, object{})
-	case hold.Release, hold.GiveUp:
+	case hold.Release, hold.GiveUp, EndStoredHold:
 		marks := object{v1alpha1.TriggerAnnotation: nil, v1alpha1.ResumedByAnnotation: nil, v1alpha1.AutomatedSyncAnnotation: nil, v1alpha1.NoteAnnotation: nil}
-		if act.Verb == hold.GiveUp || !turnedOff(a) || a.Spec.SyncPolicy == nil || a.Spec.SyncPolicy.Automated == nil {
+		if act.Verb == hold.GiveUp || !turnedOff(a) || !a.HasAutomated() {
 			return guarded(a, marks, object{})
 		}
+		if act.Verb == EndStoredHold {
+			return guarded(a, marks, automated(before(a)))
+		}
 		marks[refreshAnnotation] = "normal" // else Argo CD may sync a commit that it fetched before
-		return guarded(a, marks, automated(before(a)))
+		return guarded(a, marks, forgetLastSync(seen, automated(before(a))))
 	}
 	return nil
+}
+
+// forgetLastSync adds the removal of status.operationState to a patch, if Argo CD would otherwise skip a push. Argo CD then makes a full
+// sync, with hooks. This also works for holdfast release while no holder runs.
+func forgetLastSync(seen Seen, patch object) object {
+	if Observe(seen).wouldSkipPush() {
+		patch["status"] = object{"operationState": nil}
+	}
+	return patch
 }
 
 // suspend turns automated sync off if it is on, and notes what was there. In the same write it asks for a refresh, so that an

@@ -31,10 +31,29 @@ func (s State) unfit() *hold.Refusal {
 	if refusal := s.RefuseSelfManaged(managedPart(a), spec.SelfManaged, s.WasHeld()); refusal != nil {
 		return refusal
 	}
-	if why := s.automates(a); why != "" {
-		return hold.Refuse(v1alpha1.ReasonAutomatedSyncEnabled, "automated sync of %s is on; %s", s.Applier.Name, why)
+	if why := s.automates(a); why != "" && s.choice.hold == v1alpha1.HoldStored {
+		return s.refuseAutomatedSync(why)
 	}
-	return hold.RefuseBinding(s.Binding)
+	refusal := hold.RefuseBinding(s.Binding)
+	if s.Applier.Pinned {
+		refusal.Message = fmt.Sprintf("%s is pinned to %s, which no edit can be written to; let it follow its branch again", s.Applier.Name, a.GitSource().TargetRevision)
+	}
+	return refusal
+}
+
+// refuseAutomatedSync returns the refusal of a stored hold that cannot begin. remedy says how to turn automated sync off. That would be
+// a pause for a trigger that asks for a local hold and has no gate, so such a trigger says only what its local hold lacks.
+func (s State) refuseAutomatedSync(remedy string) *hold.Refusal {
+	refusal := hold.Refuse(v1alpha1.ReasonAutomatedSyncEnabled, "automated sync of %s is on; %s", s.Applier.Name, remedy)
+	switch {
+	case !s.asksForLocalHold():
+	case s.Enforces():
+		refusal.Message = s.choice.cause + ". But " + refusal.Message
+	default:
+		refusal.Message = fmt.Sprintf("%s syncs on its own, because %s", s.Applier.Name, s.choice.cause)
+		refusal.Passing = s.lacksProof()
+	}
+	return refusal
 }
 
 func (s State) refuseSource() *hold.Refusal {
@@ -111,7 +130,6 @@ const off = `spec.syncPolicy.automated.enabled to false`
 // automates returns how to turn automated sync off, if it is on and the holder does not do that; else "". What another object
 // writes to the Application comes back, so it must be changed there.
 func (s State) automates(a *argocd.Application) string {
-	ref := s.Seen.Trigger.Spec.ApplicationRef
 	parent := tracking.Of(a).Application
 	parentLeavesIt := s.isChild() && !a.EnablesAutomation()
 	switch {
@@ -122,9 +140,8 @@ func (s State) automates(a *argocd.Application) string {
 	case parent != "" && !parentLeavesIt:
 		return fmt.Sprintf("Application %s applies it from Git. In that repository, set %s", parent, off)
 	case s.Seen.Trigger.Spec.AutomatedSync != v1alpha1.AutomatedSyncTurnOff:
-		return fmt.Sprintf("set spec.automatedSync of this trigger to TurnOff, or run: kubectl -n %s patch application.argoproj.io %s --type=merge -p '%s'",
-			ref.Namespace, ref.Name, `{"spec":{"syncPolicy":{"automated":{"enabled":false}}}}`)
-	case a.Annotations[v1alpha1.ResumedByAnnotation] != "", turnedOff(a) && !s.WasHeld():
+		return "set spec.automatedSync of this trigger to TurnOff, or run: " + a.PatchCommand(`{"enabled":false}`)
+	case a.Annotations[v1alpha1.ResumedByAnnotation] != "" && !s.pauseHasJustEnded(), turnedOff(a) && !s.WasHeld():
 		return fmt.Sprintf("the holder has turned it off, and it is on again. Find the client that turns it on, and set %s. Before version 3.1, Argo CD cannot turn it off", off)
 	}
 	return ""

@@ -43,6 +43,12 @@ type Seen struct {
 	// ComparedBefore reports whether this holder has lately seen Argo CD compare the operation's commit, as the tip of the branch.
 	ComparedBefore bool
 
+	// ParentTriggers are the triggers that name Parent.
+	ParentTriggers []v1alpha1.ArgoCDTrigger
+
+	// WebhookAnswers reports whether the injector has answered a test of its webhook for local holds. See NeedsProof.
+	WebhookAnswers bool
+
 	// HandsOver reports whether the holder can write the Application's objects as Argo CD does.
 	HandsOver bool
 
@@ -69,6 +75,9 @@ type State struct {
 
 	// Parent is what status.parent must say.
 	Parent *v1alpha1.ParentSync
+
+	choice  choice
+	syncOff v1alpha1.SyncOff
 }
 
 // Run says how far an operation is.
@@ -151,10 +160,9 @@ func Observe(seen Seen) State {
 func (s *State) observe(a *argocd.Application) {
 	to := &s.Applier
 	s.Parent = s.parentSync()
-	to.UID, to.Suspend, to.SpecDigest = string(a.UID), !a.Automates(), specDigest(s.withoutParentsValues(a))
-	to.Owned = turnedOff(a)
+	to.UID, to.SpecDigest = string(a.UID), specDigest(s.withoutParentsValues(a))
 	to.Fenced = a.Annotations[v1alpha1.GatedAnnotation] == s.Trigger.Namespace+"/"+s.Trigger.Name
-	to.Marked = to.Owned && s.Adopted() // a trigger that waits in line has turned nothing off
+	s.observeHold(a)
 	to.Source, to.Tip = s.Seen.published(), a.SeenRevision()
 	to.HandsOver = s.Seen.HandsOver
 	if to.Source != nil {
@@ -195,6 +203,26 @@ func (s *State) observe(a *argocd.Application) {
 	to.NeedsGitmirror = s.leavesTipToGitmirror()
 }
 
+// observeHold adds which hold the Application has and must have, and how its team has stopped or pinned it.
+func (s *State) observeHold(a *argocd.Application) {
+	to, isLocal := &s.Applier, s.Trigger.Status.Hold.IsLocal()
+	s.syncOff = s.meaningOfSyncOff(a)
+	s.choice = s.chooseHold(a)
+	s.observePause(a)
+	to.Suspend = !a.Automates() || s.dropsSyncs()
+	to.Owned = turnedOff(a) || isLocal && a.Automates()
+	to.Marked = (to.Owned || isLocal) && s.Adopted() // a trigger that waits in line has turned nothing off
+	to.Pinned = s.Binding.Reason == v1alpha1.ReasonSourceMismatch && a.LooksPinned()
+	if s.dropsSyncs() && a.Automates() {
+		to.Rest, to.Halted = v1alpha1.ReasonHeldLocally, "under a local hold"
+	}
+	if last := s.Last(); last != nil {
+		to.OffTarget = last.OffTarget
+	} else {
+		to.OffTarget = isLocal && a.SyncedOtherSource()
+	}
+}
+
 // observeSync adds what the newest sync waits for, or how it ended. Automated sync does not try a failed commit again.
 func (s *State) observeSync(a *argocd.Application) {
 	to, state := &s.Applier, a.Status.OperationState
@@ -219,7 +247,11 @@ func (s *State) holdOf(a *argocd.Application) hold.Hold {
 	held := status.Get(said, v1alpha1.ConditionHeld)
 	asked := status.IsTrue(said, v1alpha1.ConditionConfigured) && held != nil && held.Reason == string(v1alpha1.ReasonSuspending)
 	switch {
-	case a.Automates() && s.WasHeld():
+	case s.holdsLocally() && !s.WasHeld() && s.Other != nil: // an automated sync has begun before
+		return hold.Suspending
+	case s.holdsLocally():
+		return hold.Held
+	case a.Automates() && s.WasHeld() && !s.Trigger.Status.Hold.IsLocal():
 		return hold.ResumedByOther
 	case a.Automates():
 		return hold.NotHeld

@@ -3,6 +3,7 @@ package controller
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -39,6 +40,10 @@ func (ArgoCD) watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, applie
 	b.WatchesRawSource(in(appliers, &application.Application{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []ctrl.Request {
 		return append(r.ofApplier(ctx, o), r.triggers(ctx, client.MatchingFields{triggersByParent: client.ObjectKeyFromObject(o).String()})...)
 	})))
+	// A local hold of a parent shows only in its trigger.
+	b.Watches(&v1alpha1.ArgoCDTrigger{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []ctrl.Request {
+		return r.triggers(ctx, client.MatchingFields{triggersByParent: o.(*v1alpha1.ArgoCDTrigger).Spec.ApplicationRef.String()})
+	}))
 	return mgr.GetFieldIndexer().IndexField(ctx, &v1alpha1.ArgoCDTrigger{}, triggersByParent, func(o client.Object) []string {
 		if ref := o.(*v1alpha1.ArgoCDTrigger).Spec.ParentRef; ref != nil {
 			return []string{types.NamespacedName(*ref).String()}
@@ -93,6 +98,9 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 	if s.Seen, err = mayHoldApplication(ctx, r, s.Seen, named); err != nil {
 		return s, err
 	}
+	if argocd.NeedsProof(s.Seen) {
+		s.WebhookAnswers = r.webhook.answers(ctx, r.Client, s.Application, r.Now)
+	}
 	s.ComparedBefore = r.tips.observe(s.Application, trigger.Status.Operation)
 	s.HandsOver = s.objects.Possible(s.Application)
 	if s.Unchanged, err = r.unchanged(ctx, s.Seen); err != nil {
@@ -142,6 +150,13 @@ func mayHoldApplication(ctx context.Context, r *Reconciler, s argocd.Seen, named
 	}
 	if s.Parent != nil && !hold.Grants(s.Trigger, s.KubeProvider, s.Admitted, s.Parent.Namespace) {
 		s.Parent = nil
+	}
+	if s.Parent != nil {
+		var triggers v1alpha1.ArgoCDTriggerList
+		if err := r.Client.List(ctx, &triggers, client.MatchingFields{triggersByApplier: client.ObjectKeyFromObject(s.Parent).String()}); err != nil {
+			return s, fmt.Errorf("list the triggers of the parent: %w", err)
+		}
+		s.ParentTriggers = triggers.Items
 	}
 	s.Binding = binding.Judge(s.Trigger, s.Source(), candidates)
 	return s, nil

@@ -76,6 +76,7 @@ type Reconciler struct {
 	memory    memory
 	tips      tips
 	fence     fence
+	webhook   holdWebhook
 	gitmirror gitmirrorLease
 }
 

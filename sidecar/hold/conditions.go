@@ -27,7 +27,7 @@ func (s State) configured(r Report) claim {
 		return claim{metav1.ConditionUnknown, v1alpha1.ReasonNotReferenced, s.Binding.Message}
 	case refusal == nil && s.Unfit != nil:
 		message := s.Unfit.Message + ". Until then, no edit reaches Git"
-		if !s.isStoppedOnPurpose() {
+		if !s.isStoppedOnPurpose() && !s.Applier.Pinned && !s.Trigger.Status.Hold.IsLocal() {
 			message += fmt.Sprintf(", and the holder applies each push after %s", s.allowance())
 		}
 		return claim{metav1.ConditionFalse, s.Unfit.Reason, message}

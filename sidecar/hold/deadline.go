@@ -23,6 +23,15 @@ import (
 // slowestRetry is the longest time that gitmirror waits after a failure for which the applier's settings name no retry.
 const slowestRetry = 10 * time.Minute
 
+// A pinned applier waits for no gitmirror. Its clock only collects changes that come together, and spaces out tries that could not start.
+const (
+	pinAppliedAfter = time.Second
+	pinRetriedAfter = 15 * time.Second
+)
+
+// hasDeadline reports whether the holder may make requests of its own.
+func (s State) hasDeadline() bool { return s.Trigger.Deadline > 0 || s.Applier.Pinned }
+
 // deadline returns status.deadline after the report, or nil if the clock does not run. wait is the time until that changes by itself.
 func (s State) deadline(r Report) (clock *v1alpha1.Deadline, wait time.Duration) {
 	before := cmp.Or(r.Deadline, &v1alpha1.Deadline{})
@@ -53,7 +62,12 @@ func (s State) deadline(r Report) (clock *v1alpha1.Deadline, wait time.Duration)
 
 // allowance returns how long the clock runs. A gitmirror that works may wait until maxWait for a quiet moment.
 func (s State) allowance() time.Duration {
-	if s.GitmirrorAbsent {
+	switch clock := s.Trigger.Status.Deadline; {
+	case s.Applier.Pinned && clock != nil && clock.Obstacle != nil:
+		return pinRetriedAfter
+	case s.Applier.Pinned:
+		return pinAppliedAfter
+	case s.GitmirrorAbsent:
 		return s.Trigger.Deadline
 	}
 	return max(s.Trigger.Deadline, s.Trigger.Patience)
@@ -62,9 +76,9 @@ func (s State) allowance() time.Duration {
 // awaitsOnlyGitmirror reports whether the holder would start an operation now if gitmirror asked for one.
 func (s State) awaitsOnlyGitmirror(r Report) bool {
 	switch {
-	case s.Trigger.Deadline == 0, !s.WasHeld(), s.Applier.Hold != Held, s.Leaving(), s.Refusal() != nil:
+	case !s.hasDeadline(), !s.WasHeld(), s.Applier.Hold != Held, s.Leaving(), s.Refusal() != nil:
 		return false
-	case r.following() != nil, s.servesRequest(r), s.Applier.NeedsGitmirror:
+	case r.following() != nil, s.servesRequest(r), s.Applier.NeedsGitmirror && !s.Applier.Pinned:
 		return false
 	}
 	return !s.isStoppedOnPurpose()
@@ -84,6 +98,9 @@ func (s State) servesRequest(r Report) bool {
 // because it may be a deletion, which leaves no trace for the holder.
 func (s State) isStoppedOnPurpose() bool {
 	isPaused := s.Trigger.Suspend || s.Applier.Paused != "" || s.Applier.Blocked != "" || s.Binding.Suspended
+	if s.Applier.Pinned { // a user wants this commit now
+		return isPaused
+	}
 	return isPaused || s.Binding.InReview != "" || s.GitmirrorReports(v1alpha1.ReasonWaitingForReview, v1alpha1.ReasonWaitingForEdits)
 }
 

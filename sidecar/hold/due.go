@@ -26,7 +26,7 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 	switch {
 	case !s.WasHeld(), r.following() != nil:
 		return "", 0
-	case s.specChanged(last):
+	case s.specChanged(last), s.isOffTarget(last) && !s.Trigger.Suspend:
 		return v1alpha1.ApplySpecChanged, 0
 	case a.Needed && (a.Tip != a.Applied || a.Undecided) && !s.hasTriedTip(r, last),
 		a.Undecided && last != nil && last.Phase == v1alpha1.OperationSucceeded && (a.Needed || !deferred):
@@ -42,6 +42,14 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 		return "", a.DriftAfter - s.Since(*last.FinishedAt)
 	}
 	return v1alpha1.ApplyDrift, 0
+}
+
+// isOffTarget reports whether the last run had another revision or source than the spec asks for. last may be nil.
+func (s State) isOffTarget(last *v1alpha1.Operation) bool {
+	if last != nil {
+		return last.OffTarget
+	}
+	return s.Applier.OffTarget
 }
 
 // driftAt returns status.driftAt for the results of due. The time stays in the status until the correction begins.

@@ -82,7 +82,7 @@ func (s State) Await(op v1alpha1.Operation) Action {
 
 // RecordVerdict ends an operation with a verdict. The verdict, the history and the answer are written together.
 func (s State) RecordVerdict(op v1alpha1.Operation, v Verdict) Action {
-	if clock := s.Trigger.Status.Deadline; clock != nil && op.Origin == v1alpha1.OriginDeadline {
+	if clock := s.Trigger.Status.Deadline; clock != nil && op.Origin == v1alpha1.OriginDeadline && !s.Applier.Pinned {
 		v.Message += "; Holdfast began this apply at the deadline, because " + clock.Cause
 	}
 	if v.Phase == v1alpha1.OperationSucceeded && len(op.Keep) > 0 {
@@ -215,7 +215,7 @@ func (s State) tellVerdict(op v1alpha1.Operation, v Verdict) *Event {
 		return Warn(v.Reason, "%s", v.Message)
 	case op.Reason == v1alpha1.ApplyDrift && changesNothing(op, h):
 		return nil // it comes at each interval, and Flux has an Event of its own if it changed an object
-	case v.Phase == v1alpha1.OperationSucceeded && op.Origin == v1alpha1.OriginDeadline && op.StartedAt != nil:
+	case v.Phase == v1alpha1.OperationSucceeded && op.Origin == v1alpha1.OriginDeadline && op.StartedAt != nil && !s.Applier.Pinned:
 		return Warn(v1alpha1.ReasonAppliedWithoutGitmirror, "%s: %s", s.Applier.Name, v.Message)
 	case v.Phase == v1alpha1.OperationSucceeded:
 		return &Event{Reason: v1alpha1.ReasonApplied, Message: fmt.Sprintf("%s: %s (%s)", s.Applier.Name, v.Message, why)}

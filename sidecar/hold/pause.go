@@ -19,6 +19,8 @@ type Pauses struct {
 
 	ApplierBy     string // the user who has paused the applier; empty if it is not paused
 	ResumeApplier string // the command that ends that pause
+
+	OtherWays string // to end the pause, such as "turn automated sync on"; optional
 }
 
 // PauseByApplier notes that a user has paused the applier itself. resume is the command that ends this pause.
@@ -93,7 +95,15 @@ func (t Trigger) pauseMessage() string {
 	if description == "" {
 		return ""
 	}
-	return fmt.Sprintf("deploys are %s. To go on, run: %s", description, command)
+	return fmt.Sprintf("deploys are %s. %s %s", description, t.Pauses.beforeCommand(), command)
+}
+
+// beforeCommand returns the words that introduce the command that ends the pauses.
+func (p Pauses) beforeCommand() string {
+	if p.OtherWays == "" {
+		return "To go on, run:"
+	}
+	return "To go on, " + p.OtherWays + ", or run:"
 }
 
 // effectivePause returns status.pause. It is empty if the applier applies on its own, because a pause then stops nothing.
@@ -109,7 +119,7 @@ func (s State) effectivePause() string {
 // kubectl describe cuts each line at 140 characters.
 func (s State) Note(held, pause string) string {
 	if description, command := s.Trigger.pauseTexts(); description != "" {
-		return fmt.Sprintf("Deploys are %s.\nTo go on, run:\n%s", description, command)
+		return fmt.Sprintf("Deploys are %s.\n%s\n%s", description, s.Trigger.Pauses.beforeCommand(), command)
 	}
 	return fmt.Sprintf("Holdfast keeps %s, but still deploys pushes; to pause them, run:\n%s", held, pause)
 }

@@ -53,7 +53,7 @@ func MayHaveEdits(o v1alpha1.ObjectReference, secretNamespaces []string) bool {
 
 // AwaitEdits reports whether the holder's own request must not get an operation now, and returns what to do instead.
 func (s State) AwaitEdits(ask *Ask) (act Action, waits bool) {
-	if ask.Origin != v1alpha1.OriginDeadline {
+	if ask.Origin != v1alpha1.OriginDeadline || s.Applier.Pinned {
 		return Action{}, false
 	}
 	if edited := s.unrecordedEdits(); len(edited) > 0 {

@@ -27,7 +27,9 @@ func ArgoCD(ctx context.Context, c client.Client, s argocd.Seen, a hold.Action) 
 	case hold.RemoveFinalizer:
 		return finalizer(ctx, c, s.Trigger, controllerutil.RemoveFinalizer)
 	case hold.EndPause:
-		return endPause(ctx, c, s.Trigger)
+		return setPause(ctx, c, s.Trigger, nil)
+	case argocd.PauseForRollback:
+		return setPause(ctx, c, s.Trigger, argocd.RollbackPause(s.Application))
 	}
 	body := argocd.Patch(s, a)
 	if body == nil {

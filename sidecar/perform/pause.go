@@ -9,15 +9,15 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// endPause removes spec.suspend and spec.pause of a trigger. It fails if the trigger has changed, because a user may have
-// extended the pause.
-func endPause(ctx context.Context, c client.Client, trigger v1alpha1.Trigger) error {
+// setPause sets spec.suspend and spec.pause of a trigger, or removes both if pause is nil. It fails if the trigger has changed, because a
+// user may have extended the pause.
+func setPause(ctx context.Context, c client.Client, trigger v1alpha1.Trigger, pause *v1alpha1.Pause) error {
 	next := trigger.DeepCopyObject().(v1alpha1.Trigger)
-	next.Common().Suspend = false
-	next.Common().Pause = nil
+	next.Common().Suspend = pause != nil
+	next.Common().Pause = pause
 	patch := client.MergeFromWithOptions(trigger, client.MergeFromWithOptimisticLock{})
 	if err := c.Patch(ctx, next, patch, client.FieldOwner(v1alpha1.HolderFieldManager)); err != nil {
-		return fmt.Errorf("end the pause of %s %s: %w", v1alpha1.KindOf(trigger), client.ObjectKeyFromObject(trigger), err)
+		return fmt.Errorf("change the pause of %s %s: %w", v1alpha1.KindOf(trigger), client.ObjectKeyFromObject(trigger), err)
 	}
 	return nil
 }

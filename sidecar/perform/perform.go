@@ -30,7 +30,7 @@ func Action(ctx context.Context, c client.Client, to applier.Applier, s flux.See
 	case hold.RemoveFinalizer:
 		return finalizer(ctx, c, s.Trigger, controllerutil.RemoveFinalizer)
 	case hold.EndPause:
-		return endPause(ctx, c, s.Trigger)
+		return setPause(ctx, c, s.Trigger, nil)
 	case flux.Unpause:
 		return to.Unpause(ctx, target(s.Kustomization, a))
 	case flux.RemoveNote:

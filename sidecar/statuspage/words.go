@@ -52,7 +52,7 @@ func next(a Applier) string {
 		return upper(a.Pause)
 	case a.State != StateHeld, a.Ready.Status == metav1.ConditionFalse:
 		return ""
-	case a.Held.Reason != string(v1alpha1.ReasonSuspended) && a.Held.Reason != string(v1alpha1.ReasonAutomatedSyncOff):
+	case !slices.Contains([]v1alpha1.Reason{v1alpha1.ReasonSuspended, v1alpha1.ReasonAutomatedSyncOff, v1alpha1.ReasonHeldLocally}, v1alpha1.Reason(a.Held.Reason)):
 		return upper(a.Held.Message)
 	case a.Waiting != nil:
 		return "Commit " + short(a.Waiting.Commit) + " is next"

@@ -52,7 +52,9 @@ func (w *World) ApplyChart(ctx context.Context, values ...string) error {
 	if err != nil {
 		return err
 	}
-	return w.Apply(ctx, objects)
+	// KeepingInjector serves the webhook for local holds too, so the chart's own must match no write.
+	const ofHold = "- name: by-an-application-controller\n"
+	return w.Apply(ctx, strings.Replace(objects, ofHold, "- {name: never, expression: 'false'}\n      "+ofHold, 1))
 }
 
 // StartChartsGitmirror starts gitmirror with the account and the arguments of the chart's Deployment, and then args. The chart

@@ -183,6 +183,7 @@ func (w *World) certifyInjector(ctx context.Context, secretName, folder string) 
 func (w *World) webhookConfiguration(name, server string, more ...string) (*unstructured.Unstructured, error) {
 	included := map[string]string{
 		"holdfast.metadata": "name: holdfast-injector", "holdfast.flux.namespace": FluxNamespace, "holdfast.argocd.namespace": ArgoCDNamespace,
+		"holdfast.argocd.localHold": "true", "holdfast.argocd.serviceAccount": ApplicationController,
 	}
 	file := filepath.Join(w.root, "charts", "holdfast", "templates", "injector", "mutatingwebhookconfiguration.yaml")
 	text, err := os.ReadFile(file)

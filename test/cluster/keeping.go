@@ -9,10 +9,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 )
 
-// KeepingInjector is the injector that serves the chart's webhooks for edited fields and pauses. It starts with the first holder of a world.
+// KeepingInjector is the injector that serves the chart's webhooks for edited fields, pauses and local holds. It starts with the first holder of a world.
 // Its objects have this name too, so that a story can install and remove the chart, or call StartInjector, beside it.
 const KeepingInjector = "keeping-injector"
 
@@ -44,7 +45,7 @@ func (w *World) startKeeping(ctx context.Context) error {
 		return err
 	}
 	configuration, err := w.webhookConfiguration(keep.Webhook, fmt.Sprintf("https://localhost:%d", ports[0]), "pause.holdfast.dev", "migration.holdfast.dev",
-		"git-suspend.holdfast.dev")
+		"git-suspend.holdfast.dev", argocd.HoldWebhook)
 	if err != nil {
 		return err
 	}
@@ -57,7 +58,7 @@ func (w *World) startKeeping(ctx context.Context) error {
 		args: []string{
 			"--kubeconfig=" + w.Kubeconfig(keepingUser), "--policy=" + policy, "--cert-dir=" + w.path(KeepingInjector),
 			"--secret=" + KeepingInjector, "--configuration=" + KeepingInjector, "--webhook-bind-address=" + loopback(ports[0]),
-			"--metrics-bind-address=0", "--health-probe-bind-address=" + loopback(ports[1]),
+			"--metrics-bind-address=0", "--health-probe-bind-address=" + loopback(ports[1]), "--local-hold",
 		},
 	}, "./injector")
 }

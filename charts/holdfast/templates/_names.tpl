@@ -21,6 +21,11 @@
 {{- .Values.argocd.serviceAccount | default (get $byFlavour .Values.argocd.flavour | default "argocd-application-controller") -}}
 {{- end -}}
 
+{{/* "true" if Applications can have a local hold. A fence that denies must also work while the injector is down. */}}
+{{- define "holdfast.argocd.localHold" -}}
+{{- if and .Values.argocd.enabled .Values.argocd.localHold (ne .Values.fence.mode "Deny") }}true{{ end -}}
+{{- end -}}
+
 {{/*
 The ServiceAccounts of the controllers that get a holder, by namespace, as YAML. Flux and Argo CD may share a namespace.
 */}}

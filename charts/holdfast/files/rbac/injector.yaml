@@ -28,6 +28,14 @@ rules:
   - update
   - watch
 - apiGroups:
+  - coordination.k8s.io
+  resourceNames:
+  - holdfast-holder-argocd
+  resources:
+  - leases
+  verbs:
+  - get
+- apiGroups:
   - events.k8s.io
   resources:
   - events
@@ -38,6 +46,13 @@ rules:
   - holdfast.dev
   resources:
   - argocdtriggers
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - holdfast.dev
+  resources:
   - fluxtriggers
   verbs:
   - get

@@ -103,6 +103,9 @@ spec:
         {{- with include "holdfast.argocd.serverAccount" . }}
         - --argocd-server-account={{ . }}
         {{- end }}
+        {{- if include "holdfast.argocd.localHold" . }}
+        - --local-hold
+        {{- end }}
         - --log-level={{ $v.logLevel }}
         {{- range $v.extraArgs }}
         - {{ quote . }}

@@ -47,6 +47,9 @@ spec:
             {{- if $v.restartMissing }}
             - --restart-missing
             {{- end }}
+            {{- if include "holdfast.argocd.localHold" . }}
+            - --local-hold
+            {{- end }}
             {{- range $v.extraArgs }}
             - {{ quote . }}
             {{- end }}

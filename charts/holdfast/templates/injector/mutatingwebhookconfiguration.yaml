@@ -83,7 +83,7 @@ webhooks:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [buckets, gitrepositories, helmrepositories, ocirepositories]}
-      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects, rollouts]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [cert-manager.io], resources: [certificates, clusterissuers, issuers]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
@@ -202,3 +202,35 @@ webhooks:
           [object, oldObject].exists_one(version, version.metadata.managedFields.exists(entry,
           entry.manager == 'kustomize-controller' && entry.operation == 'Apply' &&
           'f:spec' in entry.fieldsV1 && 'f:suspend' in entry.fieldsV1['f:spec']))
+  {{- if include "holdfast.argocd.localHold" . }}
+  # The local hold of Applications: this webhook drops the automated sync that the application-controller wants to start.
+  - name: hold.holdfast.dev
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        namespace: {{ .Release.Namespace | quote }}
+        name: holdfast-injector
+        path: /local-hold
+        port: 443
+    # If the injector does not answer, Argo CD syncs as it does without Holdfast.
+    failurePolicy: Ignore
+    reinvocationPolicy: Never
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: {{ .Values.injector.timeoutSeconds }}
+    rules:
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications]}
+    matchConditions:
+      # A second Argo CD has an account of the same name in another namespace.
+      - name: by-an-application-controller
+        expression: >-
+          request.userInfo.username.startsWith('system:serviceaccount:') &&
+          request.userInfo.username.endsWith(':' + {{ include "holdfast.argocd.serviceAccount" . | quote }})
+      # The holder has the same account, but its syncs have a username.
+      - name: starts-an-automated-sync-or-is-a-probe
+        expression: >-
+          request.dryRun
+          ? 'holdfast.dev/hold-probe' in object.metadata.?annotations.orValue({})
+          : !has(oldObject.operation) && object.?operation.?initiatedBy.?automated.orValue(false) == true &&
+          object.?operation.?initiatedBy.?username.orValue('') == ''
+  {{- end }}
