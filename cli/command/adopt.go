@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/githost"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
@@ -26,6 +27,7 @@ type adoptFlags struct {
 	credential credentialFlags
 	selector   string
 	changes    string
+	hold       string
 	all, yes   bool
 	follow     bool
 	within     time.Duration
@@ -90,6 +92,7 @@ Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at lea
 	flags.BoolVar(&f.SelfManaged, "self-managed", false, "also hold apps that manage Flux, Argo CD or Holdfast itself; if a commit breaks those, its repair waits for holdfast release")
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask before several apps or a shared folder are held, or before live objects become files")
 	flags.StringVar(&f.changes, "existing-changes", "", "what to do with the live changes from before the hold: commit, discard or leave (default: ask on a terminal, else leave)")
+	flags.StringVar(&f.hold, "hold", "", "how to hold Applications: local leaves them as they are, stored turns automated sync off; it switches held ones without a sync (default: local for new holds, if the install has it)")
 	flags.BoolVar(&f.Gate, "gate", false, "add a GitOpsSource, which lets a commit only create and update objects")
 	flags.BoolVar(&f.PullRequests, "pull-requests", false, "propose edits in pull requests, for a branch that takes no direct push")
 	flags.StringSliceVar(&f.Labels, "pull-request-label", nil, "with --pull-requests: labels of each new request")
@@ -149,6 +152,7 @@ func count(conditions ...bool) int {
 func (f *adoptFlags) complete(s adopt.Selection) (err error) {
 	f.Named = len(s.Names) > 0
 	f.ExistingChanges = changeChoices[f.changes]
+	f.Hold = map[string]v1alpha1.HoldType{"local": v1alpha1.HoldLocal, "stored": v1alpha1.HoldStored}[strings.ToLower(f.hold)]
 	c := &f.Credential
 	if c.Data, err = f.credential.read(); err != nil {
 		return failure{err}
@@ -174,6 +178,8 @@ func (f *adoptFlags) complete(s adopt.Selection) (err error) {
 		return errors.New("--url names no repository")
 	case f.changes != "" && f.ExistingChanges == "":
 		return errors.New("--existing-changes must be commit, discard or leave")
+	case f.hold != "" && f.Hold == "":
+		return errors.New("--hold must be local or stored")
 	case f.AgeKey != "" && len(validation.IsDNS1123Subdomain(f.AgeKey)) > 0: // the text may be the key itself, so it is not repeated
 		return errors.New("--age-key takes the name of a Secret that has the key in an entry *.agekey")
 	case f.within <= 0:

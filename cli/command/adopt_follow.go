@@ -24,6 +24,12 @@ func printDrafts(out io.Writer, drafts []*adopt.Draft) {
 		if p.Spec.Mode == v1alpha1.HoldPolicyWatch {
 			verb = "watches"
 		}
+		switch p.Spec.Hold {
+		case v1alpha1.HoldLocal:
+			line("hold", "local, so Applications stay as they are, unless they have a gate")
+		case v1alpha1.HoldStored:
+			line("hold", "stored, so Applications have automated sync off")
+		}
 		for _, r := range p.Spec.Repositories {
 			repository, _ := repourl.Key(r.URL)
 			line(verb, "each selected app of "+p.Namespace+" that reads "+repository+", also later ones")

@@ -34,6 +34,9 @@ func printPlanned(out io.Writer, all []*adopt.Adoption, choice v1alpha1.Existing
 		if a.SelfManaged != "" && !a.Watch {
 			line("risk", "it manages "+a.SelfManaged+". "+adopt.SelfManagedRisk)
 		}
+		if a.NotSynced != "" && !a.Watch {
+			line("syncs", a.NotSynced)
+		}
 		if a.EndsSuspension {
 			line("risk", "its suspension ends, so the next apply resets the changes that are not committed, such as those of Secrets")
 		}

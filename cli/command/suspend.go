@@ -55,8 +55,8 @@ func resumeCommand(c *cluster) *cobra.Command {
 	return switchCommand(c, resumeTrigger, &cobra.Command{
 		Use:   "resume ([NAMESPACE/]TRIGGER... | --all)",
 		Short: "End a pause, so that pushes are applied again",
-		Long: `Removes spec.suspend of triggers, and ends a pause by flux suspend. Commits that have waited are applied as usual; holdfast apply
-does not wait for the quiet period.`,
+		Long: `Removes spec.suspend of triggers, which also ends the pause after a rollback, and ends a pause by flux suspend.
+Commits that have waited are applied as usual; holdfast apply does not wait for the quiet period.`,
 		Example: "  holdfast resume team-a/web",
 	})
 }
@@ -98,9 +98,10 @@ func (f *suspendFlags) suspend(ctx context.Context, c client.Client, t v1alpha1.
 	said, earlier := "suspended", spec.Pause.DeepCopy()
 	// A merge patch removes a field that is null, so nothing stays of an earlier pause.
 	pause := struct {
-		By     string       `json:"by"`
-		Reason string       `json:"reason"`
-		Until  *metav1.Time `json:"until"`
+		By       string       `json:"by"`
+		Reason   string       `json:"reason"`
+		Until    *metav1.Time `json:"until"`
+		Rollback *bool        `json:"rollback"`
 	}{By: fmt.Sprintf("%.256s", user), Reason: f.reason}
 	if f.duration > 0 {
 		pause.Until = &metav1.Time{Time: time.Now().Add(f.duration)}
@@ -135,13 +136,21 @@ func resumeTrigger(ctx context.Context, c client.Client, t v1alpha1.Trigger) (st
 	case err != nil:
 		return "", err
 	case t.Common().Suspend:
-		return "resumed" + overwritten(t), patchTrigger(ctx, c, t, `{"spec":{"suspend":null,"pause":null}}`)
+		return "resumed" + stillPaused(t) + overwritten(t), patchTrigger(ctx, c, t, `{"spec":{"suspend":null,"pause":null}}`)
 	case unpaused:
 		return "resumed", nil
 	case reportedPause(t) != "": // this user cannot read the Kustomization
 		return "", errors.New(reportedPause(t))
 	}
 	return "it is not suspended", nil
+}
+
+// stillPaused returns a warning if the Application has a pause of its own, which only its team ends; or "".
+func stillPaused(t v1alpha1.Trigger) string {
+	if hold := t.Reported().Hold; hold != nil && hold.SyncOff == v1alpha1.SyncOffPause {
+		return fmt.Sprintf("; but %s is not synced until you turn its automated sync on", t.Applier())
+	}
+	return ""
 }
 
 // unpauseKustomization ends a pause by flux suspend, and reports whether there was one. It finds none if the Kustomization is

@@ -234,6 +234,9 @@ type progress struct {
 	alone     bool                    // this command handed the Kustomization back, and not a holder
 	left      *kustomizev1.Kustomization
 
+	wasLocal   bool   // this command has ended a local hold
+	notSyncing string // what to add to the summary if the Application will not sync on its own
+
 	lasts      bool  // the hand-back is recorded
 	notLasting error // why that has failed; may be nil
 
@@ -350,9 +353,9 @@ func (p *progress) summary() string {
 	case p.source.Name != "":
 		return fmt.Sprintf("GitRepository %s fetches again", p.source)
 	case ofArgoCD && p.Trigger.GetName() == "":
-		return "handed back"
+		return "handed back" + p.notSyncing
 	case ofArgoCD:
-		return fmt.Sprintf("%s is handed back", p.Trigger.Applier()) + p.warning()
+		return fmt.Sprintf("%s is handed back", p.Trigger.Applier()) + p.warning() + p.notSyncing
 	case !p.marked && p.repeated:
 		return fmt.Sprintf("its deletion had begun before; nothing of a hold is left on Kustomization %s", name) + p.warning()
 	case !p.marked:

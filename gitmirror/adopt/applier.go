@@ -44,6 +44,8 @@ type Applier struct {
 	layout              Layout
 	alone               *withoutParent // nil unless it is a child
 	hasChild            bool
+	parentObstacle      *remedy.Problem                // why its parent would undo a stored hold
+	howToTurnSyncOn     string                         // empty unless a client other than the holder has its automated sync off
 	releases            []v1alpha1.NamespacedReference // the HelmReleases of a Kustomization
 	vouched             []AppliedKind                  // those of Released that count under a HoldPolicy
 	parentProject       string                         // of the parent of a child
@@ -150,6 +152,9 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 		a.Obstacle = otherCluster()
 	case a.Obstacle == nil && len(a.Applied) == 0:
 		a.Obstacle, a.ParentDecides = notAppliedYet(), false
+	}
+	if a.Manual || app.ParentTurnsSyncOff() {
+		a.howToTurnSyncOn = app.HowToTurnSyncOn()
 	}
 	a.hasChild = known.hasChild(app)
 	return a.asChild(app, known)

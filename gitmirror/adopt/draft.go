@@ -60,6 +60,7 @@ func (r Adopter) Draft(ctx context.Context, appliers []Applier, selector labels.
 func (r Adopter) creditAppliers(ctx context.Context, appliers []Applier, selector labels.Selector, c Cluster) ([]*Draft, []*Adoption, error) {
 	var drafts []*Draft
 	var candidates []Applier
+	planning := r
 	for _, a := range appliers {
 		if len(drafts) == 0 || drafts[len(drafts)-1].Namespace != a.Namespace {
 			d, err := r.beginDraft(ctx, a.Namespace, selector)
@@ -68,12 +69,17 @@ func (r Adopter) creditAppliers(ctx context.Context, appliers []Applier, selecto
 			}
 			drafts = append(drafts, d)
 		}
-		if d := drafts[len(drafts)-1]; d.takesCredential(a, r.Credential) {
+		d := drafts[len(drafts)-1]
+		if a.Kind == Application {
+			d.chooseHold(r.Options, c)
+			planning.Options.Hold = cmp.Or(planning.Options.Hold, d.Spec.Hold)
+		}
+		if d.takesCredential(a, r.Credential) {
 			a.Source.URL = d.addressFor(a.Source.URL, appliers)
 			candidates = append(candidates, a)
 		}
 	}
-	credited, err := r.planCredentials(candidates, c)
+	credited, err := planning.planCredentials(candidates, c)
 	return drafts, credited, err
 }
 
@@ -146,6 +152,15 @@ func (r Adopter) beginDraft(ctx context.Context, namespace string, selector labe
 
 // held reports whether the policy was in the mode Hold before this command.
 func (d *Draft) held() bool { return d.old != nil && d.old.Spec.Mode != v1alpha1.HoldPolicyWatch }
+
+// chooseHold sets spec.hold of a policy that selects Applications. A policy that holds already changes it only if the user says so.
+func (d *Draft) chooseHold(o Options, c Cluster) {
+	d.Spec.Hold = cmp.Or(o.Hold, d.Spec.Hold)
+	beginsToHold := !d.held() && !o.Watch
+	if d.old == nil || beginsToHold {
+		d.Spec.Hold = cmp.Or(d.Spec.Hold, c.defaultHold())
+	}
+}
 
 // policyName returns the name of a new policy: "all", or the words of its selector with a hash.
 func policyName(selector labels.Selector) string {

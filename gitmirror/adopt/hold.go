@@ -90,8 +90,8 @@ func (h *holding) createTrigger(ctx context.Context, a *Adoption) error {
 		return err
 	}
 	var extend func(v1alpha1.Trigger)
-	if a.SelfManaged != "" {
-		extend = func(old v1alpha1.Trigger) { *selfManagedOf(old) = v1alpha1.SelfManagedAllow }
+	if a.SelfManaged != "" || h.Options.Hold != "" {
+		extend = a.extendTrigger
 	}
 	err := put(ctx, h, a, a.trigger(), a.applier.namedBy, extend)
 	if err == nil && h.Gate {

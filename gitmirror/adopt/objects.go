@@ -58,6 +58,7 @@ func (a *Adoption) trigger() v1alpha1.Trigger {
 		return &v1alpha1.ArgoCDTrigger{ObjectMeta: marked(a.Namespace, a.Name),
 			Spec: v1alpha1.ArgoCDTriggerSpec{
 				TriggerSpec: common, ApplicationRef: ref, ParentRef: a.Parent, AutomatedSync: v1alpha1.AutomatedSyncTurnOff, SelfManaged: selfManaged,
+				Hold: a.Hold,
 			}}
 	}
 	return &v1alpha1.FluxTrigger{ObjectMeta: marked(a.Namespace, a.Name),

@@ -34,6 +34,7 @@ type Options struct {
 	Credential    Credential
 
 	ExistingChanges v1alpha1.ExistingChanges // "": the user has not chosen
+	Hold            v1alpha1.HoldType        // of Applications; "": the user has not chosen
 
 	policy *policy // nil unless the choices are those of a HoldPolicy
 
@@ -50,6 +51,7 @@ type Cluster struct {
 	// KubeProvider is the default one. It is nil if it does not exist, or if the user may not read it.
 	KubeProvider      *v1alpha1.KubeProvider
 	LacksKubeProvider bool
+	NotInstalled      bool // the cluster lacks the kinds of Holdfast
 
 	// NamespaceLabels is empty unless the KubeProvider has spec.accessFrom and the user may list namespaces.
 	NamespaceLabels map[string]map[string]string
@@ -100,6 +102,12 @@ type Adoption struct {
 
 	// SelfManaged names the part of Holdfast, Flux or Argo CD that the applier manages, if the user has allowed its hold.
 	SelfManaged string `json:"selfManaged,omitempty"`
+
+	// Hold is spec.hold of the trigger of an Application. It may be empty.
+	Hold v1alpha1.HoldType `json:"hold,omitempty"`
+
+	// NotSynced says why Holdfast will commit the edits of an Application, but start no sync. It is empty if Holdfast syncs.
+	NotSynced string `json:"notSynced,omitempty"`
 
 	// EndsSuspension reports whether the hold takes the place of a user's suspension.
 	EndsSuspension bool `json:"endsSuspension,omitempty"`
@@ -159,6 +167,8 @@ type planner struct {
 	loans     []missingLoan
 	places    map[string]int // GitTargets, existing or planned, by repository
 
+	offForHold map[v1alpha1.ApplierReference]bool // the parents that turn automated sync off for a stored hold
+
 	credentialNamespace string // that the user's credential is meant for; "" if that is not known
 }
 
@@ -171,6 +181,7 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 		}
 	}
 	p := &planner{Cluster: c, Options: o, places: c.targetsPerRepository(), credentialNamespace: o.namespaceOfCredential(appliers)}
+	p.offForHold = c.parentsOffForHold(appliers)
 	all := make([]*Adoption, len(appliers))
 	for _, i := range parentsFirst(appliers) {
 		a := &Adoption{Applier: appliers[i].String(), Outcome: Planned, applier: appliers[i]}
@@ -226,6 +237,7 @@ func (p *planner) plan(a *Adoption) {
 		}
 	}
 	p.chooseParent(a)
+	p.chooseHold(a)
 	applier, a.SyncsChildren = a.applier, applier.hasChild && !p.Watch
 	a.Repository, _ = repourl.Key(applier.Source.URL)
 	a.Branch, a.Folder = applier.Source.Branch, applier.layout.Folder

@@ -118,8 +118,11 @@ func (a *Adoption) awaited() (v1alpha1.Reason, *remedy.Problem) {
 	case Planned:
 		return v1alpha1.ReasonProgressing, remedy.Problemf("%s", problem.Message)
 	default:
-		return "", nil
 	}
+	if problem := a.awaitedSwitch(); problem != nil {
+		return v1alpha1.ReasonProgressing, problem
+	}
+	return "", nil
 }
 
 // statusOf returns the status of a policy with these appliers. fault is what prevents all of them, or those of one repository.

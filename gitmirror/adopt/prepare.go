@@ -78,6 +78,7 @@ func (r Adopter) readCluster(ctx context.Context, appliers []Applier) (Cluster, 
 	case err == nil:
 		c.KubeProvider = &kube
 	case meta.IsNoMatchError(err) && r.DryRun:
+		c.NotInstalled = true
 		return c, nil
 	case meta.IsNoMatchError(err) && !r.Export:
 		return c, errors.New("the cluster lacks the kinds of Holdfast; run holdfast install first, or add --dry-run to see the plan")
@@ -85,6 +86,9 @@ func (r Adopter) readCluster(ctx context.Context, appliers []Applier) (Cluster, 
 		c.LacksKubeProvider = true
 	case !apierrors.IsForbidden(err):
 		return c, fmt.Errorf("read the KubeProvider: %w", err)
+	}
+	if err := r.checkHold(c); err != nil {
+		return c, err
 	}
 	if kube.Spec.AccessFrom != nil {
 		labels, err := r.readNamespaceLabels(ctx)

@@ -108,7 +108,9 @@ func namedAppliers(ctx context.Context, c client.Client, namespace string) (map[
 // explainUnheld finds the reasons for the appliers of one namespace. What the user may not read gives no reason.
 func explainUnheld(ctx context.Context, c client.Client, namespace string, refs []v1alpha1.ApplierReference) []Unheld {
 	appliers, _, _ := Find(ctx, c, Selection{Namespace: namespace, Selector: labels.Everything()})
-	plans, _ := Plan(appliers, Cluster{Mapper: c.RESTMapper()}, Options{DryRun: true})
+	var provider v1alpha1.KubeProvider
+	_ = c.Get(ctx, client.ObjectKey{Name: v1alpha1.DefaultKubeProvider}, &provider)
+	plans, _ := Plan(appliers, Cluster{Mapper: c.RESTMapper()}, Options{DryRun: true, Hold: Cluster{KubeProvider: &provider}.defaultHold()})
 	records, _ := HandBacks(ctx, c, namespace)
 	var policies v1alpha1.HoldPolicyList
 	_ = list(ctx, c, &policies, namespace)

@@ -22,9 +22,11 @@ type Verdict struct {
 	HoldObstacle  *remedy.Problem // why it can only be watched
 	OtherCluster  bool            // it applies to another cluster, so its objects must be written by hand
 	Manages       string          // the first of its objects that is a part of Holdfast, Flux or Argo CD
-	ParentDecides bool            // the parent writes the field by which the holder would hold it
+	ParentDecides bool            // the parent writes the field that a stored hold needs
 	Manual        bool            // it is an Application that only users sync
 	Suspended     bool            // it is a Kustomization that a user has suspended
+
+	ofArgoCD bool
 }
 
 // JudgeKustomization returns the verdict on a Kustomization, without Manages. copied and g may be nil.
@@ -46,7 +48,7 @@ func JudgeKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *
 
 // JudgeApplication returns the verdict on an Application that is held without its parent, and without Manages. layout may be zero.
 func JudgeApplication(app *argocd.Application, layout Layout, hasParent bool) Verdict {
-	v := Verdict{OtherCluster: !app.Spec.Destination.InCluster(), Manual: app.Spec.SyncPolicy == nil || app.Spec.SyncPolicy.Automated == nil}
+	v := Verdict{OtherCluster: !app.Spec.Destination.InCluster(), Manual: onlyUsersSync(app), ofArgoCD: true}
 	switch why := holdargocd.Unsupported(withoutObjects(app)); {
 	case why != "":
 		v.Obstacle = remedy.Problemf("it %s", why)
@@ -61,6 +63,15 @@ func JudgeApplication(app *argocd.Application, layout Layout, hasParent bool) Ve
 		v.ParentDecides = hasParent && app.Automates()
 	}
 	return v
+}
+
+// onlyUsersSync reports whether automated sync is off, and neither a holder nor a parent has turned it off for a stored hold.
+func onlyUsersSync(app *argocd.Application) bool {
+	if !app.HasAutomated() {
+		return true
+	}
+	_, isHeld := app.Annotations[v1alpha1.AutomatedSyncAnnotation]
+	return !app.Automates() && !isHeld && !app.ParentTurnsSyncOff()
 }
 
 // AsChild returns the verdict on an Application whose edits belong in its manifest, and reports whether they can go there.
@@ -102,7 +113,8 @@ func ObstacleOfSet(name v1alpha1.ApplierReference, set map[string]any) *remedy.P
 	return nil
 }
 
-// Condition says what a hold needs besides holdfast adopt --all, in words that follow "can be held". It may be empty.
+// Condition says what a hold needs besides holdfast adopt --all, in words that follow "can be held". It may be empty. It assumes
+// the local hold of Applications, which a first install has.
 func (v Verdict) Condition() string {
 	if v.OtherCluster {
 		return "with a KubeProvider for its cluster, but not by holdfast adopt"
@@ -111,14 +123,14 @@ func (v Verdict) Condition() string {
 	if v.Manages != "" {
 		all = append(all, "with spec.selfManaged: Allow, because it manages "+v.Manages)
 	}
-	if v.ParentDecides {
+	if v.ParentDecides && !v.ofArgoCD {
 		all = append(all, "after a change of its parent, which holdfast adopt prints")
 	}
 	if v.Suspended {
 		all = append(all, "if holdfast adopt names it with --existing-changes, because it is suspended")
 	}
 	if v.Manual {
-		all = append(all, "if holdfast adopt names it, because only users sync it")
+		all = append(all, "without a sync by Holdfast, because only users sync it")
 	}
 	return strings.Join(all, ", and ")
 }
