@@ -365,7 +365,7 @@ func (s Seen) unanswered() bool {
 }
 
 // reason returns the strongest reason to ask. A request that repeats or replaces another keeps its reason, unless there
-// is a stronger one.
+// is a stronger one. A run that a user or an edit waits for outranks drift, because the holder starts none if the drift has ended.
 func (s Seen) reason() v1alpha1.ApplyReason {
 	open := s.unanswered() || s.asked() && !Applied(s.Handled.Outcome)
 	switch {
@@ -377,7 +377,7 @@ func (s Seen) reason() v1alpha1.ApplyReason {
 		return v1alpha1.ApplyForeignCommit
 	case s.Recreated:
 		return v1alpha1.ApplyCatchUp
-	case s.Due == v1alpha1.ApplySpecChanged, s.Due == v1alpha1.ApplyDrift && s.asked() && !open:
+	case s.Due == v1alpha1.ApplySpecChanged, s.Due == v1alpha1.ApplyDrift && s.asked() && !open && !s.owesRun():
 		return s.Due
 	// For this reason the holder takes any commit that the source has, so all since the applied one must be the same.
 	case s.Due == v1alpha1.ApplyDependency && !s.quietSince().After(s.Memory.appliedAt), s.Due == v1alpha1.ApplyDependency && s.LiveSince != "":

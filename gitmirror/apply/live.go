@@ -26,7 +26,8 @@ func (s Seen) owesRun() bool {
 	if !s.asked() || s.unanswered() || !Applied(s.Handled.Outcome) {
 		return false
 	}
-	userWaits := s.Hurry && s.Request.NoRun
+	foundNoDrift := s.Request.Reason == v1alpha1.ApplyDrift && s.Handled.Outcome == v1alpha1.OutcomeCurrent
+	userWaits := s.Hurry && (s.Request.NoRun || foundNoDrift)
 	return s.Owed || userWaits
 }
 

@@ -28,6 +28,7 @@ func noRun(reason v1alpha1.ApplyReason) Decision {
 
 func TestWhenLiveEditsGetARun(t *testing.T) {
 	pushElsewhere := func(s *Seen) { s.Branch.ForeignMoves = 1 }
+	driftEnded := func(s *Seen) { s.Request.NoRun, s.Request.Reason = false, v1alpha1.ApplyDrift }
 	failedBefore := func(s *Seen) {
 		retry := &v1alpha1.Retry{After: &metav1.Duration{Duration: time.Hour}}
 		s.Operation = &v1alpha1.Operation{Phase: v1alpha1.OperationFailed, Commit: old, Retry: retry, FinishedAt: &metav1.Time{Time: noon}}
@@ -48,6 +49,8 @@ func TestWhenLiveEditsGetARun(t *testing.T) {
 		{"at the interval", due(skipped, func(s *Seen) { s.Due = v1alpha1.ApplyDrift }), ask(v1alpha1.ApplyDrift)},
 		{"for a dependent", due(skipped, func(s *Seen) { s.Due = v1alpha1.ApplyDependency }), ask(v1alpha1.ApplyDependency)},
 		{"if a user waits for it", due(skipped, func(s *Seen) { s.Hurry = true }), ask(v1alpha1.ApplyPublish)},
+		{"a user who waits outranks drift", due(skipped, func(s *Seen) { s.Hurry, s.Due = true, v1alpha1.ApplyDrift }), ask(v1alpha1.ApplyPublish)},
+		{"drift that has ended is no answer to a user", due(skipped, driftEnded, func(s *Seen) { s.Hurry = true }), ask(v1alpha1.ApplyPublish)},
 		{"for a repair", due(live, undone), ask(v1alpha1.ApplyRepair)},
 		{"also after the answer", due(skipped, undone, func(s *Seen) { s.Owed = true }), ask(v1alpha1.ApplyRepair)},
 		{"for a take-back", due(skipped, dropped), ask(v1alpha1.ApplyRefusal)},

@@ -272,7 +272,8 @@ func (s RequestSeen) applied(st v1alpha1.CommitRequestStatus) []metav1.Condition
 	op := s.Trigger.Reported().Operation
 	waits := op == nil || op.FinishedAt == nil || op.Commit != st.Commit && op.RequestedAt.Time.Before(pushed)
 	ask, answer := s.Trigger.Reported().Request, s.Trigger.Reported().LastHandledRequest
-	current := ask != nil && !ask.NoRun && answer != nil && answer.ID == ask.ID && answer.Outcome == v1alpha1.OutcomeCurrent &&
+	asksForCommit := ask != nil && !ask.NoRun && ask.Reason != v1alpha1.ApplyDrift
+	current := asksForCommit && answer != nil && answer.ID == ask.ID && answer.Outcome == v1alpha1.OutcomeCurrent &&
 		(ask.Commit == st.Commit || !ask.RequestedAt.Time.Before(pushed))
 	if s.Request.Spec.Undo != nil { // the edit is live, so only an apply that began after the undo counts
 		waits = waits || op.Commit != st.Commit && op.Reason != v1alpha1.ApplyRefusal && !op.RequestedAt.After(pushed)

@@ -144,6 +144,19 @@ func TestARequestThatCatchesUpSaysWhenItsCommitIsApplied(t *testing.T) {
 	}
 }
 
+func TestTheEndOfDriftDoesNotAnswerARequestForAnApply(t *testing.T) {
+	for reason, want := range map[v1alpha1.ApplyReason]metav1.ConditionStatus{v1alpha1.ApplyPublish: "True", v1alpha1.ApplyDrift: "Unknown"} {
+		s := requested(ended(v1alpha1.ReasonCommitted, ""), func(s *RequestSeen) { s.Request.Spec.CatchUp = v1alpha1.CatchUpAfterPush })
+		s.Trigger = &v1alpha1.ArgoCDTrigger{}
+		s.Trigger.Reported().Request = &v1alpha1.ApplyRequest{ID: "r1", Commit: "c1", Reason: reason}
+		s.Trigger.Reported().LastHandledRequest = &v1alpha1.HandledRequest{ID: "r1", Outcome: v1alpha1.OutcomeCurrent}
+		st, _ := Request(s)
+		if got := status.Get(st.Conditions, v1alpha1.ConditionApplied).Status; got != want {
+			t.Errorf("after a request for %s, Applied is %s", reason, got)
+		}
+	}
+}
+
 func TestARequestDoesNotWaitForTheEndOfASyncWindow(t *testing.T) {
 	s := requested(ended(v1alpha1.ReasonCommitted, ""), func(s *RequestSeen) { s.Request.Spec.CatchUp = v1alpha1.CatchUpAfterPush })
 	s.Trigger = &v1alpha1.ArgoCDTrigger{}
