@@ -117,7 +117,8 @@ func Consider(s Seen) (Candidate, Skip) {
 	case obj.GetNamespace() != s.Home && placedByAnother(obj, s.Applier), s.Old == nil && placedByHelm(obj):
 		return Candidate{}, AppliedElsewhere
 	case s.New == nil:
-		in := writeback.Intent{Object: IdentityOf(obj), Resource: s.Resource, Whole: withoutAutoscaled(object.SanitizeDeleted(obj.Object), obj), Gone: true}
+		last := withoutControls(withoutAutoscaled(object.SanitizeDeleted(obj.Object), obj), obj)
+		in := writeback.Intent{Object: IdentityOf(obj), Resource: s.Resource, Whole: last, Gone: true}
 		in.OfChart = s.Charts && TrackedBy(obj, s.Applier.NamespacedReference)
 		in.Unapplied = !placed(obj)
 		return Candidate{Key: fact.DeletionOf(obj.GetUID()), live: obj, replayed: s.Replayed, intent: in}, ""
@@ -197,7 +198,7 @@ func intent(resource string, obj *unstructured.Unstructured) writeback.Intent {
 
 // Whole returns a live object as a new file would have it.
 func Whole(obj *unstructured.Unstructured) map[string]any {
-	return withoutAutoscaled(object.Sanitize(obj.Object), obj)
+	return withoutControls(withoutAutoscaled(object.Sanitize(obj.Object), obj), obj)
 }
 
 // IdentityOf returns the identity of obj.

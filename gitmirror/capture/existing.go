@@ -46,7 +46,7 @@ func ChangedByPeople(live *unstructured.Unstructured) (changed []object.Path) {
 			changed = append(changed, c.Path)
 		}
 	}
-	for _, c := range partsOf(object.Change{Value: object.Sanitize(WithoutRestart(live).Object)}) {
+	for _, c := range partsOf(object.Change{Value: withoutControls(object.Sanitize(WithoutRestart(live).Object), live)}) {
 		consider(c)
 	}
 	return changed

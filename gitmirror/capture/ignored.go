@@ -35,7 +35,9 @@ func ignoredSets(i v1alpha1.IgnoredFields, live *unstructured.Unstructured) []ma
 // changesBetween returns the changes from old to new, without those that are only in ignored fields. Both are sanitized states of the
 // object live, and live is the new one. changesBetween changes old.
 func changesBetween(old, new map[string]any, live *unstructured.Unstructured, ignored []v1alpha1.IgnoredFields) []object.Change {
-	changes := slices.DeleteFunc(object.Diff(old, new), func(c object.Change) bool { return byInstall(c, live) })
+	changes := slices.DeleteFunc(object.Diff(old, new), func(c object.Change) bool {
+		return byInstall(c, live) || controlsOf(live).Contains(c.Path)
+	})
 	for i, c := range changes {
 		if _, isList := c.Value.([]any); isList {
 			changes[i].Keys = listKeys(live, c.Path)
