@@ -76,7 +76,7 @@ func (t *Team) pauseAfter(waited time.Duration) time.Duration {
 }
 
 // AwaitHeld waits until the trigger holds its applier and no operation is running. It checks the applier too, because the
-// trigger's status may be older than the story's last write.
+// trigger's status may be older than the story's last write. An Application may have either hold.
 func (t *Team) AwaitHeld(ctx context.Context) error {
 	return t.Await(ctx, "the applier is held", func(ctx context.Context) (bool, string, error) {
 		trigger, err := t.AnyTrigger(ctx)
@@ -90,7 +90,10 @@ func (t *Team) AwaitHeld(ctx context.Context) error {
 		f, flux := trigger.(*v1alpha1.FluxTrigger)
 		if !flux {
 			a, err := t.Application(ctx)
-			return err == nil && !a.Automates() && v1alpha1.Reason(held.Reason) == v1alpha1.ReasonAutomatedSyncOff, held.Reason + ": " + held.Message, err
+			reason := v1alpha1.Reason(held.Reason)
+			stored := reason == v1alpha1.ReasonAutomatedSyncOff && !a.Automates()
+			local := reason == v1alpha1.ReasonHeldLocally && a.Automates() && trigger.Reported().Hold.DropsSyncsOf(string(a.UID))
+			return stored || local, held.Reason + ": " + held.Message, err
 		}
 		k := &kustomizev1.Kustomization{}
 		if err := t.appliers.Get(ctx, types.NamespacedName(f.Spec.KustomizationRef), k); err != nil {

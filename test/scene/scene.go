@@ -49,6 +49,9 @@ type Options struct {
 	// SOPS has encrypted some of the Files, and Flux gets its key. nil: Flux decrypts nothing.
 	SOPS *cluster.SOPS
 
+	// Hold is spec.hold of an Application's trigger. Local needs gitmirror's flag --local-hold. "": the hold is stored.
+	Hold v1alpha1.HoldType
+
 	// Deadline is that of the trigger. 0: it has none.
 	Deadline time.Duration
 
@@ -213,6 +216,7 @@ func (t *Team) Holdfast() []client.Object {
 	if t.ArgoCD {
 		trigger = &v1alpha1.ArgoCDTrigger{ObjectMeta: in("web"), Spec: v1alpha1.ArgoCDTriggerSpec{
 			TriggerSpec: common, ApplicationRef: v1alpha1.NamespacedReference{Namespace: cluster.ArgoCDNamespace, Name: t.Name}, AutomatedSync: v1alpha1.AutomatedSyncTurnOff,
+			Hold: t.Hold,
 		}}
 	}
 	if t.Spoke != nil {
