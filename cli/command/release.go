@@ -36,7 +36,7 @@ func releaseCommand(c *cluster) *cobra.Command {
 		Use:   "release ([NAMESPACE/]TRIGGER... | --all)",
 		Short: "Let Flux or Argo CD apply on its own again, even if Holdfast is down",
 		Long: `Deletes triggers and hands their Kustomizations and Applications back: each applies on its own again. An Application gets its
-automated sync back as it was.
+automated sync back as it was. If that stays off, as after a rollback, the command prints how to turn it on.
 A running holder does this. Without a holder, the command does it with your own rights. You can run it again at any time.
 The hand-back lasts until holdfast adopt: a ConfigMap beside the trigger keeps it from holding if Git or a policy creates it again.
 A GitTarget that names a deleted trigger still writes to Git, but asks for no apply.

@@ -26,6 +26,7 @@ func TestAnApplicationIsHandedBackWithoutAHolder(t *testing.T) {
 		a := &application.Application{ObjectMeta: metav1.ObjectMeta{
 			Namespace: ref.Namespace, Name: ref.Name, UID: "a", Annotations: map[string]string{v1alpha1.AutomatedSyncAnnotation: "null"},
 		}}
+		a.Spec.SyncPolicy = &application.SyncPolicy{Automated: &application.Automated{Enabled: new(false)}}
 		r, now := reaching(t, interceptor.Funcs{}, append(more, a)...), time.Now()
 		r.now = func() time.Time {
 			now = now.Add(time.Second)

@@ -18,6 +18,7 @@ spec:
   #  by: alice@example.org
   #  reason: the database is migrated
   #  until: "2030-01-02T15:00:00Z"
+  #  rollback: false # only the holder of an Application sets this
   # How long to wait after the last edit or commit that touches the Kustomization. Default: 30s. Maximum: 1h.
   quietPeriod: 30s
   # How long to wait after a push by others. A live edit still starts the whole quietPeriod. Default: quietPeriod.

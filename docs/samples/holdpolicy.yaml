@@ -12,6 +12,8 @@ spec:
     #matchExpressions: [{key: team, operator: NotIn, values: [billing]}]
   # Watch holds and pushes nothing. Default: Hold.
   mode: Hold
+  # Local leaves Applications as they are (docs/reference/argocd-holds.md). Default: Stored.
+  hold: Local
   # A credential goes only to the URL beside it.
   repositories:
     - url: https://git.example.org/platform/fleet.git

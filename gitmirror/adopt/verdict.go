@@ -52,7 +52,7 @@ func JudgeApplication(app *argocd.Application, layout Layout, hasParent bool) Ve
 	switch why := holdargocd.Unsupported(withoutObjects(app)); {
 	case why != "":
 		v.Obstacle = remedy.Problemf("it %s", why)
-	case app.GitSource().LooksPinned():
+	case app.LooksPinned():
 		v.Obstacle = remedy.Problemf("its targetRevision looks like a tag or a commit").Mend("let it follow a branch")
 	case onlyRunsPlugins(app):
 		v.Obstacle = remedy.Problemf("its source is of the type Plugin, so no edit can be written to its files").

@@ -30,7 +30,11 @@ func Trigger(t v1alpha1.Trigger, claim apply.HolderClaim, now time.Time) []metav
 func withoutHolder(t v1alpha1.Trigger) string {
 	op, k := t.Reported().Operation, t.Applier()
 	if _, argocd := t.(*v1alpha1.ArgoCDTrigger); argocd {
-		return "Automated sync of the Application stays off, and no commit is synced on request. To change that, " +
+		meanwhile := "Automated sync of the Application stays off, and no commit is synced on request"
+		if t.Reported().Hold.IsLocal() {
+			meanwhile = "After some minutes, Argo CD syncs the Application on its own unless it is paused, and may undo edits"
+		}
+		return meanwhile + ". To change that, " +
 			startHolder(t, "application-controller", "statefulset,deployment -l app.kubernetes.io/component=application-controller")
 	}
 	start := startHolder(t, "kustomize-controller", "deployment/kustomize-controller")

@@ -15,11 +15,14 @@ func SourceReady(source *v1alpha1.GitOpsSource, trigger v1alpha1.Trigger, unreso
 		return v1alpha1.ReasonNotEnforced, "spec.applyTriggerRef names " + name + ", which does not exist in this namespace"
 	}
 	st := trigger.Reported()
+	refusal := status.Get(st.Conditions, v1alpha1.ConditionConfigured)
 	switch idle := gate.ProtectsNothing(source.Spec.Safety, kinds); {
 	case st.Gate != nil && st.Gate.Source != source.Name:
 		return v1alpha1.ReasonNotEnforced, "GitOpsSource " + st.Gate.Source + " names " + name + " too; delete one"
 	case st.Gate == nil || st.Gate.Version != gate.VersionOf(source) || status.HolderMissing(st.Conditions) != nil:
 		return v1alpha1.ReasonNotEnforced, "no holder has confirmed this spec yet; if that stays, restart the controller to get a holder that knows the gate"
+	case refusal != nil && refusal.Reason == string(v1alpha1.ReasonAutomatedSyncEnabled):
+		return v1alpha1.ReasonNotEnforced, refusal.Message
 	case !status.IsTrue(st.Conditions, v1alpha1.ConditionHeld):
 		return v1alpha1.ReasonNotEnforced, name + " does not hold its app; see its conditions"
 	case unresolved != nil:

@@ -109,7 +109,7 @@ func TestAGitmirrorThatRunsGetsItsTimeAfterTheParentHasSynced(t *testing.T) {
 
 func TestAChildWithOnlyChartsIsDueWhenItsParentBringsValuesWithoutGitmirror(t *testing.T) {
 	for code, due := range map[argocd.SyncCode]bool{argocd.OutOfSync: true, argocd.Synced: false} {
-		s := child(withoutGitmirror, annotated(v1alpha1.AutomatedSyncAnnotation, "null"), step, step, hasValues("a: 2"), parentFinds(other, argocd.Synced))
+		s := child(withoutGitmirror, automates(new(false)), annotated(v1alpha1.AutomatedSyncAnnotation, "null"), step, step, hasValues("a: 2"), parentFinds(other, argocd.Synced))
 		s.Application.Status.Sync.Status = code
 		if got := Decide(s).Status.Deadline; (got != nil) != due {
 			t.Errorf("a child that is %s has the deadline %+v", code, got)

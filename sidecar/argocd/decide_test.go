@@ -175,8 +175,8 @@ func TestDecide(t *testing.T) {
 
 		{"a hold begins without a sync", seen(held, catchUp), hold.Wait, "AutomatedSyncOff", `"outcome":"Current"`},
 		{"so no window blocks it", seen(held, catchUp, windows(t, freeze)), hold.Wait, "AutomatedSyncOff", `"outcome":"Current"`},
-		{"unless the holder turned automated sync off, which would have synced the commit", seen(held, catchUp, annotated(v1alpha1.AutomatedSyncAnnotation, "null")), Wake, "Applying", "recorded; to be synced"},
-		{"and has not", seen(held, catchUp, annotated(v1alpha1.AutomatedSyncAnnotation, "null"), func(s *Seen) {
+		{"unless the holder turned automated sync off, which would have synced the commit", seen(held, catchUp, automates(new(false)), annotated(v1alpha1.AutomatedSyncAnnotation, "null")), Wake, "Applying", "recorded; to be synced"},
+		{"and has not", seen(held, catchUp, automates(new(false)), annotated(v1alpha1.AutomatedSyncAnnotation, "null"), func(s *Seen) {
 			s.Application.Status.History = []argocd.Revision{{Revision: commit}}
 		}), hold.Wait, "AutomatedSyncOff", `"outcome":"Current"`},
 		{"an Application that was created again is synced", seen(held, catchUp, func(s *Seen) {

@@ -14,7 +14,9 @@ spec:
   #parentRef:
   #  namespace: argocd
   #  name: root
-  # Turns automated sync off while the trigger holds the Application. Default: Refuse.
+  # Local leaves the Application as it is, if the chart has argocd.localHold. Default: Stored.
+  hold: Local
+  # A stored hold turns automated sync off. Default: Refuse.
   automatedSync: TurnOff
   # A commit is synced when nothing has touched the folder for this time, or when it has waited for maxWait.
   quietPeriod: 30s
@@ -42,3 +44,4 @@ spec:
   #  by: alice@example.org
   #  reason: the database is migrated
   #  until: "2030-01-02T15:00:00Z"
+  #  rollback: false

@@ -1,0 +1,74 @@
+package adopt
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
+
+// heldAs adds the trigger of an Application in argocd, with the hold that it reports.
+func (s *setting) heldAs(name string, hold v1alpha1.HoldStatus) {
+	t := &v1alpha1.ArgoCDTrigger{ObjectMeta: marked("argocd", name)}
+	t.Spec.ApplicationRef = v1alpha1.NamespacedReference{Namespace: "argocd", Name: name}
+	t.Status = v1alpha1.TriggerStatus{AtRest: &v1alpha1.Rest{}, Hold: &hold}
+	s.Triggers = append(s.Triggers, t)
+}
+
+func TestTheHoldOfAnApplication(t *testing.T) {
+	offForHold := v1alpha1.HoldStatus{Type: v1alpha1.HoldStored, SyncOff: v1alpha1.SyncOffHold}
+	words := map[string]func(*setting){
+		"offered":      func(s *setting) { s.KubeProvider.Status.LocalHold = true },
+		"--local":      func(s *setting) { s.Hold = v1alpha1.HoldLocal },
+		"--stored":     func(s *setting) { s.Hold = v1alpha1.HoldStored },
+		"--gate":       func(s *setting) { s.Gate = true },
+		"named":        func(s *setting) { s.Named = true },
+		"disabled":     func(s *setting) { s.app.Spec.SyncPolicy.Automated.Enabled = new(false) },
+		"held":         func(s *setting) { s.heldAs("web", offForHold) },
+		"held-locally": func(s *setting) { s.heldAs("web", v1alpha1.HoldStatus{Type: v1alpha1.HoldLocal}) },
+		"generated": func(s *setting) {
+			s.app.OwnerReferences = []metav1.OwnerReference{{Kind: ApplicationSet, Name: "all", Controller: new(true)}}
+		},
+		"sibling-held": func(s *setting) {
+			sibling := OfApplication(s.app, &Applications{})
+			sibling.Name = "sibling"
+			s.more = append(s.more, sibling)
+			s.heldAs(sibling.Name, offForHold)
+		},
+	}
+	for _, row := range []struct{ rule, given, want string }{
+		{"an older install gives a stored hold", "", `Planned ""`},
+		{"a first install holds a generated app", "offered generated", `Planned "Local" []`},
+		{"an upgrade switches no trigger", "offered held", `Planned ""`},
+		{"a gate needs a change of the template", "offered generated --gate", "Skipped"},
+		{"a stored hold leaves out an app that is switched off", "disabled", "Skipped"},
+		{"a user can still name that app", "disabled named", "Planned"},
+		{"a stored hold takes a template that is off", "generated disabled", "Planned"},
+		{"a local hold takes an app that is switched off", "offered disabled", `Planned "Local" [] its automated sync is off, so Holdfast starts no sync`},
+		{"a switch prints the reverse patch", "generated disabled held --local", `patch applicationset.argoproj.io all`},
+		{"a new app of that template is synced too", "generated disabled sibling-held --local", `Planned "Stored"`},
+		{"a switch back reaches the trigger of a generated app", "generated held-locally --stored", `Planned "Stored" [it keeps its local hold`},
+	} {
+		t.Run(row.rule, func(t *testing.T) {
+			s := standard()
+			s.argo()
+			for word := range strings.FieldsSeq(row.given) {
+				words[word](s)
+			}
+			appliers := append([]Applier{OfApplication(s.app, &Applications{})}, s.more...)
+			BlameParents(appliers)
+			all, err := Plan(appliers, s.Cluster, s.Options)
+			if err != nil {
+				t.Fatal(err)
+			}
+			a := all[0]
+			got := fmt.Sprintf("%s %q %v %s", a.Outcome, a.trigger().(*v1alpha1.ArgoCDTrigger).Spec.Hold, a.Warnings, a.NotSynced)
+			if !strings.Contains(got, row.want) {
+				t.Errorf("got %s (%v), want %s", got, a.Problem, row.want)
+			}
+		})
+	}
+}
