@@ -43,6 +43,7 @@ type Applier struct {
 	created             metav1.Time
 	layout              Layout
 	alone               *withoutParent // nil unless it is a child
+	isCompared          bool           // Argo CD has resolved its targetRevision
 	hasChild            bool
 	parentObstacle      *remedy.Problem                // why its parent would undo a stored hold
 	howToTurnSyncOn     string                         // empty unless a client other than the holder has its automated sync off
@@ -156,6 +157,7 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 	if a.Manual || app.ParentTurnsSyncOff() {
 		a.howToTurnSyncOn = app.HowToTurnSyncOn()
 	}
+	a.isCompared = app.Compared() != nil
 	a.hasChild = known.hasChild(app)
 	return a.asChild(app, known)
 }

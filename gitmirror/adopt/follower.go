@@ -31,6 +31,9 @@ type Follower struct {
 	// FindSharers sets SharedWith of adoptions that have one branch, from what the repository declares.
 	FindSharers func(ctx context.Context, g *v1alpha1.GitProvider, adoptions []*Adoption) error
 
+	// LacksBranch reports whether the Git server says that it has no such branch. It is false if the server does not answer.
+	LacksBranch func(ctx context.Context, g *v1alpha1.GitProvider, branch string) bool
+
 	// TellOpenRequests reports the open pull requests of a GitTarget that was deleted although its applier has not moved.
 	TellOpenRequests func(ctx context.Context, t *v1alpha1.GitTarget)
 }
@@ -176,6 +179,7 @@ func (f *following) plan(ctx context.Context) (err error) {
 		return err
 	}
 	if !f.watches() {
+		f.leaveOutTags(ctx)
 		f.leaveOutNewFiles(ctx, adopter, cluster)
 		f.leaveOutSharedFolders(ctx, cluster)
 	}
@@ -221,14 +225,10 @@ func (f *following) leaveOutNewFiles(ctx context.Context, adopter Adopter, clust
 }
 
 func (f *following) leaveOutSharedFolders(ctx context.Context, cluster Cluster) {
-	type branch struct {
-		provider *provider
-		name     string
-	}
-	unchecked := map[branch][]*Adoption{}
+	unchecked := map[providerBranch][]*Adoption{}
 	for _, a := range planned(f.adoptions) {
 		if a.mayShareFolder(cluster) && !binding.Lists(f.Spec.Accept.SharedFolder, a.applier.Name) {
-			key := branch{a.provider, a.Branch}
+			key := providerBranch{a.provider, a.Branch}
 			unchecked[key] = append(unchecked[key], a)
 		}
 	}

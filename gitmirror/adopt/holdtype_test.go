@@ -1,6 +1,7 @@
 package adopt
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -70,5 +71,17 @@ func TestTheHoldOfAnApplication(t *testing.T) {
 				t.Errorf("got %s (%v), want %s", got, a.Problem, row.want)
 			}
 		})
+	}
+}
+
+func TestAPolicyMakesNoGitTargetForATag(t *testing.T) {
+	for revision, want := range map[string]Outcome{"release-5": Skipped, "hot-fix": Planned} {
+		a := &Adoption{Outcome: Planned, Branch: revision, provider: &provider{}, applier: OfApplication(standard().argo(), &Applications{})}
+		pass := following{adoptions: []*Adoption{a}}
+		pass.LacksBranch = func(_ context.Context, _ *v1alpha1.GitProvider, branch string) bool { return branch != "hot-fix" }
+		pass.leaveOutTags(t.Context())
+		if a.Outcome != want {
+			t.Errorf("an Application at %s is %s, want %s", revision, a.Outcome, want)
+		}
 	}
 }

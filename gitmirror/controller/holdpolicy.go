@@ -116,6 +116,7 @@ func (r *HoldPolicyReconciler) follower() adopt.Follower {
 			return err
 		},
 		FindSharers:      r.Sharers.find,
+		LacksBranch:      r.Sharers.lacksBranch,
 		TellOpenRequests: r.tellOpenRequests,
 	}
 }

@@ -79,18 +79,11 @@ func (s *Sharers) find(ctx context.Context, g *v1alpha1.GitProvider, adoptions [
 func (s *Sharers) search(ctx context.Context, g *v1alpha1.GitProvider, branch string) (func(string, adopt.Layout) []string, error) {
 	ctx, cancel := context.WithTimeout(ctx, searchSharersWithin)
 	defer cancel()
-	dir, err := os.MkdirTemp(s.dir, "")
+	repository, remove, err := s.open(g)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the next start empties the folder
-	options := s.options
-	options.Depth = 1
-	options.Credentials = func(ctx context.Context) (gitstore.Credentials, error) { return Credentials(ctx, s.secrets, g) }
-	repository, err := gitstore.Open(filepath.Join(dir, "store"), g.Spec.URL, options)
-	if err != nil {
-		return nil, err
-	}
+	defer remove()
 	tip, err := repository.Fetch(ctx, branch)
 	if err != nil {
 		return nil, err
@@ -100,4 +93,33 @@ func (s *Sharers) search(ctx context.Context, g *v1alpha1.GitProvider, branch st
 		return nil, err
 	}
 	return check.Of(ctx, commit, g.Spec.URL).SharedWith(render.New(searchedFiles, s.build(g.Namespace)))
+}
+
+// lacksBranch reports whether the Git server says that it has no such branch.
+func (s *Sharers) lacksBranch(ctx context.Context, g *v1alpha1.GitProvider, branch string) bool {
+	repository, remove, err := s.open(g)
+	if err != nil {
+		return false
+	}
+	defer remove()
+	_, err = repository.Tip(ctx, branch)
+	return errors.Is(err, gitstore.ErrBranchNotFound)
+}
+
+// open returns an empty store for the repository of a GitProvider, and the function that removes it.
+func (s *Sharers) open(g *v1alpha1.GitProvider) (_ *gitstore.Repository, remove func(), _ error) {
+	dir, err := os.MkdirTemp(s.dir, "")
+	if err != nil {
+		return nil, nil, err
+	}
+	remove = func() { _ = os.RemoveAll(dir) } // the next start empties the folder
+	options := s.options
+	options.Depth = 1
+	options.Credentials = func(ctx context.Context) (gitstore.Credentials, error) { return Credentials(ctx, s.secrets, g) }
+	repository, err := gitstore.Open(filepath.Join(dir, "store"), g.Spec.URL, options)
+	if err != nil {
+		remove()
+		return nil, nil, err
+	}
+	return repository, remove, nil
 }
