@@ -136,6 +136,7 @@ var alone = map[string]values{
 	"networkPolicy.chartHosts.ports":     {"helm": values{"chartHosts": []any{"charts.example"}}},
 	"networkPolicy.webhook.peers":        {"notifications": values{"webhookSecretName": "chat"}},
 	"networkPolicy.webhook.ports":        {"notifications": values{"webhookSecretName": "chat"}},
+	"argocd.localHold":                   {"fence": values{"mode": "Warn"}},
 	"argocd.serverServiceAccount":        {"argocd": values{"authors": true}},
 	"image.tag":                          {"image": values{"digest": ""}},
 	"gitmirror.admission.namespaces":     {"gitmirror": values{"authors": "admission"}},

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.6.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -39,8 +39,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-applications
   validationActions: [Warn, Audit]
@@ -55,8 +55,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -118,8 +118,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -135,8 +135,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -159,8 +159,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -204,8 +204,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -349,8 +349,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -370,8 +370,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -392,8 +392,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -419,7 +419,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -436,6 +436,7 @@ spec:
             - --audit-tls-cert-file=/etc/holdfast/audit/tls.crt
             - --audit-tls-key-file=/etc/holdfast/audit/tls.key
             - --audit-client-ca-file=/etc/holdfast/audit/ca.crt
+            - --local-hold
             - --log-level=INFO
           env:
             - name: MEMORY_LIMIT
@@ -485,8 +486,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -507,8 +508,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -529,8 +530,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -543,8 +544,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -558,8 +559,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   type: ClusterIP
   selector:
@@ -581,8 +582,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -595,8 +596,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -734,8 +735,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -757,8 +758,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -785,8 +786,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -806,8 +807,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -833,6 +834,14 @@ rules:
     - update
     - watch
   - apiGroups:
+    - coordination.k8s.io
+    resourceNames:
+    - holdfast-holder-argocd
+    resources:
+    - leases
+    verbs:
+    - get
+  - apiGroups:
     - events.k8s.io
     resources:
     - events
@@ -843,6 +852,13 @@ rules:
     - holdfast.dev
     resources:
     - argocdtriggers
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
     - fluxtriggers
     verbs:
     - get
@@ -858,8 +874,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -880,11 +896,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -915,8 +931,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   replicas: 2
   selector:
@@ -930,7 +946,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 54f198901398b7495556c64964c5f58c3229086a573f293373836e3f38bce5c0
+        checksum/policy: ad9b7c0f7cb24c8b60f0e3ebeaa8813efe743b6decdb347d6383ad54f4ce5559
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -947,12 +963,13 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
             - --namespace=$(NAMESPACE)
             - --log-level=INFO
+            - --local-hold
             - --secret=holdfast-injector-certificates
             - --webhook-port=10250
           env:
@@ -1001,8 +1018,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1080,7 +1097,7 @@ webhooks:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [buckets, gitrepositories, helmrepositories, ocirepositories]}
-      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects, rollouts]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [cert-manager.io], resources: [certificates, clusterissuers, issuers]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
@@ -1193,6 +1210,36 @@ webhooks:
           [object, oldObject].exists_one(version, version.metadata.managedFields.exists(entry,
           entry.manager == 'kustomize-controller' && entry.operation == 'Apply' &&
           'f:spec' in entry.fieldsV1 && 'f:suspend' in entry.fieldsV1['f:spec']))
+  # The local hold of Applications: this webhook drops the automated sync that the application-controller wants to start.
+  - name: hold.holdfast.dev
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        namespace: "holdfast-system"
+        name: holdfast-injector
+        path: /local-hold
+        port: 443
+    # If the injector does not answer, Argo CD syncs as it does without Holdfast.
+    failurePolicy: Ignore
+    reinvocationPolicy: Never
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 5
+    rules:
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications]}
+    matchConditions:
+      # A second Argo CD has an account of the same name in another namespace.
+      - name: by-an-application-controller
+        expression: >-
+          request.userInfo.username.startsWith('system:serviceaccount:') &&
+          request.userInfo.username.endsWith(':' + "openshift-gitops-argocd-application-controller")
+      # The holder has the same account, but its syncs have a username.
+      - name: starts-an-automated-sync-or-is-a-probe
+        expression: >-
+          request.dryRun
+          ? 'holdfast.dev/hold-probe' in object.metadata.?annotations.orValue({})
+          : !has(oldObject.operation) && object.?operation.?initiatedBy.?automated.orValue(false) == true &&
+          object.?operation.?initiatedBy.?username.orValue('') == ''
 # ==== injector/poddisruptionbudget.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -1205,8 +1252,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1227,8 +1274,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -1253,8 +1300,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1275,8 +1322,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1289,8 +1336,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1311,8 +1358,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1324,8 +1371,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1342,8 +1389,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-secrets
   validationActions: [Warn]
@@ -1359,8 +1406,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -1446,8 +1493,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1463,8 +1510,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1509,8 +1556,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1553,8 +1600,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1579,8 +1626,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1606,7 +1653,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --delete-policies, --timeout=1m, --within=4m]
@@ -1633,8 +1680,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

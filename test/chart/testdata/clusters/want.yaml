@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.6.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -37,8 +37,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
@@ -55,8 +55,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-authors}
 subjects:
   - {kind: ServiceAccount, name: holdfast-gitmirror, namespace: "holdfast-system"}
@@ -72,8 +72,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -91,8 +91,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     admissions.enforcer/disabled: "true"
 # ==== clusters/clusterrole.yaml
@@ -107,8 +107,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -181,8 +181,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: holdfast-remote-holder}
 subjects:
   - {kind: ServiceAccount, name: holdfast-remote-holder, namespace: "holdfast-system"}
@@ -199,8 +199,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # Only the holder that is elected becomes ready.
   replicas: 1
@@ -229,7 +229,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: holder
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/holder]
           args:
@@ -281,8 +281,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # Only the holder that is elected becomes ready.
   replicas: 1
@@ -311,7 +311,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: holder
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/holder]
           args:
@@ -361,8 +361,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -383,8 +383,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: holdfast-remote-holder}
 subjects:
   - {kind: ServiceAccount, name: holdfast-remote-holder, namespace: "holdfast-system"}
@@ -401,8 +401,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   type: LoadBalancer
   selector:
@@ -423,8 +423,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gate/binding.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -436,8 +436,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -453,8 +453,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -477,8 +477,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -522,8 +522,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -667,8 +667,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -688,8 +688,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -710,8 +710,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -739,7 +739,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -811,8 +811,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -833,8 +833,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -855,8 +855,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -869,8 +869,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -884,8 +884,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   type: ClusterIP
   selector:
@@ -907,8 +907,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -921,8 +921,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -1060,8 +1060,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -1083,8 +1083,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -1111,8 +1111,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1132,8 +1132,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -1159,6 +1159,14 @@ rules:
     - update
     - watch
   - apiGroups:
+    - coordination.k8s.io
+    resourceNames:
+    - holdfast-holder-argocd
+    resources:
+    - leases
+    verbs:
+    - get
+  - apiGroups:
     - events.k8s.io
     resources:
     - events
@@ -1169,6 +1177,13 @@ rules:
     - holdfast.dev
     resources:
     - argocdtriggers
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
     - fluxtriggers
     verbs:
     - get
@@ -1184,8 +1199,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -1206,11 +1221,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -1241,8 +1256,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   replicas: 2
   selector:
@@ -1256,7 +1271,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: c4041297c0a61e0fa1b966293fee4adae6cdac09f0516d983f60ce8759bf8f18
+        checksum/policy: 6303ec666fd7faa83e78ee67fdedaebbb2820c3d08bba8f76507f54a7ebb340e
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -1274,7 +1289,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -1328,8 +1343,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1407,7 +1422,7 @@ webhooks:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [buckets, gitrepositories, helmrepositories, ocirepositories]}
-      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects, rollouts]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [cert-manager.io], resources: [certificates, clusterissuers, issuers]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
@@ -1532,8 +1547,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1554,8 +1569,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -1580,8 +1595,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1602,8 +1617,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1616,8 +1631,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1638,8 +1653,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== monitoring/podmonitor-gitmirror.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -1653,8 +1668,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     matchLabels:
@@ -1676,8 +1691,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # No label says which pods have a holder, but the name of the port does.
   selector: {}
@@ -1696,8 +1711,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # No label says which pods have a holder, but the name of the port does.
   selector: {}
@@ -1716,8 +1731,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     matchLabels:
@@ -1738,8 +1753,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -1787,8 +1802,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -1821,8 +1836,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -1853,8 +1868,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -1880,8 +1895,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1898,8 +1913,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-secrets
   validationActions: [Warn]
@@ -1915,8 +1930,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -2002,8 +2017,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -2019,8 +2034,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -2065,8 +2080,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -2109,8 +2124,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -2135,8 +2150,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2163,7 +2178,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --delete-policies, --timeout=1m, --within=4m]
@@ -2190,8 +2205,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

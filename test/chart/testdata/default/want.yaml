@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.6.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -37,8 +37,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -54,8 +54,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -78,8 +78,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -123,8 +123,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -268,8 +268,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -289,8 +289,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -311,8 +311,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -340,7 +340,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -406,8 +406,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -428,8 +428,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -450,8 +450,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -464,8 +464,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -479,8 +479,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   type: ClusterIP
   selector:
@@ -502,8 +502,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -516,8 +516,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -655,8 +655,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -678,8 +678,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -706,8 +706,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -727,8 +727,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -754,6 +754,14 @@ rules:
     - update
     - watch
   - apiGroups:
+    - coordination.k8s.io
+    resourceNames:
+    - holdfast-holder-argocd
+    resources:
+    - leases
+    verbs:
+    - get
+  - apiGroups:
     - events.k8s.io
     resources:
     - events
@@ -764,6 +772,13 @@ rules:
     - holdfast.dev
     resources:
     - argocdtriggers
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
     - fluxtriggers
     verbs:
     - get
@@ -779,8 +794,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -801,11 +816,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -836,8 +851,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   replicas: 2
   selector:
@@ -851,7 +866,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: c4041297c0a61e0fa1b966293fee4adae6cdac09f0516d983f60ce8759bf8f18
+        checksum/policy: 6303ec666fd7faa83e78ee67fdedaebbb2820c3d08bba8f76507f54a7ebb340e
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -869,7 +884,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -923,8 +938,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1002,7 +1017,7 @@ webhooks:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [buckets, gitrepositories, helmrepositories, ocirepositories]}
-      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects, rollouts]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [cert-manager.io], resources: [certificates, clusterissuers, issuers]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
@@ -1127,8 +1142,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1149,8 +1164,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -1175,8 +1190,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1197,8 +1212,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1211,8 +1226,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1233,8 +1248,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1246,8 +1261,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1264,8 +1279,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-secrets
   validationActions: [Warn]
@@ -1281,8 +1296,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -1368,8 +1383,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1385,8 +1400,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1431,8 +1446,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1475,8 +1490,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1501,8 +1516,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1529,7 +1544,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --delete-policies, --timeout=1m, --within=4m]
@@ -1556,8 +1571,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.6.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -42,8 +42,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-kustomizations
   validationActions: [Deny, Audit]
@@ -58,8 +58,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -124,8 +124,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -141,8 +141,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -165,8 +165,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -210,8 +210,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -355,8 +355,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -376,8 +376,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -398,8 +398,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -427,7 +427,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -493,8 +493,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -515,8 +515,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -537,8 +537,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -551,8 +551,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/service.yaml
 # The API server sends its audit events to this Service.
 apiVersion: v1
@@ -566,8 +566,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   type: ClusterIP
   selector:
@@ -589,8 +589,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -603,8 +603,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -742,8 +742,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -765,8 +765,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -793,8 +793,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -814,8 +814,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -841,6 +841,14 @@ rules:
     - update
     - watch
   - apiGroups:
+    - coordination.k8s.io
+    resourceNames:
+    - holdfast-holder-argocd
+    resources:
+    - leases
+    verbs:
+    - get
+  - apiGroups:
     - events.k8s.io
     resources:
     - events
@@ -851,6 +859,13 @@ rules:
     - holdfast.dev
     resources:
     - argocdtriggers
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
     - fluxtriggers
     verbs:
     - get
@@ -866,8 +881,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -888,11 +903,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -923,8 +938,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   replicas: 2
   selector:
@@ -938,7 +953,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: c4041297c0a61e0fa1b966293fee4adae6cdac09f0516d983f60ce8759bf8f18
+        checksum/policy: 6303ec666fd7faa83e78ee67fdedaebbb2820c3d08bba8f76507f54a7ebb340e
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -956,7 +971,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -1010,8 +1025,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -1089,7 +1104,7 @@ webhooks:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [buckets, gitrepositories, helmrepositories, ocirepositories]}
-      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects, rollouts]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [cert-manager.io], resources: [certificates, clusterissuers, issuers]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
@@ -1214,8 +1229,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1236,8 +1251,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -1262,8 +1277,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1284,8 +1299,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1298,8 +1313,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1320,8 +1335,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== save.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1333,8 +1348,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1351,8 +1366,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-secrets
   validationActions: [Warn]
@@ -1368,8 +1383,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -1455,8 +1470,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1472,8 +1487,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1518,8 +1533,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1562,8 +1577,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1588,8 +1603,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1616,7 +1631,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --delete-policies, --timeout=1m, --within=4m]
@@ -1643,8 +1658,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed

@@ -1,5 +1,5 @@
 # ==== NOTES.txt
-Holdfast v0.5.0 is installed in namespace holdfast-system. Nothing is held yet.
+Holdfast v0.6.0 is installed in namespace holdfast-system. Nothing is held yet.
 
 What to do next:
 
@@ -28,8 +28,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-approvals
   validationActions:
@@ -45,8 +45,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - holdfast.dev
@@ -69,8 +69,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -114,8 +114,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -259,8 +259,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -280,8 +280,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -302,8 +302,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # At most one may run, because two would write to the same branches.
   replicas: 1
@@ -331,7 +331,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: gitmirror
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/gitmirror]
           args:
@@ -389,8 +389,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -411,8 +411,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -433,8 +433,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/secret.yaml
 apiVersion: v1
 kind: Secret
@@ -447,8 +447,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== gitmirror/serviceaccount.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -461,8 +461,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== holder/clusterrole.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -475,8 +475,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -614,8 +614,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -637,8 +637,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - coordination.k8s.io
@@ -665,8 +665,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -686,8 +686,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -713,6 +713,14 @@ rules:
     - update
     - watch
   - apiGroups:
+    - coordination.k8s.io
+    resourceNames:
+    - holdfast-holder-argocd
+    resources:
+    - leases
+    verbs:
+    - get
+  - apiGroups:
     - events.k8s.io
     resources:
     - events
@@ -723,6 +731,13 @@ rules:
     - holdfast.dev
     resources:
     - argocdtriggers
+    verbs:
+    - get
+    - list
+    - watch
+  - apiGroups:
+    - holdfast.dev
+    resources:
     - fluxtriggers
     verbs:
     - get
@@ -738,8 +753,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -760,11 +775,11 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 data:
   policy.yaml: |
-    image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+    image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
     imagePullPolicy: IfNotPresent
     resources:
       limits:
@@ -795,8 +810,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   replicas: 2
   selector:
@@ -810,7 +825,7 @@ spec:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/part-of: holdfast
       annotations:
-        checksum/policy: 095032ea52b06218f0240bbec260b76f617f25d413b4e07dfbd308bd3a384374
+        checksum/policy: bc2fdfcad53388a783a36bf6d831f961453dc97642829278dd318d4f9fa3b385
     spec:
       serviceAccountName: holdfast-injector
       automountServiceAccountToken: true
@@ -828,7 +843,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: injector
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/injector]
           args:
@@ -882,8 +897,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
@@ -961,7 +976,7 @@ webhooks:
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [helm.toolkit.fluxcd.io], resources: [helmreleases]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [kustomize.toolkit.fluxcd.io], resources: [kustomizations]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [source.toolkit.fluxcd.io], resources: [buckets, gitrepositories, helmrepositories, ocirepositories]}
-      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects]}
+      - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [argoproj.io], resources: [applications, applicationsets, appprojects, rollouts]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [cert-manager.io], resources: [certificates, clusterissuers, issuers]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [gateway.networking.k8s.io], resources: [grpcroutes, httproutes]}
       - {operations: [UPDATE], apiVersions: ["*"], apiGroups: [monitoring.coreos.com], resources: [podmonitors, prometheusrules, servicemonitors]}
@@ -1086,8 +1101,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   # With one replica, minAvailable would block the drain of a node forever. The cluster can do without the webhook for a moment.
   minAvailable: 1
@@ -1108,8 +1123,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 rules:
   - apiGroups:
     - ""
@@ -1134,8 +1149,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -1156,8 +1171,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 # ==== injector/service.yaml
 apiVersion: v1
 kind: Service
@@ -1170,8 +1185,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: holdfast
@@ -1192,8 +1207,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 automountServiceAccountToken: false
 # ==== kubeprovider.yaml
 apiVersion: holdfast.dev/v1alpha1
@@ -1205,8 +1220,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: post-install
     helm.sh/hook-delete-policy: before-hook-creation
@@ -1228,8 +1243,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [holdfast.dev]
@@ -1246,8 +1261,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-secrets
   validationActions: [Warn]
@@ -1263,8 +1278,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -1350,8 +1365,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   policyName: holdfast-status
   validationActions: [Deny]
@@ -1367,8 +1382,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1413,8 +1428,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1457,8 +1472,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
@@ -1483,8 +1498,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1511,7 +1526,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: release
-          image: "ghcr.io/holdfast-gitops/holdfast:v0.5.0"
+          image: "ghcr.io/holdfast-gitops/holdfast:v0.6.0"
           imagePullPolicy: IfNotPresent
           command: [/holdfast]
           args: [release, --all, --yes, --delete-policies, --timeout=1m, --within=4m]
@@ -1538,8 +1553,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: holdfast
     app.kubernetes.io/part-of: holdfast
-    app.kubernetes.io/version: v0.5.0
-    helm.sh/chart: holdfast-0.5.0
+    app.kubernetes.io/version: v0.6.0
+    helm.sh/chart: holdfast-0.6.0
   annotations:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
