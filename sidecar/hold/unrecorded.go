@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/status"
@@ -107,7 +108,7 @@ func (s State) hasUnrecordedEdit(live LiveObject) bool {
 		case isScale && live.HasAppliedScale, !isScale && entry.Time.Time.Before(lastRun):
 			continue
 		}
-		safe := s.keptFields(live.ObjectReference)
+		safe := append(s.keptFields(live.ObjectReference), object.ControlsOf(live.Group, live.Kind)...)
 		if !s.gitmirrorMayHaveMissed(writtenBy(entry, live.Entries)) {
 			safe = append(safe, s.undeployedFields(live.ObjectReference)...)
 		}
