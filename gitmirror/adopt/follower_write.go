@@ -87,6 +87,9 @@ func (f *following) write(ctx context.Context, a *Adoption) error {
 		return err
 	}
 	target := f.followedTarget(a, f.now)
+	if a.followed.current == nil && a.followed.model != nil {
+		conditions.NoteMove(a.followed.model, target)
+	}
 	if err := f.ensure(ctx, target, owners...); err != nil {
 		return err
 	}
@@ -110,8 +113,9 @@ func (a *Adoption) hasTakenOver() bool {
 	if conditions.ReportsSourceMismatch(current) { // it takes over no edits yet
 		return false
 	}
+	// For HEAD, both the holder and the plan have the name of the default branch.
 	seen, source := binding.Published(a.oldTrigger), a.applier.Source
-	return seen != nil && repourl.Same(seen.URL, source.URL) && seen.Branch == source.Branch && seen.Binds(a.Folder)
+	return seen != nil && repourl.Same(seen.URL, source.URL) && seen.Branch == a.Branch && seen.Binds(a.Folder)
 }
 
 // deleteReplaced deletes those of the applier's other GitTargets for which isDue returns true.

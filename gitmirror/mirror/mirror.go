@@ -217,6 +217,11 @@ func (m *Mirror) Set(t Target) error {
 	b.targets[t.Name] = struct{}{}
 	if r == nil {
 		r = m.newRunning(t, b, marks)
+		for _, old := range m.targets { // before the watches begin, which would find the edits
+			if t.returnsFrom(old.target.Load().Target) {
+				old.leaveBehind(r)
+			}
+		}
 		m.targets[t.Name] = r
 		m.news.Add(news{target: t.Name})
 		defer b.worker.Adopt(t.Name, moved) // when it has the target

@@ -53,25 +53,53 @@ func (r *running) followMove() {
 }
 
 // passOnEdits gives each waiting edit to the successors that mirror its object. The branch worker keeps its copy, and pushes that
-// only if the applier comes back. The successors also get the edits that were pushed just before the applier left.
+// only if the applier comes back. The successors also get the edits that were pushed just before the applier left, unless it
+// returns to their branch.
 func (r *running) passOnEdits() {
 	r.passing.Lock()
 	defer r.passing.Unlock()
-	old, all := r.target.Load().Spec, r.mirror.all()
-	for _, edit := range slices.Concat(r.justPushed(), r.unpushed()) {
-		for _, successor := range all {
-			t := successor.target.Load()
-			if !t.Succeeds(old) || !t.Mirrors(edit.Intent) {
-				continue
-			}
-			if !t.wasWatching(edit) {
-				successor.send(target.Inherited{Edit: edit})
-			}
-			if successor.ctx.Err() == nil { // a target that has ended takes no edit
-				r.send(target.PassedOn{Edit: edit})
-			}
+	old, pushed, waiting := r.target.Load().Target, r.justPushed(), r.unpushed()
+	for _, successor := range r.mirror.all() {
+		switch t := successor.target.Load(); {
+		case !t.Succeeds(old.Spec):
+		case t.returnsFrom(old):
+			r.leaveBehind(successor)
+			r.passOn(waiting, successor)
+		default:
+			r.passOn(slices.Concat(pushed, waiting), successor)
 		}
 	}
+}
+
+// passOn gives a successor those of the edits whose objects it mirrors.
+func (r *running) passOn(edits []ledger.Edit, successor *running) {
+	t := successor.target.Load()
+	for _, edit := range edits {
+		if !t.Mirrors(edit.Intent) {
+			continue
+		}
+		if !t.wasWatching(edit) {
+			successor.send(target.Inherited{Edit: edit})
+		}
+		if successor.ctx.Err() == nil { // a target that has ended takes no edit
+			r.send(target.PassedOn{Edit: edit})
+		}
+	}
+}
+
+// returnsFrom reports whether the applier has applied this target's branch before that of old, as main before a hot-fix branch.
+func (t Target) returnsFrom(old Target) bool {
+	return t.SharesApplier(old.Spec) && t.Repository == old.Repository && slices.Contains(old.EarlierBranches, t.Branch)
+}
+
+// leaveBehind tells a successor which edits stay on this target's branch.
+func (r *running) leaveBehind(successor *running) {
+	var committed target.LeftBehind
+	r.own(func() {
+		r.followBranch()
+		committed = r.state.CommittedEdits()
+	})
+	successor.own(func() { successor.state.LeaveOut(committed) })
 }
 
 func (r *running) justPushed() (edits []ledger.Edit) {

@@ -113,3 +113,37 @@ func TestAnEditWithoutASuccessorIsReturnedAndNeverPushed(t *testing.T) {
 		t.Errorf("commits by %s", s.authors())
 	}
 }
+
+func TestCommittedEditsStayOnAHotFixBranchWhenTheApplierReturns(t *testing.T) {
+	s := begin(t)
+	s.put("web", "1", "1")
+	s.server.Git("branch", "fix", "main")
+	before := s.server.Git("rev-parse", "main")
+	old := s.target()
+	old.Applier.Name, old.Created, old.Branch, old.EarlierBranches = "web", time.Unix(1, 0), "fix", []string{"main"}
+	s.set(old)
+	s.until("the streams to run", func(st core.Report) bool { return !st.Blind })
+	s.facts.say("web", "2", "alice")
+	s.put("web", "2", "2")
+	s.facts.say("new", "3", "alice")
+	s.put("new", "3", "1")
+	s.until("the push", func(st core.Report) bool { return len(st.Trail.Committed) == 2 && !st.Busy })
+
+	successor := old
+	successor.Name.Name, successor.Created, successor.Branch, successor.EarlierBranches = "successor", time.Unix(2, 0), "main", nil
+	successor.Compare, successor.Applied = true, before
+	old.SourceMismatch = true
+	s.set(old)
+	s.set(successor)
+	s.mirror.Abandon(apps)
+	s.eventually("the successor to have no edit in hand", func() bool {
+		st, _ := s.mirror.State(successor.Name)
+		return st.Ready && !st.Blind && !st.Busy && st.Pending == 0
+	})
+	s.facts.say("web", "4", "carol")
+	s.put("web", "4", "4")
+	s.eventually("the commit of a new edit", func() bool { return strings.Contains(s.server.Git("show", "main:apps/web.yaml"), `value: "4"`) })
+	if got := s.server.Git("log", "--format=%an", before+"..main"); got != "carol" {
+		t.Errorf("main has commits by %q", got)
+	}
+}

@@ -158,7 +158,7 @@ func (e FoundAttributed) fold(s *State) {
 func (s *State) submitFound(e FoundAttributed, a capture.Authored) {
 	in := e.Found.Intent
 	in.Changes = slices.DeleteFunc(a.Changes, func(c object.Change) bool {
-		return s.editedSinceStart(in.Object, c.Path) || s.skipIfTakenBack(e.Found, c, a.By)
+		return s.editedSinceStart(in.Object, c.Path) || s.leftBehind.hasField(in.Object, c.Path) || s.skipIfTakenBack(e.Found, c, a.By)
 	})
 	if len(in.Changes) == 0 {
 		return
@@ -215,7 +215,7 @@ func (s *State) submitFoundDeletion(e FoundAttributed) {
 	switch {
 	case !e.Until.IsZero():
 		s.out.AskAgain = e.Until
-	case s.editedSinceStart(id, nil):
+	case s.editedSinceStart(id, nil), s.leftBehind.hasObject(id):
 	case s.listOrDiscardExisting(e.Found, ledger.Edit{Intent: e.Found.Intent, Seen: e.Seen, Found: true}, e.Deleter):
 	case e.Deleter == nil:
 		s.Ledger.RefuseUnseen(id, s.now)

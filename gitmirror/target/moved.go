@@ -1,6 +1,8 @@
 package target
 
 import (
+	"slices"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -12,8 +14,35 @@ import (
 
 // Succeeds reports whether a target may get the waiting edits of another one, which its applier has left.
 func (t Spec) Succeeds(old Spec) bool {
-	sameApplier := t.Applier.Name != "" && t.Applier == old.Applier && t.ClusterUID == old.ClusterUID
-	return old.SourceMismatch && !t.SourceMismatch && !t.Watches && sameApplier && t.Name.Namespace == old.Name.Namespace
+	return old.SourceMismatch && !t.SourceMismatch && !t.Watches && t.SharesApplier(old)
+}
+
+// SharesApplier reports whether two targets of one namespace mirror the same applier.
+func (t Spec) SharesApplier(other Spec) bool {
+	return t.Applier.Name != "" && t.Applier == other.Applier && t.ClusterUID == other.ClusterUID && t.Name.Namespace == other.Name.Namespace
+}
+
+// LeftBehind are the edits that a hot-fix branch has, by their objects. They may still be live when the applier returns to main.
+// The target of main must not take them for edits from before its start, because only a merge may bring them there.
+type LeftBehind map[v1alpha1.ObjectReference][]ledger.Record
+
+// CommittedEdits returns the edits that stay on the target's branch if its applier returns to an earlier one.
+func (s *State) CommittedEdits() LeftBehind {
+	committed := LeftBehind{}
+	for _, r := range s.Ledger.In(v1alpha1.EditCommitted, v1alpha1.EditNotDeployed, v1alpha1.EditUpgrading, v1alpha1.EditApplied) {
+		name := r.Intent.Object.Reference()
+		committed[name] = append(committed[name], *r)
+	}
+	return committed
+}
+
+// LeaveOut keeps the edits of another branch out of what the target finds at its start. New edits of the same fields still count.
+func (s *State) LeaveOut(edits LeftBehind) { s.leftBehind = edits }
+
+func (l LeftBehind) hasObject(id object.Identity) bool { return len(l[id.Reference()]) > 0 }
+
+func (l LeftBehind) hasField(id object.Identity, field object.Path) bool {
+	return slices.ContainsFunc(l[id.Reference()], func(r ledger.Record) bool { return hasEdited(r, field) })
 }
 
 // Unpushed returns the edits that wait, oldest first. It leaves out the objects from before the start, which each target finds itself.

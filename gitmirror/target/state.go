@@ -33,6 +33,7 @@ type State struct {
 
 	restores    []*expectedRestore
 	beforeEdits pastObjects // see ObjectsBeforeEdits
+	leftBehind  LeftBehind
 
 	resumption      resumption
 	comparison      comparison
