@@ -130,9 +130,12 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		if err := r.appliedElsewhere(ctx, seen, &target); err != nil {
 			return ctrl.Result{}, err
 		}
-		if seen.Trigger != nil && seen.Trigger.Reported().Source != nil {
-			err := r.readApplier(ctx, seen, &target)
-			if err == nil {
+		if seen.Trigger != nil {
+			var err error
+			if seen.Trigger.Reported().Source == nil {
+				retry.RequeueAfter = rewatchAfter
+				err = r.readUnheldApplier(ctx, seen, &target)
+			} else if err = r.readApplier(ctx, seen, &target); err == nil {
 				seen.Rejection, err = r.rejection(ctx, seen)
 			}
 			if err != nil {

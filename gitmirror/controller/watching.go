@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/cluster"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	applierflux "github.com/holdfast-gitops/holdfast/internal/applier/flux"
@@ -22,22 +23,17 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
+	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-// rewatchAfter is when a GitTarget in the mode Watch reads its applier again. No trigger reports a change of it.
+// rewatchAfter is when a GitTarget reads its applier again if no trigger reports a change of it, as in the mode Watch.
 const rewatchAfter = 20 * time.Second
 
 // watch starts, changes or stops a target in the mode Watch. It notes in seen what is wrong with the applier.
 func (r *GitTargetReconciler) watch(ctx context.Context, seen *conditions.TargetSeen, target mirror.Target) (ctrl.Result, error) {
 	ref := seen.Target.Spec.ApplierRef
 	target.Applier = ref.Applier()
-	var source *binding.Source
-	var err error
-	if ref.Kind == kustomizev1.KustomizationKind {
-		source, err = readWatchedKustomization(ctx, target.Cluster.Client, &target)
-	} else {
-		source, err = readWatchedApplication(ctx, target.Cluster.Client, ref.ParentRef, &target)
-	}
+	source, err := readWithoutHolder(ctx, target.Cluster, ref.ParentRef, &target)
 	switch {
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
 		seen.Unwatchable = conditions.Fault{Reason: v1alpha1.ReasonApplierNotFound, Message: fmt.Sprintf(
@@ -52,9 +48,50 @@ func (r *GitTargetReconciler) watch(ctx context.Context, seen *conditions.Target
 		r.Mirror.Remove(target.Name)
 		return ctrl.Result{RequeueAfter: rewatchAfter}, nil
 	}
-	target.Reading.Applier, target.Reading.From = target.Applier.String(), path.Clean(source.Path)
-	target.Fetcher.Cluster = target.Cluster
 	return ctrl.Result{RequeueAfter: rewatchAfter}, r.Mirror.Set(target)
+}
+
+// readUnheldApplier adds to a target what its applier says while the trigger reports no source, for example after a refusal.
+// Edits are still committed then, and a manifest without a namespace is found only with the applier's namespace. The target stays
+// as it is unless the trigger may name the applier, and the applier applies the target's folder.
+func (r *GitTargetReconciler) readUnheldApplier(ctx context.Context, s conditions.TargetSeen, target *mirror.Target) error {
+	admitted := binding.Admits(s.ApplierIn, s.Target.Namespace, s.Labels)
+	if !admitted || !hold.Grants(s.Trigger, s.ApplierIn, admitted, target.Applier.Namespace) {
+		return nil
+	}
+	in, err := applierCluster(r.Clusters, s.Trigger, s.ApplierIn)
+	if err != nil {
+		return err
+	}
+	read := *target
+	read.Reading.Substitution = "" // the applier says whether it has variables
+	source, err := readWithoutHolder(ctx, in, parentRef(s.Trigger), &read)
+	switch {
+	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
+		return nil
+	case err != nil:
+		return err
+	}
+	own := binding.Candidate{Target: *s.Target, Provider: s.Provider, Providers: binding.Providers{Mirrored: s.KubeProvider, Applier: s.ApplierIn}}
+	if binding.Judge(s.Trigger, source, []binding.Candidate{own}).Bound {
+		*target = read
+	}
+	return nil
+}
+
+// readWithoutHolder adds to a target what its applier says, which is in that cluster. It returns what the applier applies, or nil
+// if that is no folder of a branch. ofParent may be nil.
+func readWithoutHolder(ctx context.Context, in *cluster.Cluster, ofParent *v1alpha1.NamespacedReference, target *mirror.Target) (source *binding.Source, err error) {
+	if target.Applier.Kind == kustomizev1.KustomizationKind {
+		source, err = readWatchedKustomization(ctx, in.Client, target)
+	} else {
+		source, err = readWatchedApplication(ctx, in.Client, ofParent, target)
+	}
+	if source != nil {
+		target.Reading.Applier, target.Reading.From = target.Applier.String(), path.Clean(source.Path)
+		target.Fetcher.Cluster = in
+	}
+	return source, err
 }
 
 // readWatchedKustomization adds to a target what its Kustomization says, by the rules of the holder. It returns what that

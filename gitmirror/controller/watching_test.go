@@ -89,6 +89,37 @@ func TestAWatchingTargetReadsItsApplierWithoutATrigger(t *testing.T) {
 	}
 }
 
+func TestATargetReadsItsApplierWhileTheTriggerReportsNoSource(t *testing.T) {
+	for _, row := range []struct {
+		rule, kind string
+		change     func(*watchedSite)
+		namespace  string // of manifests that name none
+	}{
+		{"an Application gives its destination", "ArgoCDTrigger", func(*watchedSite) {}, "prod"},
+		{"a Kustomization gives its targetNamespace", "FluxTrigger", func(*watchedSite) {}, "prod"},
+		{"an applier in another namespace needs a grant", "ArgoCDTrigger", func(s *watchedSite) { s.grants.Spec.AllowCrossNamespace.Appliers = false }, "shop"},
+		{"the applier of another folder gives nothing", "ArgoCDTrigger", func(s *watchedSite) { s.application.Spec.Source.Path = "bank" }, "shop"},
+		{"a missing applier stops no edit", "ArgoCDTrigger", func(s *watchedSite) { s.application.Name = "bank" }, "shop"},
+	} {
+		s := newWatchedSite()
+		name := metav1.ObjectMeta{Namespace: "shop", Name: "web"}
+		ofArgoCD, ofFlux := &v1alpha1.ArgoCDTrigger{ObjectMeta: name}, &v1alpha1.FluxTrigger{ObjectMeta: name}
+		ofArgoCD.Spec.ApplicationRef = s.target.Spec.ApplierRef.NamespacedReference
+		ofFlux.Spec.KustomizationRef = s.target.Spec.ApplierRef.NamespacedReference
+		s.objects = append(s.objects, ofArgoCD, ofFlux)
+		provider := s.objects[3].(*v1alpha1.GitProvider)
+		provider.Spec.ReadOnly = false
+		provider.Status = conditions.Provider(provider, conditions.Fault{}, "main", noon)
+		s.target.Spec.Mode, s.target.Spec.ApplierRef = "", nil
+		s.target.Spec.ApplyTriggerRef = &v1alpha1.ApplyTriggerReference{Kind: row.kind, Name: "web"}
+		row.change(s)
+		s.reconcile(t)
+		if got := s.mirror.set[0]; got.Reading.Namespace != row.namespace || got.Suspended {
+			t.Errorf("%s: the namespace is %s, and Suspended is %t", row.rule, got.Reading.Namespace, got.Suspended)
+		}
+	}
+}
+
 func TestApplierRefLendsNoRights(t *testing.T) {
 	for _, row := range []struct {
 		rule   string
