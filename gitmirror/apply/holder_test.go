@@ -125,3 +125,11 @@ func TestMemoryMeasuresByWhatItSaw(t *testing.T) {
 		t.Errorf("answered, with a Lease, and still since %v and %v", m.unansweredSince, m.absentSince)
 	}
 }
+
+func TestAHolderThatHasWaitedForAnotherSyncGetsItsTimeToAnswer(t *testing.T) {
+	waiting, done := held(pending(0), reconciling), held(pending(0))
+	m := Memory{}.Saw(waiting.Status, "", &waiting.Lease, noon.Add(-time.Minute)).Saw(done.Status, "", &done.Lease, noon)
+	if claim := m.Holder(done.Status, &done.Lease, noon); claim.Status == metav1.ConditionFalse {
+		t.Errorf("the holder counts as missing: %s", claim.Message)
+	}
+}

@@ -35,6 +35,7 @@ type Memory struct {
 
 	unanswered      string // the newest request, if it has neither an answer nor an operation
 	unansweredSince time.Time
+	holderWaited    bool   // at the last look, the holder was busy, or said what it waited for
 	absent          string // the Lease that status.holder names, if it does not exist
 	absentSince     time.Time
 }
@@ -79,10 +80,13 @@ func (m Memory) Saw(st v1alpha1.TriggerStatus, tip string, lease *Lease, now tim
 	case m.behindSince.IsZero():
 		m.behindSince = now
 	}
+	holderWaits := HolderSeen{Status: st}.waits()
+	waitHasEnded := m.holderWaited && !holderWaits // the holder's time for an answer begins now
+	m.holderWaited = holderWaits
 	switch {
 	case !Unanswered(st):
 		m.unanswered, m.unansweredSince = "", time.Time{}
-	case st.Request.ID != m.unanswered:
+	case st.Request.ID != m.unanswered, waitHasEnded:
 		m.unanswered, m.unansweredSince = st.Request.ID, now
 	}
 	switch {
