@@ -16,8 +16,8 @@ import (
 )
 
 // refusalLasts is how long a refusal must last to be final. The holder and gitmirror see new objects one at a time, and can
-// refuse in between.
-const refusalLasts = 3 * time.Second
+// refuse in between. Under a policy, gitmirror also first tries a new credential.
+const refusalLasts = 10 * time.Second
 
 // quietFor is how long a wait lasts before its causes are shown.
 const quietFor = 5 * time.Second

@@ -21,9 +21,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
-// refusalFinalAfter is how long the status of a policy must refuse an applier for that to be final. gitmirror first tries a new credential.
-const refusalFinalAfter = 10 * time.Second
-
 // Follow writes a policy and its Secrets, and gives it the objects of an earlier adopt. It then waits until each planned adoption is
 // Held, Watched or Failed. If ctx ends before, an adoption stays Planned, with the problem that it waits for.
 func (r Adopter) Follow(ctx context.Context, d *Draft) error {
@@ -154,11 +151,11 @@ func (r Adopter) awaitPolicy(ctx context.Context, d *Draft) {
 				delete(refusedSince, a)
 			case refusedSince[a].IsZero():
 				a.Problem, refusedSince[a] = problem, time.Now()
-			case time.Since(refusedSince[a]) > refusalFinalAfter:
+			case time.Since(refusedSince[a]) > refusalLasts:
 				a.end(Failed, problem)
 			}
 		}
-		if r.Progress != nil && time.Since(began) > refusalFinalAfter+quietFor {
+		if r.Progress != nil && time.Since(began) > refusalLasts+quietFor {
 			waiting.showWaits(shown)
 		}
 		return len(planned(d.adoptions)) == 0, nil
