@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -50,5 +51,19 @@ var _ = Describe("An Application under a HoldPolicy", Label("daytwo", "policy", 
 		Expect(e.awaitInGit(ctx, web, "while-pinned")).To(Equal(cluster.Alice))
 		e.awaitHeld(ctx, web)
 		e.awaitLevel(ctx, web, "while-pinned")
+	})
+
+	It("gets the edit of a manifest without a namespace committed while its trigger is refused", storyBound, func(ctx SpecContext) {
+		e, web := newEstate(ctx, "unheld-edit", true)
+		e.policy(ctx, e.Name, "selector: {matchLabels: {estate: unheld-edit}}, repositories: [{REPOSITORY, projects: [{name: default, folders: [apps]}]}]")
+		e.awaitHeld(ctx, web)
+		e.push(ctx, "Drop the namespace", map[string]string{
+			web.settings(): "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata:\n  level: terse\n",
+		})
+		e.awaitLevel(ctx, web, "terse")
+		e.push(ctx, "Sync by itself", map[string]string{web.file(): strings.Replace(e.manifestOf(web), "enabled: false", "enabled: true", 1)})
+		Eventually(fieldOf, followBound).WithArguments(ctx, e.home, "argocdtrigger/"+web.name, "{.status.source}").Should(BeEmpty())
+		editLevel(ctx, cluster.Alice, web.namespace, "debug")
+		awaitFile(ctx, e.Team, "main", web.settings(), "level: debug")
 	})
 })
