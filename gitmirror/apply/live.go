@@ -32,7 +32,7 @@ func (s Seen) owesRun() bool {
 }
 
 // WaitsBehindRun reports whether a push or a take-back would be asked for, if the operation in flight had ended. same reports whether
-// the applier reads the same at two commits.
+// the applier reads the same at two commits. If the operation has frozen its source, each push counts, because other appliers may need it.
 func WaitsBehindRun(s Seen, same func(a, b string) bool) bool {
 	op, b := s.Operation, s.Branch
 	if !op.InFlight() || op.Commit == "" || b.Tip == "" || b.Blind || b.Suspended || s.undoesReview(v1alpha1.ApplyForeignCommit) {
@@ -41,7 +41,7 @@ func WaitsBehindRun(s Seen, same func(a, b string) bool) bool {
 	if b.Busy && !s.keepsEdits() {
 		return false
 	}
-	skips := s.RunIfTouched && same(op.Commit, b.Tip)
+	skips := s.RunIfTouched && op.FreezeToken == "" && same(op.Commit, b.Tip)
 	pushed := b.ForeignMoves > s.Memory.foreign && op.Commit != b.Tip && !skips
 	return pushed || s.owesTakeBack()
 }

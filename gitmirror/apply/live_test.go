@@ -74,6 +74,7 @@ func TestWhatWaitsBehindARun(t *testing.T) {
 		{"no commit of edits", due(run), false},
 		{"no push that waits for an edit", due(run, push, editing), false},
 		{"no push that the applier skips", due(run, push, func(s *Seen) { s.RunIfTouched = true }), false},
+		{"each push behind a frozen source", due(run, push, func(s *Seen) { s.RunIfTouched, s.Operation.FreezeToken = true, "f1" }), true},
 	} {
 		if got := WaitsBehindRun(row.seen, func(string, string) bool { return true }); got != row.want {
 			t.Errorf("%s: got %t", row.says, got)

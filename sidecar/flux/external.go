@@ -18,6 +18,9 @@ import (
 // suspend is first, because a record does not make a run safe that has already started.
 func (s State) takeBack() hold.Action {
 	by := resumer(s.Seen.Kustomization)
+	if s.wouldCancelUsersRun() {
+		return s.recordUsersRun(by)
+	}
 	act := s.recordTakenBack(by, s.FreshToken)
 	act.Verb, act.Token, act.ResumedBy = hold.Suspend, s.FreshToken, bounded(by)
 	return act

@@ -106,7 +106,7 @@ func traceOf(op *v1alpha1.Operation, k *kustomizev1.Kustomization) Trace {
 // suspend would disturb the run, the run has ended, or its health checks are to end.
 func (s State) enough(op v1alpha1.Operation) bool {
 	if s.Run == Started {
-		return op.FreezeToken == "" || s.yieldsToPush(op)
+		return op.FreezeToken == "" || s.endsHealthChecks(op)
 	}
 	return s.Run == Ended
 }
@@ -125,6 +125,8 @@ func (s State) follow() hold.Action {
 	case s.Contested && !s.Applier.Suspend && !s.Applier.Deleted: // the Kustomization stays resumed, as the other manager has it
 		op.By, op.Abandoned = bounded(resumer(s.Seen.Kustomization)), v1alpha1.ReasonSuspendOwnedElsewhere
 		return s.finish(op)
+	case isUsersRun(op):
+		return s.followUsersRun(op)
 	}
 	switch s.Run {
 	case Recorded:
@@ -207,8 +209,8 @@ func (s State) awaitStart(op v1alpha1.Operation) hold.Action {
 	}
 	act := s.ReportProgress(op)
 	act.Recheck = max(left, time.Second)
-	if s.pinsCommit(op) {
-		act.RecheckWithin(recheckLine) // for lostVerdict
+	if s.pinsCommit(op) || s.GitmirrorAbsent {
+		act.RecheckWithin(recheckLine) // for lostVerdict and endsHealthChecks
 	}
 	return act
 }
@@ -257,7 +259,7 @@ func (s State) settle(op v1alpha1.Operation) hold.Action {
 	switch {
 	case another && c.LedFor >= c.Lease:
 		return s.suspendAgain(op)
-	case s.Run != Settled && s.yieldsToPush(op) && s.mustThaw(op) && !s.Enforces(): // only a new artifact ends the checks of Flux 2.7
+	case s.Run != Settled && s.endsHealthChecks(op) && s.mustThaw(op) && !s.Enforces(): // only a new artifact ends the checks of Flux 2.7
 		return hold.Action{Verb: hold.Thaw, Reason: v1alpha1.ReasonApplying, Again: true}
 	case s.Run != Settled:
 		return s.Await(op)

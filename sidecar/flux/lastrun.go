@@ -50,12 +50,6 @@ func checksHealth(k *kustomizev1.Kustomization) bool {
 	return healthy.Status == metav1.ConditionUnknown && healthy.Message == step.Message
 }
 
-// yieldsToPush reports whether a newer commit ends the health checks of op, as it would if the source were not frozen.
-func (s State) yieldsToPush(op v1alpha1.Operation) bool {
-	next := s.Trigger.Status.Prefetch
-	return op.FreezeToken != "" && next != "" && next != op.Commit && checksHealth(s.Seen.Kustomization)
-}
-
 // hasApplied reports whether the run of op has applied all objects, whatever came after that.
 func (s State) hasApplied(op v1alpha1.Operation, verdict hold.Verdict) bool {
 	if verdict.Reason != v1alpha1.ReasonNotReady {

@@ -151,6 +151,10 @@ func TestAPushBehindAHealthCheck(t *testing.T) {
 	checking := at("Running health checks")
 	next := func(commit string) edit { return func(s *Seen) { s.Trigger.Status.Prefetch = commit } }
 	settling := all(suspended(t2), operation("Settling"), checking)
+	blind := func(s *Seen) {
+		s.GitmirrorAbsent = true
+		s.Trigger.Spec.Deadline = &metav1.Duration{Duration: 2 * time.Minute}
+	}
 	running := all(held, frozenOp("Running"), frozen(true), resumedWith(t1))
 	for _, row := range []struct {
 		rule  string
@@ -162,6 +166,9 @@ func TestAPushBehindAHealthCheck(t *testing.T) {
 		{"a push waits", seen(settling, next(c2)), hold.Wait, true},
 		{"a user waits", seen(settling, annotated("now")), hold.Wait, true},
 		{"a push ends the check if Flux cancels checks", seen(running, checking, next(c2)), hold.Suspend, true},
+		{"a deploy of another app ends the check", seen(running, checking, func(s *Seen) { s.Turn.DelaysOthers = true }), hold.Suspend, false},
+		{"without gitmirror, the deadline ends the check", seen(running, checking, later(2*time.Minute), blind), hold.Suspend, false},
+		{"without gitmirror, a check lasts until the deadline", seen(running, checking, blind), hold.Wait, false},
 		{"the source then fetches", seen(settling, frozenOp("Settling"), frozen(true), next(c2)), hold.Thaw, false},
 		{"it does not end the apply", seen(running, at("Building manifests"), next(c2)), hold.Wait, false},
 		{"a commit does not end its own check", seen(running, checking, next(c1)), hold.Wait, true},

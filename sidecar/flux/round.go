@@ -44,7 +44,7 @@ func MemberOf(seen Seen) (round.Member, bool) {
 		m.Phase, m.Commit, m.Gated = round.Running, op.Commit, s.pinsCommit(*op)
 		m.Drift = op.Reason == v1alpha1.ApplyDrift && !m.Gated
 		m.Prefetch = "" // it only says that a commit waits
-		if op.SourceRef != "" && (op.SuspendToken == "" || op.FreezeToken != "") {
+		if op.SourceRef != "" && !isUsersRun(*op) && (op.SuspendToken == "" || op.FreezeToken != "") {
 			m.Phase = round.Starting
 		}
 	case s.Leaving():

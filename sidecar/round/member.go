@@ -114,6 +114,9 @@ type Turn struct {
 	Dependency string    // the dependency that the member waits for; empty if there is none
 	Needed     bool      // a dependent waits until the member has applied the source's commit
 	Since      time.Time // since when the request waits
+
+	// DelaysOthers is true if the operation of the member has kept the source to itself for long enough, and a deploy waits for that.
+	DelaysOthers bool
 }
 
 // May reports whether the turn includes the permit.

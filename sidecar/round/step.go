@@ -13,6 +13,9 @@ const (
 	// fetchWithin is how long a round waits for a fetch. After that, it begins with the commit that the source has.
 	fetchWithin = 10 * time.Second
 
+	// serialTurn is how long an operation that freezes the source itself may delay a deploy. The rest of the Bound is for its end.
+	serialTurn = 20 * time.Second
+
 	// atOnce is how many members may be resumed and not started. More would wait in the queue of kustomize-controller,
 	// which keeps no order of ours.
 	atOnce = 8
@@ -42,6 +45,19 @@ type queue struct {
 func (q queue) needsOneCommit() bool {
 	isSeveral := len(q.hopeful) > 0 || len(q.starting) > 1
 	return isSeveral && slices.ContainsFunc(slices.Concat(q.hopeful, q.starting), func(e *entry) bool { return !e.Drift })
+}
+
+// hasWaitingDeploy reports whether a member waits only for the source, and has something new to apply. A correction of drift and the
+// retry of a failed run do not count, unless a dependent needs them. Otherwise no long health check would ever reach its result.
+func (q queue) hasWaitingDeploy(g graph) bool {
+	for _, e := range q.ready {
+		_, isAwaited := g.awaited[e.name]
+		repeats := e.Drift || g.Kustomizations[e.name].Failed
+		if isAwaited || e.Priority == Repair || !repeats {
+			return true
+		}
+	}
+	return len(q.unfetched) > 0
 }
 
 // Step ends or begins a round, and gives each member its Turn.
@@ -201,6 +217,7 @@ func (l *Line) tell(g graph, q queue) (turned []string) {
 		switch {
 		case e.isStarting():
 			turn.Permit = Start
+			turn.DelaysOthers = g.Serial && g.Now.Sub(e.admitted) >= serialTurn && q.hasWaitingDeploy(g)
 		case mayFetch && e == q.unfetched[0]:
 			turn.Permit = Fetch
 		case e.Phase == Waiting && e.fetched:

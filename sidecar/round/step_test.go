@@ -313,3 +313,37 @@ func TestTheSourceStaysFrozenUntilAGatedMemberRuns(t *testing.T) {
 	s.runs("a")
 	s.step("thaw")
 }
+
+func TestALongSerialOperationLearnsThatItDelaysADeploy(t *testing.T) {
+	retry := func(s *stage) {
+		s.asks("other", "c1", Changed)
+		s.Kustomizations["other"] = Kustomization{Held: true, Failed: true}
+	}
+	for _, row := range []struct {
+		rule   string
+		waits  func(*stage)
+		after  time.Duration
+		delays bool
+	}{
+		{"another member has the same push", func(s *stage) { s.asks("other", "c1", Changed) }, serialTurn, true},
+		{"a short operation is left alone", func(s *stage) { s.asks("other", "c1", Changed) }, serialTurn - time.Second, false},
+		{"another member needs a fetch", func(s *stage) { s.asks("other", "c2", Changed) }, serialTurn, true},
+		{"a dependent would wait without Holdfast too", func(s *stage) { s.asks("other", "c1", Changed, "slow") }, Bound, false},
+		{"drift can wait", func(s *stage) {
+			s.Join("other", Member{Phase: Waiting, Ask: "a", Commit: "c1", Drift: true, Priority: Changed}, s.Now)
+		}, Bound, false},
+		{"a retry can wait", retry, Bound, false},
+		{"a retry that a dependent needs cannot wait", func(s *stage) { retry(s); s.asks("app", "c1", Changed, "other") }, Bound, true},
+	} {
+		s := newStage(t)
+		s.Serial = true
+		s.held("slow")
+		s.Join("slow", Member{Phase: Starting, Commit: "c1"}, s.Now)
+		row.waits(s)
+		s.Now = s.Now.Add(row.after)
+		s.Step(s.Seen)
+		if got := s.Turn("slow").DelaysOthers; got != row.delays {
+			t.Errorf("%s: got %t", row.rule, got)
+		}
+	}
+}

@@ -101,6 +101,23 @@ var _ = Describe("Where kustomize-controller gives up a health check as soon as 
 		Expect(level(ctx, t)).To(Equal("debug"))
 	})
 
+	It("the check of a run that a person has started runs to its end", Label("soak"), storyBound, func(ctx SpecContext) {
+		t := slowTeam(ctx, "freeze-resume")
+		stopGitmirror(true) // so that only the person applies the push
+		commit := pushLevel(ctx, t, "debug")
+		by(ctx, t, "gitrepository", stamp)
+		fetched(ctx, t, commit)
+		by(ctx, t, "kustomization", resume)
+		Eventually(level, time.Minute, 100*time.Millisecond).WithArguments(ctx, t).Should(Equal("debug"))
+		stillChecking(ctx, t)
+
+		healthy(ctx, t)
+		Eventually(fieldOf, time.Minute, 100*time.Millisecond).
+			WithArguments(ctx, t.Name, "fluxtrigger/web", "{.status.operation.origin} {.status.operation.phase} {.status.operation.commit}").
+			Should(Equal("External Succeeded " + commit))
+		Expect(kustomization(ctx, t).Spec.Suspend).To(BeTrue())
+	})
+
 	It("a holder that crashes leaves the source frozen only until the next one has seen the end", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := slowTeam(ctx, "freeze-crash")
 		commit := checking(ctx, t, "debug")

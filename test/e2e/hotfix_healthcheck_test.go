@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -60,5 +61,34 @@ var _ = Describe("A push during a health check", Label("badday", "flux", "alone"
 		Expect(letGo(ctx, d.held)).To(BeFalse())
 		Expect(d.runs(ctx)).To(Equal(2))
 		Expect(d.noWorse(ctx, scene.Effects{})).To(Equal(scene.Effects{Rollouts: 2}))
+	})
+
+	It("reaches the other apps of the source with CancelHealthCheckOnNewRevision", badDayBound, func(ctx SpecContext) {
+		restartFluxWith(ctx, "--feature-gates="+cancelsGate)
+		f := newFleet(ctx, "check-others", 3, 0)
+		f.Prompt = true
+		unhealthy, held, unheld := f.Children[0], f.Children[1], f.Children[2]
+		kubectl(ctx, cluster.Admin, "-n", f.Name, "patch", "kustomization", unhealthy, "--field-manager=story", "--type=merge", "-p", `{"spec":{"wait":true,"timeout":"10m"}}`)
+		holdQuickly(ctx, f, unhealthy, held)
+		push(ctx, f.Team, "Add a volume that is never bound", map[string]string{
+			"apps/" + unhealthy + "/data.yaml": "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: " + f.Name +
+				"}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}\n",
+		})
+		awaitCheck := func() {
+			GinkgoHelper()
+			Eventually(fieldOf, time.Minute, 200*time.Millisecond).
+				WithArguments(ctx, f.Name, "kustomization/"+unhealthy, `{.spec.suspend} {.status.conditions[?(@.type=="Reconciling")].message}`).
+				Should(HavePrefix("false Running health checks"))
+		}
+		for _, other := range []string{held, unheld} {
+			awaitCheck()
+			push(ctx, f.Team, "Log more", scene.Levels("debug", other))
+			Eventually(levelIn, time.Minute, 200*time.Millisecond).WithArguments(ctx, other).Should(Equal("debug"), other)
+		}
+
+		By("a changed spec of another app needs no new commit to end the check")
+		awaitCheck()
+		kubectl(ctx, cluster.Admin, "-n", f.Name, "patch", "kustomization", held, "--field-manager=story", "--type=merge", "-p", `{"spec":{"commonMetadata":{"labels":{"tier":"web"}}}}`)
+		Eventually(fieldOf, time.Minute, 200*time.Millisecond).WithArguments(ctx, held, "configmap/settings", "{.metadata.labels.tier}").Should(Equal("web"))
 	})
 })
