@@ -42,7 +42,7 @@ func (o Options) holdObstacle(a *Adoption) *remedy.Problem {
 				status.CommitExisting(applier.ApplierReference))
 	case applier.Manual && !o.Named && a.oldTrigger == nil && a.Hold != v1alpha1.HoldLocal:
 		return remedy.Problemf("only users sync it, and a hold would sync each push").
-			Mend("if you want that, name it", "holdfast adopt -n "+applier.Namespace+" application/"+applier.Name)
+			Mend("a local hold (--hold local) would only commit its edits. To have each push synced, which also ends a rollback, name it", "holdfast adopt -n "+applier.Namespace+" application/"+applier.Name)
 	}
 	return nil
 }

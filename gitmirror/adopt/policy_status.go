@@ -30,6 +30,7 @@ var policyPhrases = []string{
 	"Run adopt again after", "They are mirrored after",
 	"add --self-managed, which gives its trigger spec.selfManaged: Allow", "name it in spec.accept.selfManaged of the HoldPolicy",
 	"choose another namespace with --into", "rename one of them",
+	"--hold local", "spec.hold: Local",
 	"--except", "spec.resources.except",
 	"--rbac", "spec.resources.rbac",
 	"--cluster-scoped", "spec.resources.clusterScoped",
