@@ -218,10 +218,10 @@ func (f *firstHour) heldStories() {
 	It("200 edits by three users are in Git once and under their authors, across an upgrade, a deleted leader and a killed one",
 		Label("restart"), NodeTimeout(8*time.Minute), func(ctx SpecContext) { f.editAcrossRestarts(ctx, f.registry) })
 
-	It("holdfast uninstall loses no edit and leaves nothing, and an upgrade from "+previousRelease+" keeps edits that wait, are in review or are not deployed",
+	It("holdfast uninstall loses no edit and leaves nothing, and an upgrade from "+previousRelease+
+		" keeps a policy, a pause, a new password, and edits that wait, are in review or are not deployed",
 		Label("upgrade"), releaseBound, func(ctx SpecContext) {
 			f.uninstall(ctx)
-			f.installPrevious(ctx)
-			staysUndeployedDuring(ctx, func() { f.upgradeDuringReview(ctx, f.registry) })
+			f.upgradeFromPrevious(ctx, f.registry)
 		})
 }

@@ -12,10 +12,11 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
 // previousRelease is the commit of the newest release. releaseStories has the older ones.
-const previousRelease = "c2de7489"
+const previousRelease = "6cccc84a"
 
 // uninstall runs the command of the guide, checks that Flux has the team back, and revokes the bot's token.
 func (f *fleet) uninstall(ctx context.Context) {
@@ -50,17 +51,18 @@ func (f *fleet) uninstall(ctx context.Context) {
 }
 
 // installPrevious installs the previous release by its own README, so with two replicas of gitmirror. Its own command
-// adopts team-a with pull requests, and shop without them.
-func (f *fleet) installPrevious(ctx context.Context) {
+// adopts team-a with pull requests, and shop without them. It then writes a HoldPolicy, which takes those over, and also holds billing
+// with its Secret. installPrevious returns the start of a script that has the release's command on PATH.
+func (f *fleet) installPrevious(ctx context.Context) string {
 	GinkgoHelper()
 	By("the image of the previous release")
 	checkout := importRelease(ctx, previousRelease, f.gitea.Authority)
 
 	By("its quick start")
 	// Without values for the image, each chart runs its own, as docs/develop/publish.md says.
-	shell(ctx, regexp.MustCompile(`--set image\.\S+`).ReplaceAllString(helmInstallOf(checkout), ""))
+	shell(ctx, regexp.MustCompile(`--set image\.\S+`).ReplaceAllString(helmInstallOf(checkout), allowBillingSecrets))
 	Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", chartImageOf(checkout)))
-	for _, name := range []string{"team-a", "shop"} { // each hold must begin at the tip, so that it needs no run
+	for _, name := range []string{"team-a", "shop", "billing"} { // each hold must begin at the tip, so that it needs no run
 		appliesCommit(ctx, name, f.pull(ctx))
 		reconcile(ctx, "kustomization/"+name)
 	}
@@ -68,10 +70,39 @@ func (f *fleet) installPrevious(ctx context.Context) {
 	shell(ctx, inHome+"holdfast adopt kustomization/team-a --username bot --password-file token --pull-requests")
 	shell(ctx, inHome+"holdfast adopt kustomization/shop --username bot --password-file token")
 	kubectl(ctx, "-n", cluster.FluxNamespace, "patch", "gittarget/team-a", "--type=merge", "-p", `{"spec":{"pullRequest":{"grouping":"Together"}}}`)
+	Expect(shell(ctx, inHome+"holdfast adopt --all --follow --yes --username bot --password-file token --age-key "+scene.AgeKey)).
+		To(ContainSubstring("3 held"))
 	shortenQuietPeriod(ctx)
 	f.settles(ctx)
 	eventuallyField(ctx, cluster.FluxNamespace, "fluxtrigger/shop", "{.status.lastHandledRequest.outcome}").ShouldNot(BeEmpty())
 	eventuallyField(ctx, cluster.HoldfastNamespace, gitmirrorSet, "{.status.availableReplicas}").Should(Equal("2"))
+	return inHome
+}
+
+// upgradeFromPrevious installs the previous release, leaves work of each kind unfinished, and upgrades to the chart in a registry.
+func (f *fleet) upgradeFromPrevious(ctx context.Context, registry string) {
+	GinkgoHelper()
+	const (
+		kinds = "holdpolicies,fluxtriggers,gittargets,watchrules"
+		specs = `{range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.spec}{"\n"}{end}`
+	)
+	billing := f.addBilling(ctx)
+	billing.pause(ctx, f.installPrevious(ctx))
+	before := strings.Split(liveField(ctx, cluster.FluxNamespace, kinds, specs), "\n")
+
+	staysUndeployedDuring(ctx, func() { f.upgradeDuringReview(ctx, registry, billing) })
+
+	By("the policy has neither changed nor replaced its objects")
+	Expect(strings.Split(liveField(ctx, cluster.FluxNamespace, kinds, specs), "\n")).To(ConsistOf(before))
+	billing.resume(ctx)
+
+	By("and holds an app that a push adds")
+	f.pushFiles(ctx, map[string]string{
+		"clusters/production/search.yaml": strings.ReplaceAll(teamKustomization, "team-a", "search"),
+		"apps/search/settings.yaml":       scene.Settings("search", "info"),
+	})
+	eventuallyField(ctx, cluster.FluxNamespace, "holdpolicy/all", "{.status.summary}").Should(Equal("4 held, 1 left out"))
+	eventuallyField(ctx, cluster.FluxNamespace, "kustomization/search", "{.spec.suspend}").Should(Equal("true"))
 }
 
 // replicasAreKept waits until the injector keeps the replicas of a team's Deployment from a write by a controller of Flux.
@@ -112,11 +143,14 @@ func staysUndeployedDuring(ctx context.Context, upgrade func()) {
 }
 
 // upgradeDuringReview upgrades to the chart in a registry, while one edit is in a pull request and another waits for Git.
-func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
+// A new password of billing waits too.
+func (f *fleet) upgradeDuringReview(ctx context.Context, registry string, billing billingApp) {
 	GinkgoHelper()
 	const (
 		request = "{.status.pullRequest.number} {.status.pullRequest.objects[*].authors[*]}"
 		state   = "{.spec.replicas} {.metadata.generation}" // the generation shows an edit that was undone and made again
+
+		password = "set-before-the-upgrade"
 	)
 	By("one edit is in review, and another waits because Git is down")
 	before := f.pull(ctx)
@@ -126,7 +160,9 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
 	replicasAreKept(ctx, "team-a", cluster.KustomizeController, "0")
 	Expect(f.gitea.Down()).To(Succeed())
 	edit(ctx, cluster.Bob, "create configmap waiting --from-literal=for=git")
+	billing.setPassword(ctx, cluster.Alice, password)
 	editWaits(ctx)
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/billing", "{.status.waitingCount}").Should(Equal("1"))
 
 	By("the new gitmirror adds the waiting edit to the same request")
 	run := helmUpgrade(publishedChart(registry) + " --set networkPolicy.charts=true")
@@ -138,6 +174,7 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string) {
 	Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", HavePrefix(registry+"/")))
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", request).Should(Equal("1 " + cluster.Alice + " " + cluster.Bob))
 	eventuallyField(ctx, cluster.HoldfastNamespace, gitmirrorSet, "{.status.availableReplicas}").Should(Equal("2"))
+	billing.passwordArrives(ctx, cluster.Alice, password)
 
 	By("the new holder applies a push, and the new injector keeps the field in review")
 	replicasAreKept(ctx, "team-a", cluster.KustomizeController, "0")

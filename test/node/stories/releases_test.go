@@ -137,6 +137,11 @@ func upgradeFrom(ctx context.Context, commit string, steps ...string) *scene.Tea
 }
 
 func releaseStories() {
+	It("c2de7489 loses nothing", releaseBound, func(ctx SpecContext) {
+		installRelease(ctx, "c2de7489", "")
+		upgradeFrom(ctx, "c2de7489", helmUpgrade("charts/holdfast")...)
+	})
+
 	It("8f7c83d loses nothing", releaseBound, func(ctx SpecContext) {
 		installRelease(ctx, "8f7c83d", "")
 		upgradeFrom(ctx, "8f7c83d", helmUpgrade("charts/holdfast")...)
