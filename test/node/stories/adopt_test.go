@@ -11,6 +11,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -78,9 +79,7 @@ func adoptStories() {
 		run := blocks("start/install-argocd.md")
 		Expect(run).To(HaveLen(2), "the install and the uninstall")
 		t := quickStart(ctx, run[0], "start/argocd.md", scene.Options{Name: "adopt-argocd", ArgoCD: true})
-		a, err := t.Application(ctx)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(a.Automates()).To(BeFalse())
+		haveHold(ctx, v1alpha1.HoldLocal, t.Name)
 		healthy(ctx)
 
 		shell(ctx, run[1])

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -41,7 +42,7 @@ func argoCDIsAlone(ctx context.Context, t *scene.Team) {
 func argoCDStories() {
 	BeforeAll(func(ctx SpecContext) { withArgoCD(ctx) }, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
-	It("goes from a running Argo CD to a held Application, with its commands as they are printed", installBound, func(ctx SpecContext) {
+	It("the guide goes from a running Argo CD to a held Application, with its commands as they are printed", installBound, func(ctx SpecContext) {
 		install := outsideCheckout() + onTerminal(typedIn("start/install-argocd.md")[0], "y")
 		t := quickStart(ctx, install, "start/argocd.md", scene.Options{Name: "node-argocd", ArgoCD: true})
 		var pod corev1.Pod
@@ -56,7 +57,7 @@ func argoCDStories() {
 		shell(ctx, "holdfast apply argocd/"+t.Name)
 		a, err := t.Application(ctx)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(a.Automates()).To(BeFalse())
+		haveHold(ctx, v1alpha1.HoldLocal, t.Name)
 		Expect(a.Status.OperationState).To(HaveField("SyncResult.Revision", commit))
 		Expect(a.Status.OperationState.Phase).To(BeEquivalentTo("Succeeded"))
 
@@ -66,4 +67,72 @@ func argoCDStories() {
 		argoCDIsAlone(ctx, t)
 		uninstalled(ctx)
 	})
+
+	It("README's commands hold the apps of an unchanged ApplicationSet, also across restarts, and a push is synced after the uninstall",
+		Label("applicationset"), NodeTimeout(12*time.Minute), holdApplicationSet)
+
+	It("a policy of "+storedHoldRelease+" behaves as before after an upgrade, and switches to the local hold and back without a sync",
+		Label("applicationset", "upgrade"), NodeTimeout(25*time.Minute), upgradeArgoCDPolicy)
+}
+
+// holdApplicationSet follows README from the install to the uninstall, in a cluster whose apps come from a self-healing ApplicationSet.
+func holdApplicationSet(ctx SpecContext) {
+	const syncedBy = "{.status.operationState.operation.initiatedBy}"
+	apps := []string{"set-cart", "set-search"}
+	f := newArgoCDFleet(ctx, "set", apps...)
+	f.generate(ctx, apps...)
+	manifests := func() string {
+		return liveField(ctx, cluster.ArgoCDNamespace, "applicationsets,applications",
+			"{range .items[*]}{.metadata.uid} {.metadata.labels} {.metadata.annotations} {.metadata.finalizers} {.spec}; {end}")
+	}
+	written, syncs := manifests(), lastSyncs(ctx)
+	byArgoCD := liveField(ctx, cluster.ArgoCDNamespace, "application/"+apps[0], syncedBy)
+
+	By("README's commands change no manifest, and start no sync")
+	commands, inHome := typedIn("../README.md"), withBotToken()
+	Expect(commands).To(HaveLen(3))
+	shell(ctx, inHome+onTerminal(commands[0], "y"))
+	Expect(shell(ctx, inHome+commands[1])).To(ContainSubstring("2 watched"))
+	Expect(shell(ctx, inHome+onTerminal(commands[2], "y"))).To(ContainSubstring("2 held"))
+	haveHold(ctx, v1alpha1.HoldLocal, apps...)
+	Expect(manifests()).To(Equal(written))
+	Expect(lastSyncs(ctx)).To(Equal(syncs))
+
+	By("edits are committed, and are not undone")
+	f.editsSurvive(ctx, apps, func() {
+		eventuallyField(ctx, cluster.ArgoCDNamespace, "applications", "{.items[*].status.sync.status}").Should(Equal("OutOfSync OutOfSync"))
+	})
+
+	By("a rolling restart of the injector undoes no edit")
+	f.editsSurvive(ctx, apps, func() {
+		kubectl(ctx, "-n", cluster.HoldfastNamespace, "rollout", "restart", injectorDeployment)
+		replicas(ctx, injectorDeployment, 2) // waits until the old pods are gone
+	})
+
+	By("a restart of the application-controller and its holder undoes no edit")
+	f.editsSurvive(ctx, apps, func() {
+		old := argoCDWorkload.pod(ctx)
+		kubectl(ctx, "-n", cluster.ArgoCDNamespace, "rollout", "restart", "statefulset/"+cluster.ApplicationController)
+		Expect(holderOf(argoCDWorkload.podAfter(ctx, old))).NotTo(BeNil())
+		refresh(ctx, apps...)
+	})
+
+	By("the holder syncs a push")
+	f.deploys(ctx, "held", apps...)
+	for _, app := range apps {
+		Expect(liveField(ctx, cluster.ArgoCDNamespace, "application/"+app, syncedBy)).NotTo(Equal(byArgoCD))
+	}
+	Eventually(ctx, manifests).WithTimeout(podBound).WithPolling(time.Second).Should(Equal(written)) // a refresh is an annotation
+	healthy(ctx)
+
+	By("after the uninstall, Argo CD syncs a push")
+	nothingWaits(ctx)
+	shell(ctx, inHome+onTerminal(typedIn("operate/uninstall.md")[0], "y"))
+	uninstalled(ctx)
+	Expect(holderOf(argoCDWorkload.pod(ctx))).To(BeNil())
+	f.deploys(ctx, "alone", apps...)
+	for _, app := range apps {
+		Expect(liveField(ctx, cluster.ArgoCDNamespace, "application/"+app, syncedBy)).To(Equal(byArgoCD))
+	}
+	Expect(manifests()).To(Equal(written))
 }

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 	"github.com/holdfast-gitops/holdfast/test/scene"
@@ -152,7 +153,11 @@ func missingHolderStories(w controllerWorkload) func() {
 			pod := w.loseHolder(ctx)
 			w.push(ctx, t, "warn")
 			w.remedyOfTrigger(ctx, t)
-			Expect(level(ctx, t)).To(Equal("debug"))
+			if t.ArgoCD { // without the injector, a local hold lets Argo CD sync alone
+				goesLive(ctx, "warn")
+			} else {
+				Expect(level(ctx, t)).To(Equal("debug"))
+			}
 
 			replicas(ctx, injectorDeployment, 2)
 			eventuallyEvent(ctx, pod, "Restarting").ShouldNot(BeEmpty())
@@ -163,6 +168,11 @@ func missingHolderStories(w controllerWorkload) func() {
 			Expect(took).To(BeNumerically("<", time.Minute))
 			Expect(holderOf(w.podAfter(ctx, pod))).NotTo(BeNil())
 			goesLive(ctx, "warn")
+			if t.ArgoCD {
+				eventuallyField(ctx, w.namespace, "events.events.k8s.io", `{.items[?(@.reason=="SyncedElsewhere")].regarding.name}`).
+					Should(ContainSubstring(t.Name))
+				haveHold(ctx, v1alpha1.HoldLocal, t.Name)
+			}
 
 			By("the holder is lost again, and a disruption budget keeps the pod")
 			kubectl(ctx, "-n", w.namespace, "create", "poddisruptionbudget", "keep", "--selector="+w.label+"="+w.name, "--min-available=1")

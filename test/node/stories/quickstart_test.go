@@ -23,7 +23,7 @@ type firstHour struct {
 func withoutTeams(ctx context.Context) {
 	GinkgoHelper()
 	shell(ctx, `kubectl delete kustomizations,gitrepositories --all --all-namespaces
-if kubectl get crd applications.argoproj.io; then kubectl delete applications --all --all-namespaces; fi
+if kubectl get crd applications.argoproj.io; then kubectl delete applicationsets,applications --all --all-namespaces; fi
 kubectl delete --ignore-not-found namespace team-a holdfast-system`)
 }
 

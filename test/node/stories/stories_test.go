@@ -15,7 +15,7 @@ var _ = Describe("On a real node", Ordered, ContinueOnFailure, Label("node"), fu
 	Describe("an upgrade", Label("soak"), upgradeStories)
 	Describe("an uninstall", Label("soak"), uninstallStories)
 	Describe("an upgrade under edits from", Label("upgrade", "soak"), releaseStories)
-	Describe("the guide for an install beside Argo CD", Label("argocd", "soak"), argoCDStories)
+	Describe("beside Argo CD,", Label("argocd", "soak"), argoCDStories)
 	Describe("holdfast install", Label("install", "soak"), installStories)
 	Describe("holdfast adopt", Label("adopt", "soak"), adoptStories)
 	Describe("the holder of Flux", Label("oncall"), missingHolderStories(fluxWorkload))
