@@ -14,6 +14,7 @@ import (
 )
 
 // application creates the team's Application, which syncs on its own and heals itself, with its credentials for Git.
+// Without forceHttpBasicAuth, git would start the large program argocd twice in each fetch, to ask for them.
 func (t *Team) application(ctx context.Context) error {
 	as := "directory: {}"
 	if t.Files[t.Path+"/kustomization.yaml"] != "" {
@@ -29,7 +30,7 @@ func (t *Team) application(ctx context.Context) error {
 apiVersion: v1
 kind: Secret
 metadata: {name: %[1]s, namespace: %[2]s, labels: {argocd.argoproj.io/secret-type: repository}}
-stringData: {url: %[3]q, username: %[4]q, password: %[5]q}
+stringData: {url: %[3]q, username: %[4]q, password: %[5]q, forceHttpBasicAuth: "true"}
 ---
 apiVersion: argoproj.io/v1alpha1
 kind: Application
