@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 	"github.com/holdfast-gitops/holdfast/test/scene"
@@ -22,6 +23,12 @@ func (s *story) gate() error {
 			return err
 		}
 		say("The administrator has added the GitOpsSource team-a, which protects claims from now on (docs/guides/gate.md).")
+		if s.argocd {
+			say("A gate must also hold while the injector is down, so Holdfast turns automated sync off for a gated Application.")
+			if err := s.awaitHold(v1alpha1.HoldStored); err != nil {
+				return err
+			}
+		}
 		bad, err := push("Tidy up", "")
 		if err != nil {
 			return err
@@ -43,6 +50,23 @@ func (s *story) gate() error {
 			return errors.Join(err, errors.New("the claim is not the same"))
 		}
 		say("The revert went through, and the claim was never touched.")
+		if s.argocd {
+			return s.relaxGate()
+		}
 		return nil
 	})
+}
+
+// relaxGate lets the gate only report, so that the later steps and the visitor have the local hold again. A deleted gate would
+// count for another minute.
+func (s *story) relaxGate() error {
+	if err := s.team.Gate(s.ctx, "safety: {mode: Report}"); err != nil {
+		return err
+	}
+	if _, err := s.world.Kubectl(s.ctx, cluster.Admin, "-n", s.home(), "annotate", "application", s.team.Name, v1alpha1.GatedAnnotation+"-"); err != nil {
+		return err
+	}
+	say("The administrator lets the gate only report, and removes the Application's annotation %s.", v1alpha1.GatedAnnotation)
+	say("Holdfast then turns automated sync on again.")
+	return s.awaitHold(v1alpha1.HoldLocal)
 }

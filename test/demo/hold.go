@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -8,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 	"github.com/holdfast-gitops/holdfast/test/scene"
@@ -34,8 +36,9 @@ func (s *story) hold() error {
 			return err
 		}
 		if s.argocd {
-			say("Automated sync of the Application is off. The holder syncs one commit at a time.")
-			return nil
+			say("The Application is unchanged, and its automated sync is still on, so Disable and Rollback work as before.")
+			say("The injector drops the syncs that Argo CD would start, and the holder syncs one commit at a time.")
+			return s.awaitHold(v1alpha1.HoldLocal)
 		}
 		head, err := s.world.Git.Head(s.ctx, s.team.Name, "main")
 		if err != nil {
@@ -47,6 +50,18 @@ func (s *story) hold() error {
 		say("The Kustomization is now suspended. It had applied the newest commit, so nothing ran.")
 		return s.checkNothingRan()
 	})
+}
+
+// awaitHold waits until the Application is at rest under that hold.
+func (s *story) awaitHold(want v1alpha1.HoldType) error {
+	err := s.team.Await(s.ctx, "the hold is "+string(want), func(ctx context.Context) (bool, string, error) {
+		hold, err := s.world.Field(ctx, s.home(), s.trigger+"/"+s.team.Name, "{.status.hold.type}")
+		return hold == string(want), hold, err
+	})
+	if err != nil {
+		return err
+	}
+	return s.team.AwaitHeld(s.ctx)
 }
 
 // grant does what the chart's recommended values do.

@@ -123,6 +123,9 @@ func (s *story) begin() error {
 		if err != nil {
 			return err
 		}
+		if s.argocd {
+			args = append(args, "--local-hold") // as the chart's recommended values do
+		}
 		lease, err := s.world.PrepareLease(s.ctx)
 		if err != nil {
 			return err
