@@ -118,11 +118,15 @@ test-others:
 
 # These seeds have each applier with each layout, and with each route. All but one are calm, so that no race decides them.
 # The two histories with an outage have an expired token under Flux, and a lost gitmirror under Argo CD.
+# The seeds have the stored hold. The three lines have the local hold, with a rollback, a pause, and an injector that is away.
 .PHONY: test-histories
 test-histories:
 	@echo '== histories of fixed seeds'
 	@$(GO) -C test build -o ../bin/histories ./histories
-	@exec bin/histories -shrink=false 2 7 8 9 12 17 52 61 outage-2
+	@exec bin/histories -shrink=false 2 7 8 9 12 17 52 61 outage-2 \
+	  'argocd-local plain direct calm: push-note, scale alice kubectl, rollback, push-image, enable' \
+	  'argocd-local overlay review calm: set-image bob put, set-manual, push-note, merge, enable' \
+	  'argocd-local plain direct calm: kill-injector, scale carol kubectl, recover'
 
 .PHONY: test-versions
 test-versions: ## The stories of make test, of Helm and of Argo CD on the oldest versions, and the first two on the newest; needs micromamba
@@ -238,7 +242,7 @@ soak-sim:
 .PHONY: histories
 histories: ## Play random histories of edits, pushes and faults, and check the promises from outside (HISTORY=, AUTHORS=, COMEBACK=); needs redis-server
 	@$(GO) -C test build -o ../bin/histories ./histories
-	@if [ -n "$$HISTORY" ]; then exec bin/histories "$$HISTORY"; else exec bin/histories 1-100 outage-100; fi
+	@if [ -n "$$HISTORY" ]; then exec bin/histories "$$HISTORY"; else exec bin/histories 1-100 outage-100 local-100; fi
 
 .PHONY: bench
 bench: ## Measure edits, pushes and a fleet of 500 beside git, Flux and Argo CD alone; 90 minutes or more on two idle cores

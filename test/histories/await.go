@@ -50,6 +50,17 @@ func (t *team) awaitVerdict(ctx context.Context, check func() ([]history.Violati
 	return nil
 }
 
+// judge waits until check finds no violation. If that wait is in vain, the history fails with those of the last check.
+func (t *team) judge(ctx context.Context, check func() ([]history.Violation, error)) error {
+	var found []history.Violation
+	err := t.awaitVerdict(ctx, func() (_ []history.Violation, err error) {
+		found, err = check()
+		return found, err
+	})
+	t.onTheWay = append(t.onTheWay, found...)
+	return err
+}
+
 // awaitAnswers waits until each edit since its last call has a commit or an Event. During a fault it does not wait.
 func (t *team) awaitAnswers(ctx context.Context) error {
 	if t.endFault != nil {
@@ -104,6 +115,9 @@ func (t *team) triggerRests(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	status := trigger.Reported()
+	if t.paused {
+		return status.Pause != "", nil
+	}
 	request, answer := status.Request, status.LastHandledRequest
 	asked := request != nil && request.Commit == tip
 	answered := asked && answer != nil && answer.ID == request.ID

@@ -70,7 +70,7 @@ func (t *team) adoptParent(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return t.holdfast(ctx, cluster.Admin, "adopt", "application/"+t.Name, "--yes", "--timeout=2m", "--username", cluster.GitHoldfast, "--password-file", t.site.token)
+	return t.holdfast(ctx, cluster.Admin, t.adoption("application/"+t.Name)...)
 }
 
 // leaveParent is leave for the parent.

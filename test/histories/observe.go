@@ -115,16 +115,24 @@ func (t *team) readAll(ctx context.Context) (err error) {
 
 // watcher keeps what watches report.
 type watcher struct {
-	mu     sync.Mutex
-	seen   []history.Sighting
-	events []history.Event
-	err    error
+	mu      sync.Mutex
+	seen    []history.Sighting
+	events  []history.Event
+	syncs   []history.Sync
+	syncing bool // the Application has an operation
+	err     error
 }
 
 // watch watches the team's objects and Events until ctx ends. Each list of Events would read those of all teams from etcd.
 func (t *team) watch(ctx context.Context) error {
 	for _, kind := range t.editedKinds() {
 		if err := t.follow(ctx, listOf(kind), client.InNamespace(t.Name)); err != nil {
+			return err
+		}
+	}
+	if t.history.Applier == history.ArgoCDLocal {
+		err := t.follow(ctx, listOf(applications), client.InNamespace(t.home().Namespace), client.MatchingFields{"metadata.name": t.home().Name})
+		if err != nil {
 			return err
 		}
 	}
@@ -161,7 +169,11 @@ func (w *watcher) add(event watch.Event) {
 	case *corev1.Event:
 		w.events = append(w.events, history.Event{Version: versionOf(object.ResourceVersion), Reason: object.Reason, Message: object.Message})
 	case *unstructured.Unstructured:
-		w.addSighting(event.Type, object)
+		if object.GroupVersionKind() == applications {
+			w.addSync(object)
+		} else {
+			w.addSighting(event.Type, object)
+		}
 	}
 }
 
@@ -181,5 +193,6 @@ func (w *watcher) copyTo(record *history.Record) error {
 	defer w.mu.Unlock()
 	record.Sightings = slices.Clone(w.seen)
 	record.Events = slices.Clone(w.events)
+	record.Syncs = slices.Clone(w.syncs)
 	return w.err
 }

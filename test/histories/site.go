@@ -41,6 +41,7 @@ type site struct {
 // besideArgoCD are the values that the install guide for Argo CD adds to README's.
 var besideArgoCD = []string{
 	"argocd.enabled=true",
+	"argocd.localHold=true",
 	`--set-json=kubeProvider.default.allowedGitTargets=[{"namespace":"flux-system","sourceNamespaces":["*"]},{"namespace":"argocd","sourceNamespaces":["*"]}]`,
 }
 
@@ -108,6 +109,8 @@ func (s *site) run(ctx context.Context, h history.History, m *member) result {
 	ended.team = t.Name
 	ended.err = errors.Join(t.play(ctx), t.recover(), t.leave(ctx), t.saveRecord(), s.checkPrograms())
 	ended.deploys = t.record.Deploys
+	ended.rollbacks = t.record.CountRollbacks()
+	ended.undone = t.record.CountUndone()
 	if ended.err == nil {
 		ended.violations = t.record.Check()
 	}
@@ -116,7 +119,7 @@ func (s *site) run(ctx context.Context, h history.History, m *member) result {
 
 // checkPrograms returns an error if a program of Holdfast has ended, as one does that cannot renew its Lease.
 func (s *site) checkPrograms() error {
-	programs := []string{cluster.Holder, cluster.ArgoCDHolder}
+	programs := []string{cluster.Holder, cluster.ArgoCDHolder, cluster.KeepingInjector}
 	for _, replica := range s.gitmirrors.Replicas {
 		programs = append(programs, replica.Name())
 	}

@@ -16,7 +16,7 @@ const lastNumber = 1000
 
 // play does the steps of the history, and completes its record. An error is a fault of the test or its world.
 func (t *team) play(ctx context.Context) error {
-	if err := t.judgeMoment(ctx); err != nil {
+	if err := errors.Join(t.checkHold(ctx), t.judgeMoment(ctx)); err != nil {
 		return err
 	}
 	for i, step := range t.history.Steps {
@@ -28,7 +28,7 @@ func (t *team) play(ctx context.Context) error {
 		if err := t.do(ctx, step, i+1); err != nil {
 			return fmt.Errorf("step %d, %s: %w", i+1, step, err)
 		}
-		if err := t.awaitDeploy(ctx, step.Action, i+1); err != nil {
+		if err := errors.Join(t.awaitDeploy(ctx, step.Action, i+1), t.awaitUnprotected(ctx)); err != nil {
 			return fmt.Errorf("after step %d, %s: %w", i+1, step, err)
 		}
 		if t.history.Pace == history.Calm && t.endFault == nil {
@@ -43,6 +43,9 @@ func (t *team) play(ctx context.Context) error {
 	}
 	t.member.endSteps()
 	t.member.takeSlot()
+	if err := t.enable(ctx); err != nil {
+		return err
+	}
 	atRest, err := t.settle(ctx)
 	if err != nil {
 		return err
@@ -50,8 +53,8 @@ func (t *team) play(ctx context.Context) error {
 	if err := t.applyAll(ctx); err != nil {
 		return err
 	}
-	t.record.AtRest = slices.Concat(t.inReview, atRest) // only now, or applyAll would wait for them to end
-	return t.pushFurther(ctx)
+	t.record.AtRest = slices.Concat(t.onTheWay, t.inReview, atRest) // only now, or applyAll would wait for them to end
+	return errors.Join(t.pushFurther(ctx), t.checkHold(ctx))
 }
 
 func (t *team) do(ctx context.Context, step history.Step, number int) error {
@@ -61,19 +64,28 @@ func (t *team) do(ctx context.Context, step history.Step, number int) error {
 			return err
 		}
 	}
+	if step.Action == history.Rollback { // a user rolls a release back only after it has gone live
+		if err := t.awaitNote(ctx, history.Differs); err != nil {
+			return err
+		}
+	}
 	live, version, err := t.live(ctx)
 	if err != nil {
 		return err
 	}
 	deed := history.Deed{Step: step, After: version, Older: t.record.Commits}
 	switch step.Action {
-	case history.StopGitmirror, history.KillGitmirror, history.PauseGitmirror, history.KillHolder, history.StopGit:
+	case history.StopGitmirror, history.KillGitmirror, history.PauseGitmirror, history.KillHolder, history.KillInjector, history.StopGit:
 		err = t.beginFault(ctx, step.Action)
 	case history.LoseGitmirror, history.ExpireToken:
 		err = t.beginFault(ctx, step.Action)
 		t.outageKnownAt = time.Now().Add(noticedWithin[step.Action])
 	case history.Recover:
 		err = t.recover()
+	case history.Disable, history.SetManual, history.Rollback:
+		err = t.beginPause(ctx, step.Action)
+	case history.Enable:
+		err = t.enable(ctx)
 	case history.PushImage:
 		deed.Changes = []history.Change{editOf(history.SetImage, number).Change}
 		err = t.pushValues(ctx, number, "tag")
@@ -154,6 +166,9 @@ func (t *team) beginFault(ctx context.Context, fault history.Action) error {
 	case history.StopGit:
 		t.endFault = t.World.Git.Up
 		return t.member.meet(t.World.Git.Down)
+	case history.KillInjector:
+		t.endFault = func() error { return t.World.Revive(ctx, cluster.KeepingInjector) }
+		return t.member.meet(func() error { return t.World.Kill(cluster.KeepingInjector) })
 	case history.KillHolder:
 		t.endFault = func() error {
 			return errors.Join(t.World.Revive(ctx, cluster.Holder), t.World.Revive(ctx, cluster.ArgoCDHolder))

@@ -34,6 +34,8 @@ type team struct {
 	rendered map[string][]*unstructured.Unstructured // by commit
 	tips     map[string]history.State                // by commit
 	inReview []history.Violation                     // found while requests were open
+	onTheWay []history.Violation                     // found by judge
+	paused   bool                                    // a step has turned automated sync off
 	reverted []string
 	awaited  int          // the number of deeds whose answers were waited for
 	endFault func() error // nil while all programs run
@@ -81,6 +83,9 @@ func (s *site) newTeam(ctx context.Context, h history.History) (*team, error) {
 	if err := t.adoptParent(ctx); err != nil {
 		return nil, err
 	}
+	if err := t.shortenRetries(ctx); err != nil {
+		return nil, err
+	}
 	if err := t.adopt(ctx); err != nil {
 		return nil, err
 	}
@@ -96,7 +101,7 @@ subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: %s}]
 
 // adopt holds the applier as README does. Then it shortens the waits that would make a calm history take seven minutes.
 func (t *team) adopt(ctx context.Context) error {
-	args := []string{"adopt", t.applier(), "--yes", "--timeout=2m", "--username", cluster.GitHoldfast, "--password-file", t.site.token}
+	args := t.adoption(t.applier())
 	waits := `"commit":{"idleTimeout":"1s"}`
 	if t.history.Route == history.Review {
 		args = append(args, "--pull-requests")

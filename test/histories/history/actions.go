@@ -33,12 +33,21 @@ const (
 	Close     Action = "close"      // the same
 )
 
+// The buttons of Argo CD. A pause lasts until Enable, or the end of the history.
+const (
+	Disable   Action = "disable"    // sets automated.enabled to false, as the page does
+	SetManual Action = "set-manual" // removes automated, as argocd app set --sync-policy none does
+	Rollback  Action = "rollback"   // disables, and rolls back to the deploy before the newest one
+	Enable    Action = "enable"
+)
+
 // The faults. Each lasts until Recover, the next fault, or the end of the history.
 const (
 	StopGitmirror  Action = "stop-gitmirror"
 	KillGitmirror  Action = "kill-gitmirror"
 	PauseGitmirror Action = "pause-gitmirror" // no seed has it
 	KillHolder     Action = "kill-holder"
+	KillInjector   Action = "kill-injector" // Argo CD syncs alone
 	StopGit        Action = "stop-git"
 	LoseGitmirror  Action = "lose-gitmirror" // an outage: the leader is killed, and pushes must go live meanwhile
 	ExpireToken    Action = "expire-token"   // an outage: the Git server refuses the credential of the team's GitProvider
@@ -52,9 +61,11 @@ var (
 	others       = []Action{PushImage, PushNote, Revert, Undo}
 	verdicts     = []Action{Merge, Close}
 	seededFaults = []Action{StopGitmirror, KillGitmirror, KillHolder, StopGit}
-	faults       = slices.Concat(seededFaults, []Action{PauseGitmirror, LoseGitmirror}) // all teams share them
+	faults       = slices.Concat(seededFaults, []Action{PauseGitmirror, LoseGitmirror, KillInjector}) // all teams share them
 	outages      = []Action{LoseGitmirror, ExpireToken}
-	actions      = slices.Concat(edits, others, verdicts, faults, []Action{ExpireToken, Recover})
+	buttons      = []Action{Disable, SetManual, Rollback, Enable}
+	localActions = slices.Concat(buttons, []Action{KillInjector})
+	actions      = slices.Concat(edits, others, verdicts, buttons, faults, []Action{ExpireToken, Recover})
 )
 
 // HitsLeader reports whether the action is a fault of the gitmirror that leads.

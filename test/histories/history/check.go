@@ -21,6 +21,10 @@ const (
 	PushStuck   Breach = "a further push has no effect"
 	PushWaits   Breach = "a push waits for a broken Holdfast, and no edit is named"
 
+	PauseBroken Breach = "a pause or a rollback has not lasted"
+	EnableStuck Breach = "Enable has not deployed the tip"
+	StaysUndone Breach = "an edit without the injector has not reached Git and the cluster"
+
 	NotAsProposed Breach = "the cluster differs from the tip with its requests"
 	PushLoses     Breach = "a request would undo a later push"
 	WrongUndo     Breach = "an undo has not taken back exactly the newest edit"
@@ -46,7 +50,7 @@ var endingReasons = []string{"EditRefused", "PullRequestClosed"}
 
 // Check returns each broken promise.
 func (r Record) Check() []Violation {
-	return slices.Concat(r.AtRest, r.checkCluster(), r.checkEdits(), r.checkCommits(), r.checkSightings(), r.checkDeploys(), r.CheckPush())
+	return slices.Concat(r.AtRest, r.checkCluster(), r.checkEdits(), r.checkCommits(), r.checkSightings(), r.checkDeploys(), r.CheckPauses(), r.CheckPush())
 }
 
 // checkCluster wants the cluster to equal the tip. Only an object whose creation was refused may stay.
@@ -153,7 +157,7 @@ func (r Record) checkSightings() []Violation {
 		}
 		end, ended := r.endOf(edit)
 		meant := slices.ContainsFunc(r.laterDeeds(i), func(d Deed) bool { return d.After < end.Version })
-		if ended && !meant {
+		if ended && !meant && !r.isOfRollback(end) {
 			change := edit.Changes[0]
 			found = append(found, Violation{Undone, change, fmt.Sprintf("%s; it became %q", edit.Step, end.Fields[change.Field])})
 		}

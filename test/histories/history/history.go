@@ -13,8 +13,9 @@ type Applier string
 
 // The appliers.
 const (
-	Flux   Applier = "flux"
-	ArgoCD Applier = "argocd"
+	Flux        Applier = "flux"
+	ArgoCD      Applier = "argocd"       // under the stored hold
+	ArgoCDLocal Applier = "argocd-local" // under the local hold
 )
 
 // Layout is how the repository gives its objects.
@@ -62,7 +63,7 @@ const (
 )
 
 var (
-	appliers = []Applier{Flux, ArgoCD}
+	appliers = []Applier{Flux, ArgoCD, ArgoCDLocal}                   // seeds have the first two
 	layouts  = []Layout{Plain, Overlay, Helm, Remote, Inline, Secret} // seeds have the first three
 	routes   = []Route{Direct, Review}
 	paces    = []Pace{Calm, Quick}
@@ -114,7 +115,7 @@ func Parse(line string) (History, error) {
 	if !known {
 		return History{}, malformed
 	}
-	if h.Layout == Inline && h.Applier != ArgoCD {
+	if h.Layout == Inline && h.Applier == Flux {
 		return History{}, fmt.Errorf("%q has the layout %s, which needs %s", line, Inline, ArgoCD)
 	}
 	if h.Layout == Secret && h.Applier != Flux {
@@ -127,6 +128,9 @@ func Parse(line string) (History, error) {
 		step, err := parseStep(strings.Join(strings.Fields(text), " "))
 		if err != nil {
 			return History{}, err
+		}
+		if slices.Contains(localActions, step.Action) && h.Applier != ArgoCDLocal {
+			return History{}, fmt.Errorf("%q has the step %s, which needs %s", line, step, ArgoCDLocal)
 		}
 		h.Steps = append(h.Steps, step)
 	}

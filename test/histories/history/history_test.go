@@ -35,6 +35,9 @@ func TestHistoriesWithASecretHaveSeedsOfTheirOwn(t *testing.T) {
 
 func TestAHundredSeedsHaveEachActionAndCanBeReplayed(t *testing.T) {
 	used := map[Action]bool{PauseGitmirror: true, LoseGitmirror: true, ExpireToken: true} // only paused-COUNT and outage-COUNT have them
+	for _, action := range localActions {                                                 // only local-COUNT has them
+		used[action] = true
+	}
 	settings := map[string]bool{}
 	for seed := range uint64(100) {
 		h := Generate(seed)
@@ -47,17 +50,18 @@ func TestAHundredSeedsHaveEachActionAndCanBeReplayed(t *testing.T) {
 			used[step.Action] = true
 		}
 	}
-	if len(used) != len(actions) || len(settings) != len(appliers)*len(layouts[:3])*len(routes)*len(paces) {
+	if len(used) != len(actions) || len(settings) != len(appliers[:2])*len(layouts[:3])*len(routes)*len(paces) {
 		t.Errorf("the seeds have only the actions %v, and the settings %v", used, settings)
 	}
 }
 
 func TestABadArgumentSaysWhatIsPossible(t *testing.T) {
 	for arg, want := range map[string]string{
-		"9-3":                            "a range such as 1-100",
-		"flux plain: revert":             "[direct review]",
-		"flux plain direct slow: revert": "[calm quick]",
-		"flux plain direct calm: jump":   "set-image",
+		"9-3":                                          "a range such as 1-100",
+		"flux plain: revert":                           "[direct review]",
+		"flux plain direct slow: revert":               "[calm quick]",
+		"argocd plain direct calm: enable":             "needs argocd-local",
+		"flux plain direct calm: jump":                 "set-image",
 		"flux plain direct calm: remove-key alice ssa": `"remove-key alice put"`,
 	} {
 		if _, err := Choose([]string{arg}); err == nil || !strings.Contains(err.Error(), want) {
@@ -168,7 +172,7 @@ func TestCountedHistoriesHaveTheirRouteAndNoFault(t *testing.T) {
 			h.Steps = nil
 			kinds[h.String()] = true
 		}
-		if len(kinds) != len(appliers)*len(layouts[:3])*len(paces) {
+		if len(kinds) != len(appliers[:2])*len(layouts[:3])*len(paces) {
 			t.Errorf("got only %v", kinds)
 		}
 	}

@@ -24,7 +24,7 @@ func TestHistoriesWithAnOutageHaveEachSettingAndAPushInIt(t *testing.T) {
 		h.Steps, h.Pace = h.Steps[begin:begin+1], ""
 		settings[h.String()] = true
 	}
-	if len(settings) != len(outages)*len(appliers)*len(layouts[:3])*len(routes) {
+	if len(settings) != len(outages)*len(appliers[:2])*len(layouts[:3])*len(routes) {
 		t.Errorf("got only %v", settings)
 	}
 }

@@ -44,6 +44,8 @@ type Record struct {
 	Sightings []Sighting
 
 	Deploys []Deploy
+	Pauses  []Pause
+	Syncs   []Sync // only under the local hold
 
 	Proposed map[int]State // the tip with all requests, by the number of deeds before it
 	AtRest   []Violation   // what was found before the last holdfast apply

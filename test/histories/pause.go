@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/holdfast-gitops/holdfast/test/histories/history"
+)
+
+// argoCDServer is the field manager of Argo CD's page and command.
+const argoCDServer = client.FieldOwner("argocd-server")
+
+// pauseWatchedFor is how long a pause must last after its last step. It is longer than the poll of Git with the quiet period.
+const pauseWatchedFor = 7 * time.Second
+
+// automatedAfter has what each button merges into spec.syncPolicy.automated. The page turns automated sync off before a rollback.
+var automatedAfter = map[history.Action]string{
+	history.Disable:   `{"enabled":false}`,
+	history.Rollback:  `{"enabled":false}`,
+	history.SetManual: `null`,
+	history.Enable:    `{"enabled":true,"prune":true,"selfHeal":true}`,
+}
+
+func (t *team) setAutomated(ctx context.Context, button history.Action) error {
+	return t.patchSyncPolicy(ctx, `{"automated":`+automatedAfter[button]+`}`)
+}
+
+func (t *team) patchSyncPolicy(ctx context.Context, policy string) error {
+	application, err := t.application(ctx)
+	if err != nil {
+		return err
+	}
+	patch := `{"spec":{"syncPolicy":` + policy + `}}`
+	return t.Client.Patch(ctx, application, client.RawPatch(types.MergePatchType, []byte(patch)), argoCDServer)
+}
+
+// beginPause turns automated sync off, and rolls back if the button says so. A sync that has begun before may end.
+func (t *team) beginPause(ctx context.Context, button history.Action) error {
+	if err := errors.Join(t.watchPause(ctx), t.setAutomated(ctx, button), t.awaitEndOfSync(ctx)); err != nil {
+		return err
+	}
+	if button == history.Rollback {
+		err := retry.RetryOnConflict(retry.DefaultBackoff, func() error { return t.rollBack(ctx) })
+		if err := errors.Join(err, t.awaitEndOfSync(ctx)); err != nil {
+			return err
+		}
+	}
+	live, version, err := t.live(ctx)
+	t.record.Pauses = append(t.record.Pauses, history.Pause{Deed: len(t.record.Deeds), Since: version, First: live, Last: live})
+	t.paused = true
+	return err
+}
+
+// rollBack writes what Rollback of argocd-server writes, for the deploy before the newest one, or for the only one.
+func (t *team) rollBack(ctx context.Context) error {
+	application, err := t.application(ctx)
+	if err != nil {
+		return err
+	}
+	deploys, _, err := unstructured.NestedSlice(application.Object, "status", "history")
+	if err != nil || len(deploys) == 0 {
+		return errors.Join(err, errors.New("the Application has no history"))
+	}
+	deploy, _ := deploys[max(len(deploys)-2, 0)].(map[string]any) // the schema allows nothing else
+	application.Object["operation"] = map[string]any{
+		"initiatedBy": map[string]any{"username": history.OnCall},
+		"retry":       map[string]any{},
+		"sync": map[string]any{
+			"revision":     deploy["revision"],
+			"source":       deploy["source"],
+			"syncStrategy": map[string]any{"apply": map[string]any{}},
+		},
+	}
+	unstructured.RemoveNestedField(application.Object, "status", "operationState")
+	return t.Client.Update(ctx, application, argoCDServer)
+}
+
+func (t *team) awaitEndOfSync(ctx context.Context) error {
+	return t.Within(verdictRounds*patience).Await(ctx, "the sync has ended", func(ctx context.Context) (bool, string, error) {
+		application, err := t.application(ctx)
+		operation := application.Object["operation"]
+		return operation == nil, fmt.Sprint(operation), err
+	})
+}
+
+// watchPause gives Holdfast the time to break the pause, if there is one, and records the cluster.
+func (t *team) watchPause(ctx context.Context) error {
+	if !t.paused {
+		return nil
+	}
+	if err := t.awaitAnswers(ctx); err != nil {
+		return err
+	}
+	pause := &t.record.Pauses[len(t.record.Pauses)-1]
+	pause.Deeds = t.record.Deeds[pause.Deed+1:]
+	return awaitWithin(ctx, pauseWatchedFor, func() (_ bool, err error) {
+		pause.Last, _, err = t.live(ctx)
+		return len(t.record.CheckPauses()) > 0, err
+	})
+}
+
+// enable ends the pause, if there is one. That alone must deploy what has waited, or what was rolled back.
+func (t *team) enable(ctx context.Context) error {
+	if !t.paused {
+		return nil
+	}
+	if err := errors.Join(t.watchPause(ctx), t.setAutomated(ctx, history.Enable)); err != nil {
+		return err
+	}
+	t.paused = false
+	return t.awaitNote(ctx, history.EnableStuck)
+}
+
+// awaitNote waits until the cluster has the note of the tip, which no user edits, or until a review is a reason to wait.
+// If neither happens, it records the breach.
+func (t *team) awaitNote(ctx context.Context, breach history.Breach) error {
+	if t.paused || t.endFault != nil {
+		return nil
+	}
+	return t.judge(ctx, func() ([]history.Violation, error) {
+		moment, err := t.moment(ctx)
+		if err != nil || moment.MayWait(t.history.Layout) {
+			return nil, err
+		}
+		note := keyEdit("note", moment.Tip["settings"]["data.note"]).Change
+		live, err := t.liveValue(ctx, note)
+		if err != nil || live == note.Value {
+			return nil, err
+		}
+		return []history.Violation{{Breach: breach, Change: note, Detail: "the cluster has " + live}}, nil
+	})
+}
