@@ -58,19 +58,20 @@ const (
 	SyncOffHold  SyncOff = "Hold"
 )
 
-// AutomatedSettings are the fields of an Application's spec.syncPolicy.automated, without enabled.
+// AutomatedSettings are the fields of an Application's spec.syncPolicy.automated, without enabled. All are always written,
+// because a server-side apply that leaves an object empty makes it null, which the API server refuses.
 type AutomatedSettings struct {
 	// Prune is true if a sync deletes the objects that Git lacks.
 	// +optional
-	Prune bool `json:"prune,omitempty"`
+	Prune bool `json:"prune"`
 
 	// SelfHeal is true if drift starts a sync.
 	// +optional
-	SelfHeal bool `json:"selfHeal,omitempty"`
+	SelfHeal bool `json:"selfHeal"`
 
 	// AllowEmpty is true if a sync may delete all objects.
 	// +optional
-	AllowEmpty bool `json:"allowEmpty,omitempty"`
+	AllowEmpty bool `json:"allowEmpty"`
 }
 
 // WebhookHold is the injector's part of a hold.
