@@ -71,6 +71,8 @@ func (r *GitTargetReconciler) readUnheldApplier(ctx context.Context, s condition
 		return nil
 	case err != nil:
 		return err
+	case source != nil:
+		source.Branch = s.Target.Spec.Branch // a pin does not change how the applier reads the folder
 	}
 	own := binding.Candidate{Target: *s.Target, Provider: s.Provider, Providers: binding.Providers{Mirrored: s.KubeProvider, Applier: s.ApplierIn}}
 	if binding.Judge(s.Trigger, source, []binding.Candidate{own}).Bound {

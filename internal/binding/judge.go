@@ -161,6 +161,9 @@ func judge(c Candidate, trigger v1alpha1.Trigger, source *Source) (fate, string)
 	case source.Branch == Head && spec.Branch != c.Provider.Status.DefaultBranch:
 		return mismatched, fmt.Sprintf("GitTarget %s writes branch %s (spec.branch), but the %s follows HEAD, which is branch %s; make a GitTarget for that branch",
 			name, spec.Branch, applier, c.Provider.Status.DefaultBranch)
+	case source.Branch != Head && spec.Branch != source.Branch && trigger.GetLabels()[v1alpha1.PolicyLabel] != "":
+		return mismatched, fmt.Sprintf("GitTarget %s writes branch %s, but the %s follows %s; if that is a branch, HoldPolicy %s follows it or says why not",
+			name, spec.Branch, applier, source.Branch, trigger.GetLabels()[v1alpha1.PolicyLabel])
 	case source.Branch != Head && spec.Branch != source.Branch:
 		return mismatched, fmt.Sprintf("GitTarget %s writes branch %s (spec.branch), but the %s applies branch %s; make a GitTarget for that branch",
 			name, spec.Branch, applier, source.Branch)
