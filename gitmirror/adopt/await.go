@@ -94,12 +94,22 @@ func (a *Adoption) progress(c Cluster) (Outcome, *remedy.Problem) {
 	ofTrigger := c.Triggers[i].Reported().Conditions
 	steps = append(steps, awaited{ofTrigger, v1alpha1.ConditionConfigured, "the holder"}, awaited{ofTrigger, v1alpha1.ConditionHeld, "the holder"})
 	outcome, problem := progressTo(Held, "hold", steps)
+	if outcome == Failed && a.awaitsChildren(ofTarget, ofTrigger) {
+		outcome = Planned
+	}
 	held := status.Get(ofTrigger, v1alpha1.ConditionHeld)
 	if outcome == Planned && held != nil && held.Reason == string(v1alpha1.ReasonSuspending) { // holdfast doctor does not see this cause
 		problem = remedy.Problemf("%s: %s", held.Reason, held.Message).
 			Mend("its objects stay, and the hold begins by itself once no apply runs, even if the last one fails. To follow it", "holdfast status -n "+a.Namespace)
 	}
 	return outcome, problem
+}
+
+// awaitsChildren reports whether the GitTarget of a parent only lacks a WatchRule. It needs none, once the holder has reported the children.
+func (a *Adoption) awaitsChildren(ofTarget, ofTrigger []metav1.Condition) bool {
+	stalled := status.Get(ofTarget, v1alpha1.ConditionStalled)
+	lacksRule := stalled != nil && stalled.Reason == string(v1alpha1.ReasonNoWatchRule)
+	return a.SyncsChildren && lacksRule && !status.IsTrue(ofTrigger, v1alpha1.ConditionStalled)
 }
 
 // awaited is a condition that must become True, and the program that writes it.
