@@ -87,9 +87,6 @@ func (f *following) write(ctx context.Context, a *Adoption) error {
 		return err
 	}
 	target := f.followedTarget(a, f.now)
-	if a.followed.current == nil && a.followed.model != nil {
-		conditions.NoteMove(a.followed.model, target)
-	}
 	if err := f.ensure(ctx, target, owners...); err != nil {
 		return err
 	}

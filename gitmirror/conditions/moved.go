@@ -3,8 +3,6 @@ package conditions
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -64,27 +62,4 @@ func (s TargetSeen) mismatch(verb, cause string) Fault {
 func ReportsSourceMismatch(t *v1alpha1.GitTarget) bool {
 	pushed := status.Get(t.Status.Conditions, v1alpha1.ConditionPushed)
 	return pushed != nil && pushed.Reason == string(v1alpha1.ReasonSourceMismatch)
-}
-
-// earlierBranchesAnnotation is on a GitTarget that a HoldPolicy has created for a move. It has names of branches, with spaces between.
-const earlierBranchesAnnotation = "holdfast.dev/earlier-branches"
-
-// EarlierBranches returns the branches that the applier has left on its way to the branch of a GitTarget, oldest first.
-func EarlierBranches(t *v1alpha1.GitTarget) []string {
-	return slices.Collect(strings.FieldsSeq(t.Annotations[earlierBranchesAnnotation]))
-}
-
-// maxEarlierBranches bounds the annotation for an app that gets a new branch with each release.
-const maxEarlierBranches = 10
-
-// NoteMove gives a new GitTarget its EarlierBranches. A return forgets the detour: after main, fix and main, there are none.
-func NoteMove(predecessor, successor *v1alpha1.GitTarget) {
-	branches := append(EarlierBranches(predecessor), predecessor.Spec.Branch)
-	if i := slices.Index(branches, successor.Spec.Branch); i >= 0 {
-		branches = branches[:i]
-	}
-	if len(branches) > 0 {
-		newest := branches[max(0, len(branches)-maxEarlierBranches):]
-		metav1.SetMetaDataAnnotation(&successor.ObjectMeta, earlierBranchesAnnotation, strings.Join(newest, " "))
-	}
 }

@@ -1,7 +1,6 @@
 package conditions
 
 import (
-	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -60,27 +59,5 @@ func TestAnApplyOfAnotherBranchDoesNotCountForASave(t *testing.T) {
 	got := status.Get(s.applied(v1alpha1.CommitRequestStatus{Commit: "c1"}), v1alpha1.ConditionApplied)
 	if got.Status != metav1.ConditionFalse || got.Reason != string(v1alpha1.ReasonSourceMismatch) {
 		t.Errorf("Applied is %+v", got)
-	}
-}
-
-func TestAGitTargetKnowsTheBranchesThatItsApplierMayReturnTo(t *testing.T) {
-	for moves, want := range map[string]string{
-		"main fix":                "main",
-		"main fix fix":            "main",
-		"main fix other":          "main fix",
-		"main fix other main":     "",
-		"a b c d e f g h i j k l": "b c d e f g h i j k",
-	} {
-		var last *v1alpha1.GitTarget
-		for branch := range strings.FieldsSeq(moves) {
-			next := &v1alpha1.GitTarget{Spec: v1alpha1.GitTargetSpec{Branch: branch}}
-			if last != nil {
-				NoteMove(last, next)
-			}
-			last = next
-		}
-		if got := strings.Join(EarlierBranches(last), " "); got != want {
-			t.Errorf("after %s: got %q, want %q", moves, got, want)
-		}
 	}
 }

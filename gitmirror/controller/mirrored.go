@@ -71,7 +71,6 @@ func mirrored(s conditions.TargetSeen, in *cluster.Cluster, resources []core.Res
 		lastApply(s.Trigger, s.Binding().Bound, &t)
 	}
 	t.Spoke = spoke(s)
-	t.EarlierBranches = conditions.EarlierBranches(s.Target)
 	t.Reading.Keyring, t.ArgoCD = s.Secrets.Keyring, s.ArgoCDNamespace()
 	return t
 }

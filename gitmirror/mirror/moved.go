@@ -54,7 +54,7 @@ func (r *running) followMove() {
 
 // passOnEdits gives each waiting edit to the successors that mirror its object. The branch worker keeps its copy, and pushes that
 // only if the applier comes back. The successors also get the edits that were pushed just before the applier left, unless it
-// returns to their branch.
+// is an Application that has switched its branch.
 func (r *running) passOnEdits() {
 	r.passing.Lock()
 	defer r.passing.Unlock()
@@ -62,7 +62,7 @@ func (r *running) passOnEdits() {
 	for _, successor := range r.mirror.all() {
 		switch t := successor.target.Load(); {
 		case !t.Succeeds(old.Spec):
-		case t.returnsFrom(old):
+		case t.switchesBranchOf(old):
 			r.leaveBehind(successor)
 			r.passOn(waiting, successor)
 		default:
@@ -87,9 +87,11 @@ func (r *running) passOn(edits []ledger.Edit, successor *running) {
 	}
 }
 
-// returnsFrom reports whether the applier has applied this target's branch before that of old, as main before a hot-fix branch.
-func (t Target) returnsFrom(old Target) bool {
-	return t.SharesApplier(old.Spec) && t.Repository == old.Repository && slices.Contains(old.EarlierBranches, t.Branch)
+// switchesBranchOf reports whether this target has the Application of old on another branch, such as a hot-fix branch. Its user wants
+// that branch as it is. Only Flux can take minutes to notice a switch, during which edits still go to the old branch.
+func (t Target) switchesBranchOf(old Target) bool {
+	isSameApplication := t.Applier.Kind == "Application" && t.SharesApplier(old.Spec)
+	return isSameApplication && t.Repository == old.Repository && t.Branch != old.Branch
 }
 
 // leaveBehind tells a successor which edits stay on this target's branch.

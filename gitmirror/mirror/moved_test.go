@@ -114,13 +114,13 @@ func TestAnEditWithoutASuccessorIsReturnedAndNeverPushed(t *testing.T) {
 	}
 }
 
-func TestCommittedEditsStayOnAHotFixBranchWhenTheApplierReturns(t *testing.T) {
+func TestCommittedEditsStayOnAHotFixBranchWhenTheApplicationLeavesIt(t *testing.T) {
 	s := begin(t)
 	s.put("web", "1", "1")
 	s.server.Git("branch", "fix", "main")
 	before := s.server.Git("rev-parse", "main")
 	old := s.target()
-	old.Applier.Name, old.Created, old.Branch, old.EarlierBranches = "web", time.Unix(1, 0), "fix", []string{"main"}
+	old.Applier.Name, old.Created, old.Branch, old.Applier.Kind = "web", time.Unix(1, 0), "fix", "Application"
 	s.set(old)
 	s.until("the streams to run", func(st core.Report) bool { return !st.Blind })
 	s.facts.say("web", "2", "alice")
@@ -130,7 +130,7 @@ func TestCommittedEditsStayOnAHotFixBranchWhenTheApplierReturns(t *testing.T) {
 	s.until("the push", func(st core.Report) bool { return len(st.Trail.Committed) == 2 && !st.Busy })
 
 	successor := old
-	successor.Name.Name, successor.Created, successor.Branch, successor.EarlierBranches = "successor", time.Unix(2, 0), "main", nil
+	successor.Name.Name, successor.Created, successor.Branch = "successor", time.Unix(2, 0), "main"
 	successor.Compare, successor.Applied = true, before
 	old.SourceMismatch = true
 	s.set(old)

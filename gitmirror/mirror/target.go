@@ -29,8 +29,6 @@ type Target struct {
 	Style     branch.Style  // of its commits
 	Idle, Max time.Duration // of a commit window
 
-	EarlierBranches []string // that the applier has left on its way to Branch
-
 	Fetcher    Fetcher           // of the applier; zero if it is not known
 	Reading    writeback.Reading // how the applier reads the folder's documents
 	InlineOnly bool              // the Kustomization takes no variable from a Secret or ConfigMap

@@ -26,7 +26,7 @@ func (t Spec) SharesApplier(other Spec) bool {
 // The target of main must not take them for edits from before its start, because only a merge may bring them there.
 type LeftBehind map[v1alpha1.ObjectReference][]ledger.Record
 
-// CommittedEdits returns the edits that stay on the target's branch if its applier returns to an earlier one.
+// CommittedEdits returns the edits that stay on the target's branch if its Application switches to another one.
 func (s *State) CommittedEdits() LeftBehind {
 	committed := LeftBehind{}
 	for _, r := range s.Ledger.In(v1alpha1.EditCommitted, v1alpha1.EditNotDeployed, v1alpha1.EditUpgrading, v1alpha1.EditApplied) {
