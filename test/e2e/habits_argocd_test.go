@@ -60,7 +60,8 @@ var everydayArgoHabits = []argoHabit{
 	}},
 	{name: "none", what: "a push waits while the field automated is removed", steps: argoSteps{
 		keeps("info", removeAutomated, pushing("warn")),
-		gives("warn", addAutomated),
+		gives("warn", patching("spec: {syncPolicy: {automated: {}}}")), // argocd app set --sync-policy automated
+		gives("error", pushing("error")),
 	}},
 	{name: "disable", what: "Disable stops pushes and self-heal, and Enable syncs what waits", steps: argoSteps{
 		gives("info", drifting("drift")),
