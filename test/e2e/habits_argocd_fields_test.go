@@ -24,9 +24,10 @@ var argoFieldHabits = []argoHabit{
 	}},
 	{name: "prune", what: "prune and allowEmpty decide what a push deletes", shape: argoShape{syncPolicy: "{automated: {}}", files: withExtraFile, noHook: true}, steps: argoSteps{
 		keeps("info", pushingFile(extraFile, ""), havingConfigMap("extra")),
-		gives("info", patching("spec: {syncPolicy: {automated: {prune: true}}}"), lackingConfigMap("extra")),
-		keeps("info", pushingFiles(map[string]string{habitSettings: "", habitFolder + "/README.md": "Empty.\n"})),
-		gives("", patching("spec: {syncPolicy: {automated: {allowEmpty: true}}}")),
+		gives("warn", patching("spec: {syncPolicy: {automated: {prune: true}}}"), pressRefresh, ifHeld(stayingAt("info")),
+			differs("turning `prune` on", havingConfigMap("extra"), lackingConfigMap("extra")), reaching("info"), pushing("warn"), lackingConfigMap("extra")),
+		keeps("warn", pushingFiles(map[string]string{habitSettings: "", habitFolder + "/README.md": "Empty.\n"})),
+		gives("", patching("spec: {syncPolicy: {automated: {allowEmpty: true}}}"), pressRefresh),
 	}},
 	{name: "heal", what: "drift outlasts a hard refresh, until selfHeal is turned on", shape: argoShape{syncPolicy: pushOnlySync}, steps: argoSteps{
 		keeps("drift", drifting("drift"), refreshing("hard")),
