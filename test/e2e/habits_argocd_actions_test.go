@@ -176,6 +176,6 @@ func commanding(verb string) argoAction {
 // delayPushes makes each push wait for an hour, so that Argo CD has seen it long before the holder would sync it.
 func delayPushes(a *argoApp) {
 	trigger := &v1alpha1.ArgoCDTrigger{ObjectMeta: a.objectMeta()}
-	a.mergePatch(cluster.Admin, trigger, "spec: {pushDelay: 1h, quietPeriod: 1h, maxWait: 1h, deadline: null}")
+	a.mergePatch(cluster.Admin, trigger, "spec: {pushDelay: 1h, quietPeriod: 1h, maxWait: 1h}")
 	a.Eventually(a.triggerField).WithArguments("{.status.observedGeneration}").Should(Equal(fmt.Sprint(trigger.Generation)))
 }
