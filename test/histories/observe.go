@@ -179,11 +179,12 @@ func (w *watcher) add(event watch.Event) {
 
 func (w *watcher) addSighting(change watch.EventType, object *unstructured.Unstructured) {
 	seen := history.Sighting{Version: versionOf(object.GetResourceVersion()), Object: history.Unhashed(object.GetName())}
+	isPruned := change == watch.Deleted || object.GetDeletionTimestamp() != nil
 	switch {
+	case isPruned && seen.Object != object.GetName(): // the generator's next object has replaced it
+		return
 	case change != watch.Deleted:
 		seen.Fields = history.FieldsOf(object)
-	case seen.Object != object.GetName(): // the generator's next object has replaced it
-		return
 	}
 	w.seen = append(w.seen, seen)
 }
