@@ -22,16 +22,19 @@ func (a *Application) HasParent() bool {
 // ParentTurnsSyncOff reports whether `automated.enabled: false` comes from the template of an ApplicationSet, or from a manifest that
 // a parent applies. It is false if only a person has set the field, for example before a rollback.
 func (a *Application) ParentTurnsSyncOff() bool {
-	if a.Automates() || !a.HasAutomated() || !a.HasParent() {
+	if a.Automates() || !a.HasAutomated() {
 		return false
 	}
 	owners := managed.Owners(a, "spec", "syncPolicy", "automated", "enabled")
 	for _, owner := range owners {
-		if !writers.IsPerson(owner.Manager) && !writers.IsHoldfast(owner.Manager) {
+		if writers.Deploys(owner.Manager) { // a parent that tracks by a label leaves no other sure trace
+			return true
+		}
+		if a.HasParent() && !writers.IsPerson(owner.Manager) && !writers.IsHoldfast(owner.Manager) {
 			return true
 		}
 	}
-	return len(owners) == 0
+	return a.HasParent() && len(owners) == 0
 }
 
 // PatchCommand returns the kubectl command that merges the JSON object automated into spec.syncPolicy.automated.
@@ -50,6 +53,9 @@ func (a *Application) HowToTurnSyncOn() string {
 		return fmt.Sprintf("To turn it on, change its ApplicationSet, also in Git if it is there: kubectl -n %s patch applicationset.argoproj.io %s --type=merge -p '%s'",
 			a.Namespace, status.ShellWord(set), `{"spec":{"template":{"spec":{"syncPolicy":{"automated":{"enabled":null}}}}}}`)
 	}
-	return fmt.Sprintf("To turn it on, change its manifest or its patch in the folder of Application %s, so that it has spec.syncPolicy.automated without enabled: false",
-		tracking.Of(a).Application)
+	parent := "its parent"
+	if name := tracking.Of(a).Application; name != "" {
+		parent = "Application " + string(name)
+	}
+	return "To turn it on, change its manifest or its patch in the folder of " + parent + ", so that it has spec.syncPolicy.automated without enabled: false"
 }

@@ -88,6 +88,7 @@ var words = map[string]change{
 	"enable":         automates(nil),
 	"none":           merges(`spec: {syncPolicy: {automated: null}}`),
 	"in-the-page":    merges(`metadata: {managedFields: [{manager: argocd-server, fieldsV1: {"f:spec": {"f:syncPolicy": {"f:automated": {"f:enabled": {}}}}}}]}`),
+	"by-a-parent":    merges(`metadata: {managedFields: [{manager: argocd-controller, fieldsV1: {"f:spec": {"f:syncPolicy": {"f:automated": {"f:enabled": {}}}}}}]}`),
 	"pin":            follows(other, other, binding.Verdict{Reason: v1alpha1.ReasonSourceMismatch}),
 	"other-branch":   follows("fix", newest, binding.Verdict{Reason: v1alpha1.ReasonSourceMismatch}),
 	"unpin":          follows("main", commit, binding.Verdict{Bound: true}),
@@ -205,6 +206,7 @@ func TestTheBrakesOfArgoCD(t *testing.T) {
 		{"a policy does not sync an app that is switched off", "by-policy disable, push", "off marked paused"},
 		{"a policy syncs an app whose template is off", "by-policy generated disable, push", "off marked syncs"},
 		{"a policy does not sync a generated app that a person has switched off", "by-policy generated disable in-the-page, push", "off marked paused"},
+		{"a policy syncs the child of a parent that tracks by a label", "by-policy disable by-a-parent, push", "off marked syncs"},
 		{"a stored hold syncs a pin", ", pin", "off marked syncs"},
 		{"a pause stops a pin under a stored hold", ", suspend, pin", "off marked paused"},
 
