@@ -1,6 +1,7 @@
 package target
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -37,7 +38,13 @@ func (s *State) CommittedEdits() LeftBehind {
 }
 
 // LeaveOut keeps the edits of another branch out of what the target finds at its start. New edits of the same fields still count.
-func (s *State) LeaveOut(edits LeftBehind) { s.leftBehind = edits }
+// It adds to what the target was told before, because the old target has no edits left to tell once it has ended.
+func (s *State) LeaveOut(edits LeftBehind) {
+	if s.leftBehind == nil {
+		s.leftBehind = LeftBehind{}
+	}
+	maps.Copy(s.leftBehind, edits)
+}
 
 func (l LeftBehind) hasObject(id object.Identity) bool { return len(l[id.Reference()]) > 0 }
 
