@@ -31,6 +31,7 @@ var policyRules = slices.Concat(
 	sharedRules("GitTarget", "spec.", "pullRequest", "editors", "existingChanges"),
 	named("HoldPolicy", "spec.secrets.ageKeyRef.name", 253),
 	[]row{
+		{"HoldPolicy", "spec.hold", "enum", "Local", "Remote", unknown},
 		{"HoldPolicy", "spec.mode", "enum", "Watch", "Mirror", unknown},
 		{"HoldPolicy", "spec.repositories", "minItems", repositories(1), []any{}, "should have at least 1 items"},
 		{"HoldPolicy", "spec.repositories", "maxItems", repositories(32), repositories(33), "must have at most 32 items"},

@@ -26,6 +26,7 @@ spec:
 status:
   observedGeneration: 1
   clusterUID: c1
+  localHold: true
   conditions:
     - {type: Ready, status: "True", reason: Succeeded, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
     - {type: AuditFactsReceived, status: "False", reason: NoAuditFacts, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
@@ -170,7 +171,8 @@ spec:
   pushDelay: 1s
   historyLimit: 5
   automatedSync: TurnOff
-  pause: {by: alice, reason: a migration, until: "2030-01-02T03:04:05Z"}
+  hold: Local
+  pause: {rollback: true, by: alice, reason: a migration, until: "2030-01-02T03:04:05Z"}
   selfManaged: Refuse
   onEdit: RunIfNeeded
   onTakeBack: Remove
@@ -240,6 +242,8 @@ const triggerStatus = `status:
   parent: {commit: c0ffee, sync: s1, valuesDigest: c0ffee}
   releasingSince: "2030-01-02T03:04:05Z"
   behindSince: "2030-01-02T03:04:05Z"
+  hold: {type: Local, cause: a gate, syncOff: Pause, automated: {prune: true, selfHeal: true, allowEmpty: true},
+    webhook: {applierUID: k1, phase: Holding, since: "2030-01-02T03:04:05Z"}}
   holder: flux-system/holdfast-holder-0
   history: [*operation]
 `
