@@ -10,7 +10,8 @@ import (
 
 // defaultHold returns spec.hold for a new trigger or policy. It is empty unless the install has local holds, or a first install will.
 func (c Cluster) defaultHold() v1alpha1.HoldType {
-	if c.NotInstalled || c.KubeProvider != nil && c.KubeProvider.Status.LocalHold {
+	hasLocalHolds := c.KubeProvider != nil && c.KubeProvider.Status.LocalHold
+	if c.NotInstalled || hasLocalHolds {
 		return v1alpha1.HoldLocal
 	}
 	return ""

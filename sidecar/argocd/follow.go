@@ -92,7 +92,8 @@ func (s State) await(op v1alpha1.Operation) hold.Action {
 // before the sync began: Argo CD removes it together with the one before if the two meet.
 func (s State) start(op v1alpha1.Operation) hold.Action {
 	a := s.Seen.Application
-	mustRecordOther := s.hasNewRollback() || s.holdsLocally() && s.otherSynced()
+	syncedPastLocalHold := s.holdsLocally() && s.otherSynced()
+	mustRecordOther := s.hasNewRollback() || syncedPastLocalHold
 	switch done := entryOf(&op, a); {
 	case done == nil && mustRecordOther: // the request of op waits again
 		return s.recordOther()
