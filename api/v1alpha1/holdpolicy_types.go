@@ -83,6 +83,11 @@ type HoldPolicySpec struct {
 	// +optional
 	OnPush OnPush `json:"onPush,omitempty"`
 
+	// FirstPush sets spec.firstPush of the triggers. With Immediate, the first push after a quiet second does not wait for further
+	// pushes. Without this field, each trigger keeps its value, and a new one waits.
+	// +optional
+	FirstPush FirstPush `json:"firstPush,omitempty"`
+
 	// Repositories lists the Git repositories whose apps the policy holds. Each credential is sent only to the URL of its own
 	// entry.
 	// +kubebuilder:validation:MinItems=1

@@ -36,6 +36,11 @@ type TriggerSpec struct {
 	// +optional
 	PushDelay *metav1.Duration `json:"pushDelay,omitempty"`
 
+	// FirstPush set to Immediate applies a push without the wait of pushDelay, if the branch had not moved for that long. Only
+	// the pushes that follow it closely are then collected. A push still waits for live edits. Default: Delayed.
+	// +optional
+	FirstPush FirstPush `json:"firstPush,omitempty"`
+
 	// MaxWait is how long a commit may wait while further edits or commits keep restarting the quiet period. After that,
 	// Holdfast pushes the edits that it has collected, and applies the newest commit. Default: 5m. Maximum: 24h. A value below
 	// quietPeriod counts as quietPeriod.
@@ -156,3 +161,16 @@ func triggersOf[T any, P interface {
 func (s *TriggerStatus) AppliesAfar() bool {
 	return s.ApplierCluster != "" || s.Source != nil && s.Source.Destination != ""
 }
+
+// FirstPush says whether the first push after a quiet time waits for further pushes.
+// +kubebuilder:validation:Enum=Delayed;Immediate
+type FirstPush string
+
+// Values of FirstPush.
+const (
+	// FirstPushDelayed lets each push wait for spec.pushDelay.
+	FirstPushDelayed FirstPush = "Delayed"
+
+	// FirstPushImmediate lets only those pushes wait that follow another commit closely.
+	FirstPushImmediate FirstPush = "Immediate"
+)

@@ -16,6 +16,8 @@ spec:
   hold: Local
   # Run applies a Kustomization for each push, also if none of its files has changed. Default: RunIfTouched.
   #onPush: Run
+  # With Immediate, only a push that follows another one closely waits for further pushes. Default: Delayed.
+  firstPush: Immediate
   # A scale to 0, a suspension and a deletion are committed only by holdfast save --keep (docs/guides/runbooks.md). Default: false.
   temporaryEdits: true
   # A credential goes only to the URL beside it.

@@ -145,7 +145,7 @@ func (r Adopter) beginDraft(ctx context.Context, namespace string, selector labe
 		return nil, fmt.Errorf("list HoldPolicies: %w", err)
 	}
 	next := &v1alpha1.HoldPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: policyName(selector)}}
-	next.Spec.Selector = wanted
+	next.Spec.Selector, next.Spec.FirstPush = wanted, v1alpha1.FirstPushImmediate
 	d := &Draft{policy: &policy{HoldPolicy: next, isDraft: true}}
 	for i, old := range policies.Items {
 		if equality.Semantic.DeepEqual(old.Spec.Selector, wanted) {

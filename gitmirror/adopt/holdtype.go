@@ -157,6 +157,7 @@ func (a *Adoption) extendTrigger(t v1alpha1.Trigger) {
 		*selfManagedOf(t) = v1alpha1.SelfManagedAllow
 	}
 	*holdOf(t) = a.Hold
+	t.Common().FirstPush = cmp.Or(a.firstPush, t.Common().FirstPush)
 	if ofFlux, ok := t.(*v1alpha1.FluxTrigger); ok {
 		ofFlux.Spec.OnPush = cmp.Or(a.onPush, ofFlux.Spec.OnPush)
 	}

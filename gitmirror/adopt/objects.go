@@ -49,7 +49,10 @@ func (a *Adoption) trigger() v1alpha1.Trigger {
 	common := v1alpha1.TriggerSpec{
 		DriftCorrection: v1alpha1.DriftCorrectionEnabled, PushDelay: &metav1.Duration{Duration: pushDelay},
 		OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields,
-		HistoryLimit: historyLimit, Deadline: &metav1.Duration{Duration: deadline},
+		HistoryLimit: historyLimit, Deadline: &metav1.Duration{Duration: deadline}, FirstPush: v1alpha1.FirstPushImmediate,
+	}
+	if a.hasPolicy { // so that an upgrade changes no trigger of a policy
+		common.FirstPush = a.firstPush
 	}
 	ref := a.applier.NamespacedReference
 	var selfManaged v1alpha1.SelfManaged

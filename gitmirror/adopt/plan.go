@@ -173,6 +173,7 @@ type Adoption struct {
 	watchers     []v1alpha1.GitTarget   // of this package, which a hold replaces
 	beganAsWatch bool                   // its hold replaces a watch, or did so in an earlier run
 	onPush       v1alpha1.OnPush        // "": an existing trigger keeps its value
+	firstPush    v1alpha1.FirstPush     // of its policy; "": an existing trigger keeps its value
 	followed     followed               // zero without a HoldPolicy
 
 	baseHosts    []string            // that its remote bases need, and that are not listed
@@ -231,6 +232,9 @@ func Plan(appliers []Applier, c Cluster, o Options) ([]*Adoption, error) {
 	all := make([]*Adoption, len(appliers))
 	for _, i := range parentsFirst(appliers) {
 		a := &Adoption{Applier: appliers[i].String(), Outcome: Planned, applier: appliers[i], onPush: o.OnPush, reader: o.Reader, hasPolicy: o.policy != nil}
+		if a.hasPolicy {
+			a.firstPush = o.policy.Spec.FirstPush
+		}
 		p.plan(a)
 		p.planPullRequests(a)
 		p.planTemporaryEdits(a)

@@ -228,7 +228,7 @@ func (p *policy) isUnchangedSince(at metav1.Time) bool {
 }
 
 // followedTrigger returns the trigger of an adoption. A field that the old one has set keeps its value, so the policy ends no pause.
-// Only hold and onPush follow the plan, and so does the parent, because the GitTarget writes the parent's folder.
+// Only hold, onPush and firstPush follow the plan, and so does the parent, because the GitTarget writes the parent's folder.
 func (a *Adoption) followedTrigger() (v1alpha1.Trigger, error) {
 	next := a.trigger()
 	if a.oldTrigger == nil {

@@ -85,6 +85,7 @@ type Seen struct {
 	HasPush     bool                     // the history has a push after the commit of Request, perhaps from before the start
 
 	PushDelay    *metav1.Duration // nil: QuietPeriod counts
+	FirstAtOnce  bool             // the first push after a quiet time has no delay
 	ArgoCD       bool             // the applier is an Application
 	RunIfTouched bool             // the applier does not run for a push if the request has SameAs
 	HasDeadline  bool             // the trigger has spec.deadline
@@ -297,12 +298,17 @@ func (s Seen) collectFor() time.Duration {
 	return s.pushDelay()
 }
 
-// pushDelay returns how long an apply waits after a push.
+// pushDelay returns how long an apply waits after a push. The quiet time before a first push is that of the whole branch, so that
+// all appliers of a source decide alike, and share one round.
 func (s Seen) pushDelay() time.Duration {
-	if s.PushDelay == nil {
-		return s.QuietPeriod
+	delay := s.QuietPeriod
+	if s.PushDelay != nil {
+		delay = min(s.PushDelay.Duration, delay)
 	}
-	return min(s.PushDelay.Duration, s.QuietPeriod)
+	if s.FirstAtOnce && s.Memory.quietBefore >= delay {
+		return 0
+	}
+	return delay
 }
 
 // skipsPush reports whether the applier needs no run for a push. Equal files do not prove that: a push may revert a live

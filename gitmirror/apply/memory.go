@@ -29,6 +29,9 @@ type Memory struct {
 	appliedAt    time.Time // of the newest request that an operation has applied
 	pushingSince time.Time // since when a late apply waits for a push; zero if none does
 
+	movedAt     time.Time     // Branch.MovedAt at that tip
+	quietBefore time.Duration // how long the branch had not moved before that
+
 	// behindSince is since when a commit waits for its apply; zero while the tip is applied. Each apply restarts it,
 	// because commits that came meanwhile are younger.
 	behindSince time.Time
@@ -61,6 +64,7 @@ func (m Memory) Moved(b Branch, same func(a, b string) bool) Memory {
 		m.behindSince = time.Time{}
 	}
 	m.tip, m.pushes = b.Tip, b.ForeignMoves
+	m.movedAt, m.quietBefore = b.MovedAt, b.MovedAt.Sub(m.movedAt)
 	return m
 }
 

@@ -69,6 +69,37 @@ func TestAPushWaitsForEditsAndItsOwnDelay(t *testing.T) {
 	}
 }
 
+func TestTheFirstPushAfterAQuietTimeWaitsOnlyForEdits(t *testing.T) {
+	quietFor := func(d time.Duration) func(*Seen) {
+		return func(s *Seen) {
+			rested(s)
+			delayOf(time.Second)(s)
+			s.FirstAtOnce, s.Memory.movedAt = true, noon.Add(-d)
+		}
+	}
+	quiet, push := quietFor(time.Second), pushedByOthers(0, true)
+	bystander := ask(v1alpha1.ApplyForeignCommit)
+	bystander.Ask.SameAs = old
+	for _, row := range []struct {
+		says string
+		seen Seen
+		want Decision
+	}{
+		{"the first push", due(quiet, push), ask(v1alpha1.ApplyForeignCommit)},
+		{"a push that follows closely", due(quietFor(900*time.Millisecond), push), Decision{Wait: time.Second}},
+		{"after an edit", due(quiet, push, editedAgo(10*time.Second)), Decision{Wait: 20 * time.Second}},
+		{"with edits in hand", due(quiet, push, editing), Decision{Wait: 5 * time.Minute}},
+		{"the commit of an edit is no push", due(quiet, committed(0, true)), Decision{Wait: 30 * time.Second}},
+		{"a tip of unknown origin", due(quiet, func(s *Seen) { s.Memory.tip = "" }, push), Decision{Wait: 30 * time.Second}},
+		{"an applier that runs for each push joins the round", due(quiet, pushedByOthers(0, false)), bystander},
+		{"one that skips it comes later", due(quiet, pushedByOthers(0, false), func(s *Seen) { s.RunIfTouched = true }), Decision{Wait: time.Second}},
+	} {
+		if diff := cmp.Diff(row.want, Decide(row.seen)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", row.says, diff)
+		}
+	}
+}
+
 func TestAPushIsSkippedOnlyIfNothingHasTouchedTheApplierSinceItsLastRun(t *testing.T) {
 	ifTouched := func(s *Seen) { s.RunIfTouched, s.PushDelay = true, &metav1.Duration{Duration: time.Second} }
 	elsewhere := pushedByOthers(2*time.Second, false)

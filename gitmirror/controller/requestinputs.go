@@ -116,6 +116,7 @@ func (o observed) timing(plan run.Plan, newID string) apply.Seen {
 		Recreated:       apply.Recreated(*st),
 		QuietPeriod:     spec.QuietPeriod.Duration,
 		PushDelay:       spec.PushDelay,
+		FirstAtOnce:     spec.FirstPush == v1alpha1.FirstPushImmediate,
 		MaxWait:         spec.MaxWait.Duration,
 		ArgoCD:          !isFlux,
 		RunIfTouched:    isFlux && flux.Spec.OnPush == v1alpha1.OnPushRunIfTouched,

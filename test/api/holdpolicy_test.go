@@ -9,6 +9,7 @@ const fullHoldPolicy = `
 spec:
   selector: {matchExpressions: [{key: team, operator: Exists}]}
   onPush: RunIfTouched
+  firstPush: Immediate
   repositories:
     - url: https://git.example.org/team-a/fleet.git
       secretRef: {name: fleet-git}
@@ -38,6 +39,7 @@ var policyRules = slices.Concat(
 	named("HoldPolicy", "spec.secrets.ageKeyRef.name", 253),
 	[]row{
 		{"HoldPolicy", "spec.hold", "enum", "Local", "Remote", unknown},
+		{"HoldPolicy", "spec.firstPush", "enum", "Delayed", "Now", unknown},
 		{"HoldPolicy", "spec.onPush", "enum", "Run", "Skip", unknown},
 		{"HoldPolicy", "spec.mode", "enum", "Watch", "Mirror", unknown},
 		{"HoldPolicy", "spec.repositories", "minItems", repositories(1), []any{}, "should have at least 1 items"},

@@ -165,6 +165,7 @@ spec:
   kustomizationRef: {namespace: flux-system, name: app}
   quietPeriod: 30s
   pushDelay: 1s
+  firstPush: Immediate
   historyLimit: 5
   onPush: RunIfTouched
   hold: Local
@@ -184,6 +185,7 @@ spec:
   parentRef: {namespace: argocd, name: root}
   quietPeriod: 30s
   pushDelay: 1s
+  firstPush: Immediate
   historyLimit: 5
   automatedSync: TurnOff
   hold: Local

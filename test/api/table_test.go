@@ -239,6 +239,8 @@ var triggerRules = slices.Concat([]row{
 	{"FluxTrigger", "spec.quietPeriod", between("quietPeriod"), "1m30s", "soon", between("quietPeriod")},
 	{"FluxTrigger", "spec.pushDelay", between("pushDelay"), "0s", "-1s", between("pushDelay")},
 	{"FluxTrigger", "spec.pushDelay", between("pushDelay"), "1h", "61m", between("pushDelay")},
+	{"FluxTrigger", "spec.firstPush", "enum", "Delayed", "Now", unknown},
+	{"ArgoCDTrigger", "spec.firstPush", "enum", "Delayed", "Now", unknown},
 	{"FluxTrigger", "spec.onPush", "enum", "RunIfTouched", "Skip", unknown},
 	{"FluxTrigger", "spec.maxWait", upToADay, "0s", "-1s", upToADay},
 	{"FluxTrigger", "spec.maxWait", upToADay, "24h", "25h", upToADay},

@@ -228,7 +228,7 @@ func (s *story) checkNothingRan() error {
 }
 
 func (s *story) push() error {
-	return s.timed("Bob pushes to Git. The host's webhook tells gitmirror, and the commit is applied "+scene.PushDelay.String()+" later", func() error {
+	return s.timed("Bob pushes to Git. The host's webhook tells gitmirror, and the commit is applied at once", func() error {
 		pushed, err := s.world.Git.Commit(s.ctx, s.team.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, "Log more",
 			map[string]string{"apps/settings.yaml": scene.Settings(s.team.Name, "debug")})
 		if err != nil {

@@ -100,7 +100,8 @@ var _ = Describe("holdfast adopt", Label("adopt"), func() {
   new file:  ConfigMap adopt-one/by-hand
 Kustomization flux-system/adopt-one is held by the trigger flux-system/adopt-one
 `))
-		Expect(fieldOf(ctx, cluster.FluxNamespace, "fluxtrigger/"+t.Name, "{.spec.driftCorrection} {.spec.pushDelay} {.spec.onPush} {.spec.historyLimit}")).To(Equal("Enabled 1s RunIfTouched 5"))
+		Expect(fieldOf(ctx, cluster.FluxNamespace, "fluxtrigger/"+t.Name, "{.spec.driftCorrection} {.spec.pushDelay} {.spec.onPush} {.spec.historyLimit} {.spec.firstPush}")).
+			To(Equal("Enabled 1s RunIfTouched 5 Immediate"))
 		Expect(fieldOf(ctx, cluster.FluxNamespace, "fluxtrigger/"+t.Name, "{.spec.onEdit} {.spec.onTakeBack} {.spec.pendingEdits}")).To(Equal("RunIfNeeded Remove KeepFields"))
 		kubectl(ctx, cluster.Deployer, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
 		editLevel(ctx, cluster.Alice, t.Name, "debug")

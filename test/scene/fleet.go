@@ -68,6 +68,7 @@ func (f *Fleet) Hold(ctx context.Context, trigger v1alpha1.TriggerSpec, commit v
 	var onPush v1alpha1.OnPush
 	if f.Prompt {
 		trigger.PushDelay, onPush = &metav1.Duration{Duration: PushDelay}, v1alpha1.OnPushRunIfTouched
+		trigger.FirstPush = v1alpha1.FirstPushImmediate
 		trigger.HistoryLimit = HistoryLimit
 	}
 	for _, child := range children {

@@ -40,7 +40,7 @@ type Options struct {
 	Editors *v1alpha1.Editors        // of the target
 	Drift   v1alpha1.DriftCorrection // of the trigger
 	Suspend v1alpha1.OnSuspend       // what flux suspend does, by the trigger's onSuspend
-	Prompt  bool                     // the trigger has pushDelay, onPush and historyLimit as holdfast adopt sets them
+	Prompt  bool                     // the trigger has pushDelay, firstPush, onPush and historyLimit as holdfast adopt sets them
 	Gentle  bool                     // the trigger has onEdit, onTakeBack and pendingEdits as holdfast adopt sets them, and the target its side effects
 	Wait    bool                     // the Kustomization waits up to five minutes for its objects; see PlayPods
 	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
@@ -201,6 +201,7 @@ func (t *Team) Holdfast() []client.Object {
 	var onPush v1alpha1.OnPush
 	if t.Prompt {
 		common.PushDelay, onPush = &metav1.Duration{Duration: PushDelay}, v1alpha1.OnPushRunIfTouched
+		common.FirstPush = v1alpha1.FirstPushImmediate
 		common.HistoryLimit = HistoryLimit
 	}
 	if t.Deadline != 0 {

@@ -23,6 +23,8 @@ spec:
   maxWait: 5m
   # How long to wait after a push by others. A live edit still starts the whole quietPeriod. Default: quietPeriod.
   pushDelay: 1s
+  # Immediate skips pushDelay if the branch had not moved for that long. Default: Delayed.
+  firstPush: Immediate
   # How long a push waits while gitmirror is down. Then the holder applies it by itself. Default: it waits for gitmirror.
   deadline: 2m
   # How many operations the status keeps. A short history makes pushes cheaper. Default: 20.

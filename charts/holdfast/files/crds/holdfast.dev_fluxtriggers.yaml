@@ -118,6 +118,14 @@ spec:
                 - Enabled
                 - Disabled
                 type: string
+              firstPush:
+                description: |-
+                  FirstPush set to Immediate applies a push without the wait of pushDelay, if the branch had not moved for that long. Only
+                  the pushes that follow it closely are then collected. A push still waits for live edits. Default: Delayed.
+                enum:
+                - Delayed
+                - Immediate
+                type: string
               historyLimit:
                 description: |-
                   HistoryLimit is how many applies status.history keeps. A short history means less work for the API server at each push.

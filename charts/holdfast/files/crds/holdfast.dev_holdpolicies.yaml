@@ -177,6 +177,14 @@ spec:
                 - Commit
                 - Discard
                 type: string
+              firstPush:
+                description: |-
+                  FirstPush sets spec.firstPush of the triggers. With Immediate, the first push after a quiet second does not wait for further
+                  pushes. Without this field, each trigger keeps its value, and a new one waits.
+                enum:
+                - Delayed
+                - Immediate
+                type: string
               gate:
                 description: |-
                   Gate gives each trigger a GitOpsSource, which lets a commit only create and update objects. You may change that object.
