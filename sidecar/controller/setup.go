@@ -51,7 +51,7 @@ const (
 	appliersBySource  = "spec.sourceRef"       // namespace/name of a GitRepository, or a copyKey
 )
 
-// workers is how many triggers are reconciled at the same time.
+// workers is how many triggers of one cluster are reconciled at the same time.
 const workers = 8
 
 // AddToScheme registers every kind that the holder reads or writes.
@@ -93,13 +93,17 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, app
 		Watches(&v1alpha1.KubeProvider{}, each(r.all), builder.WithPredicates(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, identityChanged))).
 		Watches(&corev1.Namespace{}, each(r.ofNamespace), builder.OnlyMetadata, builder.WithPredicates(predicate.LabelChangedPredicate{})).
 		WithOptions(controller.Options{
-			MaxConcurrentReconciles: workers,
+			MaxConcurrentReconciles: triggersInLanes,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](50*time.Millisecond, 30*time.Second),
 		})
 	if err := r.Kind.watch(ctx, r, mgr, appliers, b); err != nil {
 		return err
 	}
-	return b.Complete(r)
+	byCluster, err := newLanes(r, mgr.GetCache(), r.Kind)
+	if err != nil {
+		return err
+	}
+	return b.Complete(byCluster)
 }
 
 // identityChanged passes a KubeProvider whose cluster has become known, has another address, or has gained or lost local holds.

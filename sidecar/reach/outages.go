@@ -16,7 +16,7 @@ const (
 
 var errOutage = errors.New("the cluster has not answered the last request")
 
-// Outages remembers which API servers do not answer, so that their apps do not occupy all workers of the holder. The zero value is
+// Outages remembers which API servers do not answer, so that their apps do not each wait for a timeout. The zero value is
 // ready for use.
 type Outages struct {
 	nextTry sync.Map // time.Time, by server
