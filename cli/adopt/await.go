@@ -22,9 +22,26 @@ const quietFor = 5 * time.Second
 // remindEvery is how often a long wait says how far it is.
 const remindEvery = 30 * time.Second
 
+// refusals has the time since which each adoption has been refused without a break.
+type refusals map[*planner.Adoption]time.Time
+
+// noteOutcome gives an adoption its newest outcome. The adoption stays Planned until a refusal has lasted for refusalLasts.
+func (since refusals) noteOutcome(a *planner.Adoption, outcome planner.Outcome, problem *remedy.Problem) {
+	switch {
+	case outcome != planner.Failed:
+		a.End(outcome, problem)
+		delete(since, a)
+	case since[a].IsZero():
+		a.Problem = problem
+		since[a] = time.Now()
+	case time.Since(since[a]) > refusalLasts:
+		a.End(planner.Failed, problem)
+	}
+}
+
 // awaitHeld waits until no adoption is Planned any more, or until ctx ends.
 func (h *holding) awaitHeld(ctx context.Context) {
-	refusedSince := map[*planner.Adoption]time.Time{}
+	refused := refusals{}
 	began, shown := time.Now(), map[string]bool{}
 	remindAfter, total := remindEvery, len(planner.OnlyPlanned(h.all))
 	_ = wait.PollUntilContextCancel(ctx, access.PollEvery, true, func(ctx context.Context) (bool, error) { // each adoption has its result
@@ -40,15 +57,8 @@ func (h *holding) awaitHeld(ctx context.Context) {
 				}
 				seen[a.Namespace] = c
 			}
-			switch outcome, problem := a.Progress(*seen[a.Namespace]); {
-			case outcome != planner.Failed:
-				a.End(outcome, problem)
-				delete(refusedSince, a)
-			case refusedSince[a].IsZero():
-				a.Problem, refusedSince[a] = problem, time.Now()
-			case time.Since(refusedSince[a]) > refusalLasts:
-				a.End(planner.Failed, problem)
-			}
+			outcome, problem := a.Progress(*seen[a.Namespace])
+			refused.noteOutcome(a, outcome, problem)
 		}
 		if h.Progress != nil && time.Since(began) > quietFor {
 			h.showWaits(shown)

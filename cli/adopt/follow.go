@@ -104,7 +104,7 @@ func (r Writer) labelForPolicy(ctx context.Context, d *planner.Draft) error {
 // awaitPolicy takes the outcome of each planned adoption from the status of the policy.
 func (r Writer) awaitPolicy(ctx context.Context, d *planner.Draft) {
 	waiting := &holding{Writer: r, all: d.Adoptions}
-	refusedSince := map[*planner.Adoption]time.Time{}
+	refused := refusals{}
 	began, shown := time.Now(), map[string]bool{}
 	_ = wait.PollUntilContextCancel(ctx, access.PollEvery, true, func(ctx context.Context) (bool, error) { // each adoption has its result
 		var live v1alpha1.HoldPolicy
@@ -114,15 +114,8 @@ func (r Writer) awaitPolicy(ctx context.Context, d *planner.Draft) {
 				a.Problem = cmp.Or(a.Problem, remedy.Problemf("%v", err))
 				continue
 			}
-			switch outcome, problem := a.OutcomeIn(&live); {
-			case outcome != planner.Failed:
-				a.End(outcome, problem)
-				delete(refusedSince, a)
-			case refusedSince[a].IsZero():
-				a.Problem, refusedSince[a] = problem, time.Now()
-			case time.Since(refusedSince[a]) > refusalLasts:
-				a.End(planner.Failed, problem)
-			}
+			outcome, problem := a.OutcomeIn(&live)
+			refused.noteOutcome(a, outcome, problem)
 		}
 		if r.Progress != nil && time.Since(began) > refusalLasts+quietFor {
 			waiting.showWaits(shown)
