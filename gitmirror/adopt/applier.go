@@ -162,11 +162,12 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 		a.Source, a.layout = *source, known.LayoutOf(app)
 		a.writesValues = len(a.layout.charts) > 0
 	}
-	a.Verdict = JudgeApplication(app, a.layout, a.Parent.Name != "")
+	a.Verdict = JudgeApplication(app, a.layout)
 	a.Manages = hold.ManagedPart(inGit, a.controllerNamespace)
 	if a.Obstacle == nil && len(a.Applied) == 0 {
-		a.Obstacle, a.ParentDecides = &leftout.Cause{Code: leftout.NotAppliedYet}, false
+		a.Obstacle = &leftout.Cause{Code: leftout.NotAppliedYet}
 	}
+	a.ParentDecides = a.Obstacle == nil && a.Parent.Name != "" && app.Automates()
 	if a.Manual || app.ParentTurnsSyncOff() {
 		a.howToTurnSyncOn = app.HowToTurnSyncOn()
 	}

@@ -39,8 +39,9 @@ func JudgeKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *
 	return v
 }
 
-// JudgeApplication returns the verdict on an Application that is held without its parent, and without Manages. layout may be zero.
-func JudgeApplication(app *argocd.Application, layout Layout, hasParent bool) Verdict {
+// JudgeApplication returns the verdict on an Application that is held without its parent. It sets neither Manages nor
+// ParentDecides. layout may be zero.
+func JudgeApplication(app *argocd.Application, layout Layout) Verdict {
 	v := Verdict{OtherCluster: !app.Spec.Destination.InCluster(), Manual: onlyUsersSync(app)}
 	switch why := holdargocd.Unsupported(withoutObjects(app)); {
 	case why != "":
@@ -51,8 +52,6 @@ func JudgeApplication(app *argocd.Application, layout Layout, hasParent bool) Ve
 		v.Obstacle = &leftout.Cause{Code: leftout.Plugin}
 	case layout.OnlyValues && len(layout.ValuesFiles) == 0:
 		v.Obstacle = layout.noOwnFile()
-	default:
-		v.ParentDecides = hasParent && app.Automates()
 	}
 	return v
 }

@@ -229,7 +229,7 @@ func ofInstance(instance declaration) []applier {
 
 func ofApplication(at place, app *argocd.Application) applier {
 	a := applier{place: at, app: app, settings: render.Settings{Applier: "Application " + path.Join(app.Namespace, app.Name), Namespace: app.Spec.Destination.Namespace}}
-	a.verdict = adopt.JudgeApplication(app, adopt.Layout{}, false)
+	a.verdict = adopt.JudgeApplication(app, adopt.Layout{})
 	source, bound := app.GitSource(), holdargocd.BoundSource(app)
 	if bound == nil {
 		a.skipped = "it has no folder or values file in one branch"

@@ -9,14 +9,13 @@ import (
 	holdargocd "github.com/holdfast-gitops/holdfast/sidecar/argocd"
 )
 
-// completeVerdict judges an Application again, with its parent and its layout.
+// completeVerdict judges an Application again, with its layout.
 func (i *instance) completeVerdict() {
 	if i.app == nil {
 		return
 	}
-	hasParent := i.app.ApplicationSet() != "" || i.parent != nil && i.parent.app != nil
 	ofSet := i.verdict.HoldObstacle
-	i.verdict = adopt.JudgeApplication(i.app, i.layout, hasParent)
+	i.verdict = adopt.JudgeApplication(i.app, i.layout)
 	i.verdict.HoldObstacle = ofSet
 }
 
