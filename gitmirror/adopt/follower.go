@@ -285,7 +285,7 @@ func (f *following) leaveOutSharedFolders(ctx context.Context, cluster Cluster) 
 	unchecked := map[providerBranch][]*Adoption{}
 	for _, a := range OnlyPlanned(f.adoptions) {
 		switch {
-		case binding.Lists(f.Spec.Accept.SharedFolder, a.applier.acceptName()):
+		case f.acceptsSharedFolder(a):
 		case a.mayShareFolder(cluster):
 			key := providerBranch{a.provider, a.Branch}
 			unchecked[key] = append(unchecked[key], a)

@@ -13,6 +13,11 @@ import (
 // An edit in one cluster must stay there. So holdfast adopt does not accept a folder that two covered clusters read, as it does for
 // other shared folders. Only an entry that a person writes into spec.accept.sharedFolder allows that.
 
+// acceptsSharedFolder reports whether spec.accept.sharedFolder lists the app of an adoption.
+func (p *policy) acceptsSharedFolder(a *Adoption) bool {
+	return binding.Lists(p.Spec.Accept.SharedFolder, a.applier.acceptName())
+}
+
 // checkOwnFolder returns a cause if an edit of an adoption would leave or reach a cluster of spec.clusters. Otherwise it returns nil.
 func (p *policy) checkOwnFolder(a *Adoption) *leftout.Cause {
 	names := p.inOtherClusters(a, a.otherReaders())
@@ -28,7 +33,7 @@ func (a *Adoption) noFolderOfCluster(readers []string) *leftout.Cause {
 
 // inOtherClusters names those of the readers that must not get the edits of an adoption, because they apply to another cluster.
 func (p *policy) inOtherClusters(a *Adoption, readers []folderReader) []string {
-	if p.watches() || binding.Lists(p.Spec.Accept.SharedFolder, a.applier.acceptName()) {
+	if p.watches() || p.acceptsSharedFolder(a) {
 		return nil
 	}
 	var names []string

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/leftout"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
@@ -35,7 +34,7 @@ func LeaveOutBases(adoptions []*Adoption, read func(folders []string) (FolderInp
 		case len(names) > 0:
 			a.skip(a.noFolderOfCluster(names))
 		case err == nil:
-		case current == nil, current.Annotations[v1alpha1.WithdrawnAnnotation] != "": // a failure neither begins commits nor ends them
+		case current == nil, binding.Withdrawal(current) != "": // a failure neither begins commits nor ends them
 			a.skip(&leftout.Cause{Code: leftout.SharersUnknown, Object: a.applier.acceptName(), Folder: a.Folder, Detail: err.Error()})
 		}
 	}
@@ -46,7 +45,7 @@ func (a *Adoption) mustNotBeBase() bool {
 	if p == nil || len(p.Spec.Clusters) == 0 || p.watches() {
 		return false
 	}
-	return !a.Layout().takesValues() && !binding.Lists(p.Spec.Accept.SharedFolder, a.applier.acceptName())
+	return !a.Layout().takesValues() && !p.acceptsSharedFolder(a)
 }
 
 // liveFolders returns the folders that live apps apply from the repository of the adoptions.

@@ -245,8 +245,8 @@ func (a *Application) RefusesEmpty() bool {
 
 // Automation returns the settings of automated sync, also if that is off.
 func (a *Application) Automation() Automated {
-	if p := a.Spec.SyncPolicy; p != nil && p.Automated != nil {
-		return *p.Automated
+	if a.HasAutomated() {
+		return *a.Spec.SyncPolicy.Automated
 	}
 	return Automated{}
 }

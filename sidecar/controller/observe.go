@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -86,7 +85,7 @@ func (r *Reconciler) candidates(ctx context.Context, trigger v1alpha1.Trigger) (
 
 // addClusters adds the KubeProviders to a candidate. If the trigger has the same one, the trigger's own refusal says who is admitted.
 func (r *Reconciler) addClusters(ctx context.Context, trigger v1alpha1.Trigger, c *binding.Candidate) (err error) {
-	name := cmp.Or(c.Target.Spec.KubeProviderRef.Name, v1alpha1.DefaultKubeProvider)
+	name := string(binding.MirroredCluster(&c.Target))
 	if c.Providers.Mirrored, err = get(ctx, r.Client, types.NamespacedName{Name: name}, &v1alpha1.KubeProvider{}); err != nil || c.Providers.Mirrored == nil || name == trigger.Common().Cluster() {
 		return err
 	}
