@@ -19,7 +19,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/access"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -118,7 +118,7 @@ func (p *Plan) awaitSignIn(ctx context.Context, provider *v1alpha1.KubeProvider)
 		return false, nil
 	})
 	if wait.Interrupted(err) {
-		return fmt.Errorf("gitmirror cannot use %s: %s", binding.Address(p.endpoint.Server), cause)
+		return fmt.Errorf("gitmirror cannot use %s: %s", address.Normal(p.endpoint.Server), cause)
 	}
 	return err
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 	holdflux "github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
 
@@ -41,9 +42,9 @@ type entry struct {
 
 func (e entry) String() string {
 	if e.kubeConfig != nil {
-		return fmt.Sprintf("Flux knows it by the kubeconfig %s/%s, at %s", e.namespace, e.name, binding.Address(e.endpoint.Server))
+		return fmt.Sprintf("Flux knows it by the kubeconfig %s/%s, at %s", e.namespace, e.name, address.Normal(e.endpoint.Server))
 	}
-	return fmt.Sprintf("Argo CD in %s knows it as %q, at %s", e.namespace, e.name, binding.Address(e.endpoint.Server))
+	return fmt.Sprintf("Argo CD in %s knows it as %q, at %s", e.namespace, e.name, address.Normal(e.endpoint.Server))
 }
 
 // isStored reports whether the holder can use the credential.
@@ -130,7 +131,7 @@ func chooseEntries(all []entry, own clientcmdapi.Cluster, knownAs []string) ([]e
 	var names []string
 	authority := bytes.TrimSpace(own.CertificateAuthorityData)
 	for _, e := range all {
-		if binding.Address(e.endpoint.Server) == "" {
+		if address.Normal(e.endpoint.Server) == "" {
 			continue
 		}
 		names = append(names, e.name)
@@ -138,7 +139,7 @@ func chooseEntries(all []entry, own clientcmdapi.Cluster, knownAs []string) ([]e
 		case slices.Contains(knownAs, e.name):
 			byName = append(byName, e)
 		case e.isScoped:
-		case binding.Address(e.endpoint.Server) == binding.Address(own.Server):
+		case address.Normal(e.endpoint.Server) == address.Normal(own.Server):
 			byAddress = append(byAddress, e)
 		case len(authority) > 0 && bytes.Contains(e.endpoint.CertificateAuthorityData, authority):
 			byAuthority = append(byAuthority, e)
@@ -173,11 +174,11 @@ func withoutNamesakes(named []entry) (meant []entry, _ error) {
 		if e.isScoped && slices.ContainsFunc(named, func(other entry) bool { return other.name == e.name && !other.isScoped }) {
 			continue
 		}
-		address := binding.Address(e.endpoint.Server)
-		if first := cmp.Or(addresses[e.name], address); first != address {
-			return nil, fmt.Errorf("--known-as %s stands for both %s and %s; name one namespace with --apps-in, or rename one of them", e.name, first, address)
+		server := address.Normal(e.endpoint.Server)
+		if first := cmp.Or(addresses[e.name], server); first != server {
+			return nil, fmt.Errorf("--known-as %s stands for both %s and %s; name one namespace with --apps-in, or rename one of them", e.name, first, server)
 		}
-		addresses[e.name] = address
+		addresses[e.name] = server
 		meant = append(meant, e)
 	}
 	return meant, nil
@@ -188,5 +189,5 @@ func (e entry) leadsTo(p *v1alpha1.KubeProvider) bool {
 	if e.kubeConfig != nil {
 		return slices.Contains(p.Spec.FluxKubeConfigs, *e.kubeConfig)
 	}
-	return p.Remote() && (binding.IsKnownAs(p, e.name) || binding.IsKnownAs(p, binding.Address(e.endpoint.Server)))
+	return p.Remote() && (binding.IsKnownAs(p, e.name) || binding.IsKnownAs(p, address.Normal(e.endpoint.Server)))
 }

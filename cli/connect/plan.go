@@ -18,8 +18,8 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/access"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 )
 
 // addressAnnotation on a KubeProvider has the address at which the user of holdfast connect has reached the cluster.
@@ -167,7 +167,7 @@ func (p *Plan) provider(secret string) *v1alpha1.KubeProvider {
 		next.Spec.AccessFrom = &v1alpha1.AccessFrom{}
 		next.Spec.CommitRequests = v1alpha1.CommitRequestsReconcileAndDelete
 	}
-	metav1.SetMetaDataAnnotation(&next.ObjectMeta, addressAnnotation, binding.Address(p.spoke.Config.Host))
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, addressAnnotation, address.Normal(p.spoke.Config.Host))
 	spec := &next.Spec
 	if next.Status.ClusterUID == "" { // a run that has failed may have taken the names of another cluster
 		spec.Aliases, spec.FluxKubeConfigs, spec.ApplierUsers = nil, nil, nil

@@ -14,9 +14,9 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/survey"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 )
 
 // openAt returns the cluster of the user's first context that has one of the addresses, and leads to the cluster with that uid.
@@ -24,7 +24,7 @@ import (
 func openAt(ctx context.Context, kubeconfig clientcmdapi.Config, uid string, addresses ...string) *Cluster {
 	for _, name := range slices.Sorted(maps.Keys(kubeconfig.Contexts)) {
 		endpoint := kubeconfig.Clusters[kubeconfig.Contexts[name].Cluster]
-		if endpoint == nil || !slices.Contains(addresses, binding.Address(endpoint.Server)) {
+		if endpoint == nil || !slices.Contains(addresses, address.Normal(endpoint.Server)) {
 			continue
 		}
 		c, err := Open(kubeconfig, name)
@@ -43,7 +43,7 @@ func openAt(ctx context.Context, kubeconfig clientcmdapi.Config, uid string, add
 func Reach(ctx context.Context, kubeconfig clientcmdapi.Config, hub client.Client, p *v1alpha1.KubeProvider) (_ *survey.Cluster, err error) {
 	var spoke *Cluster
 	if p.Connected() {
-		spoke = openAt(ctx, kubeconfig, p.Status.ClusterUID, p.Annotations[addressAnnotation], binding.Address(p.Status.Server))
+		spoke = openAt(ctx, kubeconfig, p.Status.ClusterUID, p.Annotations[addressAnnotation], address.Normal(p.Status.Server))
 	}
 	reached := &survey.Cluster{}
 	if spoke != nil {

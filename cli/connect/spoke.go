@@ -18,9 +18,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/charts"
 	"github.com/holdfast-gitops/holdfast/internal/access"
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 )
 
 const (
@@ -76,7 +76,7 @@ func (p *Plan) furnishSpoke(ctx context.Context) error {
 	namespace := &unstructured.Unstructured{}
 	namespace.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Namespace"))
 	namespace.SetName(v1alpha1.ConnectionNamespace)
-	namespace.SetAnnotations(map[string]string{hubAnnotation: p.hubUID, hubAddressAnnotation: binding.Address(p.hub.Config.Host)})
+	namespace.SetAnnotations(map[string]string{hubAnnotation: p.hubUID, hubAddressAnnotation: address.Normal(p.hub.Config.Host)})
 	objects := append([]*unstructured.Unstructured{namespace}, objectsIn(readerManifests)...)
 	if len(p.holderNamespaces()) > 0 {
 		objects = append(objects, objectsIn(holderManifests)...)

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 )
 
 // A team chooses the destination of its app, and only an administrator can write a KubeProvider. So a policy finds an app's cluster by
@@ -37,7 +38,7 @@ func (d destination) String() string {
 	if d.kubeConfig.Name != "" {
 		return "the kubeconfig " + d.kubeConfig.Namespace + "/" + d.kubeConfig.Name
 	}
-	return cmp.Or(binding.Address(d.argoCD.Server), d.argoCD.Name)
+	return cmp.Or(address.Normal(d.argoCD.Server), d.argoCD.Name)
 }
 
 func (d destination) leadsTo(p *v1alpha1.KubeProvider) bool {

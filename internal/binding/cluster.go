@@ -31,9 +31,6 @@ func (c Cluster) OtherName() string {
 	return string(c)
 }
 
-// Address returns the address of an API server in one spelling, or "" for the applier's own cluster. A name stays as it is.
-func Address(server string) string { return address.Normal(server) }
-
 // Providers are the KubeProviders of a GitTarget and of its trigger. One that does not exist is nil.
 type Providers struct {
 	Mirrored *v1alpha1.KubeProvider
@@ -48,7 +45,7 @@ func SameCluster(a, b *v1alpha1.KubeProvider) bool {
 	return a.Name == b.Name || !a.Remote() && !b.Remote() || a.Status.ClusterUID != "" && a.Status.ClusterUID == b.Status.ClusterUID
 }
 
-// Reaches reports whether the trigger's applier applies to the cluster that the target mirrors. destination is the Address or the
+// Reaches reports whether the trigger's applier applies to the cluster that the target mirrors. destination is the normal address or the
 // name that the applier has for its cluster.
 func (p Providers) Reaches(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget, destination string) bool {
 	if destination == "" {
@@ -57,10 +54,10 @@ func (p Providers) Reaches(trigger v1alpha1.Trigger, target *v1alpha1.GitTarget,
 	return IsKnownAs(p.Mirrored, destination)
 }
 
-// IsKnownAs reports whether a destination, which is an Address or a name, stands for the cluster of p. p may be nil.
+// IsKnownAs reports whether a destination, which is a normal address or a name, stands for the cluster of p. p may be nil.
 func IsKnownAs(p *v1alpha1.KubeProvider, destination string) bool {
 	return p != nil && destination != "" && slices.ContainsFunc(append([]string{p.Status.Server}, p.Spec.Aliases...),
-		func(known string) bool { return Address(known) == destination })
+		func(known string) bool { return address.Normal(known) == destination })
 }
 
 // ConnectedDestination returns the name of the connected cluster to which the applier of a trigger applies, or "".

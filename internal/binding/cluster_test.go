@@ -8,6 +8,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 )
 
 func cluster(name, uid, server string, aliases ...string) *v1alpha1.KubeProvider {
@@ -42,11 +43,11 @@ func TestAnApplierBindsOnlyToATargetOfTheClusterThatItAppliesTo(t *testing.T) {
 	} {
 		trigger, c := &v1alpha1.FluxTrigger{}, Candidate{Providers: Providers{Mirrored: row.mirrored, Applier: row.applier}}
 		trigger.Spec.KubeProviderRef.Name, c.Target.Spec.KubeProviderRef.Name = row.applier.Name, row.mirrored.Name
-		if got, why := judgeCluster(c, trigger, Address(row.destination)); got != row.want || !strings.Contains(why, row.names) {
+		if got, why := judgeCluster(c, trigger, address.Normal(row.destination)); got != row.want || !strings.Contains(why, row.names) {
 			t.Errorf("%s: %v, %s", row.says, got, why)
 		}
 		c.Barred = true
-		if got, _ := judgeCluster(c, trigger, Address(row.destination)); got != refused {
+		if got, _ := judgeCluster(c, trigger, address.Normal(row.destination)); got != refused {
 			t.Errorf("%s, and the namespace is not admitted: %v", row.says, got)
 		}
 	}
@@ -69,7 +70,7 @@ func TestAProviderLendsOnlyWhatItNames(t *testing.T) {
 func TestEachSpellingOfTheOwnClusterIsLocalForArgoCDToo(t *testing.T) {
 	for _, server := range []string{argocd.ThisCluster, argocd.ThisCluster + ":443", argocd.ThisCluster + ".cluster.local/", "https://spoke.example"} {
 		to := argocd.Destination{Server: server}
-		if to.InCluster() != (Address(server) == "") || to.UsesOwnAccount() != (server == argocd.ThisCluster) {
+		if to.InCluster() != (address.Normal(server) == "") || to.UsesOwnAccount() != (server == argocd.ThisCluster) {
 			t.Errorf("%s: in the cluster: %t, with Argo CD's own account: %t", server, to.InCluster(), to.UsesOwnAccount())
 		}
 	}

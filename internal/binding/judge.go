@@ -24,7 +24,7 @@ type Source struct {
 	// As in v1alpha1.TriggerSource. If one of them is set, Path decides nothing.
 	Paths, ValueFiles []string
 
-	Destination string // Address or name of the cluster that it applies to; "": its own
+	Destination string // address.Normal or name of the cluster that it applies to; "": its own
 }
 
 // Candidate is a GitTarget and what it refers to.

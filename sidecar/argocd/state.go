@@ -13,6 +13,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/internal/status/presence"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
@@ -376,7 +377,7 @@ func DestinationOf(a *argocd.Application) string {
 	case to.InCluster():
 		return ""
 	case to.Server != "":
-		return binding.Address(to.Server)
+		return address.Normal(to.Server)
 	default:
 		return cmp.Or(to.Name, "no cluster")
 	}

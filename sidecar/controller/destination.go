@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
+	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 )
 
@@ -34,7 +34,7 @@ func (d *destinations) of(ctx context.Context, live client.Reader, k *kustomizev
 		return known.(flux.Destination)
 	}
 	server, err := serverOf(ctx, live, k)
-	found := flux.Destination{Address: binding.Address(server)}
+	found := flux.Destination{Address: address.Normal(server)}
 	if err != nil {
 		found.Problem = err.Error()
 	}

@@ -92,7 +92,7 @@ type Seen struct {
 
 // Destination is the cluster that a Kustomization applies to. The zero Destination is its own.
 type Destination struct {
-	Address string // see binding.Address
+	Address string // see address.Normal
 	Problem string // why it is not known
 }
 
