@@ -10,7 +10,6 @@ import (
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -19,7 +18,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
-	"github.com/holdfast-gitops/holdfast/internal/report"
 	"github.com/holdfast-gitops/holdfast/internal/view"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 	"github.com/holdfast-gitops/holdfast/sidecar/perform"
@@ -127,14 +125,9 @@ func (a *abandonedHolds) handBack(ctx context.Context, k *kustomizev1.Kustomizat
 	if err := perform.EndLocalHold(ctx, a.r.Client, a.flux.Applier, k, a.r.NewToken()); err != nil {
 		return err
 	}
-	now := a.r.Now()
-	err := a.r.Client.Create(ctx, report.Event{
-		Reporter: reporter, Action: eventAction, Type: corev1.EventTypeWarning, Reason: v1alpha1.ReasonReleased, ID: fmt.Sprintf("%x", now.UnixNano()), At: now,
-		Message: fmt.Sprintf("the trigger of Kustomization %s is gone, so its hold has ended; Flux can undo edits that are not in Git", client.ObjectKeyFromObject(k)),
-		About: corev1.ObjectReference{
-			APIVersion: kustomizev1.GroupVersion.String(), Kind: kustomizev1.KustomizationKind, Namespace: k.Namespace, Name: k.Name, UID: k.UID,
-		},
-	}.Object())
+	ended := hold.Warn(v1alpha1.ReasonReleased,
+		"the trigger of Kustomization %s is gone, so its hold has ended; Flux can undo edits that are not in Git", client.ObjectKeyFromObject(k))
+	err := a.r.Client.Create(ctx, newKustomizationEvent(k, a.r.Now(), *ended))
 	return errors.Join(err, a.unmark(ctx, k))
 }
 

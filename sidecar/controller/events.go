@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -49,6 +50,17 @@ func newEvent(t v1alpha1.Trigger, now time.Time, e hold.Event) *eventsv1.Event {
 	return report.Event{
 		Reporter: reporter, Action: eventAction, Type: eventType(e), Reason: e.Reason, Message: e.Message,
 		About: report.About(v1alpha1.KindOf(t), t), Related: &corev1.ObjectReference{Kind: a.Kind, Namespace: a.Namespace, Name: a.Name},
+		ID: fmt.Sprintf("%x", now.UnixNano()), At: now,
+	}.Object()
+}
+
+// newKustomizationEvent returns an Event about a Kustomization that has no trigger.
+func newKustomizationEvent(k *kustomizev1.Kustomization, now time.Time, e hold.Event) *eventsv1.Event {
+	return report.Event{
+		Reporter: reporter, Action: eventAction, Type: eventType(e), Reason: e.Reason, Message: e.Message,
+		About: corev1.ObjectReference{
+			APIVersion: kustomizev1.GroupVersion.String(), Kind: kustomizev1.KustomizationKind, Namespace: k.Namespace, Name: k.Name, UID: k.UID,
+		},
 		ID: fmt.Sprintf("%x", now.UnixNano()), At: now,
 	}.Object()
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -22,7 +21,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
-	"github.com/holdfast-gitops/holdfast/internal/report"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
@@ -136,12 +134,9 @@ func (u unheldSecrets) tell(ctx context.Context, name v1alpha1.NamespacedReferen
 		return nil
 	}
 	applier := v1alpha1.ApplierReference{Kind: kustomizev1.KustomizationKind, NamespacedReference: name}
-	e, now := change.WarnOfReset(applier, keys), r.Now()
+	e := change.WarnOfReset(applier, keys)
 	if r.SendToChat != nil {
 		r.SendToChat(chat.Message{Subject: applier.String(), Reason: e.Reason, Text: e.Message, Problem: true, Kustomization: k})
 	}
-	return r.Client.Create(ctx, report.Event{
-		Reporter: reporter, Action: eventAction, Type: eventType(*e), Reason: e.Reason, Message: e.Message, ID: fmt.Sprintf("%x", now.UnixNano()), At: now,
-		About: corev1.ObjectReference{APIVersion: kustomizev1.GroupVersion.String(), Kind: applier.Kind, Namespace: k.Namespace, Name: k.Name, UID: k.UID},
-	}.Object())
+	return r.Client.Create(ctx, newKustomizationEvent(k, r.Now(), *e))
 }
