@@ -6,8 +6,9 @@
 set -eu
 
 # A row has a part, its suite and its labels. A story belongs to the first row of its suite that has one of its labels. The last
-# row of a suite has the label of all its stories, so each story is in exactly one part. Keep an ordered container in one part, because
-# a story there may need the stories before it. A part of the suite make is the target soak-PART.
+# row of a suite has the label of all its stories, so each story is in exactly one part. A story in an ordered container may need the
+# stories before it. So keep each such container of e2e, and each group in test/node/stories/stories_test.go, in one part.
+# A part of the suite make is the target soak-PART.
 parts='
 clusters      e2e   clusters,connect,tenants,tenancy,restart,admission
 helm          e2e   helm,review,secrets,bases,chat

@@ -16,8 +16,9 @@ const (
 
 // showGitSuspend makes a parent apply its child after a commit has added or removed `suspend: true`.
 //
-// Flux applies an object only if a dry run shows a difference. A held Kustomization is suspended either way, so the parent would skip
-// it, and the holder would never learn that Git has the field. An annotation in the result of the dry run is such a difference.
+// Flux applies an object only if a dry run shows a difference. Under a stored hold, a Kustomization is suspended either way, so the
+// parent would skip it, and the holder would never learn that Git has the field. An annotation in the result of the dry run is such a
+// difference.
 func showGitSuspend(_ context.Context, req admission.Request) admission.Response {
 	return withAnnotation(req, gitSuspendAnnotation, "true")
 }

@@ -255,7 +255,7 @@ func serverAccounts(ctx context.Context, c client.Client, namespace string) ([]s
 	return accounts, nil
 }
 
-// rollingSync returns a problem if an ApplicationSet may sync its Applications itself, or nil.
+// rollingSync returns a cause if an ApplicationSet may sync its Applications itself, or nil.
 func rollingSync(ctx context.Context, c client.Client, name v1alpha1.ApplierReference) *leftout.Cause {
 	var set unstructured.Unstructured
 	set.SetAPIVersion("argoproj.io/v1alpha1")

@@ -23,7 +23,7 @@ import (
 const handOverAgainAfter = 10 * time.Minute
 
 // Fields changes who owns the fields of the objects of releases, for one GitTarget. It is safe for concurrent use.
-// It is needed only if the trigger lacks onTakeBack: Remove, or if its holder cannot write the objects, as in another cluster.
+// It is needed only if the trigger lacks onTakeBack: Remove, or if its holder cannot write the objects.
 type Fields struct {
 	forbidden sync.Map // of a namespace to the time.Time when the API server has last forbidden that
 }

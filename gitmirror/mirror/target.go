@@ -18,7 +18,7 @@ import (
 // Target is a GitTarget with the values from the objects that it refers to. Set fills in the fields of Spec that follow from the others.
 type Target struct {
 	target.Spec
-	HeldWithoutRun time.Time                // see target.Held
+	HeldWithoutRun time.Time                // see target.HoldObserved
 	Before         v1alpha1.GitTargetStatus // a target that starts takes its records from here
 
 	Cluster   *cluster.Cluster     // that is mirrored

@@ -15,8 +15,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
-// Inherit adds the rules of a global project that limit what a sync may write.
-func (s *ProjectSpec) Inherit(global ProjectSpec) {
+// inherit adds the rules of a global project that limit what a sync may write.
+func (s *ProjectSpec) inherit(global ProjectSpec) {
 	s.Destinations = append(s.Destinations, global.Destinations...)
 	s.Accounts = append(s.Accounts, global.Accounts...)
 	s.ClusterAllowed = append(s.ClusterAllowed, global.ClusterAllowed...)
@@ -116,7 +116,7 @@ func (p *AppProject) InheritGlobal(settings map[string]string, read func(name st
 		if err != nil {
 			return err
 		}
-		p.Spec.Inherit(global.Spec)
+		p.Spec.inherit(global.Spec)
 	}
 	return nil
 }

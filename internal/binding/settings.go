@@ -17,7 +17,8 @@ func SettingsOf(t v1alpha1.Trigger) Settings {
 }
 
 // EffectiveSettings returns the settings that gitmirror follows for a trigger. All are off if the holder reports that it cannot
-// write edited objects, for example in another cluster. There, a revert could not take back an edit that is not deployed.
+// write edited objects, for example in another cluster for which it has no credential. There, a revert could not take back an edit
+// that is not deployed.
 func EffectiveSettings(t v1alpha1.Trigger) Settings {
 	if source := t.Reported().Source; source != nil && !source.HandsOver {
 		return Settings{}

@@ -18,7 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
-// Cluster is another cluster.
+// Cluster is the cluster that has the objects of an app.
 type Cluster struct {
 	ID     string // tells its answers from those of other clusters and credentials
 	Client client.Client
