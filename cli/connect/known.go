@@ -189,5 +189,6 @@ func (e entry) leadsTo(p *v1alpha1.KubeProvider) bool {
 	if e.kubeConfig != nil {
 		return slices.Contains(p.Spec.FluxKubeConfigs, *e.kubeConfig)
 	}
-	return p.Remote() && (binding.IsKnownAs(p, e.name) || binding.IsKnownAs(p, address.Normal(e.endpoint.Server)))
+	hasNameOrAddress := binding.IsKnownAs(p, e.name) || binding.IsKnownAs(p, address.Normal(e.endpoint.Server))
+	return p.Remote() && hasNameOrAddress
 }

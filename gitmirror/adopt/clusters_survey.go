@@ -58,7 +58,8 @@ func (r Adopter) surveyClusters(ctx context.Context, appliers []Applier) map[bin
 			continue
 		}
 		reading.Go(func() {
-			if other.Cluster, other.err = r.Reach(ctx, a.remote); other.err == nil {
+			other.Cluster, other.err = r.Reach(ctx, a.remote)
+			if other.err == nil {
 				other.mapper, other.err = other.Mapper(ctx)
 			}
 		})

@@ -80,8 +80,9 @@ func (p *planner) mirroredBy(t v1alpha1.GitTarget, a *Adoption) *leftout.Cause {
 
 func (c Cluster) writesFolder(t v1alpha1.GitTarget, a *Adoption) bool {
 	provider := c.providerOf(t)
-	return t.Spec.Path == a.Folder && (t.Spec.Branch == a.Branch || a.Branch == binding.Head) &&
-		(provider == nil || repourl.Same(provider.Spec.URL, a.applier.Source.URL))
+	mayBeSameRepository := provider == nil || repourl.Same(provider.Spec.URL, a.applier.Source.URL)
+	mayBeSameBranch := t.Spec.Branch == a.Branch || a.Branch == binding.Head
+	return t.Spec.Path == a.Folder && mayBeSameBranch && mayBeSameRepository
 }
 
 func (c Cluster) providerOf(t v1alpha1.GitTarget) *v1alpha1.GitProvider {

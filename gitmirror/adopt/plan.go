@@ -326,7 +326,8 @@ func (p *planner) judge(a *Adoption) *leftout.Cause {
 	if cause := p.obstacle(a); cause != nil {
 		return cause
 	}
-	if a.other = p.others[a.applier.cluster()]; a.other != nil {
+	a.other = p.others[a.applier.cluster()]
+	if a.other != nil {
 		a.Cluster = a.applier.remote.Name
 		if cause := a.applier.unanswered(a.other.err); cause != nil {
 			return cause
@@ -350,7 +351,8 @@ func (o Options) lacks(a *Adoption, problem *remedy.Problem) {
 	if problem == nil {
 		return
 	}
-	if a.Problem = problem; !o.Export {
+	a.Problem = problem
+	if !o.Export {
 		a.Outcome = Failed
 	}
 }

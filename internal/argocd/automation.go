@@ -45,7 +45,8 @@ func (a *Application) PatchCommand(automated string) string {
 
 // HowToTurnSyncOn returns a sentence that says how to turn automated sync on, at the place that has turned it off.
 func (a *Application) HowToTurnSyncOn() string {
-	isDeclared := a.ParentTurnsSyncOff() || a.HasParent() && !a.HasAutomated()
+	parentOmitsAutomated := a.HasParent() && !a.HasAutomated()
+	isDeclared := a.ParentTurnsSyncOff() || parentOmitsAutomated
 	switch set := a.ApplicationSet(); {
 	case !isDeclared:
 		return "To turn it on, run: " + a.PatchCommand(`{"enabled":null}`)

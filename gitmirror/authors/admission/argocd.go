@@ -38,7 +38,8 @@ func (r *Receiver) ArgoCDUser(w fact.ArgoCDWrite) string {
 // noteArgoCD keeps a call if it is a request of argocd-server, or may be one of the hub's.
 func (r *Receiver) noteArgoCD(call *admissionv1.AdmissionRequest, now time.Time) {
 	isByServer := call.UserInfo.Username == r.argoCDServer()
-	if !isByServer && !r.mayBeByHubPage(call) || ptr.Deref(call.DryRun, false) {
+	mayBeByPage := isByServer || r.mayBeByHubPage(call)
+	if !mayBeByPage || ptr.Deref(call.DryRun, false) {
 		return
 	}
 	from, _, ok := read(call)

@@ -121,7 +121,8 @@ func (h *Hook) webhooks(watched []watch.Scope) (all []registration.ValidatingWeb
 	routes := h.server.routes(h.receiver)
 	first := webhooks(slices.Concat(watched, inherited.watched), h.receiver.Bounds, routes[0])
 	isHub := h.receiver == h.server.Own && h.server.hasHubUsers() // it may mirror nothing itself
-	if (len(first) > 0 || isHub) && h.receiver.argoCDServer() != "" {
+	needsAuthors := len(first) > 0 || isHub
+	if needsAuthors && h.receiver.argoCDServer() != "" {
 		first = append(first, h.receiver.argoCDWebhook(routes[0]))
 	}
 	first = append(first, h.receiver.warningWebhooks(routes[0], inherited.unmirrored...)...)

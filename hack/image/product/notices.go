@@ -84,8 +84,9 @@ func (b Build) linkedFolders(ctx context.Context, goos string, packages []string
 		if err != nil {
 			return nil, err
 		}
-		for ; !slices.Contains(folders[m], folder); folder = filepath.Dir(folder) {
+		for !slices.Contains(folders[m], folder) { // it ends at the root, whose parent is "." again
 			folders[m] = append(folders[m], folder)
+			folder = filepath.Dir(folder)
 		}
 	}
 	return folders, nil
@@ -110,7 +111,9 @@ func (m module) writeNotices(out *bytes.Buffer, folders []string) error {
 				return err
 			}
 			fmt.Fprintf(out, "\n---- %s\n\n%s\n", filepath.ToSlash(name), text)
-			licensed = licensed || folder == "." && licenceFile.MatchString(name)
+			if folder == "." && licenceFile.MatchString(name) {
+				licensed = true
+			}
 		}
 	}
 	if !licensed {
