@@ -307,9 +307,6 @@ func (f *following) leaveOutSharedFolders(ctx context.Context, cluster Cluster) 
 	}
 }
 
-// namesShown is how many objects or appliers a message names.
-const namesShown = 3
-
 // index keeps the objects of the policy's namespace.
 func (f *following) index(c Cluster, granted grants) {
 	f.objects = map[string]client.Object{}

@@ -39,7 +39,7 @@ func (p *planner) planSecrets(a *Adoption) {
 	slices.Sort(namespaces)
 	namespaces = slices.Compact(namespaces)
 	if len(namespaces) > maxSecretNamespaces {
-		a.LeftOut = append(a.LeftOut, "secrets in "+remedy.ListFirst(namespaces[maxSecretNamespaces:], namesShown)+" (too many namespaces)")
+		a.LeftOut = append(a.LeftOut, "secrets in "+remedy.ListFirst(namespaces[maxSecretNamespaces:], 3)+" (too many namespaces)")
 		namespaces = namespaces[:maxSecretNamespaces]
 	}
 	if len(namespaces) == 0 {
