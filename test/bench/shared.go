@@ -12,7 +12,7 @@ import (
 )
 
 // mayAdd is how much longer than under Flux alone a push may take with the settings of holdfast adopt.
-const mayAdd = 1500 * time.Millisecond
+const mayAdd = 300 * time.Millisecond
 
 // notice compares the way from a push webhook to its apply, for one Kustomization.
 func (b *bench) notice(ctx context.Context) error {
@@ -47,7 +47,7 @@ func (b *bench) touched(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.table.addTurns(what, p, 0.5, 0.1)
+	b.table.addTurns(what, p, 0.1, 0.1)
 	return nil
 }
 
