@@ -18,6 +18,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/access"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/remote/address"
 )
@@ -39,7 +40,8 @@ type Plan struct {
 	hub, spoke       *Cluster
 	hubUID, spokeUID string
 
-	entries  []entry
+	entries  []entry                // of the cluster
+	all      []entry                // of all clusters
 	endpoint clientcmdapi.Cluster   // for the programs of the hub
 	old      *v1alpha1.KubeProvider // nil unless the cluster is connected already
 }
@@ -78,15 +80,14 @@ func (p *Plan) findEntries(ctx context.Context) (err error) {
 		return fmt.Errorf("read the certificate authority of %s: %w", p.spoke.Context, err)
 	}
 	own := clientcmdapi.Cluster{Server: p.spoke.Config.Host, CertificateAuthorityData: []byte(root.Data["ca.crt"])}
-	var all []entry
 	for _, namespace := range p.AppsIn {
 		found, err := readEntries(ctx, p.hub, namespace)
 		if err != nil {
 			return err
 		}
-		all = append(all, found...)
+		p.all = append(p.all, found...)
 	}
-	if p.entries, err = chooseEntries(all, own, p.KnownAs); err != nil {
+	if p.entries, err = chooseEntries(p.all, own, p.KnownAs); err != nil {
 		return err
 	}
 	p.endpoint = endpointOf(p.entries[0], own)
@@ -134,7 +135,7 @@ func (p *Plan) chooseName(connectedAs string, providers []v1alpha1.KubeProvider)
 			return fmt.Errorf("the KubeProvider %s stands for another cluster; choose a name with --name. If that cluster is gone, run: holdfast disconnect %[1]s --force", p.Name)
 		case slices.ContainsFunc(p.entries, func(e entry) bool { return e.leadsTo(&other) }):
 			return fmt.Errorf("the KubeProvider %s stands for another cluster, but has the name, address or kubeconfig of this one, so their apps would be confused; "+
-				"disconnect it, or correct its spec.aliases and spec.fluxKubeConfigs", other.Name)
+				"disconnect it, connect it again, or correct its spec.aliases and spec.fluxKubeConfigs", other.Name)
 		}
 	}
 	return nil
@@ -188,11 +189,27 @@ func (p *Plan) provider(secret string) *v1alpha1.KubeProvider {
 			spec.AllowedGitTargets = append(spec.AllowedGitTargets, v1alpha1.AllowedGitTarget{Namespace: e.namespace, SourceNamespaces: []string{"*"}})
 		}
 	}
+	p.dropMovedNames(next)
 	if len(p.holderNamespaces()) > 0 {
 		spec.HolderAccess.SecretName = secret + "-holder"
 		spec.ApplierUsers = with(spec.ApplierUsers, remedy.UserOf(v1alpha1.ConnectionNamespace, holderAccount))
 	}
 	return next
+}
+
+// dropMovedNames removes the names and kubeconfigs that Argo CD or Flux now has for another cluster.
+func (p *Plan) dropMovedNames(provider *v1alpha1.KubeProvider) {
+	spec := &provider.Spec
+	for _, e := range p.all {
+		isNamesake := func(own entry) bool { return own.name == e.name }
+		switch {
+		case binding.IsKnownAs(provider, address.Normal(e.endpoint.Server)):
+		case e.kubeConfig != nil:
+			spec.FluxKubeConfigs = slices.DeleteFunc(spec.FluxKubeConfigs, func(ref v1alpha1.FluxKubeConfig) bool { return ref == *e.kubeConfig })
+		case !slices.ContainsFunc(p.entries, isNamesake):
+			spec.Aliases = slices.DeleteFunc(spec.Aliases, func(alias string) bool { return alias == e.name })
+		}
+	}
 }
 
 func (p *Plan) marked(namespace, name string) metav1.ObjectMeta {

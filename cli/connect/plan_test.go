@@ -120,3 +120,19 @@ func TestEachManifestHasAKindAndAName(t *testing.T) {
 		}
 	}
 }
+
+func TestARenewalDropsOnlyTheNamesThatHaveMoved(t *testing.T) {
+	kubeConfig := v1alpha1.FluxKubeConfig{Namespace: "flux-system", Name: "prod"}
+	green := at("https://green.example", "")
+	p := planFor("token")
+	p.entries[0].name = "blue"
+	p.all = []entry{p.entries[0], {name: "production", endpoint: green}, {name: "blue", endpoint: green}, {kubeConfig: &kubeConfig, endpoint: green}}
+	p.old = p.provider("first")
+	p.old.Status.ClusterUID = "uid"
+	p.old.Spec.Aliases = append(p.old.Spec.Aliases, "production", "by-hand")
+	p.old.Spec.FluxKubeConfigs = []v1alpha1.FluxKubeConfig{kubeConfig}
+	spec := p.provider("second").Spec
+	if got := fmt.Sprint(spec.Aliases, spec.FluxKubeConfigs); got != "[https://prod.example blue by-hand] []" {
+		t.Errorf("got %s", got)
+	}
+}

@@ -50,6 +50,9 @@ type Seen struct {
 	// WebhookAnswers reports whether the injector has answered a test of its webhook for local holds. See NeedsProof.
 	WebhookAnswers bool
 
+	// MovedTo is the address of the Application's cluster, if that has taken over the name of a connected one.
+	MovedTo string
+
 	// HandsOver reports whether the holder can write the Application's objects as Argo CD does.
 	HandsOver bool
 
@@ -325,10 +328,14 @@ func turnedOff(a *argocd.Application) bool {
 
 // Source returns the folder and branch that a GitTarget of the trigger must write, or nil if there are none.
 func (s Seen) Source() *binding.Source {
+	source := BoundSource(s.Application)
 	if s.Trigger != nil && s.Trigger.Spec.ParentRef != nil {
-		return ChildSource(s.Application, s.Parent)
+		source = ChildSource(s.Application, s.Parent)
 	}
-	return BoundSource(s.Application)
+	if source != nil && s.MovedTo != "" {
+		source.Destination = s.MovedTo
+	}
+	return source
 }
 
 // published returns Source for the trigger's status. Its branch is the one that the GitTargets write, because the Application

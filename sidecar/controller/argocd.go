@@ -95,6 +95,12 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 			return s, err
 		}
 	}
+	if s.objects, err = s.objects.Toward(ctx, r.Client, named); err != nil {
+		return s, err
+	}
+	if s.MovedTo, err = s.objects.MovedTo(ctx, named, &r.memory.names); err != nil {
+		return s, err
+	}
 	if s.Seen, err = mayHoldApplication(ctx, r, s.Seen, named); err != nil {
 		return s, err
 	}
@@ -102,9 +108,6 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 		s.WebhookAnswers = r.webhook.answers(ctx, r.Client, s.Application, r.Now)
 	}
 	s.ComparedBefore = r.tips.observe(s.Application, trigger.Status.Operation)
-	if s.objects, err = s.objects.Toward(ctx, r.Client, s.Application); err != nil {
-		return s, err
-	}
 	s.HandsOver = s.objects.Possible(s.Application)
 	if s.Unchanged, err = r.unchanged(ctx, s); err != nil {
 		return s, err

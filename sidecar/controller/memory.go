@@ -14,6 +14,7 @@ import (
 // memory is the state that a holder does not write to the API. A restart may lose it, because every operation is recorded.
 type memory struct {
 	outages reach.Outages
+	names   reach.ClusterNames
 
 	mu       sync.Mutex
 	followed map[types.NamespacedName]followed // by trigger

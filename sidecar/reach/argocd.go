@@ -29,7 +29,8 @@ type ArgoCD struct {
 	// Outages is required for other clusters.
 	Outages *Outages
 
-	access *v1alpha1.HolderAccess // nil unless Toward has found one
+	access    *v1alpha1.HolderAccess // nil unless Toward has found one
+	connected *v1alpha1.KubeProvider // that gives the access, if holdfast connect has made it
 }
 
 // Possible reports whether the holder can act as Argo CD does for a, which may be nil. It sends no request.

@@ -33,6 +33,9 @@ func (r ArgoCD) Toward(ctx context.Context, cached client.Reader, a *argocd.Appl
 	for _, p := range providers.Items {
 		if p.Spec.HolderAccess != nil && binding.IsKnownAs(&p, holdargocd.DestinationOf(a)) {
 			r.access = p.Spec.HolderAccess
+			if p.Connected() {
+				r.connected = &p
+			}
 		}
 	}
 	return r, nil

@@ -13,6 +13,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
 )
 
@@ -80,4 +81,23 @@ func TestAClusterThatIsDownGetsOneRequestInEachPause(t *testing.T) {
 			t.Errorf("requests: %v", got)
 		}
 	})
+}
+
+func TestANameHasMovedOnlyIfArgoCDDeploysToAnotherAddress(t *testing.T) {
+	const blue, green = "https://blue.example", "https://green.example"
+	provider := &v1alpha1.KubeProvider{Spec: v1alpha1.KubeProviderSpec{Aliases: []string{blue, "production"}}}
+	for _, row := range []struct {
+		rule      string
+		addresses []string
+		want      string
+	}{
+		{"the connected cluster has the name", []string{blue}, ""},
+		{"another cluster has it", []string{green}, green},
+		{"no cluster has it", nil, ""},
+		{"a team has added a namesake", []string{green, blue}, ""},
+	} {
+		if got := otherAddress(provider, row.addresses); got != row.want {
+			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
+		}
+	}
 }
