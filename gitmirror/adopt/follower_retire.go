@@ -161,6 +161,8 @@ func (f *following) needsTarget(ctx context.Context, t *v1alpha1.GitTarget) (boo
 	switch {
 	case !f.hasLabel(t):
 		return true, nil
+	case t.Watches() && !f.watches() && f.forbidsCommitsOf(t.Spec.ApplierRef.Applier()):
+		return false, nil // the trial is over, and no hold will take over its edits
 	case t.Watches():
 		demand, err := f.demandFor(ctx, t.Spec.ApplierRef.Applier(), t)
 		return demand == needed, err
@@ -169,6 +171,12 @@ func (f *following) needsTarget(ctx context.Context, t *v1alpha1.GitTarget) (boo
 	}
 	isPlanned := func(a *Adoption) bool { return binding.Names(t, a.trigger()) && (!f.watches() || a.Outcome == Planned) }
 	return f.hasTrigger(t) || slices.ContainsFunc(f.adoptions, isPlanned), nil
+}
+
+func (f *following) forbidsCommitsOf(app v1alpha1.ApplierReference) bool {
+	return slices.ContainsFunc(f.adoptions, func(a *Adoption) bool {
+		return a.applier.ApplierReference == app && a.Cause.Is(endingCommits...)
+	})
 }
 
 func (f *following) hasTrigger(t *v1alpha1.GitTarget) bool {

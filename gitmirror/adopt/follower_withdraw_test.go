@@ -144,3 +144,20 @@ func TestTheEndOfAPullRequestWakesThePolicy(t *testing.T) {
 		t.Error("the policy sees no difference")
 	}
 }
+
+func TestAWatchEndsWithTheTrialIfThePolicyMayNotCommitForItsApp(t *testing.T) {
+	d := standardPolicy()
+	app := d.pass(t).applier
+	d.Triggers = nil
+	d.Targets[0].Spec.Mode = v1alpha1.GitTargetWatch
+	d.Targets[0].Spec.ApplierRef = &v1alpha1.WatchedApplier{Kind: app.Kind, NamespacedReference: app.NamespacedReference}
+	d.policy.Spec.Mode = v1alpha1.HoldPolicyWatch
+	d.g.Spec.URL = fleet + "-other"
+	if got := d.follow(t); got != "apps by fleet" {
+		t.Errorf("during the trial, %q is left", got)
+	}
+	d.policy.Spec.Mode = ""
+	if got := d.follow(t); got != "" {
+		t.Errorf("after the trial, %q is left", got)
+	}
+}
