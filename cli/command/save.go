@@ -172,7 +172,7 @@ func createRequestIn(ctx context.Context, view connect.View, r *v1alpha1.CommitR
 // submitRequest is createRequest, with advice in its errors.
 func submitRequest(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest) error {
 	if p := servedAfar(ctx, c, r.Spec.GitTargetRef); p != "" {
-		return fmt.Errorf("the GitTarget mirrors the cluster of KubeProvider %s; save there, with --context", p)
+		return fmt.Errorf("the GitTarget mirrors the cluster of KubeProvider %s; undo or save there, with --context", p)
 	}
 	hasFrom := r.Namespace != ""
 	if err := createRequest(ctx, c, r); meta.IsNoMatchError(err) {
@@ -187,11 +187,11 @@ func submitRequest(ctx context.Context, c client.Client, r *v1alpha1.CommitReque
 }
 
 // savedLines returns the output for a request that has succeeded. The commit is the last line, which scripts read.
-func savedLines(message string, st v1alpha1.CommitRequestStatus) string {
+func savedLines(message string, st v1alpha1.CommitRequestStatus, commands editstate.Commands) string {
 	for _, edit := range st.Temporary {
 		line := "temporary, not committed: " + editstate.DescribeTemporary(edit)
 		if !editstate.IsRecreated(edit) {
-			line += "; to keep that, run: " + editstate.KeepCommand(edit.Object)
+			line += "; to keep that, run: " + commands.Keep(edit.Object)
 		}
 		message += "\n" + oneLine(line)
 	}
@@ -213,6 +213,7 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 	if len(r.Spec.Keep) < toKeep {
 		return errors.New("the cluster's CRDs are older than this command, and know no temporary edits; upgrade the chart")
 	}
+	commands := editstate.Commands{GitTarget: client.ObjectKey(r.Spec.GitTargetRef), InOtherCluster: connect.LacksHoldfast(c)}
 	said, begun := "", time.Now()
 	err := wait.PollUntilContextCancel(ctx, access.PollEvery, true, func(ctx context.Context) (bool, error) {
 		if err := c.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil && ctx.Err() == nil {
@@ -227,7 +228,7 @@ func save(ctx context.Context, c client.Client, r *v1alpha1.CommitRequest, out i
 			line = "gitmirror has not taken the request yet; it may be down, or not serve this cluster and namespace"
 		case ready == nil || ready.Status == metav1.ConditionFalse:
 		case done:
-			line = savedLines(ready.Message, r.Status)
+			line = savedLines(ready.Message, r.Status, commands)
 		default:
 			line = ready.Message
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -28,8 +29,8 @@ func (f *saveFlags) checkArgs(cmd *cobra.Command, args []string) error {
 	return cobra.MaximumNArgs(1)(cmd, args)
 }
 
-// namedTarget returns the GitTarget that the argument names, if there is one. With --keep, -n is the namespace of the objects, so the
-// GitTarget may be in another.
+// namedTarget returns the GitTarget that the argument names, if there is one. -n may be the namespace of the edited objects, and the
+// GitTarget in another. But deployment/web is an object, which a user has named by mistake.
 func (f *saveFlags) namedTarget(c *cluster, args []string) (client.ObjectKey, error) {
 	switch {
 	case len(args) == 0:
@@ -37,7 +38,14 @@ func (f *saveFlags) namedTarget(c *cluster, args []string) (client.ObjectKey, er
 	case len(f.keep) > 0 && strings.Contains(args[0], "/"):
 		return parse(args[0])
 	}
-	return c.name(args[0])
+	name, err := c.name(args[0])
+	if err == nil || name.Namespace == "" {
+		return name, err
+	}
+	if _, errKind := c.mapping(name.Namespace); meta.IsNoMatchError(errKind) {
+		return parse(args[0])
+	}
+	return name, err
 }
 
 // objectsToKeep returns the objects that --keep names. They need not exist.

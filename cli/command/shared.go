@@ -2,14 +2,18 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/connect"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
@@ -74,4 +78,31 @@ func grantedNames(ctx context.Context, c client.Client, namespace, resource stri
 	}
 	slices.Sort(names)
 	return slices.Compact(names), nil
+}
+
+var errNoRightInHub = errors.New("you may not list the GitTargets and WatchRules in Holdfast's cluster. An administrator can allow that by a Role " +
+	"in the namespace of Argo CD or Flux. Without it, undo and save need the name of the GitTarget, and --from")
+
+// listInHub is for the user of a connected cluster who may not list in all namespaces of the hub. It lists in those of Argo CD and Flux.
+func listInHub(ctx context.Context, view connect.View, into client.ObjectList) error {
+	var all []runtime.Object
+	mayList := false
+	for _, home := range applierHomes {
+		found := into.DeepCopyObject().(client.ObjectList)
+		switch err := view.List(ctx, found, client.InNamespace(home)); {
+		case apierrors.IsForbidden(err):
+			continue
+		case err != nil:
+			return err
+		}
+		items, err := meta.ExtractList(found)
+		if err != nil {
+			return err
+		}
+		all, mayList = append(all, items...), true
+	}
+	if !mayList {
+		return errNoRightInHub
+	}
+	return meta.SetList(into, all)
 }

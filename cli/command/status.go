@@ -121,7 +121,7 @@ func readOverview(ctx context.Context, reach client.Client, server rest.Interfac
 	}
 	reading.Wait()
 	if apierrors.IsNotFound(errs[2]) {
-		return nil, errors.New("the cluster does not have the kinds of Holdfast; run holdfast install. For a cluster that another one mirrors, use the context of that hub")
+		return nil, errors.New("the cluster does not have the kinds of Holdfast. If it is connected to a hub, use the context of that hub. Otherwise run holdfast install")
 	}
 	rows := overview(tables[0], tables[1], tables[2])
 	otherName := func(r overviewRow) bool { return only.Name != "" && r.Name != only.Name }

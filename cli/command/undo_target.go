@@ -135,6 +135,11 @@ func localTargets(ctx context.Context, c client.Client, namespace string) ([]*v1
 	var listed v1alpha1.GitTargetList
 	var all []*v1alpha1.GitTarget
 	err := c.List(ctx, &listed)
+	if view, isConnected := c.(connect.View); isConnected && apierrors.IsForbidden(err) {
+		if err = listInHub(ctx, view, &listed); err != nil {
+			return nil, err
+		}
+	}
 	if apierrors.IsForbidden(err) {
 		if all, err = sharedTargets(ctx, c, namespace); err != nil {
 			return nil, err

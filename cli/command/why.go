@@ -99,6 +99,9 @@ func (c *cluster) completeObjects(cmd *cobra.Command, args []string, typed strin
 	return offer(c.listNames(cmd.Context(), namespace, kind+"/", mapping.GroupVersionKind), typed, nil)
 }
 
+var errNeedsHub = errors.New("the cluster does not have the kinds of Holdfast. If another cluster mirrors it, the answer is in that hub: " +
+	"use its context, and --target. Without access to the hub, git log shows the edits")
+
 // inquiry reads what package why needs, with the caller's rights.
 type inquiry struct {
 	kind     string // as typed
@@ -194,7 +197,10 @@ func (q *inquiry) question(mapping *meta.RESTMapping) why.Question {
 // fromStatus answers from the GitTarget that the user has named. mapping is nil if this cluster does not serve the kind.
 func (q *inquiry) fromStatus(ctx context.Context, mapping *meta.RESTMapping) (why.Answer, error) {
 	var target v1alpha1.GitTarget
-	if err := q.client.Get(ctx, q.target, &target); err != nil {
+	switch err := q.client.Get(ctx, q.target, &target); {
+	case meta.IsNoMatchError(err):
+		return why.Answer{}, errNeedsHub
+	case err != nil:
 		return why.Answer{}, adviseEditor("get", gitTargets, q.target.Namespace, err)
 	}
 	question := why.Question{Object: why.Find(target.Status, schema.ParseGroupResource(q.kind), q.name.Namespace, q.name.Name)}
@@ -210,13 +216,18 @@ func (q *inquiry) fromStatus(ctx context.Context, mapping *meta.RESTMapping) (wh
 func (q *inquiry) mirrors(ctx context.Context, question *why.Question) (all []why.Mirror, _ error) {
 	var rules v1alpha1.WatchRuleList
 	err := q.client.List(ctx, &rules)
+	if view, isConnected := q.client.(connect.View); isConnected && apierrors.IsForbidden(err) {
+		if err = listInHub(ctx, view, &rules); err != nil {
+			return nil, err
+		}
+	}
 	if apierrors.IsForbidden(err) {
 		if err = q.client.List(ctx, &rules, client.InNamespace(q.name.Namespace)); err == nil {
 			question.Partial = true
 		}
 	}
 	if meta.IsNoMatchError(err) {
-		return nil, errors.New("the cluster does not have the kinds of Holdfast. For a cluster that another one mirrors, use the context of that hub, and --target")
+		return nil, errNeedsHub
 	}
 	if err != nil {
 		return nil, adviseEditor("list", "watchrules.holdfast.dev", q.name.Namespace, err)

@@ -24,9 +24,8 @@ type View struct {
 // ViewOf returns a View if c reaches a connected cluster without a Holdfast of its own, and the kubeconfig has a context for its hub.
 // Otherwise it returns c.
 func ViewOf(ctx context.Context, c client.Client, kubeconfig clientcmdapi.Config) client.Client {
-	_, err := c.RESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind("GitTarget").GroupKind(), v1alpha1.GroupVersion.Version)
 	var record corev1.Namespace
-	if !meta.IsNoMatchError(err) || c.Get(ctx, client.ObjectKey{Name: v1alpha1.ConnectionNamespace}, &record) != nil {
+	if !LacksHoldfast(c) || c.Get(ctx, client.ObjectKey{Name: v1alpha1.ConnectionNamespace}, &record) != nil {
 		return c
 	}
 	name := record.Labels[v1alpha1.ConnectionLabel]
@@ -38,6 +37,12 @@ func ViewOf(ctx context.Context, c client.Client, kubeconfig clientcmdapi.Config
 		return c
 	}
 	return View{Client: c, Hub: hub.Client, Cluster: name}
+}
+
+// LacksHoldfast reports whether c reaches a cluster that does not have the kind GitTarget.
+func LacksHoldfast(c client.Client) bool {
+	_, err := c.RESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind("GitTarget").GroupKind(), v1alpha1.GroupVersion.Version)
+	return meta.IsNoMatchError(err)
 }
 
 func (v View) readerOf(o runtime.Object) client.Reader {

@@ -258,7 +258,7 @@ func (q Question) reportedBy(m Mirror) Finding {
 	if existing != nil {
 		f.Notes = append(f.Notes, *existing)
 	}
-	f.addTemporary(t.Status.TemporaryEditOf(q.Object))
+	f.addTemporary(t.Status.TemporaryEditOf(q.Object), commandsFor(t))
 	return f
 }
 

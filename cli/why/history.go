@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
@@ -138,8 +139,8 @@ func (c Change) mayOverlap(other Change) bool {
 // undoCommand returns the command that takes back the newest change of the object, or "" if holdfast undo would not do that.
 func (q Question) undoCommand(m Mirror, f Finding) string {
 	t, o := m.Target, q.Object
-	local := binding.MirroredCluster(t).IsHome()
-	if !f.endsInLiveEdit() || f.undoWouldFail() || !local || t.Spec.Suspend || o.Group == rbacv1.GroupName {
+	takesRequests := binding.MirroredCluster(t).IsHome() || t.Spec.AllowedCommitRequests != nil
+	if !f.endsInLiveEdit() || f.undoWouldFail() || !takesRequests || t.Spec.Suspend || o.Group == rbacv1.GroupName {
 		return ""
 	}
 	lacksValues := func(e v1alpha1.WaitingEdit) bool { return e.Object == o && e.State == v1alpha1.EditFindingValues }
@@ -149,5 +150,10 @@ func (q Question) undoCommand(m Mirror, f Finding) string {
 	if needsRestore && !canRestore {
 		return ""
 	}
-	return editstate.UndoCommand(o)
+	return commandsFor(t).Undo(o)
+}
+
+func commandsFor(t *v1alpha1.GitTarget) editstate.Commands {
+	name := types.NamespacedName{Namespace: t.Namespace, Name: t.Name}
+	return editstate.Commands{GitTarget: name, InOtherCluster: !binding.MirroredCluster(t).IsHome()}
 }

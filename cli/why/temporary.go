@@ -8,12 +8,12 @@ import (
 
 // addTemporary shows the temporary edit of the object, which may be nil. It is only a note if it has ended, or if another edit has
 // decided the state.
-func (f *Finding) addTemporary(edit *v1alpha1.TemporaryEdit) {
+func (f *Finding) addTemporary(edit *v1alpha1.TemporaryEdit, commands editstate.Commands) {
 	if edit == nil {
 		return
 	}
 	reason := Code(capture.Temporary).because(editstate.DescribeTemporary(*edit) + ". That is a temporary edit, so it is not committed")
-	reason.Remedy = "if it is meant to last, its author runs: " + editstate.KeepCommand(edit.Object)
+	reason.Remedy = "if it is meant to last, its author runs: " + commands.Keep(edit.Object)
 	if editstate.IsRecreated(*edit) {
 		reason.Remedy = ""
 	}

@@ -120,5 +120,6 @@ func (s ClusterSeen) ExpectsFacts() bool {
 // Unreachable returns the fault of a GitTarget or WatchRule whose cluster does not answer.
 func Unreachable(provider string, why error) Fault {
 	return Fault{Reason: v1alpha1.ReasonKubeProviderNotReady, Passing: true, Message: status.Message(
-		"KubeProvider %q is not ready: %v. gitmirror asks for no apply until it has seen the edits that are made meanwhile", provider, why)}
+		"KubeProvider %q is not ready: %v. gitmirror asks for no apply until it has seen the edits that are made meanwhile; "+
+			"kubectl describe kubeprovider %[1]s has the remedy", provider, why)}
 }

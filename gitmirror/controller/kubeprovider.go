@@ -157,6 +157,9 @@ func (r *KubeProviderReconciler) fault(p *v1alpha1.KubeProvider, err error) cond
 	case apierrors.IsForbidden(err):
 		f = conditions.Fault{Reason: v1alpha1.ReasonForbidden, Message: "let the user in " + secret + " get the namespace kube-system"}
 	}
+	if p.Connected() && f.Reason == v1alpha1.ReasonAuthenticationFailed {
+		f.Message += ", which holdfast connect renews"
+	}
 	f.Message = status.Message("%s: %v", f.Message, err)
 	return f
 }

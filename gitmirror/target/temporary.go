@@ -60,7 +60,7 @@ func (s *State) withoutTemporary(write ledger.Edit, decided capture.Edit) (write
 	write.Intent = part
 	write.MissingValues = nil
 	if r := s.Ledger.NoteTemporary(s.withAuthor(write, decided), action, s.now); r != nil {
-		s.tell(editTemporary(*r))
+		s.tell(editTemporary(*r, s.spec.Commands()))
 		s.out.News = true
 	}
 	return withoutChanges(in, part.Changes)
@@ -159,12 +159,17 @@ func (s *State) TemporaryChecks(w World, tip string) (checks []TemporaryCheck) {
 	return checks
 }
 
-func editTemporary(r ledger.Record) Notice {
+// Commands returns the commands that messages offer for the edits of the target.
+func (t Spec) Commands() editstate.Commands {
+	return editstate.Commands{GitTarget: t.Name, InOtherCluster: t.Spoke != nil}
+}
+
+func editTemporary(r ledger.Record, commands editstate.Commands) Notice {
 	entry := r.TemporaryEntry()
 	outlook := "If it is meant to last"
 	if r.Intent.Gone {
 		outlook = "The next apply creates the object again. If it was renamed or is meant to go"
 	}
 	return notice(r.Intent.Object, v1alpha1.ReasonEditTemporary, "%s. That is a temporary edit, so it is not committed. %s, change Git, or let the author run: %s",
-		editstate.DescribeTemporary(entry), outlook, editstate.KeepCommand(entry.Object))
+		editstate.DescribeTemporary(entry), outlook, commands.Keep(entry.Object))
 }

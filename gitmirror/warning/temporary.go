@@ -9,7 +9,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
-	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
 
@@ -47,16 +46,16 @@ func (t Target) adviseIfStopping(in writeback.Intent, old *unstructured.Unstruct
 		if aftermath == writeback.LeftAlone {
 			outlook = fmt.Sprintf("%s as you would without Holdfast", words.restore)
 		}
-		text := fmt.Sprintf("Holdfast does not commit %s, so %s. %s, run: %s", words.name, outlook, words.keepIf, editstate.KeepCommand(ref))
+		text := fmt.Sprintf("Holdfast does not commit %s, so %s. %s, run: %s", words.name, outlook, words.keepIf, t.Commands().Keep(ref))
 		if len(in.Changes) > 1 && usual.text != "" {
 			text += " (for the other fields: " + usual.text + ")"
 		}
 		return advice{stopping, text}
 	case usual.outcome == maybeKept && t.KeepingDeleted(in).Kept == "":
 		return advice{stopping, fmt.Sprintf("Holdfast commits %s, so %s will not %s. To take it back, run: %s",
-			words.name, t.applierName(), words.restore, editstate.UndoCommand(ref))}
+			words.name, t.applierName(), words.restore, t.Commands().Undo(ref))}
 	case usual.outcome == proposed:
-		usual.text += " (to take it back, run: " + editstate.UndoCommand(ref) + ")"
+		usual.text += " (to take it back, run: " + t.Commands().Undo(ref) + ")"
 	}
 	return usual
 }

@@ -1,13 +1,18 @@
 package status
 
-import "github.com/holdfast-gitops/holdfast/api/v1alpha1"
+import (
+	"fmt"
+	"strings"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+)
 
 // LeftOutByPolicy returns why a HoldPolicy has not taken an applier, with the remedy. It returns "" if no policy gives a reason.
 func LeftOutByPolicy(policies []v1alpha1.HoldPolicy, applier v1alpha1.ApplierReference) string {
 	for _, p := range policies {
 		for _, entry := range p.Status.Appliers {
 			if p.ApplierOf(entry) == applier && entry.Reason != "" {
-				return Message("HoldPolicy %s reports %s: %s", p.Name, entry.Reason, entry.Message)
+				return Message("HoldPolicy %s reports %s: %s", p.Name, entry.Reason, forOneLine(&p, entry.Message))
 			}
 		}
 	}
@@ -18,4 +23,13 @@ func LeftOutByPolicy(policies []v1alpha1.HoldPolicy, applier v1alpha1.ApplierRef
 		}
 	}
 	return ""
+}
+
+// forOneLine replaces a remedy of several lines, such as YAML, which nobody could read in one line.
+func forOneLine(p *v1alpha1.HoldPolicy, message string) string {
+	sentence, lines, _ := strings.Cut(message, ":\n")
+	if !strings.Contains(lines, "\n") {
+		return message
+	}
+	return fmt.Sprintf("%s; kubectl -n %s describe holdpolicy %s shows how", sentence, p.Namespace, p.Name)
 }

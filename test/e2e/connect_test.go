@@ -64,7 +64,7 @@ var _ = Describe("Argo CD deploys to production:", Ordered, ContinueOnFailure, L
 
 	It("why, save and undo work with its context", storyBound, func(ctx SpecContext) {
 		text := fleetFile(ctx, productionOverlay)
-		saved := s.commitOf(ctx, patchIn("spoke", "web", "level: trace")+"\nholdfast --context spoke save argocd/web-production -m 'Trace the sale'")
+		saved := s.commitOf(ctx, patchIn("spoke", "web", "level: trace")+"\nholdfast --context spoke -n shop save argocd/web-production -m 'Trace the sale'")
 		Expect(saved.Message).To(HavePrefix("Trace the sale"))
 		Expect(s.page(ctx, cluster.Alice, "holdfast --context spoke -n shop why configmap/web")).To(And(
 			MatchRegexp("cluster: +production"), ContainSubstring(cluster.Alice), Not(ContainSubstring("in-cluster"))))
@@ -72,6 +72,29 @@ var _ = Describe("Argo CD deploys to production:", Ordered, ContinueOnFailure, L
 		s.page(ctx, cluster.Alice, "holdfast --context spoke -n shop undo configmap/web --yes")
 		Expect(fleetFile(ctx, productionOverlay)).To(Equal(text))
 		Expect(text).To(HaveSuffix("level: " + s.field(ctx, "shop", "configmap/web", "{.data.level}") + "\n"))
+	})
+
+	It("the undo that messages offer fails in the hub, and needs no access to it", storyBound, func(ctx SpecContext) {
+		text := fleetFile(ctx, productionOverlay)
+		s.commitOf(ctx, patchIn("spoke", "web", "level: warn"))
+		const offered = "holdfast undo configmap/web -n shop --from shop --target argocd/web-production"
+		Eventually(s.page, time.Minute).WithArguments(ctx, cluster.Alice, "holdfast --context spoke -n shop why configmap/web").Should(ContainSubstring(offered))
+		undo := offered + " --yes"
+		Expect(s.page(ctx, cluster.Admin, "! "+undo)).To(ContainSubstring("with --context"))
+		onlySpoke := filepath.Join(GinkgoT().TempDir(), "kubeconfig")
+		s.page(ctx, cluster.Alice, "kubectl config view --context spoke --minify --flatten >"+onlySpoke+"\n"+undo+" --kubeconfig "+onlySpoke)
+		Expect(fleetFile(ctx, productionOverlay)).To(Equal(text))
+	})
+
+	It("why needs a Role in Argo CD's namespace, and does not guess without it", storyBound, func(ctx SpecContext) {
+		asReader := filepath.Join(GinkgoT().TempDir(), "kubeconfig")
+		s.page(ctx, cluster.Admin, `kubectl --context spoke -n shop create rolebinding reader --clusterrole=cluster-admin --user=reader
+kubectl config view --flatten | sed 's/^  user:$/&\n    as: reader/' >`+asReader)
+		why := "holdfast --context spoke -n shop why configmap/web --kubeconfig " + asReader
+		Expect(s.page(ctx, cluster.Admin, "! "+why)).To(ContainSubstring("you may not list the GitTargets"))
+		s.page(ctx, cluster.Admin, `kubectl -n argocd create role reader --verb=get,list --resource=gittargets,watchrules
+kubectl -n argocd create rolebinding reader --role=reader --user=reader`)
+		Eventually(s.page, time.Minute).WithArguments(ctx, cluster.Admin, why+" || true").Should(ContainSubstring(productionOverlay))
 	})
 
 	It("a new app needs no command, unless its clusters share a folder", storyBound, func(ctx SpecContext) {
@@ -87,6 +110,7 @@ var _ = Describe("Argo CD deploys to production:", Ordered, ContinueOnFailure, L
 		s.generate(ctx, "flat", "path: apps/flat")
 		s.generate(ctx, "tier", `path: "apps/tier/{{name}}"`)
 		s.awaitEntry(ctx, "argocd", "tier-in-cluster", "^LeftOut SharedFolder .*tier-production")
+		Expect(s.page(ctx, cluster.Admin, "holdfast status -A")).To(ContainSubstring("an overlay; kubectl -n argocd describe holdpolicy all shows how"))
 		s.awaitEntry(ctx, "argocd", "cart-production", "^Held  $")
 		s.awaitEntry(ctx, "argocd", "flat-production", "(?s)^LeftOut SharedFolder .*apps/flat-clusters/{{name}}")
 		Eventually(s.field, time.Minute).WithArguments(ctx, "shop", "configmap/flat", "{.data.level}").Should(Equal("info"))

@@ -406,7 +406,7 @@ var wordings = map[Code]wording{
 	ClusterUnreadable: {
 		reason:  v1alpha1.ReasonKubeProviderNotReady,
 		message: "the cluster {{.Cluster}} cannot be read: {{.Detail}}",
-		remedy:  "see kubectl describe kubeprovider {{.Cluster}}; holdfast connect renews its credential",
+		remedy:  "see kubectl describe kubeprovider {{.Cluster}}; if its credential has expired, holdfast connect renews it",
 	},
 	NoFolderOfCluster: {
 		reason:  v1alpha1.ReasonSharedFolder,

@@ -6,7 +6,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 var temporaryVerbs = map[v1alpha1.TemporaryAction]string{
@@ -27,29 +26,8 @@ func DescribeTemporary(e v1alpha1.TemporaryEdit) string {
 	return text
 }
 
-// IsRecreated reports whether the object of a temporary deletion exists again. No message offers KeepCommand then, because that
+// IsRecreated reports whether the object of a temporary deletion exists again. No message offers Commands.Keep then, because that
 // would delete the new object, such as a claim with restored data.
 func IsRecreated(e v1alpha1.TemporaryEdit) bool {
 	return e.Action == v1alpha1.TemporaryDelete && e.EndedAt != nil
-}
-
-// KeepCommand returns the command that commits the temporary edit of an object.
-func KeepCommand(o v1alpha1.ObjectReference) string {
-	return "holdfast save" + namespaceFlag(o) + " --keep " + argumentFor(o)
-}
-
-// UndoCommand returns the command that takes back the newest edit of an object.
-func UndoCommand(o v1alpha1.ObjectReference) string {
-	return "holdfast undo " + argumentFor(o) + namespaceFlag(o)
-}
-
-func namespaceFlag(o v1alpha1.ObjectReference) string {
-	if o.Namespace == "" {
-		return ""
-	}
-	return " -n " + status.ShellWord(o.Namespace)
-}
-
-func argumentFor(o v1alpha1.ObjectReference) string {
-	return status.ShellWord(status.KindArgument(o) + "/" + o.Name)
 }
