@@ -6,8 +6,14 @@ func (m Message) InCluster(name string) Message {
 		return m
 	}
 	m.Subject += " in cluster " + name
-	if m.Kustomization != nil { // an Alert shows no subject
-		m.Text = "in cluster " + name + ": " + m.Text
-	}
+	m.cluster = name
 	return m
+}
+
+// textForReceiver names the cluster in the text for an Alert, which shows no subject.
+func (m Message) textForReceiver() string {
+	if m.Kustomization == nil || m.cluster == "" {
+		return m.Text
+	}
+	return "in cluster " + m.cluster + ": " + m.Text
 }

@@ -29,6 +29,8 @@ type Message struct {
 	Problem bool   // a person must act
 	Text    string // may have any text of a user
 	Link    string // the only address that the chat shows as a link; optional
+
+	cluster string // see InCluster
 }
 
 // MayNameApplier reports whether the messages of a trigger with that status may be about its Kustomization or Application. A team can
@@ -74,7 +76,7 @@ func (b burst) text() string {
 	var lines []string
 	subjects := map[string][]string{}
 	for _, m := range b {
-		line := strings.TrimSpace(plain(m.Text) + " " + safeLink(m.Link))
+		line := strings.TrimSpace(plain(m.textForReceiver()) + " " + safeLink(m.Link))
 		if subjects[line] == nil {
 			lines = append(lines, line)
 		}
