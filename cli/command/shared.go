@@ -80,8 +80,9 @@ func grantedNames(ctx context.Context, c client.Client, namespace, resource stri
 	return slices.Compact(names), nil
 }
 
-var errNoRightInHub = errors.New("you may not list the GitTargets and WatchRules in Holdfast's cluster. An administrator can allow that by a Role " +
-	"in the namespace of Argo CD or Flux. Without it, undo and save need the name of the GitTarget, and --from")
+var errNoRightInHub = errors.New("you may not list the GitTargets in Holdfast's cluster. An administrator can give you a Role " +
+	"in the namespace of Argo CD or Flux, to get and list gittargets, watchrules, fluxtriggers and argocdtriggers. " +
+	"Without it, undo and save need the name of the GitTarget, and --from")
 
 // listInHub is for the user of a connected cluster who may not list in all namespaces of the hub. It lists in those of Argo CD and Flux.
 func listInHub(ctx context.Context, view connect.View, into client.ObjectList) error {

@@ -127,7 +127,7 @@ func (r *Removal) Losses(ctx context.Context) (all []string, _ error) {
 	}
 	for _, t := range r.targets {
 		if st := t.Status; st.WaitingCount > 0 || st.RefusedCount > 0 || st.TemporaryCount > 0 || len(st.OpenPullRequests()) > 0 {
-			all = append(all, adopt.Describe(&t)+" has edits that its branch lacks, and the next apply would undo them")
+			all = append(all, adopt.Describe(&t)+" has edits that its branch lacks, and the next apply would undo them (holdfast status -A lists them)")
 		}
 	}
 	for _, t := range r.triggers {

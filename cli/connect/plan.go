@@ -151,6 +151,18 @@ func (p *Plan) holderNamespaces() (all []string) {
 	return all
 }
 
+// mirroringNamespaces returns the namespaces of the hub whose GitTargets may mirror the cluster. Under Flux, the HoldPolicy of flux-system
+// also holds the Kustomizations of other namespaces.
+func (p *Plan) mirroringNamespaces() (all []string) {
+	for _, e := range p.entries {
+		all = with(all, e.namespace)
+		if e.kubeConfig != nil {
+			all = with(all, "flux-system")
+		}
+	}
+	return all
+}
+
 // with adds an item to a list, unless it is zero or listed.
 func with[T comparable](list []T, item T) []T {
 	var zero T
@@ -183,10 +195,12 @@ func (p *Plan) provider(secret string) *v1alpha1.KubeProvider {
 			spec.Aliases = with(spec.Aliases, e.name)
 			spec.HolderAccess = &v1alpha1.HolderAccess{}
 		}
-		if !slices.ContainsFunc(spec.AllowedGitTargets, func(loan v1alpha1.AllowedGitTarget) bool { return loan.Namespace == e.namespace }) {
-			byName := v1alpha1.NamespaceSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: e.namespace}}
+	}
+	for _, namespace := range p.mirroringNamespaces() {
+		if !slices.ContainsFunc(spec.AllowedGitTargets, func(loan v1alpha1.AllowedGitTarget) bool { return loan.Namespace == namespace }) {
+			byName := v1alpha1.NamespaceSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}}
 			spec.AccessFrom.NamespaceSelectors = append(spec.AccessFrom.NamespaceSelectors, byName)
-			spec.AllowedGitTargets = append(spec.AllowedGitTargets, v1alpha1.AllowedGitTarget{Namespace: e.namespace, SourceNamespaces: []string{"*"}})
+			spec.AllowedGitTargets = append(spec.AllowedGitTargets, v1alpha1.AllowedGitTarget{Namespace: namespace, SourceNamespaces: []string{"*"}})
 		}
 	}
 	p.dropMovedNames(next)
@@ -220,10 +234,8 @@ func (p *Plan) marked(namespace, name string) metav1.ObjectMeta {
 func (p *Plan) Lines() []string {
 	lines := []string{fmt.Sprintf("other cluster: %s (context %s)", p.Name, p.spoke.Context)}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	var namespaces []string
 	for _, e := range p.entries {
 		add("  %s", e)
-		namespaces = with(namespaces, e.namespace)
 		switch {
 		case e.isStored():
 			add("  The holder uses that credential to take edits back.")
@@ -243,6 +255,6 @@ func (p *Plan) Lines() []string {
 		add("  here:  a Secret in %s with the holder's token, which does not expire", namespace)
 	}
 	add("  here:  a Secret in %s with gitmirror's token, which does not expire", p.Namespace)
-	add("  here:  the KubeProvider %s, which lets GitTargets in %s mirror that cluster", p.Name, strings.Join(namespaces, " and "))
+	add("  here:  the KubeProvider %s, which lets GitTargets in %s mirror that cluster", p.Name, strings.Join(p.mirroringNamespaces(), " and "))
 	return lines
 }

@@ -27,6 +27,15 @@ func (p *policy) trusts(from, to string) bool {
 	return from == p.Namespace || from == to
 }
 
+// trustsIn is trusts for the objects of any cluster. Flux's hubs have a namespace for each other cluster, which may have all mirrored
+// that the cluster's KubeProvider lends to it.
+func (p *policy) trustsIn(cluster binding.Cluster, from, to string) bool {
+	lends := func(provider v1alpha1.KubeProvider) bool {
+		return provider.Name == cluster.OtherName() && binding.Lends(&provider, v1alpha1.NamespacedReference{Namespace: from}, to)
+	}
+	return p.trusts(from, to) || slices.ContainsFunc(p.clusters, lends)
+}
+
 // trustedKinds returns the kinds of an applier, and those of its HelmReleases that the policy believes.
 func (p *planner) trustedKinds(a Applier) []AppliedKind {
 	kinds := slices.Clone(a.Applied)
@@ -56,7 +65,9 @@ func (p *planner) limitToPolicy(a *Adoption) {
 	a.warnOfDropped(claimed, "they are listed without a namespace")
 
 	claimed = slices.Clone(a.Mirrored)
-	a.Mirrored = slices.DeleteFunc(a.Mirrored, func(m Mirrored) bool { return !p.policy.trusts(a.applier.Namespace, m.Namespace) })
+	a.Mirrored = slices.DeleteFunc(a.Mirrored, func(m Mirrored) bool {
+		return !p.policy.trustsIn(a.applier.cluster(), a.applier.Namespace, m.Namespace)
+	})
 	a.warnOfDropped(claimed, "they are outside "+a.applier.Namespace+", and spec.crossNamespace does not allow that")
 
 	claimed = slices.Clone(a.Mirrored)

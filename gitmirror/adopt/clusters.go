@@ -50,9 +50,14 @@ func (d destination) leadsTo(p *v1alpha1.KubeProvider) bool {
 
 // awaitCluster leaves an app of another cluster out, until a policy locates it.
 func (a *Applier) awaitCluster() {
-	if a.OtherCluster {
-		a.obstacleThere = a.Obstacle
-		a.Obstacle = &leftout.Cause{Code: leftout.OtherCluster, Cluster: a.destination.String(), Lines: []string{"holdfast connect CONTEXT && " + followCommand}}
+	if !a.OtherCluster {
+		return
+	}
+	a.obstacleThere = a.Obstacle
+	a.Obstacle = &leftout.Cause{Code: leftout.OtherCluster, Cluster: a.destination.String(), Lines: []string{"holdfast connect CONTEXT && " + followCommand}}
+	if a.Kind == Kustomization && a.Namespace != "flux-system" {
+		a.Obstacle.Namespace = a.Namespace
+		a.Obstacle.Lines = []string{"holdfast connect CONTEXT --apps-in " + a.Namespace + " && holdfast adopt -A --all --follow --add-namespaces"}
 	}
 }
 

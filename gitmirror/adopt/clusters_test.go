@@ -132,3 +132,22 @@ func TestArgoCDsAccountInAnotherClusterIsAnEditor(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestANamespaceOfTheHubGetsOnlyWhatAnotherClusterLendsToIt(t *testing.T) {
+	d := inProduction()
+	d.policy.clusters[0].Spec.AllowedGitTargets = []v1alpha1.AllowedGitTarget{{Namespace: "prod-apps", SourceNamespaces: []string{"shop"}}}
+	for _, row := range []struct {
+		cluster  binding.Cluster
+		from, to string
+		want     bool
+	}{
+		{"production", "prod-apps", "shop", true},
+		{"production", "prod-apps", "bank", false},
+		{"production", "tenant", "shop", false},
+		{homeCluster, "prod-apps", "shop", false},
+	} {
+		if d.policy.trustsIn(row.cluster, row.from, row.to) != row.want {
+			t.Errorf("wrong answer for %+v", row)
+		}
+	}
+}

@@ -73,7 +73,7 @@ func (d *Draft) proposeNamespaces(appliers []Applier, o Options) {
 		}
 		var all, joining []Applier
 		for _, a := range appliers {
-			if a.Obstacle != nil || !repourl.Same(a.Source.URL, entry.URL) {
+			if d.locate(a).Obstacle != nil || !repourl.Same(a.Source.URL, entry.URL) {
 				continue
 			}
 			all = append(all, a)

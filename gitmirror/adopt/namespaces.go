@@ -125,7 +125,7 @@ func (p *policy) checkNamespace(at place, r *repository) *leftout.Cause {
 		return &leftout.Cause{Code: leftout.NamespaceLacksFolder, App: app, Folder: at.folder, Repository: at.repository}
 	}
 	for _, namespace := range at.namespaces {
-		if !p.trusts(app.Namespace, namespace) {
+		if !p.trustsIn(at.cluster, app.Namespace, namespace) {
 			return &leftout.Cause{Code: leftout.NamespaceNotTrusted, App: app, Namespace: namespace}
 		}
 	}

@@ -92,7 +92,7 @@ var _ = Describe("Argo CD deploys to production:", Ordered, ContinueOnFailure, L
 kubectl config view --flatten | sed 's/^  user:$/&\n    as: reader/' >`+asReader)
 		why := "holdfast --context spoke -n shop why configmap/web --kubeconfig " + asReader
 		Expect(s.page(ctx, cluster.Admin, "! "+why)).To(ContainSubstring("you may not list the GitTargets"))
-		s.page(ctx, cluster.Admin, `kubectl -n argocd create role reader --verb=get,list --resource=gittargets,watchrules
+		s.page(ctx, cluster.Admin, `kubectl -n argocd create role reader --verb=get,list --resource=gittargets,watchrules,argocdtriggers
 kubectl -n argocd create rolebinding reader --role=reader --user=reader`)
 		Eventually(s.page, time.Minute).WithArguments(ctx, cluster.Admin, why+" || true").Should(ContainSubstring(productionOverlay))
 	})
@@ -239,6 +239,28 @@ var _ = Describe("Flux deploys to production:", Ordered, Label("connect", "soak"
 		s.revertsAnAddedKey(ctx, "web", productionOverlay)
 		s.page(ctx, cluster.Admin, "holdfast disconnect spoke --yes --timeout=90s")
 		Expect(fieldOf(ctx, cluster.FluxNamespace, "kustomization/production", "{.spec.suspend}")).To(BeEmpty())
+	})
+
+	It("the commands that status offers hold a Kustomization in a namespace for its cluster", NodeTimeout(storyBound), func(ctx SpecContext) {
+		Expect(world.CreateNamespace(ctx, "production")).To(Succeed())
+		s.page(ctx, cluster.Admin, `kubectl patch kubeprovider default --type=merge -p 'spec: {allowAppliersFor: [flux-system]}'
+kubectl -n production create secret generic kubeconfig --from-file=value=`+s.spoke.Kubeconfig(cluster.Admin))
+		Expect(world.Git.Commit(ctx, fleetRepository, "main", bob, "Add an app", overlaysOf("cart"))).Error().NotTo(HaveOccurred())
+		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "annotate", "--overwrite", "gitrepository/fleet", "reconcile.fluxcd.io/requestedAt=cart")
+		Expect(world.Apply(ctx, `---
+{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: cart, namespace: production},
+  spec: {interval: 1h, retryInterval: 2s, prune: true, kubeConfig: {secretRef: {name: kubeconfig}}, path: apps/cart/production, targetNamespace: shop,
+    sourceRef: {kind: GitRepository, name: fleet, namespace: flux-system}}}`)).To(Succeed())
+		kubectl(ctx, cluster.Admin, "-n", "production", "wait", "kustomization/cart", "--for=condition=Ready", "--timeout=1m")
+
+		const adopt = "holdfast adopt -A --all --follow --add-namespaces"
+		Expect(s.page(ctx, cluster.Admin, "holdfast status -A")).To(ContainSubstring("holdfast connect CONTEXT --apps-in production && " + adopt))
+		s.page(ctx, cluster.Admin, "holdfast connect spoke --apps-in production --yes\n"+adopt+" --yes --timeout=90s")
+		commit := s.commitOf(ctx, patchIn("spoke", "cart", "level: debug"))
+		Expect(commit.AuthorEmail).To(Equal(cluster.Alice))
+		Expect(commit.Files).To(ConsistOf("apps/cart/production/settings.yaml"))
+		Eventually(fieldOf, time.Minute).WithArguments(ctx, cluster.FluxNamespace, "gittargets", "{.items[*].status.committed[*].commit}").Should(ContainSubstring(commit.Hash))
+		s.page(ctx, cluster.Admin, "holdfast disconnect spoke --yes --timeout=90s")
 	})
 
 	It("connect says what is lost without a way back, and takes a failed run back", storyBound, func(ctx SpecContext) {

@@ -127,7 +127,8 @@ var wordings = map[Code]wording{
 	},
 	OtherCluster: {
 		message: "it applies to another cluster{{with .Cluster}} ({{.}}){{end}}",
-		remedy:  "connect that cluster, and let a HoldPolicy hold it, as https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md explains",
+		remedy: "{{with .Namespace}}if only administrators can write in namespace {{.}}, {{end}}" +
+			"connect that cluster, and let a HoldPolicy hold it, as https://github.com/holdfast-gitops/holdfast/blob/main/docs/operate/clusters.md explains",
 	},
 	NotAppliedYet: {
 		message: "it has applied nothing yet, so its namespaces and kinds are not known",
