@@ -92,7 +92,7 @@ func (f *connectFlags) run(cmd *cobra.Command, c *cluster, contextName string) e
 	} else {
 		printLine(out, plan.Name+" reaches gitmirror, so edits there get their authors.")
 	}
-	printLine(out, "To hold its apps, run: holdfast adopt --all --follow")
+	printLine(out, "To hold its apps, run: "+plan.AdoptCommand())
 	return nil
 }
 

@@ -180,6 +180,8 @@ func submitRequest(ctx context.Context, c client.Client, r *v1alpha1.CommitReque
 	} else if apierrors.IsForbidden(err) && !hasFrom {
 		return fmt.Errorf("you may not create commitrequests.holdfast.dev in namespace %s; name your own namespace with --from, or, %s: %w",
 			r.Namespace, adoptAgain, err)
+	} else if apierrors.IsForbidden(err) {
+		return fmt.Errorf("%w; for an object in another cluster, add --context", access.Advise("create", "commitrequests.holdfast.dev", r.Namespace, err))
 	} else if err != nil {
 		return access.Advise("create", "commitrequests.holdfast.dev", r.Namespace, err)
 	}

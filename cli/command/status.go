@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/connect"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
@@ -120,7 +121,8 @@ func readOverview(ctx context.Context, reach client.Client, server rest.Interfac
 		})
 	}
 	reading.Wait()
-	if apierrors.IsNotFound(errs[2]) {
+	isUnknownKind := apierrors.IsForbidden(errs[2]) && connect.LacksHoldfast(reach) // the API server checks the right first
+	if apierrors.IsNotFound(errs[2]) || isUnknownKind {
 		return nil, errors.New("the cluster does not have the kinds of Holdfast. If it is connected to a hub, use the context of that hub. Otherwise run holdfast install")
 	}
 	rows := overview(tables[0], tables[1], tables[2])

@@ -163,7 +163,8 @@ func chooseEntries(all []entry, own clientcmdapi.Cluster, knownAs []string) ([]e
 	case len(byAuthority) > 0 && !slices.ContainsFunc(byAuthority, hasOtherAddress):
 		return byAuthority, nil
 	}
-	return nil, fmt.Errorf("it is not clear by which name Argo CD or Flux knows that cluster; add --known-as with one of %s", choices)
+	return nil, fmt.Errorf("it is not clear by which name Argo CD or Flux knows that cluster; add --known-as with one of %s. "+
+		"If they no longer deploy there, run holdfast disconnect", choices)
 }
 
 // withoutNamesakes returns the entries that the user has meant by their names. A team's entry yields to an administrator's of the same

@@ -26,6 +26,8 @@ import (
 // addressAnnotation on a KubeProvider has the address at which the user of holdfast connect has reached the cluster.
 const addressAnnotation = "holdfast.dev/user-address"
 
+const fluxNamespace = "flux-system"
+
 // Options are the choices of the user.
 type Options struct {
 	Name      string   // of the KubeProvider; may be empty
@@ -157,7 +159,7 @@ func (p *Plan) mirroringNamespaces() (all []string) {
 	for _, e := range p.entries {
 		all = with(all, e.namespace)
 		if e.kubeConfig != nil {
-			all = with(all, "flux-system")
+			all = with(all, fluxNamespace)
 		}
 	}
 	return all
@@ -257,4 +259,12 @@ func (p *Plan) Lines() []string {
 	add("  here:  a Secret in %s with gitmirror's token, which does not expire", p.Namespace)
 	add("  here:  the KubeProvider %s, which lets GitTargets in %s mirror that cluster", p.Name, strings.Join(p.mirroringNamespaces(), " and "))
 	return lines
+}
+
+// AdoptCommand returns the command that holds the apps of the cluster.
+func (p *Plan) AdoptCommand() string {
+	if slices.ContainsFunc(p.entries, func(e entry) bool { return e.kubeConfig != nil && e.namespace != fluxNamespace }) {
+		return "holdfast adopt -A --all --follow --add-namespaces"
+	}
+	return "holdfast adopt --all --follow"
 }

@@ -60,6 +60,7 @@ func (r Adopter) Draft(ctx context.Context, appliers []Applier, selector labels.
 		}
 		all = append(all, d.Adoptions...)
 	}
+	noteUnconnected(beyond, drafts)
 	all = append(all, r.skipUntaken(ctx, beyond, all, selector)...)
 	return slices.DeleteFunc(drafts, func(d *Draft) bool { return len(OnlyPlanned(d.Adoptions)) == 0 }), all, nil
 }
@@ -126,7 +127,7 @@ func (r Adopter) skipUntaken(ctx context.Context, beyond, taken []*Adoption, sel
 	for _, a := range skipped {
 		if a.Cause.Is(leftout.NoPolicyRights) {
 			a.Cause.Lines = grant
-		} else {
+		} else if a.Cause.Is(leftout.NamespaceNotListed) {
 			a.Cause.Lines = append(a.Cause.Lines, r.commandToAddNamespaces(selector))
 		}
 		a.skip(a.Cause)

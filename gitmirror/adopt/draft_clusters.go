@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/leftout"
 )
 
 // proposeClusters lists each cluster that holdfast connect has connected for the policy's namespace, with the namespaces that its
@@ -53,6 +54,17 @@ func (d *Draft) completeClusters(all []Applier) {
 				entry.Projects[j].Folders = appendMissing(entry.Projects[j].Folders, project.Folders)
 			} else {
 				entry.Projects = append(entry.Projects, project)
+			}
+		}
+	}
+}
+
+// noteUnconnected names the cluster as the cause for those apps of other namespaces that no list of namespaces would help.
+func noteUnconnected(beyond []*Adoption, drafts []*Draft) {
+	for _, a := range beyond {
+		for _, d := range drafts {
+			if obstacle := d.locate(a.applier).Obstacle; obstacle.Is(leftout.OtherCluster) {
+				a.Cause = obstacle
 			}
 		}
 	}

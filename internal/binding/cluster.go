@@ -87,8 +87,8 @@ func judgeCluster(c Candidate, trigger v1alpha1.Trigger, destination string) (fa
 		return refused, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s is in that of %s",
 			name, mirrored, applier, trigger.Common().Cluster())
 	case p.Connected():
-		return mismatched, fmt.Sprintf("GitTarget %s mirrors the cluster %s, but the %s applies to %q; run holdfast connect for %[2]s again, "+
-			"and then for the app's cluster if that is another one", name, mirrored, applier, destination)
+		return mismatched, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s, but the %s applies to %q, which is none of its aliases; "+
+			"run holdfast connect for the app's cluster", name, mirrored, applier, destination)
 	}
 	return mismatched, fmt.Sprintf("GitTarget %s mirrors the cluster of KubeProvider %s (spec.kubeProviderRef), but the %s applies to %q; "+
 		"make a GitTarget whose kubeProviderRef names that cluster (kubectl get kubeproviders.holdfast.dev -o wide). If %[2]s is that cluster, add the name to its spec.aliases", name, mirrored, applier, destination)

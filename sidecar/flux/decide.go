@@ -20,7 +20,7 @@ func Decide(seen Seen) hold.Action {
 	}
 	s := Observe(seen)
 	act := s.Write(s.decide())
-	polled := len(seen.InputVersions) > 0 || seen.Copy != nil
+	polled := len(seen.InputVersions) > 0 || seen.Copy != nil || seen.Destination.Address != ""
 	if polled && s.acts() {
 		act.RecheckWithin(RecheckInputs)
 	}

@@ -254,12 +254,23 @@ kubectl -n production create secret generic kubeconfig --from-file=value=`+s.spo
 		kubectl(ctx, cluster.Admin, "-n", "production", "wait", "kustomization/cart", "--for=condition=Ready", "--timeout=1m")
 
 		const adopt = "holdfast adopt -A --all --follow --add-namespaces"
-		Expect(s.page(ctx, cluster.Admin, "holdfast status -A")).To(ContainSubstring("holdfast connect CONTEXT --apps-in production && " + adopt))
+		for _, command := range []string{"holdfast status -A", adopt + " --dry-run || true"} {
+			Expect(s.page(ctx, cluster.Admin, command)).To(ContainSubstring("holdfast connect CONTEXT --apps-in production && " + adopt))
+		}
 		s.page(ctx, cluster.Admin, "holdfast connect spoke --apps-in production --yes\n"+adopt+" --yes --timeout=90s")
 		commit := s.commitOf(ctx, patchIn("spoke", "cart", "level: debug"))
 		Expect(commit.AuthorEmail).To(Equal(cluster.Alice))
 		Expect(commit.Files).To(ConsistOf("apps/cart/production/settings.yaml"))
 		Eventually(fieldOf, time.Minute).WithArguments(ctx, cluster.FluxNamespace, "gittargets", "{.items[*].status.committed[*].commit}").Should(ContainSubstring(commit.Hash))
+
+		By("its commits stop while its kubeconfig leads elsewhere")
+		leadTo := func(kubeconfig string) {
+			s.page(ctx, cluster.Admin, "kubectl -n production create secret generic kubeconfig --from-file=value="+kubeconfig+" --dry-run=client -o yaml | kubectl replace -f -")
+		}
+		leadTo(world.Kubeconfig(cluster.Bob))
+		Eventually(s.page, 40*time.Second).WithArguments(ctx, cluster.Admin, "holdfast status -A").Should(ContainSubstring("SourceMismatch"))
+		leadTo(s.spoke.Kubeconfig(cluster.Admin))
+		Eventually(s.page, 40*time.Second).WithArguments(ctx, cluster.Admin, "holdfast status -A").ShouldNot(ContainSubstring("SourceMismatch"))
 		s.page(ctx, cluster.Admin, "holdfast disconnect spoke --yes --timeout=90s")
 	})
 
