@@ -1,6 +1,7 @@
 package argocd
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -100,5 +101,18 @@ func TestARequestFailsIfArgoCDStillFindsTheSyncedCommitAtTheTip(t *testing.T) {
 	}
 	if answer := act.Status.LastHandledRequest; answer.ID != "r1" || answer.Outcome != v1alpha1.OutcomeRequestFailed {
 		t.Errorf("the answer is %+v", answer)
+	}
+}
+
+func TestASyncPolicyThatArgoCDHasRemovedIsNoChangeOfTheSpec(t *testing.T) {
+	for option, wantsChange := range map[string]bool{"": false, "Replace=true": true} {
+		s := recorded(func(s *Seen) {
+			s.Application.Spec.SyncPolicy = &argocd.SyncPolicy{Automated: &argocd.Automated{Prune: true}, SyncOptions: strings.Fields(option)}
+			s.Trigger.Status.Operation.Phase = v1alpha1.OperationSucceeded
+		})
+		s.Application.Spec.SyncPolicy = nil
+		if changed := Observe(s).Applier.SpecDigest != s.Trigger.Status.Operation.SpecDigest; changed != wantsChange {
+			t.Errorf("with the options %q, the digest has changed: %t", option, changed)
+		}
 	}
 }

@@ -164,7 +164,8 @@ func Observe(seen Seen) State {
 func (s *State) observe(a *argocd.Application) {
 	to := &s.Applier
 	s.Parent = s.parentSync()
-	to.UID, to.SpecDigest = string(a.UID), specDigest(s.withoutParentsValues(a))
+	to.UID = string(a.UID)
+	to.SpecDigest = s.digestOf(s.withoutParentsValues(a))
 	to.Fenced = a.Annotations[v1alpha1.GatedAnnotation] == s.Trigger.Namespace+"/"+s.Trigger.Name
 	s.observeHold(a)
 	to.Source, to.Tip = s.Seen.published(), a.SeenRevision()
@@ -400,6 +401,19 @@ func followsOneBranch(a *argocd.Application) bool {
 
 func branchOf(s *argocd.Source) string {
 	return strings.TrimPrefix(cmp.Or(s.TargetRevision, binding.Head), "refs/heads/")
+}
+
+// digestOf is specDigest, for which turning automated sync off changes nothing. Argo CD removes a syncPolicy that has become empty,
+// and stored digests tell an empty one from none.
+func (s State) digestOf(a *argocd.Application) string {
+	if a.Spec.SyncPolicy == nil {
+		before := &argocd.Application{Spec: a.Spec}
+		before.Spec.SyncPolicy = &argocd.SyncPolicy{}
+		if handled, _ := s.handledDigests(); handled == specDigest(before) {
+			return handled
+		}
+	}
+	return specDigest(a)
 }
 
 // specDigest identifies what a's spec applies. It leaves out what only decides when a syncs on its own.
