@@ -84,7 +84,7 @@ func (r *Releaser) inspectHandedBack(ctx context.Context, p *progress) {
 		}
 		switch {
 		case !a.Automates():
-			p.notSyncing = ", but will not sync, because its automated sync is off. " + a.HowToTurnSyncOn()
+			p.notSyncing = ". The Application will not sync, because its automated sync is off. " + a.HowToTurnSyncOn()
 		case p.wasLocal:
 			seen := argocd.Seen{Now: r.now(), Trigger: p.Trigger.(*v1alpha1.ArgoCDTrigger), Application: &a}
 			return perform.ArgoCD(ctx, r.client, seen, hold.Action{Verb: argocd.RefreshForAutomatedSync})

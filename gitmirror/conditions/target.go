@@ -137,7 +137,7 @@ func refusedFault(s TargetSeen) Fault {
 		objects = fmt.Sprintf("%d objects have edits", n)
 	}
 	return Fault{Reason: v1alpha1.ReasonEditRefused, Message: fmt.Sprintf(
-		"%s: %s. %s that cannot be written to Git. If Git has the object, the next apply undoes the edit", s.Refused[0].Object, s.Refused[0].Reason, objects)}
+		"%s: %s. %s that cannot be written to Git. If Git has the object, the next apply, or the next upgrade of its Helm release, can undo the edit", s.Refused[0].Object, s.Refused[0].Reason, objects)}
 }
 
 // waiting says what happens to edits while they cannot be written to Git.

@@ -48,6 +48,8 @@ func (a *Application) HowToTurnSyncOn() string {
 	parentOmitsAutomated := a.HasParent() && !a.HasAutomated()
 	isDeclared := a.ParentTurnsSyncOff() || parentOmitsAutomated
 	switch set := a.ApplicationSet(); {
+	case !isDeclared && !a.HasAutomated():
+		return `If you want "prune":true or "selfHeal":true, add them to this patch. To turn it on, run: ` + a.PatchCommand(`{"enabled":null}`)
 	case !isDeclared:
 		return "To turn it on, run: " + a.PatchCommand(`{"enabled":null}`)
 	case set != "":
