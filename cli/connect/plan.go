@@ -70,10 +70,26 @@ func NewPlan(ctx context.Context, hub, spoke *Cluster, o Options) (_ *Plan, err 
 	if err != nil {
 		return nil, err
 	}
+	p.addEarlierNamespaces(connectedAs, providers.Items)
 	if err := p.findEntries(ctx); err != nil {
 		return nil, err
 	}
 	return p, p.chooseName(connectedAs, providers.Items)
+}
+
+// addEarlierNamespaces lets a renewal search where an earlier run has found kubeconfigs, so that it needs no --apps-in.
+func (p *Plan) addEarlierNamespaces(connectedAs string, providers []v1alpha1.KubeProvider) {
+	for _, provider := range providers {
+		if provider.Name != connectedAs {
+			continue
+		}
+		for _, ref := range provider.Spec.FluxKubeConfigs {
+			// An administrator may have listed a tenant's kubeconfig by hand. That must not lend the cluster to its namespace.
+			if binding.Lends(&provider, v1alpha1.NamespacedReference{Namespace: ref.Namespace}, "*") {
+				p.AppsIn = with(p.AppsIn, ref.Namespace)
+			}
+		}
+	}
 }
 
 func (p *Plan) findEntries(ctx context.Context) (err error) {

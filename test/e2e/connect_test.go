@@ -271,6 +271,12 @@ kubectl -n production create secret generic kubeconfig --from-file=value=`+s.spo
 		Eventually(s.page, 40*time.Second).WithArguments(ctx, cluster.Admin, "holdfast status -A").Should(ContainSubstring("SourceMismatch"))
 		leadTo(s.spoke.Kubeconfig(cluster.Admin))
 		Eventually(s.page, 40*time.Second).WithArguments(ctx, cluster.Admin, "holdfast status -A").ShouldNot(ContainSubstring("SourceMismatch"))
+
+		By("a renewal without --apps-in drops a kubeconfig that has moved")
+		leadTo(world.Kubeconfig(cluster.Bob))
+		s.page(ctx, cluster.Admin, "holdfast connect spoke --yes")
+		Expect(fieldOf(ctx, "", "kubeprovider/spoke", "{.spec.fluxKubeConfigs[*].namespace}")).To(Equal(cluster.FluxNamespace))
+		leadTo(s.spoke.Kubeconfig(cluster.Admin))
 		s.page(ctx, cluster.Admin, "holdfast disconnect spoke --yes --timeout=90s")
 	})
 
