@@ -136,7 +136,8 @@ func localTargets(ctx context.Context, c client.Client, namespace string) ([]*v1
 	var all []*v1alpha1.GitTarget
 	err := c.List(ctx, &listed)
 	if view, isConnected := c.(connect.View); isConnected && apierrors.IsForbidden(err) {
-		if err = listInHub(ctx, view, &listed); err != nil {
+		err = listInHub(ctx, view, &listed)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -217,7 +217,8 @@ func (q *inquiry) mirrors(ctx context.Context, question *why.Question) (all []wh
 	var rules v1alpha1.WatchRuleList
 	err := q.client.List(ctx, &rules)
 	if view, isConnected := q.client.(connect.View); isConnected && apierrors.IsForbidden(err) {
-		if err = listInHub(ctx, view, &rules); err != nil {
+		err = listInHub(ctx, view, &rules)
+		if err != nil {
 			return nil, err
 		}
 	}
