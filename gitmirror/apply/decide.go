@@ -292,8 +292,9 @@ func (s Seen) collectFor() time.Duration {
 		return s.QuietPeriod + bystanderDelay
 	case reason != v1alpha1.ApplyForeignCommit:
 		return s.QuietPeriod
-	case s.skipsPush():
-		return s.pushDelay() + skipDelay
+	case s.skipsPush(), s.RunIfTouched && s.needsNoRun():
+		// Also after a first push, whose run the status writes of a hundred such triggers would slow down.
+		return s.fullPushDelay() + skipDelay
 	}
 	return s.pushDelay()
 }
@@ -301,14 +302,18 @@ func (s Seen) collectFor() time.Duration {
 // pushDelay returns how long an apply waits after a push. The quiet time before a first push is that of the whole branch, so that
 // all appliers of a source decide alike, and share one round.
 func (s Seen) pushDelay() time.Duration {
-	delay := s.QuietPeriod
-	if s.PushDelay != nil {
-		delay = min(s.PushDelay.Duration, delay)
-	}
-	if s.FirstAtOnce && s.Memory.quietBefore >= delay {
+	if s.FirstAtOnce && s.Memory.quietBefore >= s.fullPushDelay() {
 		return 0
 	}
-	return delay
+	return s.fullPushDelay()
+}
+
+// fullPushDelay is pushDelay without the exception for a first push.
+func (s Seen) fullPushDelay() time.Duration {
+	if s.PushDelay == nil {
+		return s.QuietPeriod
+	}
+	return min(s.PushDelay.Duration, s.QuietPeriod)
 }
 
 // skipsPush reports whether the applier needs no run for a push. Equal files do not prove that: a push may revert a live

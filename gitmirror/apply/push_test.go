@@ -92,7 +92,7 @@ func TestTheFirstPushAfterAQuietTimeWaitsOnlyForEdits(t *testing.T) {
 		{"the commit of an edit is no push", due(quiet, committed(0, true)), Decision{Wait: 30 * time.Second}},
 		{"a tip of unknown origin", due(quiet, func(s *Seen) { s.Memory.tip = "" }, push), Decision{Wait: 30 * time.Second}},
 		{"an applier that runs for each push joins the round", due(quiet, pushedByOthers(0, false)), bystander},
-		{"one that skips it comes later", due(quiet, pushedByOthers(0, false), func(s *Seen) { s.RunIfTouched = true }), Decision{Wait: time.Second}},
+		{"one that skips it comes later", due(quiet, pushedByOthers(0, false), func(s *Seen) { s.RunIfTouched = true }), Decision{Wait: 2 * time.Second}},
 	} {
 		if diff := cmp.Diff(row.want, Decide(row.seen)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", row.says, diff)
@@ -112,6 +112,10 @@ func TestAPushIsSkippedOnlyIfNothingHasTouchedTheApplierSinceItsLastRun(t *testi
 	}{
 		{"a push to another folder", due(rested, ifTouched, elsewhere), skip},
 		{"lets the touched appliers go first", due(rested, ifTouched, pushedByOthers(time.Second, false)), Decision{Wait: time.Second}},
+		{"also for a first push, and if its hold has had no run yet", due(rested, ifTouched, pushedByOthers(0, false), func(s *Seen) {
+			s.FirstAtOnce, s.LiveSince = true, old
+			s.Memory.appliedAt, s.Memory.askedAt = time.Time{}, s.Memory.touchedAt
+		}), Decision{Wait: 2 * time.Second}},
 		{"a push to its folder", due(rested, ifTouched, pushedByOthers(time.Second, true)), run},
 		{"a push that reverts an edit", due(rested, ifTouched, elsewhere, editedAgo(40*time.Second)), run},
 		{"the first push after a restart", due(rested, ifTouched, elsewhere, func(s *Seen) { s.Memory.appliedAt = time.Time{} }), run},
