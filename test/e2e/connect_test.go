@@ -94,7 +94,8 @@ kubectl config view --flatten | sed 's/^  user:$/&\n    as: reader/' >`+asReader
 		Expect(s.page(ctx, cluster.Admin, "! "+why)).To(ContainSubstring("you may not list the GitTargets"))
 		s.page(ctx, cluster.Admin, `kubectl -n argocd create role reader --verb=get,list --resource=gittargets,watchrules,argocdtriggers
 kubectl -n argocd create rolebinding reader --role=reader --user=reader`)
-		Eventually(s.page, time.Minute).WithArguments(ctx, cluster.Admin, why+" || true").Should(ContainSubstring(productionOverlay))
+		Eventually(s.page, time.Minute).WithArguments(ctx, cluster.Admin, why+" || true").Should(
+			And(ContainSubstring("shop/web: Mirrored"), ContainSubstring("argocd/web-production"), ContainSubstring(cluster.Alice)))
 	})
 
 	It("a new app needs no command, unless its clusters share a folder", storyBound, func(ctx SpecContext) {
