@@ -27,8 +27,9 @@ func (p *policy) trusts(from, to string) bool {
 	return from == p.Namespace || from == to
 }
 
-// trustsIn is trusts for the objects of any cluster. Flux's hubs have a namespace for each other cluster, which may have all mirrored
-// that the cluster's KubeProvider lends to it.
+// trustsIn reports whether the policy may mirror the namespace to of a cluster for an app in the namespace from. In another cluster,
+// a loan of its KubeProvider is enough. Example: after holdfast connect --apps-in production, a Kustomization in the hub's namespace
+// production may have the namespace shop of that cluster mirrored.
 func (p *policy) trustsIn(cluster binding.Cluster, from, to string) bool {
 	lends := func(provider v1alpha1.KubeProvider) bool {
 		return provider.Name == cluster.OtherName() && binding.Lends(&provider, v1alpha1.NamespacedReference{Namespace: from}, to)

@@ -293,7 +293,7 @@ func (s Seen) collectFor() time.Duration {
 	case reason != v1alpha1.ApplyForeignCommit:
 		return s.QuietPeriod
 	case s.skipsPush(), s.RunIfTouched && s.needsNoRun():
-		// Also after a first push, whose run the status writes of a hundred such triggers would slow down.
+		// These appliers wait even after a first push. Otherwise their status writes would slow down the one that must run.
 		return s.fullPushDelay() + skipDelay
 	}
 	return s.pushDelay()
@@ -308,7 +308,7 @@ func (s Seen) pushDelay() time.Duration {
 	return s.fullPushDelay()
 }
 
-// fullPushDelay is pushDelay without the exception for a first push.
+// fullPushDelay returns the trigger's spec.pushDelay, or its quiet period if that is shorter or the field is not set.
 func (s Seen) fullPushDelay() time.Duration {
 	if s.PushDelay == nil {
 		return s.QuietPeriod

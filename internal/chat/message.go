@@ -30,7 +30,7 @@ type Message struct {
 	Text    string // may have any text of a user
 	Link    string // the only address that the chat shows as a link; optional
 
-	cluster string // see InCluster
+	cluster string // the connected cluster to which the app applies, or ""
 }
 
 // MayNameApplier reports whether the messages of a trigger with that status may be about its Kustomization or Application. A team can

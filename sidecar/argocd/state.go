@@ -403,8 +403,8 @@ func branchOf(s *argocd.Source) string {
 	return strings.TrimPrefix(cmp.Or(s.TargetRevision, binding.Head), "refs/heads/")
 }
 
-// digestOf is specDigest, for which turning automated sync off changes nothing. Argo CD removes a syncPolicy that has become empty,
-// and stored digests tell an empty one from none.
+// digestOf identifies what the spec of an Application applies. It stays the same when a user turns automated sync off. Argo CD then
+// removes a syncPolicy that has become empty, and stored digests tell an empty one from none.
 func (s State) digestOf(a *argocd.Application) string {
 	if a.Spec.SyncPolicy == nil {
 		before := &argocd.Application{Spec: a.Spec}
