@@ -39,6 +39,9 @@ const (
 	// cancelsGate makes kustomize-controller end a health check as soon as its Kustomization is written again.
 	cancelsGate = "CancelHealthCheckOnNewRevision"
 
+	// additiveGate makes kustomize-controller check that a dependency is ready and up to date, even if it has a readyExpr.
+	additiveGate = "AdditiveCELDependencyCheck"
+
 	// directGate makes kustomize-controller read sources from the API server and not from its cache.
 	directGate = "DirectSourceFetch"
 
@@ -154,6 +157,7 @@ type resolved struct {
 	watched             string          // the only namespace it sees; "": all
 	cancelsHealthChecks bool
 	cachesSources       bool
+	additiveReadyExpr   bool
 	strictVariables     *bool // nil: the default of the controller's version
 }
 
@@ -176,6 +180,7 @@ func (s settings) resolve() (resolved, error) {
 		errs = append(errs, fmt.Errorf("--feature-gates=%q: %w", s.gates, err))
 	}
 	r.cancelsHealthChecks, r.cachesSources = gates[cancelsGate], !gates[directGate]
+	r.additiveReadyExpr = gates[additiveGate]
 	if strict, set := gates[strictGate]; set {
 		r.strictVariables = &strict
 	}

@@ -138,6 +138,14 @@ func TestTwoFeatureGatesMatter(t *testing.T) {
 	}
 }
 
+func TestAReadyExprAddsToTheUsualCheckOnlyWithItsFeatureGate(t *testing.T) {
+	for gates, want := range map[string]bool{"": false, "AdditiveCELDependencyCheck=true": true} {
+		if _, r, err := given(t, "--feature-gates="+gates); err != nil || r.additiveReadyExpr != want {
+			t.Errorf("%q: got %+v, %v", gates, r, err)
+		}
+	}
+}
+
 func TestTheStrictnessOfVariablesIsKnownOnlyIfAFeatureGateSetsIt(t *testing.T) {
 	for gates, want := range map[string]string{"": "unknown", strictGate + "=true": "true", strictGate + "=false": "false"} {
 		_, r, err := given(t, "--feature-gates="+gates)

@@ -53,6 +53,8 @@ func newHolder(ctx context.Context, mgr ctrl.Manager, s settings, flags resolved
 		Shard: flags.shard, Watched: flags.watched, CancelsHealthChecks: flags.cancelsHealthChecks, CachesSources: flags.cachesSources, Namespace: s.namespace,
 		Lockdown: holdflux.Lockdown{NoCrossNamespaceRefs: s.noCrossNamespaceRefs},
 		Proxy:    controller.ProxyIn(s.proxyDir, now),
+
+		AdditiveReadyExpr: flags.additiveReadyExpr,
 	}
 	if s.applier == flux {
 		h.kind = driver

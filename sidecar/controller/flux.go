@@ -54,6 +54,9 @@ type Flux struct {
 	// CancelsHealthChecks reports whether that controller runs with the feature gate CancelHealthCheckOnNewRevision.
 	CancelsHealthChecks bool
 
+	// AdditiveReadyExpr reports whether that controller runs with the feature gate AdditiveCELDependencyCheck.
+	AdditiveReadyExpr bool
+
 	// CachesSources reports whether that controller runs without the feature gate DirectSourceFetch.
 	CachesSources bool
 

@@ -175,7 +175,7 @@ func (f *Flux) step(ctx context.Context, r *Reconciler, source types.NamespacedN
 	if err != nil || g == nil {
 		return nil, round.Plan{}, err
 	}
-	seen := round.Seen{Now: r.Now(), Source: flux.RoundSource(g), Serial: f.CancelsHealthChecks}
+	seen := round.Seen{Now: r.Now(), Source: flux.RoundSource(g), Serial: f.CancelsHealthChecks, AdditiveReadyExpr: f.AdditiveReadyExpr}
 	if seen.Kustomizations, err = f.kustomizationsOf(ctx, r.Client, g, l); err != nil {
 		return nil, round.Plan{}, err
 	}

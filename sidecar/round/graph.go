@@ -47,6 +47,10 @@ func (g graph) accepts(dependent string, d Dependency) bool {
 	return k.Ready && revisionFits
 }
 
+// hasOnlyReadyExpr reports whether Flux evaluates the readyExpr of d in place of its usual check. The holder then cannot tell whether
+// Flux accepts d.
+func (g graph) hasOnlyReadyExpr(d Dependency) bool { return d.Custom && !g.AdditiveReadyExpr }
+
 // isReady reports whether Flux accepts d as a dependency of dependent, and no operation is about to change that.
 func (g graph) isReady(dependent string, d Dependency) bool {
 	m := g.members[d.Name]
@@ -62,14 +66,14 @@ func (g graph) hidesFailure(name string, seen []string) bool {
 		return false
 	}
 	return slices.ContainsFunc(k.DependsOn, func(d Dependency) bool {
-		isFailed := !d.Custom && !g.Kustomizations[d.Name].Ready
+		isFailed := !g.hasOnlyReadyExpr(d) && !g.Kustomizations[d.Name].Ready
 		return isFailed || g.hidesFailure(d.Name, append(seen, name))
 	})
 }
 
 // blocks reports whether dependent must wait for d.
 func (g graph) blocks(dependent string, d Dependency) bool {
-	if d.Custom || g.isReady(dependent, d) {
+	if g.hasOnlyReadyExpr(d) || g.isReady(dependent, d) {
 		return g.members[d.Name] != nil && g.mayRun(d.Name)
 	}
 	return !g.mustReportDependency(dependent) && !g.skipsDependencies(dependent)

@@ -70,3 +70,26 @@ func TestADependencyThatHasFailedOrIsPaused(t *testing.T) {
 		})
 	}
 }
+
+func TestADependencyWithAReadyExprThatHasSkippedThePush(t *testing.T) {
+	for _, row := range []struct {
+		name     string
+		additive bool
+		want     string
+	}{
+		{"its dependent starts, because Flux ignores the revision", false, "start shop"},
+		{"its dependent waits if Flux checks the revision too", true, ""},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			s := newStage(t)
+			s.AdditiveReadyExpr = row.additive
+			s.held("db")
+			s.Kustomizations["shop"] = Kustomization{Held: true, DependsOn: []Dependency{{Name: "db", Custom: true}}}
+			s.Join("shop", Member{Phase: Waiting, Ask: "shop", Commit: "c1", Local: true, Purpose: Deploys}, s.Now)
+			s.step(row.want)
+			if !s.Turn("db").Needed {
+				t.Error("the dependency is not told that its dependent needs a run")
+			}
+		})
+	}
+}

@@ -96,6 +96,9 @@ type Seen struct {
 	// Serial reports whether each operation of a stored hold freezes the source itself, to its end. While such a member waits or
 	// runs, the members start one at a time.
 	Serial bool
+
+	// AdditiveReadyExpr reports whether Flux wants a dependency to be ready and up to date even if it has a readyExpr.
+	AdditiveReadyExpr bool
 }
 
 // Permit is what a member may do with the source.

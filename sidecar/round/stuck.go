@@ -43,7 +43,7 @@ func (g graph) isStuck(name string) bool {
 	}
 	g.stuck[name] = false // so that a cycle ends
 	for _, d := range g.Kustomizations[name].DependsOn {
-		if d.Custom || g.accepts(name, d) {
+		if g.hasOnlyReadyExpr(d) || g.accepts(name, d) {
 			continue
 		}
 		k, m := g.Kustomizations[d.Name], g.members[d.Name]
