@@ -49,6 +49,9 @@ linters:
       - path: ^internal/render/
         text: "SA1019: .*(PatchesStrategicMerge|PatchesJson6902|CommonLabels|Vars)"
         linters: [staticcheck]
+      # Most users' age keys are X25519 keys, so the tests make such keys.
+      - text: "SA1019: .*GenerateX25519Identity"
+        linters: [staticcheck]
       # A constant among others is explained as `Name: what it means`.
       - text: comment on exported (const|var) .* should be of the form
         linters: [revive]
