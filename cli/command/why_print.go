@@ -43,6 +43,9 @@ func printFinding(out io.Writer, f why.Finding) {
 	}
 	line("release", f.HelmRelease)
 	line("file", f.File)
+	if f.Overlay != "" {
+		line("overlay", f.Overlay+" gets the edits, and the base stays as it is")
+	}
 	if f.Since != nil {
 		line("edit", fmt.Sprintf("by %s, at %s", cmp.Or(f.Author, "unknown"), utc(*f.Since)))
 	}

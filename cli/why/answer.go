@@ -48,6 +48,9 @@ type Finding struct {
 	Cluster   string `json:"cluster,omitempty"` // empty for Holdfast's own
 	File      string `json:"file,omitempty"`
 
+	// Overlay is the folder that gets the edits, if File is in one of its bases.
+	Overlay string `json:"overlay,omitempty"`
+
 	// HelmRelease is a namespace and a name. It is set if edits of the object become values of that release.
 	HelmRelease string `json:"helmRelease,omitempty"`
 

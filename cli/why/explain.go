@@ -16,6 +16,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -184,6 +185,9 @@ func (q Question) reportedBy(m Mirror) Finding {
 		Cluster: binding.MirroredCluster(t).OtherName(), Edits: q.editsIn(m), Events: q.eventsIn(m),
 	}
 	f.History = q.historyOf(f.Edits, t.Status.Changes)
+	if f.File != "" && !render.Within(t.Spec.Path, f.File) {
+		f.Overlay = t.Spec.Path
+	}
 	q.addRelease(m, &f)
 	if f.File == "" && t.Spec.Helm.WriteValues {
 		f.File = q.valuesFiles(m, f)

@@ -144,6 +144,16 @@ func TestExplainReadsTheRulesAndTheSpecs(t *testing.T) {
 	}
 }
 
+func TestTheAnswerNamesTheOverlayIfTheFileIsInABase(t *testing.T) {
+	for file, want := range map[string]string{"apps/base/web.yaml": "apps/production", "apps/production/web.yaml": ""} {
+		m := mirror(t, `files: [{object: `+web+`, file: `+file+`}]`)
+		m.Target.Spec.Path = "apps/production"
+		if got := Explain(question(t, byFlux), []Mirror{m}).Findings[0].Overlay; got != want {
+			t.Errorf("%s: got the overlay %q, want %q", file, got, want)
+		}
+	}
+}
+
 func TestOfSeveralGitTargetsThoseAnswerThatKnowTheObject(t *testing.T) {
 	for want, mirrors := range map[string][]Mirror{
 		"NotMirrored NamespaceNotWatched": nil,
