@@ -99,7 +99,7 @@ func (c Candidate) Gone() bool { return c.intent.Gone }
 func (c Candidate) Applied() bool { return c.writers.onlyAppliers() }
 
 // Consider returns the part of an event that may be an edit, or the reason why no part is. The first rule that matches wins. With
-// PlacedByApplier, it returns the object that was placed.
+// PlacedByApplier, it returns the object that was placed. With AppliedElsewhere, it returns an object that helm-controller has just created.
 func Consider(s Seen) (Candidate, Skip) {
 	if s.SkipRestart {
 		s.Old, s.New = WithoutRestart(s.Old), WithoutRestart(s.New)
@@ -118,8 +118,10 @@ func Consider(s Seen) (Candidate, Skip) {
 		return Candidate{}, Derived
 	case obj.GetAnnotations()[hookAnnotation] != "" && (s.Initial || s.New == nil):
 		return Candidate{}, Derived // Argo CD makes and deletes the objects of hooks
-	case obj.GetNamespace() != s.Home && placedByAnother(obj, s.Applier), s.Old == nil && placedByHelm(obj):
+	case obj.GetNamespace() != s.Home && placedByAnother(obj, s.Applier):
 		return Candidate{}, AppliedElsewhere
+	case s.Old == nil && placedByHelm(obj):
+		return creationByHelm(s), AppliedElsewhere
 	case s.New == nil:
 		last := withoutControls(withoutAutoscaled(object.SanitizeDeleted(obj.Object), obj), obj)
 		in := writeback.Intent{Object: IdentityOf(obj), Resource: s.Resource, Whole: last, Gone: true}

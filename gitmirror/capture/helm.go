@@ -61,6 +61,18 @@ func ownedBy(manager string, live *unstructured.Unstructured, field object.Path)
 	return slices.ContainsFunc(entriesOf(manager, live), func(entry managed.Entry) bool { return has(live, entry, field) })
 }
 
+// creationByHelm returns the creation of an object of a HelmRelease, which can lack an edit whose values are not deployed yet.
+// It returns the zero Candidate if the GitTarget writes no values, or if the object existed before the watch.
+func creationByHelm(s Seen) Candidate {
+	if !s.Helm || s.Initial || ReleaseOf(s.New).Name == "" {
+		return Candidate{}
+	}
+	return Candidate{intent: intent(s.Resource, s.New), live: s.New, helm: true, writers: writersBetween(nil, s.New)}
+}
+
+// CreatedByHelm reports whether helm-controller has created the object with this change.
+func (c Candidate) CreatedByHelm() bool { return c.upgraded() && c.old == nil }
+
 // upgraded reports whether the field managers show only helm-controller as the writer of a change.
 func (c Candidate) upgraded() bool {
 	return c.helm && slices.Equal(c.writers, writerList{writers.HelmController})

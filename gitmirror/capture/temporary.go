@@ -41,6 +41,13 @@ func TemporaryPart(in writeback.Intent) (part writeback.Intent, action v1alpha1.
 	return writeback.Intent{}, ""
 }
 
+// Interrupts reports whether the change deletes the object of an earlier change, or sets its field as a temporary edit does.
+func (c Candidate) Interrupts(earlier object.Change) bool {
+	part, _ := TemporaryPart(c.intent)
+	stops := !c.Deployed() && slices.ContainsFunc(part.Changes, earlier.Touches)
+	return part.Gone || stops
+}
+
 // TemporaryIntent returns the intent of an entry of a status. It reports false if the action does not fit the object.
 func TemporaryIntent(e v1alpha1.TemporaryEdit) (writeback.Intent, bool) {
 	in := writeback.Intent{Object: object.Referred(e.Object), Gone: e.Action == v1alpha1.TemporaryDelete}

@@ -111,6 +111,48 @@ func TestAnEditThatIsUndoneWhileItWaitsForItsValuesIsOvertaken(t *testing.T) {
 	}
 }
 
+// In each row, alice has scaled a Deployment of a HelmRelease from 3 to 4. Git has that value, and the release lacks it.
+func TestAHelmEditIsOvertakenIfARunbookEndsWithTheOldValues(t *testing.T) {
+	replicas := func(n int64) map[string]any { return map[string]any{"replicas": n} }
+	for _, row := range []struct {
+		says           string
+		byUser, byHelm map[string]any
+		want           v1alpha1.EditState
+	}{
+		{"Helm ends a scale to 0 with the old value", replicas(0), replicas(3), v1alpha1.EditOvertaken},
+		{"Helm creates the deleted object with the old value", nil, replicas(3), v1alpha1.EditOvertaken},
+		{"an upgrade ends a scale to 0 with her value", replicas(0), replicas(4), ""},
+		{"an upgrade creates the deleted object with her value", nil, replicas(4), ""},
+		{"a scale to another number replaces her edit", replicas(5), replicas(5), ""},
+	} {
+		t.Run(row.says, func(t *testing.T) {
+			w := newWatch(t)
+			w.ofHelm = true
+			w.write("web", helmController, replicas(3), 1)
+			w.write("web", "", replicas(4), 2)
+			edit := Copies(w.records)[0].Edit
+			edit.Intent.Values = &writeback.Values{Document: object.Identity{Kind: "HelmRelease", Name: "web"}}
+			w.Accept(edit, edit.Seen)
+			w.NoteOutcome(Outcome{Edit: edit, Result: Pushed, Commit: v1alpha1.CommittedEdit{Object: edit.Intent.Object.Reference(), Commit: "with"}})
+
+			w.write("web", "", row.byUser, 3)
+			w.Forget(Copies(w.In(v1alpha1.EditSeen))[0].Edit, v1alpha1.EditSeen) // only alice's first edit is judged
+			row.byHelm["paused"] = true // so that each write changes something
+			w.write("web", helmController, row.byHelm, 4)
+			var got v1alpha1.EditState
+			says := func(commit string, edits []writeback.Intent) []bool {
+				return slices.Repeat([]bool{commit == "with"}, len(edits))
+			}
+			for _, reset := range judge(w, Moment{Applied: "without", Ended: 1, Tip: "with"}, says) {
+				got += reset.State
+			}
+			if got != row.want {
+				t.Errorf("got %q, want %q", got, row.want)
+			}
+		})
+	}
+}
+
 func TestAChangeOfItsFieldEndsAnOverrideFromBeforeTheStart(t *testing.T) {
 	web := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Name: "web"}
 	for key, want := range map[string]v1alpha1.EditState{"edited": v1alpha1.EditCommitted, "other": v1alpha1.EditOverridden} {
@@ -197,13 +239,17 @@ func judge(w *watch, at Moment, says func(commit string, edits []writeback.Inten
 	return w.JudgeResets(d, time.Time{})
 }
 
-const applier = "kustomize-controller"
+const (
+	applier        = "kustomize-controller"
+	helmController = "helm-controller"
+)
 
 // watch shows the writes of Deployments to a ledger.
 type watch struct {
 	*Ledger
 	t       *testing.T
 	live    map[string]*unstructured.Unstructured
+	ofHelm  bool // a HelmRelease makes the objects
 	version int
 }
 
@@ -214,19 +260,34 @@ func newWatch(t *testing.T) *watch {
 // write sets the spec of an object, by kubectl unless a manager is given. Without a spec, it is a deletion.
 func (w *watch) write(name, manager string, spec map[string]any, second int64) {
 	w.version++
-	seen := capture.Seen{Old: w.live[name]}
+	seen := capture.Seen{Old: w.live[name], Helm: w.ofHelm}
 	if spec != nil {
 		entry := map[string]any{"manager": cmp.Or(manager, "kubectl"), "time": fmt.Sprint(w.version), "fieldsV1": map[string]any{"f:spec": map[string]any{}}}
 		metadata := map[string]any{"name": name, "managedFields": []any{entry}}
 		seen.New = &unstructured.Unstructured{Object: map[string]any{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": spec}}
+		if w.ofHelm {
+			markAsOfHelm(seen.New, seen.Old)
+		}
 	}
 	w.live[name] = seen.New
 	c, skip := capture.Consider(seen)
-	if skip != "" && skip != capture.PlacedByApplier {
+	if skip != "" && skip != capture.PlacedByApplier && !c.CreatedByHelm() {
 		w.t.Fatal(skip)
 	}
 	c.Seen = time.Unix(second, 0)
 	w.NoteChange(ID(fmt.Sprint(w.version)), c, true)
+}
+
+// markAsOfHelm gives an object the marks of a HelmRelease. helm-controller stays one of its field managers after a user's write.
+func markAsOfHelm(obj, old *unstructured.Unstructured) {
+	obj.SetLabels(map[string]string{"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "shop"})
+	obj.SetAnnotations(map[string]string{"meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "shop"})
+	metadata := object.MapOf(obj.Object["metadata"])
+	own := metadata["managedFields"].([]any)
+	if object.MapOf(own[0])["manager"] != helmController {
+		ofHelm := object.MapOf(old.Object["metadata"])["managedFields"].([]any)[0]
+		metadata["managedFields"] = []any{ofHelm, own[0]}
+	}
 }
 
 func TestAnEditThatIsUndoneAnewDuringAJudgementWaitsForTheNext(t *testing.T) {

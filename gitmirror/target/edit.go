@@ -68,6 +68,9 @@ func (e Changed) fold(s *State) {
 			s.recordChange(e)
 			s.endWatched(c, true)
 		}
+		if c.CreatedByHelm() {
+			s.recordChange(e)
+		}
 		if e.Skip == capture.SecretNotMirrored {
 			s.tellOfUnmirroredSecret(e)
 		}

@@ -98,6 +98,19 @@ var _ = fluxStory("a hot-fix of a release stays after the runbook in which it wa
 		onCall.committed(releaseFixed, "update Deployment $NAME/web (values.replicaCount)"), onCall.listing(""))
 })
 
+var _ = fluxStory("a hot-fix of a release comes back after a runbook that stops or deletes its object", Label("soak", fluxHelmLabel), func(p *play) {
+	const scaled = "update Deployment $NAME/web (values.replicaCount)"
+	upgrade := ks.typing("flux reconcile helmrelease web -n $NAME --force")
+	a := newFluxApp(p, "earlier", releaseShape()).deployed()
+	perform(a, awaitInstall, (*fluxApp).hold, onCall.adopting(),
+		onCall.kubectl("scale deployment/web --replicas=4"), onCall.committed(scaled), suspendRelease, stopRelease, onCall.listing("2"),
+		ks.typing("flux resume helmrelease web -n $NAME"), upgrade, onCall.running("deployment/web", "4"), onCall.listing(""),
+		ks.showing("helmrelease/web", "{.spec.values.replicaCount}", "4"),
+		onCall.kubectl("set image deployment/web web=registry.example/web:2.0"), onCall.committed(scaled, releaseFixed),
+		onCall.kubectl("delete deployment/web"), upgrade,
+		ks.showing("deployment/web", "{.spec.replicas} {.spec.template.spec.containers[0].image}", "4 registry.example/web:2.0"), onCall.listing(""))
+})
+
 var _ = fluxStory("a runbook that creates an object anew gives Git the difference", Label("soak"), func(p *play) {
 	perform(heldFluxApp(p, "anew", fluxShape{files: runbookFiles}), onCall.adopting(),
 		onCall.kubectl("delete configmap/old"), onCall.listing("1"), onCall.kubectl("create configmap old --from-literal=level=warn"),
