@@ -137,7 +137,7 @@ func TestAHelmEditIsOvertakenIfARunbookEndsWithTheOldValues(t *testing.T) {
 
 			w.write("web", "", row.byUser, 3)
 			w.Forget(Copies(w.In(v1alpha1.EditSeen))[0].Edit, v1alpha1.EditSeen) // only alice's first edit is judged
-			row.byHelm["paused"] = true // so that each write changes something
+			row.byHelm["paused"] = true                                          // so that each write changes something
 			w.write("web", helmController, row.byHelm, 4)
 			var got v1alpha1.EditState
 			says := func(commit string, edits []writeback.Intent) []bool {
