@@ -41,7 +41,8 @@ func TemporaryPart(in writeback.Intent) (part writeback.Intent, action v1alpha1.
 	return writeback.Intent{}, ""
 }
 
-// Interrupts reports whether the change deletes the object of an earlier change, or sets its field as a temporary edit does.
+// Interrupts reports whether this change can be a runbook's step that hides an earlier edit for a while. Example: alice has scaled a
+// Deployment to 4, and bob scales it to 0 or deletes it.
 func (c Candidate) Interrupts(earlier object.Change) bool {
 	part, _ := TemporaryPart(c.intent)
 	stops := !c.Deployed() && slices.ContainsFunc(part.Changes, earlier.Touches)

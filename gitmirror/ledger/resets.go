@@ -149,7 +149,7 @@ func (r *Record) recoverFields(applied writeback.Intent) {
 }
 
 // trackWrite notes whether a write has reset a field or has brought it back. It reports whether to stop tracking the field,
-// because a user has changed it again, or because its object is gone.
+// because a user has changed it again, because its object is gone, or because helm-controller has recreated a deleted object.
 //
 // The edit of a HelmRelease stays tracked while a runbook stops or deletes its object. Example: alice's four replicas are in Git, but
 // not in the release yet. After a scale to 0, Helm starts the old three, and only an apply brings her four back.
@@ -158,6 +158,7 @@ func (l *Ledger) trackWrite(r *Record, f *trackedField, c capture.Candidate) (ov
 	case c.Gone() && generated && !r.Intent.Gone:
 		f.resetAt, f.state, f.judged, f.pruned = c.Seen, v1alpha1.EditWaiting, Moment{}, true
 	case r.Intent.Values.OfHelmRelease() && !r.Intent.Gone && c.Interrupts(f.change):
+		return false
 	case c.Gone(), r.Intent.Gone && c.CreatedByHelm():
 		return true
 	case !r.Intent.Gone && c.Keeps(f.change):
