@@ -64,7 +64,7 @@ help: ## Print this help
 	@echo '  APPLIER=helm       demo: edits of a Helm release, with the helm-controller of Flux'
 	@echo '  APPLIER=none       demo: holdfast gitops in an empty cluster, without Flux or Argo CD'
 	@echo '  AUTHORS=audit      demo: learn the authors from audit events, as the chart does by default, and not from admission'
-	@echo '  PINNED=1           compile the pinned etcd and Kubernetes, although micromamba could fetch them; soak always does'
+	@echo '  PINNED=1           compile the pinned etcd and Kubernetes, although micromamba could fetch them; the part world of soak always does'
 	@echo '  VERSIONS=oldest    demo, test-e2e: with the oldest Kubernetes, Flux and Argo CD of test-versions; or newest'
 	@echo '  INSTALL=1          test, test-all, soak: install missing Debian packages first, and fail if a test is skipped; needs root'
 	@echo '  LABEL=expression   test-e2e, test-node: only the stories whose labels fit, such as LABEL=flux (default: "!soak")'
@@ -241,6 +241,7 @@ soak-cores:
 	@$(GO) test $(race) -count=1 ./gitmirror/mirror -run ARestartLoses -restart-seeds 8
 
 .PHONY: soak-world
+soak-world: export PINNED := 1
 soak-world:
 	@echo '== real Kubernetes and Flux, unless they are cached'
 	@$(GO) -C test run ./cluster/cmd/cluster -build

@@ -35,7 +35,7 @@ fi
 
 suite=$(echo "$parts" | awk -v part="$1" '$1 == part { print $2 }')
 filter=$(echo "$parts" | awk -v part="$1" '$1 == part { print "(" $3 ")" taken[$2] } { taken[$2] = taken[$2] " && !(" $3 ")" }')
-export PINNED=1 VERBOSE=1
+export VERBOSE=1
 case $suite in
   e2e)  exec hack/stories.sh "soak && $filter" ;;
   node) exec make --no-print-directory test-node LABEL="$filter" ;;
