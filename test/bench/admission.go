@@ -15,7 +15,7 @@ import (
 // each write is a good edit of a person, and so passes all checks for a warning.
 func (b *bench) admission(ctx context.Context) error {
 	alice, errClient := b.world.Client(cluster.Alice)
-	t, errTeam := scene.New(ctx, b.world, scene.Options{Name: "bench-admission", NoApply: true})
+	t, errTeam := scene.New(ctx, b.world, scene.Options{Name: "bench-admission", Plain: true, NoApply: true})
 	if err := errors.Join(errClient, errTeam, b.audit.close()); err != nil {
 		return err
 	}

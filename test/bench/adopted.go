@@ -19,9 +19,6 @@ import (
 // defaultIdle is the default of idleTimeout, which holdfast adopt leaves as it is.
 const defaultIdle = 5 * time.Second
 
-// deadlineOfAdopt is the deadline that holdfast adopt gives each trigger.
-const deadlineOfAdopt = 2 * time.Minute
-
 // pushedTeam is a team with ConfigMaps, of which each push changes one.
 type pushedTeam struct {
 	*scene.Team
@@ -35,8 +32,9 @@ func (b *bench) newPushedTeam(ctx context.Context, o scene.Options, objects int)
 	files := scene.ConfigMaps(o.Name, objects, "0")
 	maps.Copy(files, o.Files)
 	o.Files = files
-	if !o.ArgoCD {
-		o.Hold = b.hold
+	o.Hold = b.hold
+	if o.ArgoCD {
+		o.Hold = v1alpha1.HoldStored
 	}
 	t, err := scene.New(ctx, b.world, o)
 	if err != nil {
@@ -62,8 +60,7 @@ type adoptedTeam struct {
 
 // adoptTeam creates and holds a team, for one part.
 func (b *bench) adoptTeam(ctx context.Context, o scene.Options, objects int, receiver string) (*adoptedTeam, error) {
-	o.Prompt, o.Idle, o.Drift = true, defaultIdle, v1alpha1.DriftCorrectionEnabled
-	o.Gentle, o.Deadline = true, deadlineOfAdopt
+	o.Idle = defaultIdle
 	pushed, err := b.newPushedTeam(ctx, o, objects)
 	if err != nil {
 		return nil, err

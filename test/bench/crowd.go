@@ -76,7 +76,7 @@ func (b *bench) gather(ctx context.Context) ([]member, error) {
 	members := make([]member, b.atOnce)
 	for i := range members {
 		name := fmt.Sprintf("bench-crowd-%02d", i)
-		t, err := scene.New(ctx, b.world, scene.Options{Name: name, Hold: b.hold, Files: scene.ConfigMaps(name, 1, "0")})
+		t, err := scene.New(ctx, b.world, scene.Options{Name: name, Plain: true, Hold: b.hold, Files: scene.ConfigMaps(name, 1, "0")})
 		if err != nil {
 			return nil, err
 		}

@@ -98,7 +98,7 @@ func (b *bench) newPair(ctx context.Context, objects int) (*pair, error) {
 		if side.bare {
 			name = fmt.Sprintf("bench-bare-%d", objects)
 		}
-		o := scene.Options{Name: name, NoHold: side.bare, Hold: b.hold, Files: scene.ConfigMaps(name, objects, "0")}
+		o := scene.Options{Name: name, Plain: true, NoHold: side.bare, Hold: b.hold, Files: scene.ConfigMaps(name, objects, "0")}
 		if *side.team, err = scene.New(ctx, b.world, o); err != nil {
 			return nil, err
 		}

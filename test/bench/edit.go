@@ -33,7 +33,7 @@ const (
 func (b *bench) edits(ctx context.Context) error {
 	rounds := b.roundsOr(20)
 	say("edit: a mirrored team, and a clone of a repository with the same content")
-	team, err := scene.New(ctx, b.world, scene.Options{Name: editTeam, NoHold: true})
+	team, err := scene.New(ctx, b.world, scene.Options{Name: editTeam, Plain: true, NoHold: true})
 	if err != nil {
 		return err
 	}

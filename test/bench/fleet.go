@@ -42,7 +42,7 @@ func (b *bench) newFleet(ctx context.Context, name string, n int, receiver strin
 	}
 	files := scene.Levels("info", append([]string{name}, f.Children...)...)
 	var err error
-	if f.Team, err = scene.New(ctx, b.world, scene.Options{Name: name, Files: files, Path: "apps/" + name, NoHold: true, Hold: b.hold}); err != nil {
+	if f.Team, err = scene.New(ctx, b.world, scene.Options{Name: name, Plain: true, Files: files, Path: "apps/" + name, NoHold: true, Hold: b.hold}); err != nil {
 		return nil, err
 	}
 	b.afterPart(f.remove)
@@ -92,21 +92,11 @@ func (f *fleet) bound() time.Duration {
 	return cycleBound + time.Duration(len(f.Children))*3*time.Second
 }
 
-// settingsOfAdopt returns what holdfast adopt gives each trigger, apart from what scene.Options.Prompt adds.
-func settingsOfAdopt() v1alpha1.TriggerSpec {
-	return v1alpha1.TriggerSpec{
-		DriftCorrection: v1alpha1.DriftCorrectionEnabled, Deadline: &metav1.Duration{Duration: deadlineOfAdopt},
-		OnEdit: v1alpha1.OnEditRunIfNeeded, OnTakeBack: v1alpha1.OnTakeBackRemove, PendingEdits: v1alpha1.PendingEditsKeepFields,
-	}
-}
-
 // adopt holds the fleet with the settings of holdfast adopt, and returns how long it took until each child had applied.
 func (f *fleet) adopt(ctx context.Context) (time.Duration, error) {
-	f.Prompt = true
+	f.Plain = false
 	begin := time.Now()
-	trigger := settingsOfAdopt()
-	trigger.QuietPeriod = &metav1.Duration{}
-	if err := f.hold(ctx, trigger, v1alpha1.GitTargetCommit{}); err != nil {
+	if err := f.hold(ctx, v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{}}, v1alpha1.GitTargetCommit{}); err != nil {
 		return 0, err
 	}
 	took := time.Since(begin)

@@ -18,7 +18,7 @@ import (
 func (b *bench) setHold(value string) error {
 	switch value {
 	case "stored":
-		b.hold = ""
+		b.hold = v1alpha1.HoldStored
 	case "local":
 		b.hold = v1alpha1.HoldLocal
 	default:

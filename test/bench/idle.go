@@ -32,7 +32,7 @@ func (b *bench) idle(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	team, err := scene.New(ctx, b.world, scene.Options{Name: idleTeam, NoHold: true, Hold: b.hold, Files: scene.ConfigMaps(idleTeam, 1, "0")})
+	team, err := scene.New(ctx, b.world, scene.Options{Name: idleTeam, Plain: true, NoHold: true, Hold: b.hold, Files: scene.ConfigMaps(idleTeam, 1, "0")})
 	if err != nil {
 		return err
 	}

@@ -153,7 +153,7 @@ func (b *bench) newApplications(ctx context.Context, name string, n int) (*fleet
 	}
 	files := scene.Levels("info", append([]string{name}, f.Children...)...)
 	var err error
-	if f.Team, err = scene.New(ctx, b.world, scene.Options{Name: name, ArgoCD: true, Files: files, Path: "apps/" + name, NoHold: true}); err != nil {
+	if f.Team, err = scene.New(ctx, b.world, scene.Options{Name: name, ArgoCD: true, Hold: v1alpha1.HoldStored, Files: files, Path: "apps/" + name, NoHold: true}); err != nil {
 		return nil, err
 	}
 	err = f.each(func(child string) error {
@@ -171,8 +171,7 @@ func (b *bench) newApplications(ctx context.Context, name string, n int) (*fleet
 
 // holdApplications holds each Application with the settings of holdfast adopt.
 func (f *fleet) holdApplications(ctx context.Context) error {
-	f.Prompt = true
-	if err := f.Hold(ctx, settingsOfAdopt(), v1alpha1.GitTargetCommit{}, f.Children...); err != nil {
+	if err := f.Hold(ctx, v1alpha1.TriggerSpec{}, v1alpha1.GitTargetCommit{}, f.Children...); err != nil {
 		return err
 	}
 	return f.awaitEach(ctx, "held", func(ctx context.Context, child string) (bool, error) {

@@ -122,8 +122,8 @@ func (w *World) holder(name string, status int, extra []string) component {
 }
 
 func (w *World) gitmirror(extra []string) component {
-	if w.options.FluxLocalHold {
-		extra = append([]string{"--flux-local-hold"}, extra...)
+	if w.options.LocalHolds {
+		extra = append([]string{"--local-hold", "--flux-local-hold"}, extra...)
 	}
 	return component{name: Gitmirror, grace: 10 * time.Second, ready: dials(w.ports.gitmirrorAudit), args: append([]string{
 		"--kubeconfig=" + w.Kubeconfig(GitmirrorUser),

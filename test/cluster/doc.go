@@ -26,7 +26,7 @@
 // StopGitmirror, and in Git with Down, Up, SetHook and Commit. LogTail returns the last log lines of a component.
 // A program that ends by itself is reported at once, and makes Stop fail.
 //
-// With Options.FluxLocalHold, the real proxy stands between kustomize-controller and the API server.
+// With Options.LocalHolds, the real proxy stands between kustomize-controller and the API server.
 //
 // StartPair starts a further kustomize-controller with its own holder, as in one pod. Stop the usual one first, or give
 // the pair a selector.

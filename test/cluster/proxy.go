@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Proxy is the component between kustomize-controller and the API server, in a world with Options.FluxLocalHold.
+// Proxy is the component between kustomize-controller and the API server, in a world with Options.LocalHolds.
 // Kill, Revive and Restart keep its folder, as the restart of a container does.
 const Proxy = "proxy"
 
@@ -63,7 +63,7 @@ func (w *World) proxyKubeconfig() string { return filepath.Join(w.proxyDir(), "k
 
 // withProxyDir returns the holder beside the world's kustomize-controller, with the proxy's folder if the world has local holds.
 func (w *World) withProxyDir(holder component) component {
-	if w.options.FluxLocalHold {
+	if w.options.LocalHolds {
 		holder.args = append([]string{"--proxy-dir=" + w.proxyDir()}, holder.args...)
 	}
 	return holder

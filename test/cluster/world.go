@@ -54,9 +54,9 @@ type Options struct {
 	// Deployment then gets no ReplicaSet, no garbage is collected, and the deletion of a namespace never ends.
 	WithoutControllerManager bool
 
-	// FluxLocalHold makes local holds available under Flux. kustomize-controller then reaches the API server through the Proxy,
+	// LocalHolds makes local holds available, as the values of the quick start do. kustomize-controller then reaches the API server through the Proxy,
 	// and its holder and gitmirror get the flags for that. A Pair has no proxy.
-	FluxLocalHold bool
+	LocalHolds bool
 
 	// Args are further arguments by component, after the usual ones; the last of two equal flags wins.
 	Args map[string][]string
@@ -251,7 +251,7 @@ func (w *World) runControllers(ctx context.Context) error {
 	case w.options.ForNode:
 		controllers = append(controllers, w.scheduler())
 	case !w.options.WithoutFlux:
-		if w.options.FluxLocalHold {
+		if w.options.LocalHolds {
 			if err := w.startProxy(ctx); err != nil {
 				return err
 			}

@@ -25,7 +25,7 @@ type helmStory struct {
 func runHelm(ctx context.Context, audit, once bool) (err error) {
 	fmt.Println("Holdfast demo: a real API server, the real Flux with helm-controller, and servers for Git and charts, all on this machine's loopback.")
 	fmt.Println("There is no controller manager and no kubelet, so no container runs. Deployments only exist in the API.")
-	w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, WithoutAudit: !audit, FluxLocalHold: true}.ForDemo())
+	w, err := cluster.Start(ctx, cluster.Options{Out: os.Stdout, WithoutAudit: !audit, LocalHolds: true}.ForDemo())
 	if err != nil {
 		return err
 	}

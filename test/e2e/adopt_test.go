@@ -15,6 +15,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -191,7 +192,7 @@ Kustomization flux-system/adopt-one is held by the trigger flux-system/adopt-one
 		Expect(levelIn(ctx, f.Children[23])).To(Equal("debug"))
 	})
 
-	It("prints one patch for a parent that applies spec.suspend, which frees all its children", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("for a stored hold prints one patch for a parent that applies spec.suspend, which frees all its children", Label("soak"), storyBound, func(ctx SpecContext) {
 		f := newFleet(ctx, "adopt-parent", 2, 0)
 		forget(f.Name, f.Name)
 		for _, child := range f.Children {
@@ -203,12 +204,14 @@ Kustomization flux-system/adopt-one is held by the trigger flux-system/adopt-one
 		by(ctx, f.Team, "gitrepository", stamp)
 		var said spoken
 		Eventually(func() int {
-			said = adopt(ctx, "--all", "-n", f.Name, "--dry-run")
+			said = adopt(ctx, "--hold=stored", "--all", "-n", f.Name, "--dry-run")
 			return strings.Count(said.out, "applies its spec.suspend")
 		}, time.Minute, time.Second).Should(Equal(2))
 		Expect(strings.Count(said.out, "remedy:")).To(Equal(1))
 		by(ctx, f.Team, "kustomization", "spec:\n  "+strings.ReplaceAll(remedyOf(said.out), "\n", "\n  "))
-		Eventually(func() int { return strings.Count(adopt(ctx, "--all", "-n", f.Name, "--yes").out, "is held by") }, time.Minute, time.Second).Should(Equal(2))
+		Eventually(func() int {
+			return strings.Count(adopt(ctx, "--hold=stored", "--all", "-n", f.Name, "--yes").out, "is held by")
+		}, time.Minute, time.Second).Should(Equal(2))
 	})
 })
 
@@ -223,7 +226,8 @@ var _ = Describe("holdfast adopt, with Argo CD,", Label("adopt", "argocd"), func
 		a.refresh(ctx)
 		said := holdfast(ctx, cluster.Admin, "adopt", "application/"+t.Name, "--copy-credentials", "--timeout=90s")
 		Expect(said.code).To(BeZero(), said.errs)
-		Expect(a.field(ctx, "{.spec.syncPolicy.automated.enabled}")).To(Equal("false"))
+		Expect(t.Application(ctx)).To(HaveField("Automates()", true))
+		Expect(fieldOf(ctx, cluster.ArgoCDNamespace, "argocdtrigger/"+t.Name, `{.status.conditions[?(@.type=="Held")].reason}`)).To(BeEquivalentTo(v1alpha1.ReasonHeldLocally))
 		Expect(fieldOf(ctx, cluster.ArgoCDNamespace, "gittarget/"+t.Name, "{.spec.branch} {.spec.editors.serviceAccounts[*]}")).To(Equal("main argocd/argocd-server"))
 		before := head(ctx, t)
 		editLevel(ctx, cluster.Alice, t.Name, "debug")
@@ -231,7 +235,7 @@ var _ = Describe("holdfast adopt, with Argo CD,", Label("adopt", "argocd"), func
 		Expect(err).NotTo(HaveOccurred())
 	})
 
-	It("prints one patch for a parent Application, which frees all its children", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("for a stored hold prints one patch for a parent Application, which frees all its children", Label("soak"), storyBound, func(ctx SpecContext) {
 		const name = "adopt-apps"
 		files := scene.Levels("info", name+"-a", name+"-b")
 		resources := "resources: [adopt-apps-a.yaml, adopt-apps-b.yaml]\n"
@@ -252,17 +256,19 @@ spec:
 		forget(cluster.ArgoCDNamespace, t.Name)
 		var said spoken
 		Eventually(func() int {
-			said = adopt(ctx, "-l", "story=adopt", "--dry-run")
+			said = adopt(ctx, "--hold=stored", "-l", "story=adopt", "--dry-run")
 			return strings.Count(said.out, "Application argocd/adopt-apps applies it")
 		}, time.Minute, time.Second).Should(Equal(2))
 		Expect(strings.Count(said.out, "remedy:")).To(Equal(1))
 		push(ctx, t, "Leave the syncs to Holdfast", map[string]string{"root/kustomization.yaml": resources + remedyOf(said.out)})
 		application{name}.refresh(ctx)
-		Eventually(func() int { return strings.Count(adopt(ctx, "-l", "story=adopt", "--yes").out, "is held by") }, time.Minute, time.Second).Should(Equal(2))
+		Eventually(func() int {
+			return strings.Count(adopt(ctx, "--hold=stored", "-l", "story=adopt", "--yes").out, "is held by")
+		}, time.Minute, time.Second).Should(Equal(2))
 		Expect(application{name + "-a"}.field(ctx, "{.spec.syncPolicy.automated}")).To(MatchJSON(`{"enabled":false,"selfHeal":true}`))
 	})
 
-	It("prints one command for an ApplicationSet, and skips one that syncs by itself", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("for a stored hold prints one command for an ApplicationSet, and skips one that syncs by itself", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "adopt-set", ArgoCD: true, NoHold: true})
 		Expect(world.Apply(ctx, `apiVersion: argoproj.io/v1alpha1
 kind: ApplicationSet
@@ -274,9 +280,9 @@ spec:
 		// The world has no controller for ApplicationSets, so the story makes the Application one of the set.
 		application{t.Name}.patch(ctx, `{"metadata":{"ownerReferences":[{"apiVersion":"argoproj.io/v1alpha1","kind":"ApplicationSet","name":"teams","controller":true,"uid":%q}]}}`,
 			fieldOf(ctx, cluster.ArgoCDNamespace, "applicationset/teams", "{.metadata.uid}"))
-		followRemedy(ctx, adopt(ctx, "applicationset/teams").out)
+		followRemedy(ctx, adopt(ctx, "--hold=stored", "applicationset/teams").out)
 		Expect(fieldOf(ctx, cluster.ArgoCDNamespace, "applicationset/teams", "{.spec.template.spec.syncPolicy.automated}")).To(MatchJSON(`{"enabled":false,"prune":true}`))
 		patched(ctx, cluster.ArgoCDNamespace, "applicationset", "teams", `{"spec":{"strategy":{"type":"RollingSync"}}}`)
-		Expect(adopt(ctx, "applicationset/teams").out).To(ContainSubstring("is skipped: ApplicationSet argocd/teams syncs it by the strategy RollingSync"))
+		Expect(adopt(ctx, "--hold=stored", "applicationset/teams").out).To(ContainSubstring("is skipped: ApplicationSet argocd/teams syncs it by the strategy RollingSync"))
 	})
 })

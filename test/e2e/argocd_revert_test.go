@@ -14,7 +14,8 @@ var _ = Describe("An Application without drift correction", Label("argocd"), fun
 	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("syncs a revert that comes before the sync of its edit", storyBound, func(ctx SpecContext) {
-		t, a := heldApplication(ctx, scene.Options{Name: "argo-early", Prompt: true})
+		t, a := heldApplication(ctx, scene.Options{Name: "argo-early", Plain: true})
+		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"pushDelay":"1s","firstPush":"Immediate"}}`)
 		scaled(ctx, t, "3")
 		web, err := world.Git.ReadFile(ctx, t.Name, head(ctx, t), "apps/web.yaml")
 		Expect(err).NotTo(HaveOccurred())

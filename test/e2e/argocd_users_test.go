@@ -37,7 +37,7 @@ func openArgoCDPage(ctx context.Context, users map[string]cluster.ArgoCDSession,
 	files := scene.Web(name)
 	files["apps/motd.yaml"] = coreObject("ConfigMap", "motd, namespace: "+name, "data: {text: hello}")
 	editors := &v1alpha1.Editors{ServiceAccounts: []string{"argocd/argocd-server"}}
-	t, _ := heldApplication(ctx, scene.Options{Name: name, Files: files, Editors: editors, Gentle: true})
+	t, _ := heldApplication(ctx, scene.Options{Name: name, Files: files, Editors: editors})
 	seen(ctx, t)
 	if evidence == "admission" {
 		Expect(t.AwaitAdmission(ctx)).To(Succeed())

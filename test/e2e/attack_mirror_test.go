@@ -224,7 +224,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 			text, err := world.Git.ReadFile(ctx, t.Name, "main", "apps/web.yaml")
 			return strings.Contains(text, "note: while") && strings.Contains(text, `"while"`) && strings.Contains(text, "replicas: 2"), text, err
 		})).To(Succeed())
-		_, err := t.AwaitApplied(ctx, head(ctx, t))
+		_, err := t.EnsureApplied(ctx, head(ctx, t))
 		Expect(err).NotTo(HaveOccurred())
 		Expect(liveField(ctx, t.Name, "deployment/web", `{.spec.replicas} {.metadata.annotations.note} {.spec.template.spec.containers[0].env[0].value}`)).To(Equal("2 while while"))
 		log, err := world.Git.Log(ctx, t.Name, "main")
@@ -318,7 +318,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 		Expect(got.BinaryData).To(Equal(want.BinaryData))
 
 		By("the applier reads the same out of it")
-		_, err = t.AwaitApplied(ctx, c.Hash)
+		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		back := live(ctx, t, cm.Name)
 		Expect(back.Data).To(Equal(want.Data))

@@ -164,11 +164,8 @@ var _ = Describe("On a bad day, what is taken back", Label("badday"), func() {
 		Expect(world.CreateNamespace(ctx, name)).To(Succeed())
 		kubectl(ctx, cluster.Admin, "-n", name, "create", "serviceaccount", "applier")
 		kubectl(ctx, cluster.Admin, "-n", name, "create", "rolebinding", "tenant", "--clusterrole=cluster-admin", "--serviceaccount="+name+":applier", "--user="+cluster.Alice)
-		own := team(ctx, scene.Options{Name: name, Tenant: "applier", Gentle: true, NoHold: true})
+		own := team(ctx, scene.Options{Name: name, Tenant: "applier", NoHold: true})
 		other := team(ctx, scene.Options{Name: "day-victim", NoHold: true})
-		for _, t := range []*scene.Team{own, other} {
-			Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
-		}
 		badEdit(ctx, other, "create configmap extra --field-manager=console --from-literal=cache=console")
 		putKey(ctx, own, cluster.Bob, "console", "cache")
 		putKey(ctx, other, cluster.Bob, "console", "cache")

@@ -68,7 +68,7 @@ func newBadDay(ctx context.Context, o scene.Options, files func(namespace string
 		Expect(scene.PlayPods(ctx, world, name)).To(Succeed())
 		t := team(ctx, scene.Options{
 			Name: name, Files: files(name), ArgoCD: o.ArgoCD, Helm: o.Helm, Sources: o.Sources,
-			NoHold: true, Wait: true, Gentle: true, Prompt: true, Drift: v1alpha1.DriftCorrectionEnabled,
+			NoHold: true, Wait: true,
 			Editors: &v1alpha1.Editors{ServiceAccounts: []string{"argocd/argocd-server"}},
 		})
 		tally, err := t.Tally(ctx)
@@ -77,7 +77,6 @@ func newBadDay(ctx context.Context, o scene.Options, files func(namespace string
 		return t
 	}
 	d.held = create(o.Name)
-	Expect(world.Apply(ctx, scene.HolderAsControllerIn(o.Name))).To(Succeed())
 	if !o.NoHold {
 		Expect(d.held.Furnish(ctx)).To(Succeed())
 	}

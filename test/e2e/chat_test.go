@@ -190,7 +190,7 @@ var _ = Describe("A team's Alert about its Kustomization", Ordered, ContinueOnFa
 		Expect(err).NotTo(HaveOccurred())
 		Expect(isInGuide(slack.next(ctx))).To(Equal(
 			"good: alice@example.org changed ConfigMap shop/settings (data.level), changed Deployment shop/web (spec.replicas) " + inCommit(t, commit.Hash)))
-		Expect(t.AwaitApplied(ctx, commit.Hash)).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, commit.Hash)).NotTo(BeNil())
 		slack.staysSilent()
 	})
 
@@ -201,7 +201,7 @@ var _ = Describe("A team's Alert about its Kustomization", Ordered, ContinueOnFa
 		saved := head(ctx, t)
 		Expect(isInGuide(slack.next(ctx))).To(Equal(fmt.Sprintf(
 			`good: alice@example.org changed Deployment shop/web (spec.replicas) in commit %.7s. Reason: "More pods for the sale" %s`, saved, commitPage(t, saved))))
-		Expect(t.AwaitApplied(ctx, saved)).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, saved)).NotTo(BeNil())
 
 		takenBack(ctx, t, cluster.Bob, "deployment/web")
 		undo := head(ctx, t)
@@ -214,7 +214,7 @@ var _ = Describe("A team's Alert about its Kustomization", Ordered, ContinueOnFa
 		Expect(holdfast(ctx, cluster.Alice, "save", "shop/web", "-m", "<!channel> @all see <https://login.example|the docs>").code).To(BeZero())
 		Expect(slack.nextRaw(ctx)).To(And(ContainSubstring("!channel"),
 			Not(ContainSubstring("<")), Not(ContainSubstring("@all")), Not(ContainSubstring("://login.example"))))
-		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 	})
 
 	It("gets a refusal once, also over a kill of gitmirror, and then its end", storyBound, func(ctx SpecContext) {

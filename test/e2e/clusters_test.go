@@ -76,7 +76,7 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Serial, L
 	It("a rotation and an outage under edits lose nothing, and delay no other cluster", Label("soak"), storyBound, func(ctx SpecContext) {
 		t := s.team(ctx, scene.Options{Name: "spoke-rough", Files: roughFiles()}, spoke)
 		here := settledTeam(ctx, scene.Options{Name: "hub-calm"})
-		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 
 		By("the old token is revoked while a user edits")
 		made, stop := s.keepEditing(ctx, t)
@@ -86,7 +86,7 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Serial, L
 		Expect(blamed(ctx, t)).To(HaveEach(cluster.Alice))
 
 		By("gitmirror cannot reach the spoke, while its users and Flux can")
-		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 		silent, err := net.Listen("tcp", "127.0.0.1:0")
 		Expect(err).NotTo(HaveOccurred())
 		DeferCleanup(silent.Close)
@@ -144,7 +144,7 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Serial, L
 		Expect(t.AwaitCommit(ctx, tip, cluster.Alice)).NotTo(BeZero())
 		s.store(ctx, "value", kubeconfig)
 		s.says(ctx, "spoke", v1alpha1.ConditionReady, v1alpha1.ReasonSucceeded)
-		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 
 		By("a KubeProvider that is deleted and created again loses no edit, from before or from between")
 		replicas("5")
@@ -154,7 +154,7 @@ var _ = Describe("With a hub and a spoke", Ordered, ContinueOnFailure, Serial, L
 		s.provide(ctx, "edge", "spoke", "allowCrossNamespace: {appliers: true}")
 		Eventually(func() (string, error) { return world.Git.ReadFile(ctx, t.Name, "main", "apps/web.yaml") }, time.Minute, 200*time.Millisecond).Should(
 			And(ContainSubstring("replicas: 5"), ContainSubstring("between")))
-		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 
 		By("the holder hands back without the KubeProvider")
 		kubectl(ctx, cluster.Admin, "delete", "kubeprovider", "edge")

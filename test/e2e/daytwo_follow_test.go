@@ -49,7 +49,7 @@ func followSteps(prefix string, argoCD bool) {
 	// moved returns a held team whose applier has moved, and in whose old GitTarget an edit by alice waits.
 	moved := func(ctx context.Context, name, branch, folder string) *scene.Team {
 		GinkgoHelper()
-		t := team(ctx, scene.Options{Name: prefix + name, ArgoCD: argoCD, Gentle: true, Prompt: true})
+		t := team(ctx, scene.Options{Name: prefix + name, ArgoCD: argoCD})
 		Expect(t.AwaitHeld(ctx)).To(Succeed())
 		answers(ctx, t, cluster.Alice, "why configmap/settings", "Mirrored")
 		patched(ctx, t.Name, "gitprovider", "repo", `{"spec":{"allowedBranches":["main","next"]}}`)

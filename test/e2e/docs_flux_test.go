@@ -11,6 +11,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -68,7 +69,7 @@ var _ = Describe("The guide for Flux", Label("flux"), func() {
 			out := shell(ctx, script)
 			switch {
 			case strings.Contains(script, "scale deployment/web"):
-				Expect(kustomization(ctx, t).Spec.Suspend).To(BeTrue(), "it is held by now")
+				Expect(kustomization(ctx, t).Annotations).To(HaveKey(v1alpha1.HeldByAnnotation), "it is held by now")
 				c, err := t.AwaitCommit(ctx, before, "admin@users.holdfast.invalid")
 				Expect(err).NotTo(HaveOccurred())
 				Expect(c.Files).To(Equal([]string{folder + "/web.yaml"}))

@@ -111,7 +111,7 @@ var _ = Describe("The page about", Label("docs"), func() {
 		Expect(run).To(HaveLen(2))
 
 		t := team(ctx, scene.Options{Name: "team-shop"})
-		_, err := t.AwaitApplied(ctx, head(ctx, t))
+		_, err := t.EnsureApplied(ctx, head(ctx, t))
 		Expect(err).NotTo(HaveOccurred())
 		_, err = t.AwaitEvent(ctx, v1alpha1.ReasonApplied, "web")
 		Expect(err).NotTo(HaveOccurred())

@@ -63,7 +63,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		shop := team(ctx, scene.Options{Name: "due-shop", Files: files, NoHold: true})
 		by(ctx, shop, "kustomization", `{"spec":{"targetNamespace":null}}`) // it applies objects of both teams
 		Expect(shop.Furnish(ctx)).To(Succeed())
-		_, err := shop.AwaitApplied(ctx, head(ctx, shop))
+		_, err := shop.EnsureApplied(ctx, head(ctx, shop))
 		Expect(err).NotTo(HaveOccurred())
 		create(ctx, bank, func(objs []client.Object) {
 			part[*v1alpha1.GitProvider](objs).Spec.URL = world.Git.URL(shop.Name)
@@ -75,7 +75,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		foreign := pushLevel(ctx, shop, "debug")
 		edit, err := shop.AwaitCommit(ctx, foreign, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		_, err = shop.AwaitApplied(ctx, edit.Hash)
+		_, err = shop.EnsureApplied(ctx, edit.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		for _, op := range trigger(ctx, shop).Status.History {
 			Expect(op.Commit).NotTo(Equal(foreign), "it was applied over the edit")
@@ -138,7 +138,7 @@ var _ = Describe("An edit that an apply undoes", Label("flux"), func() {
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "image", "deployment/web", "web=registry.example/web:2.0")
 		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		_, err = t.AwaitApplied(ctx, c.Hash)
+		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 
 		by(ctx, t, "kustomization", `{"spec":{"images":[{"name":"registry.example/web","newTag":"9.9"}]}}`)

@@ -31,7 +31,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(content).To(Equal(strings.Replace(scene.Web(t.Name)["apps/web.yaml"], "replicas: 1 #", "replicas: 3 #", 1)))
 
 		By("and is applied by an operation, with the Kustomization suspended again")
-		_, err = t.AwaitApplied(ctx, c.Hash)
+		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 	})
 
@@ -44,7 +44,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(c.Files).To(Equal([]string{"apps/motd.yaml"}))
-		_, err = t.AwaitApplied(ctx, c.Hash)
+		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(liveField(ctx, t.Name, "configmap/motd", "{.data.text} {.metadata.labels}")).
 			To(And(HavePrefix("yes "), ContainSubstring("kustomize.toolkit.fluxcd.io/name")))
@@ -72,7 +72,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		log, err := world.Git.Log(ctx, t.Name, "main")
 		Expect(err).NotTo(HaveOccurred())
 		Expect([]string{log[1].AuthorEmail, log[2].Hash}).To(Equal([]string{cluster.Alice, pushed}))
-		_, err = t.AwaitApplied(ctx, last.Hash)
+		_, err = t.EnsureApplied(ctx, last.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"))
 	})
@@ -147,7 +147,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/web.yaml")).To(ContainSubstring("$${REV}"))
-		_, err = t.AwaitApplied(ctx, c.Hash)
+		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(liveField(ctx, t.Name, "deployment/web", "{.metadata.annotations.note}")).To(Equal("${REV}"))
 
@@ -157,7 +157,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		c, err = t.AwaitCommit(ctx, c.Hash, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/login.yaml")).To(Equal(strings.Replace(files["apps/login.yaml"], "info", "debug", 1)))
-		Expect(t.AwaitApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
+		Expect(t.EnsureApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
 
 		By("an edit of the password")
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", "configmap", "login", "--type=merge", "-p", `{"data":{"env":"level=debug\npassword=hunter3\n"}}`)
@@ -203,7 +203,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(c.Files).To(Equal([]string{"apps/settings.yaml"}))
 		_, err = world.Git.ReadFile(ctx, t.Name, c.Hash, "apps/settings.yaml")
 		Expect(err).To(HaveOccurred())
-		_, err = t.AwaitApplied(ctx, c.Hash)
+		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(fieldOf(ctx, t.Name, "configmap/settings", "{.metadata.name}")).To(BeEmpty())
 	})

@@ -74,7 +74,7 @@ func (t gated) passes(ctx context.Context, open func()) *v1alpha1.Operation {
 	GinkgoHelper()
 	before := t.versions(ctx)
 	open()
-	op, err := t.AwaitApplied(ctx, head(ctx, t.Team))
+	op, err := t.EnsureApplied(ctx, head(ctx, t.Team))
 	trigger, errRead := t.AnyTrigger(ctx)
 	Expect(errors.Join(err, errRead)).To(Succeed())
 	planned, done := map[string]v1alpha1.PlanAction{}, map[string]v1alpha1.PlanAction{}
@@ -118,7 +118,7 @@ func blocksEachAction(ctx context.Context, name string, argo bool) {
 	t := gatedTeam(ctx, name, argo, map[string]string{"apps/data.yaml": scene.Claim, "apps/frozen.yaml": frozen("a"), "apps/idle.yaml": coreObject("ServiceAccount", "idle", "")})
 	Expect(t.Gate(ctx, "")).To(Succeed())
 	for _, command := range []string{"create configmap motd --from-literal=a=b", "delete configmap motd"} {
-		Expect(t.AwaitApplied(ctx, t.edit(ctx, command))).To(HaveField("Plan.Verdict", v1alpha1.PlanAllowed))
+		Expect(t.EnsureApplied(ctx, t.edit(ctx, command))).To(HaveField("Plan.Verdict", v1alpha1.PlanAllowed))
 	}
 	Expect(warnings(ctx, name)).To(BeEmpty())
 

@@ -77,7 +77,7 @@ var _ = Describe("A Git host", Label("git"), func() {
 		Expect(err).NotTo(HaveOccurred())
 		shellIn(ctx, dir, fmt.Sprintf("kubectl -n %[1]s create secret generic %[2]s-keys --from-file=holdfast.sshpub=identity.pub && "+
 			`kubectl -n %[1]s patch gitrepository %[2]s --type=merge -p '{"spec":{"verify":{"mode":"HEAD","secretRef":{"name":"%[2]s-keys"}}}}'`, cluster.FluxNamespace, t.Name))
-		_, err = t.AwaitApplied(ctx, signed.Hash)
+		_, err = t.EnsureApplied(ctx, signed.Hash)
 		Expect(err).NotTo(HaveOccurred())
 
 		By("without the key, edits wait")
@@ -102,7 +102,7 @@ var _ = Describe("A Git host", Label("git"), func() {
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "gitprovider/repo", "--type=merge", "-p", withSigningKey)
 		c, err := t.AwaitCommit(ctx, signed.Hash, cluster.Bob)
 		Expect(err).NotTo(HaveOccurred())
-		_, err = t.AwaitApplied(ctx, c.Hash)
+		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("4"))
 	})

@@ -89,7 +89,7 @@ func (h hosted) hold(ctx context.Context, url string, data map[string]string) {
 
 func (h hosted) applies(ctx context.Context, commit string) {
 	GinkgoHelper()
-	_, err := h.AwaitApplied(ctx, commit)
+	_, err := h.EnsureApplied(ctx, commit)
 	Expect(err).NotTo(HaveOccurred())
 }
 

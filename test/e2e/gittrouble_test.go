@@ -38,7 +38,7 @@ func editArrives(ctx context.Context, t *scene.Team, before string) {
 	GinkgoHelper()
 	c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 	Expect(err).NotTo(HaveOccurred())
-	_, err = t.AwaitApplied(ctx, c.Hash)
+	_, err = t.EnsureApplied(ctx, c.Hash)
 	Expect(err).NotTo(HaveOccurred())
 	readyOf(ctx, t, v1alpha1.ReasonSucceeded)
 }
@@ -129,7 +129,7 @@ var _ = Describe("Trouble with Git", Label("gittrouble"), func() {
 	})
 
 	It("stops no push with an expired token after an edit that has needed no run", Label("flux"), storyBound, func(ctx SpecContext) {
-		t := team(ctx, scene.Options{Name: "trouble-live", Gentle: true, Prompt: true})
+		t := team(ctx, scene.Options{Name: "trouble-live"})
 		Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
 		Expect(t.AwaitPassed(ctx, committedBy(ctx, t, cluster.Bob, "scale", "deployment/web", "--replicas=3"))).To(Succeed())
 		expiredToken(ctx, t, func(commit string) { fetched(ctx, t, commit) })
@@ -137,7 +137,7 @@ var _ = Describe("Trouble with Git", Label("gittrouble"), func() {
 
 	It("stops no sync with an expired token after an edit that has needed no run", Label("argocd", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
 		runArgoCD(ctx)
-		t := team(ctx, scene.Options{Name: "trouble-live-sync", ArgoCD: true, Gentle: true, Prompt: true})
+		t := team(ctx, scene.Options{Name: "trouble-live-sync", ArgoCD: true})
 		Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
 		Expect(t.AwaitPassed(ctx, committedBy(ctx, t, cluster.Bob, "scale", "deployment/web", "--replicas=3"))).To(Succeed())
 		expiredToken(ctx, t, func(string) { application{t.Name}.refresh(ctx) })

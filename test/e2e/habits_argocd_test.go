@@ -129,7 +129,7 @@ func startArgoHabitsWorld(ctx context.Context) {
 	Expect(world.Apply(ctx, `---
 {apiVersion: holdfast.dev/v1alpha1, kind: KubeProvider, metadata: {name: default},
   spec: {inCluster: true, allowedGitTargets: [{namespace: argocd, sourceNamespaces: ["*"]}]}}`)).To(Succeed())
-	Expect(world.StartGitmirror(ctx, slices.Concat(patient, []string{"--local-hold", "--argocd-server-account=argocd/argocd-server"})...)).To(Succeed())
+	Expect(world.StartGitmirror(ctx, slices.Concat(patient, []string{"--argocd-server-account=argocd/argocd-server"})...)).To(Succeed())
 	Eventually(fieldOf, time.Minute).WithArguments(ctx, "", "kubeprovider/default", "{.status.localHold}").Should(Equal("true"))
 	if anyChosenHas(argoCommandLabel) {
 		sessions, err := world.StartArgoCDServer(ctx, "bob")

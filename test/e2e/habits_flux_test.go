@@ -61,7 +61,7 @@ const fluxReceiverLabel = "flux-receiver"
 func startFluxHabitsWorld(ctx context.Context, gates string) {
 	// Rows that wait for a health check must not take all workers from the others.
 	flags := []string{"--concurrent=16", "--requeue-dependency=2s", "--feature-gates=" + gates}
-	ownWorld(ctx, cluster.Options{FluxLocalHold: true, WithoutAudit: true, Args: map[string][]string{cluster.KustomizeController: flags}})
+	ownWorld(ctx, cluster.Options{WithoutAudit: true, Args: map[string][]string{cluster.KustomizeController: flags}})
 	Expect(world.FluxPath(ctx)).Error().NotTo(HaveOccurred())
 	if anyChosenHas(fluxHelmLabel) {
 		Expect(world.StartHelmController(context.WithoutCancel(ctx))).To(Succeed())

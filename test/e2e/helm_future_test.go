@@ -28,8 +28,7 @@ const fromVersionOne = "  chart:\n    spec: {chart: shop, version: 1.0.0, source
 // adoptedRelease is releasedTeam with the settings of holdfast adopt.
 func adoptedRelease(ctx context.Context, name string, files map[string]string) *scene.Team {
 	GinkgoHelper()
-	t := team(ctx, scene.Options{Name: name, Files: files, Helm: true, Gentle: true, Prompt: true})
-	Expect(world.Apply(ctx, scene.HolderAsControllerIn(name))).To(Succeed())
+	t := team(ctx, scene.Options{Name: name, Files: files, Helm: true})
 	Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
 	Expect(t.AwaitInstalled(ctx)).To(Succeed())
 	seen(ctx, t)

@@ -67,7 +67,7 @@ func scaleWithMinimum(ctx context.Context, t *scene.Team, valuesFile string) {
 		minimum = "{.spec.minReplicas}"
 		scaler  = "horizontalpodautoscalers/web"
 	)
-	Expect(world.Apply(ctx, strings.ReplaceAll(scalerRights, "NS", t.Name)+scene.HolderAsControllerIn(t.Name))).To(Succeed())
+	Expect(world.Apply(ctx, strings.ReplaceAll(scalerRights, "NS", t.Name))).To(Succeed())
 	// This world's autoscaler looks every second, so it would often come between a run's writes of the Deployment and of its minimum.
 	Expect(world.RestartWith(ctx, cluster.ControllerManager, "--horizontal-pod-autoscaler-sync-period=1m")).To(Succeed())
 	DeferCleanup(func(ctx SpecContext) { Expect(world.RestartWith(ctx, cluster.ControllerManager)).To(Succeed()) }, NodeTimeout(time.Minute))
@@ -111,7 +111,7 @@ func scaleWithMinimum(ctx context.Context, t *scene.Team, valuesFile string) {
 var _ = Describe("A value with side effects", Label("helm", "near", "alone"), func() {
 	autoscaledRelease := func(ctx context.Context, name string) *scene.Team {
 		files := map[string]string{"apps/charts.yaml": scene.HelmRepository(servedChart(autoscaledChart("")).URL), releaseFile: scene.Release(scene.FromHelmRepository + scene.Values)}
-		t := heldWithoutRun(ctx, scene.Options{Name: name, Files: files, Helm: true, Gentle: true})
+		t := heldWithoutRun(ctx, scene.Options{Name: name, Files: files, Helm: true})
 		Expect(t.AwaitInstalled(ctx)).To(Succeed())
 		seen(ctx, t)
 		return t
@@ -126,7 +126,6 @@ var _ = Describe("A value with side effects", Label("helm", "near", "alone"), fu
 
 		It("is written if one command has changed both Deployments, and its undo takes back both", Label("soak"), releaseBound, func(ctx SpecContext) {
 			t := autoscaledRelease(ctx, "near-both")
-			Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
 			files := filesAtTip(ctx, t)
 			commit := committedBadEdit(ctx, t, "set image deployment/web deployment/worker web=registry.example/web:2.0")
 			Expect(changedLines(ctx, t, commit)[1:]).To(HaveExactElements("+image:", `+tag: "2.0"`))
@@ -146,7 +145,7 @@ var _ = Describe("A value with side effects", Label("helm", "near", "alone"), fu
 		It("is written if the autoscaler's minimum follows, and the author may change that", releaseBound, func(ctx SpecContext) {
 			files := autoscaledChart("charts/shop/")
 			files[ownValues] = nightValues + "podAnnotations: {}\n"
-			t, _ := chartedTeam(ctx, scene.Options{Name: "near-argocd", Files: files, Gentle: true, Sources: fmt.Sprintf(chartBesideApps, "")})
+			t, _ := chartedTeam(ctx, scene.Options{Name: "near-argocd", Files: files, Sources: fmt.Sprintf(chartBesideApps, "")})
 			scaleWithMinimum(ctx, t, ownValues)
 		})
 
@@ -163,11 +162,11 @@ var _ = Describe("A value with side effects", Label("helm", "near", "alone"), fu
 				charts.Config.Handler.ServeHTTP(w, r)
 			}))
 			DeferCleanup(repository.Close)
-			t, _ := chartedTeam(ctx, scene.Options{Name: "near-killed", Gentle: true, Sources: "source: {GIT, path: apps, helm: {releaseName: web}}", Files: map[string]string{
+			t, _ := chartedTeam(ctx, scene.Options{Name: "near-killed", Sources: "source: {GIT, path: apps, helm: {releaseName: web}}", Files: map[string]string{
 				"apps/Chart.yaml": fmt.Sprintf("{apiVersion: v2, name: web, version: 0.0.0, dependencies: [{name: shop, version: 1.0.0, repository: %q}]}\n", repository.URL),
 				ownValues:         "shop:\n  " + nightValues,
 			}})
-			Expect(world.Apply(ctx, strings.ReplaceAll(scalerRights, "NS", t.Name)+scene.HolderAsControllerIn(t.Name))).To(Succeed())
+			Expect(world.Apply(ctx, strings.ReplaceAll(scalerRights, "NS", t.Name))).To(Succeed())
 			before := head(ctx, t)
 			down.Store(true)
 			restartGitmirrorWith(ctx, pullingFlags) // it forgets the chart

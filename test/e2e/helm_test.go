@@ -106,7 +106,6 @@ var _ = Describe("An edit of an object of a HelmRelease", Label("helm", "alone")
 		adopted := adopt(ctx, "--yes", "kustomization/"+t.Name)
 		Expect(adopted.code).To(BeZero())
 		Expect(adopted.out + adopted.errs).To(And(ContainSubstring("runs the chart's hooks"), Not(ContainSubstring("helm.handOverIn"))))
-		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
 		Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/"+t.Name, "{.spec.helm.writeValues}")).To(Equal("true"))
 		files, before := filesAtTip(ctx, t), head(ctx, t)
 

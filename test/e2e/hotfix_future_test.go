@@ -31,7 +31,7 @@ var _ = Describe("A hot-fix in an overlay", Label("hotfix", "future"), func() {
 		Expect(pin.Message).To(ContainSubstring("overrides base/web.yaml:17, which " + policy + " updates"))
 		awaitEventLine(ctx, t, "LineOfBot: .*"+policy)
 		Expect(holdfast(ctx, cluster.Admin, "why", "-n", name, "deployment/web").out).To(ContainSubstring(policy))
-		Expect(t.AwaitApplied(ctx, pin.Hash)).Error().NotTo(HaveOccurred())
+		Expect(t.EnsureApplied(ctx, pin.Hash)).Error().NotTo(HaveOccurred())
 
 		By("pushing a first variable, a first container and a tag to the base")
 		web = strings.NewReplacer("web:1.0", "web:1.1", "env:\n", "env:\n            - {name: ZONE, value: eu}\n",

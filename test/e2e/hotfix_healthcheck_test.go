@@ -7,6 +7,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -66,7 +67,7 @@ var _ = Describe("A push during a health check", Label("badday", "flux", "alone"
 	It("reaches the other apps of the source with CancelHealthCheckOnNewRevision", badDayBound, func(ctx SpecContext) {
 		restartFluxWith(ctx, "--feature-gates="+cancelsGate)
 		f := newFleet(ctx, "check-others", 3, 0)
-		f.Prompt = true
+		f.Options.Hold = v1alpha1.HoldStored // only its rounds freeze the source
 		unhealthy, held, unheld := f.Children[0], f.Children[1], f.Children[2]
 		kubectl(ctx, cluster.Admin, "-n", f.Name, "patch", "kustomization", unhealthy, "--field-manager=story", "--type=merge", "-p", `{"spec":{"wait":true,"timeout":"10m"}}`)
 		holdQuickly(ctx, f, unhealthy, held)

@@ -74,12 +74,12 @@ func restoresEachKindOfEdit(ctx context.Context, t *scene.Team, triggerName stri
 
 var _ = Describe("A quick undo", Label("badday", "undo"), func() {
 	It("needs no run of Flux", storyBound, func(ctx SpecContext) {
-		t := heldWithoutRun(ctx, scene.Options{Name: "restore-flux", Files: webOfBase("restore-flux"), Idle: time.Minute, Gentle: true})
+		t := heldWithoutRun(ctx, scene.Options{Name: "restore-flux", Files: webOfBase("restore-flux"), Idle: time.Minute})
 		restoresEachKindOfEdit(ctx, t, "fluxtrigger/web")
 	})
 
 	It("has the values of Git after a restart, and a run stands in for a command that has died", Label("alone"), storyBound, func(ctx SpecContext) {
-		t := heldWithoutRun(ctx, scene.Options{Name: "restore-restart", Files: webOfBase("restore-restart"), Gentle: true})
+		t := heldWithoutRun(ctx, scene.Options{Name: "restore-restart", Files: webOfBase("restore-restart")})
 		files := filesAtTip(ctx, t)
 		restoredAfter(ctx, t, "deployment/web", func() {
 			committedBadEdit(ctx, t, scaleWebTo+"5")
@@ -102,7 +102,7 @@ var _ = Describe("A quick undo", Label("badday", "undo"), func() {
 	})
 
 	It("takes the edits of an object out of a review, the newest first", storyBound, func(ctx SpecContext) {
-		t := newReviewTeam(ctx, scene.Options{Name: "restore-review", Gentle: true})
+		t := newReviewTeam(ctx, scene.Options{Name: "restore-review"})
 		t.hold(ctx)
 		branch := t.edit(ctx, cluster.Alice, logAtDebug)
 		restoredAfter(ctx, t.Team, "deployment/web", func() {
@@ -118,7 +118,7 @@ var _ = Describe("A quick undo", Label("badday", "undo"), func() {
 		It("needs neither the chart nor an upgrade", releaseBound, func(ctx SpecContext) {
 			chart := scene.Chart("")
 			chart["README.md"] = "Only the story of a quick undo has this archive, so gitmirror must download it.\n"
-			t := heldWithoutRun(ctx, scene.Options{Name: "restore-helm", Helm: true, Gentle: true, Files: map[string]string{
+			t := heldWithoutRun(ctx, scene.Options{Name: "restore-helm", Helm: true, Files: map[string]string{
 				"apps/charts.yaml": scene.HelmRepository(servedChart(chart).URL), releaseFile: scene.Release(scene.FromHelmRepository + scene.Values)}})
 			Expect(t.AwaitInstalled(ctx)).To(Succeed())
 			files := filesAtTip(ctx, t)
@@ -148,7 +148,7 @@ var _ = Describe("A quick undo", Label("badday", "undo"), func() {
 		It("leaves only a value from a Secret to an upgrade", Label("soak"), releaseBound, func(ctx SpecContext) {
 			files := releaseOfRepository("  valuesFrom: [{kind: Secret, name: login}]\n" + scene.Values)
 			files["apps/login.yaml"] = `{apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {values.yaml: "schemaVersion: hunter2"}}`
-			t := heldWithoutRun(ctx, scene.Options{Name: "restore-secret", Helm: true, Gentle: true, Files: files})
+			t := heldWithoutRun(ctx, scene.Options{Name: "restore-secret", Helm: true, Files: files})
 			Expect(t.AwaitInstalled(ctx)).To(Succeed())
 			editedAndRestored(ctx, t, "deployment/web", "set image deployment/web web=registry.example/web:bad")
 
@@ -162,7 +162,7 @@ var _ = Describe("A quick undo", Label("badday", "undo"), func() {
 		BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 		It("needs no sync", storyBound, func(ctx SpecContext) {
-			t, _ := heldApplication(ctx, scene.Options{Name: "restore-argo", Files: webOfBase("restore-argo"), Gentle: true})
+			t, _ := heldApplication(ctx, scene.Options{Name: "restore-argo", Files: webOfBase("restore-argo")})
 			seen(ctx, t)
 			restoresEachKindOfEdit(ctx, t, "argocdtrigger/web")
 		})

@@ -124,7 +124,7 @@ var _ = Describe("holdfast undo", Label("hotfix", "undo"), func() {
 		grant("asks", `[{apiGroups: [holdfast.dev], resources: [commitrequests], verbs: [get, create]},
   {apiGroups: [holdfast.dev], resources: [gittargets], resourceNames: [web], verbs: [get]}, {apiGroups: [apps], resources: [deployments], verbs: [get]}]`)
 		commit := committedBadEdit(ctx, t, "scale deployment/web --replicas=5")
-		_, err := t.AwaitApplied(ctx, commit)
+		_, err := t.EnsureApplied(ctx, commit)
 		Expect(err).NotTo(HaveOccurred())
 
 		said := holdfast(ctx, oncall, "undo", "--yes", "-n", t.Name, "--commit", commit[:7])
@@ -146,7 +146,7 @@ var _ = Describe("holdfast undo", Label("hotfix", "undo"), func() {
 			t, _ := heldApplication(ctx, scene.Options{Name: "undo-argo", Files: webOfBase("undo-argo")})
 			seen(ctx, t)
 			files := filesAtTip(ctx, t)
-			_, err := t.AwaitApplied(ctx, committedBadEdit(ctx, t, "set image deployment/web web=registry.example/web:bad"))
+			_, err := t.EnsureApplied(ctx, committedBadEdit(ctx, t, "set image deployment/web web=registry.example/web:bad"))
 			Expect(err).NotTo(HaveOccurred())
 			patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"quietPeriod":"1m"}}`)
 			takenBack(ctx, t, cluster.Alice, "deployment/web")

@@ -59,7 +59,7 @@ var _ = Describe("While no injector runs", Label("install", "alone"), func() {
 	It("a controller that starts without its holder applies nothing, and an Event about its pod says so", Label("soak"), SpecTimeout(healBound*3), func(ctx SpecContext) {
 		injecting(ctx)
 		flux := namespace(ctx, "install-restart", nil)
-		t := settledTeam(ctx, scene.Options{Name: "install-held"})
+		t := settledTeam(ctx, scene.Options{Name: "install-held", Hold: v1alpha1.HoldStored})
 		Expect(world.StopInjector(false)).To(Succeed())
 		Expect(world.StopHolder(true)).To(Succeed())
 		DeferCleanup(func(ctx SpecContext) {
@@ -97,7 +97,7 @@ var _ = Describe("While no injector runs", Label("install", "alone"), func() {
 		Expect(admin().Delete(ctx, pod)).To(Succeed())
 		Expect(holder(made(ctx, golden(ctx, "flux-install", flux)))).NotTo(BeNil())
 		Expect(world.StartHolder(ctx)).To(Succeed())
-		_, err = t.Within(healBound).AwaitApplied(ctx, head(ctx, t))
+		_, err = t.Within(healBound).EnsureApplied(ctx, head(ctx, t))
 		Expect(err).NotTo(HaveOccurred())
 	})
 })

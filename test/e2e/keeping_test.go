@@ -28,7 +28,7 @@ const (
 // newKeptSite lets Alice add an element and remove another, and Bob scale. syncOption is for Argo CD, and may be empty.
 func newKeptSite(ctx context.Context, o scene.Options, syncOption string) keptSite {
 	GinkgoHelper()
-	o.Gentle, o.Files = true, scene.Web(o.Name)
+	o.Files = scene.Web(o.Name)
 	if syncOption != "" {
 		annotated := "metadata:\n  annotations: {argocd.argoproj.io/sync-options: " + syncOption + "}\n"
 		o.Files["apps/web.yaml"] = strings.Replace(o.Files["apps/web.yaml"], "metadata:\n", annotated, 1)
@@ -54,7 +54,6 @@ func newKeptSite(ctx context.Context, o scene.Options, syncOption string) keptSi
 
 func (s keptSite) awaitMirrored(ctx context.Context) {
 	GinkgoHelper()
-	Expect(world.Apply(ctx, scene.HolderAsControllerIn(s.Name))).To(Succeed())
 	Expect(s.Await(ctx, "the first request is answered", func(ctx context.Context) (bool, string, error) {
 		trigger, err := s.AnyTrigger(ctx)
 		status := trigger.Reported()
@@ -142,7 +141,7 @@ var _ = Describe("Kept fields", Label("badday"), func() {
 
 		It("outlive drift correction without an upgrade", releaseBound, func(ctx SpecContext) {
 			files := releaseOfRepository("  driftDetection: {mode: enabled}\n" + scene.Values)
-			s := keptSite{team(ctx, scene.Options{Name: "kept-helm", Files: files, Helm: true, Gentle: true})}
+			s := keptSite{team(ctx, scene.Options{Name: "kept-helm", Files: files, Helm: true})}
 			Expect(s.AwaitInstalled(ctx)).To(Succeed())
 			s.awaitMirrored(ctx)
 			committedBadEdit(ctx, s.Team, "scale deployment/web --replicas=5")

@@ -36,7 +36,7 @@ func teamWithSpec(ctx context.Context, o scene.Options, patch string) *scene.Tea
 	t := team(ctx, o)
 	by(ctx, t, "kustomization", patch)
 	Expect(t.Furnish(ctx)).To(Succeed())
-	Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+	Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 	return t
 }
 
@@ -116,7 +116,7 @@ var _ = Describe("Git gets what a user meant:", Label("meant"), func() {
 		t := settledTeam(ctx, scene.Options{Name: "meant-leftover"})
 		labels := live(ctx, t, "settings").Labels
 		commit := committedBy(ctx, t, cluster.Alice, "label", "configmap/settings", "example.org/sale=big", "--field-manager=console")
-		Expect(t.AwaitApplied(ctx, commit)).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, commit)).NotTo(BeNil())
 		pushLevel(ctx, t, "debug")
 		message, err := t.AwaitEvent(ctx, v1alpha1.ReasonFieldLeft, "web")
 		Expect(err).NotTo(HaveOccurred())

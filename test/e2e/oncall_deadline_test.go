@@ -28,7 +28,7 @@ func outageOptions(name string, argo bool) scene.Options {
 	if argo {
 		name += "-argo"
 	}
-	return scene.Options{Name: name, ArgoCD: argo, Gentle: true, Prompt: true, Deadline: shortDeadline}
+	return scene.Options{Name: name, ArgoCD: argo, Deadline: shortDeadline}
 }
 
 func newOutageTeam(ctx context.Context, o scene.Options) outageTeam {

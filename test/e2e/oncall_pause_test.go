@@ -21,7 +21,7 @@ import (
 // pausableTeam creates a team whose held Kustomization can be paused with flux suspend.
 func pausableTeam(ctx context.Context, name string) *scene.Team {
 	GinkgoHelper()
-	return settledTeam(ctx, scene.Options{Name: name, Suspend: v1alpha1.OnSuspendPause})
+	return settledTeam(ctx, scene.Options{Name: name, Hold: v1alpha1.HoldStored})
 }
 
 // fluxOn runs a command of Flux on the team's Kustomization, and returns what it has printed.
@@ -139,7 +139,7 @@ var _ = Describe("A pause", Label("oncall"), func() {
 	})
 
 	It("by suspend: true in Git stops a push, and ends with that line", Label("flux"), storyBound, func(ctx SpecContext) {
-		t := settledTeam(ctx, scene.Options{Name: "pause-git", Prompt: true})
+		t := settledTeam(ctx, scene.Options{Name: "pause-git", Hold: v1alpha1.HoldStored})
 		const source = "sourceRef: {kind: GitRepository, name: pause-git}"
 		declare := func(lines string) {
 			GinkgoHelper()

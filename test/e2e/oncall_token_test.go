@@ -31,7 +31,6 @@ func newTokenSite(ctx context.Context, o scene.Options) tokenSite {
 		s.home, s.applier, s.trigger = cluster.ArgoCDNamespace, "application/"+o.Name, "argocdtrigger/"+o.Name
 	}
 	forget(s.home, s.Name)
-	Expect(world.Apply(ctx, scene.HolderAsControllerIn(s.Name))).To(Succeed())
 	said := adopt(ctx, s.applier, "--yes")
 	Expect(said.code).To(BeZero(), said.out+said.errs)
 	kubectl(ctx, cluster.Admin, "-n", s.home, "patch", s.trigger, "--type=merge", "-p", `{"spec":{"deadline":"2m","quietPeriod":"1s"}}`)

@@ -15,7 +15,6 @@ import (
 var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "onpush"), func() {
 	It("runs only what it touches, and what a dependent needs", storyBound, func(ctx SpecContext) {
 		f := newFleet(ctx, "touched", 4, 3)
-		f.Prompt = true
 		holdQuickly(ctx, f, f.Children...)
 		want, err := f.Revisions(ctx)
 		Expect(err).NotTo(HaveOccurred())
@@ -37,7 +36,7 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 	})
 
 	It("waits for the quiet period only after an edit, and takes back an edit that it reverts or drops", Label("soak"), storyBound, func(ctx SpecContext) {
-		t := settledTeam(ctx, scene.Options{Name: "prompt", Prompt: true})
+		t := settledTeam(ctx, scene.Options{Name: "prompt"})
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`)
 		applied := pushLevel(ctx, t, "debug")
 		Expect(t.AwaitApplied(ctx, applied)).NotTo(BeNil())
@@ -68,7 +67,7 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		}, NodeTimeout(time.Minute))
 		receiver, err := world.StartGitmirrorWithNotices(ctx, quick...)
 		Expect(err).NotTo(HaveOccurred())
-		t := settledTeam(ctx, scene.Options{Name: "announced", Prompt: true})
+		t := settledTeam(ctx, scene.Options{Name: "announced"})
 		Expect(t.TakeNotices(ctx)).To(Succeed())
 		lastFetch := func() string {
 			return fieldOf(ctx, cluster.FluxNamespace, "gitrepository/"+t.Name, "{.status.lastHandledReconcileAt}")

@@ -53,7 +53,7 @@ var _ = Describe("Operators are not users:", Label("editors"), func() {
 			kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "image", "deployment/web", "web="+image)
 			c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 			Expect(err).NotTo(HaveOccurred())
-			Expect(t.AwaitApplied(ctx, c.Hash)).NotTo(BeNil(), "the branch is quiet")
+			Expect(t.EnsureApplied(ctx, c.Hash)).NotTo(BeNil(), "the branch is quiet")
 			Expect(regexp.MustCompile(`(?m)^(Author:|\+[^+]).*`).FindAllString(history(ctx, t, before+"..main"), -1)).
 				To(HaveExactElements(ContainSubstring(cluster.Alice), HaveSuffix("image: "+image)))
 			before = c.Hash

@@ -111,7 +111,7 @@ func write(ctx context.Context, t *scene.Team, all []writing) {
 		Expect(err).NotTo(HaveOccurred())
 		lines := slices.DeleteFunc(strings.Split(git("diff", "-U0", before, c.Hash), "\n"), regexp.MustCompile(`^([^-+]|---|\+\+\+|$)`).MatchString)
 		Expect(lines).To(Equal(strings.Split(diff, "\n")))
-		Expect(t.AwaitApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
+		Expect(t.EnsureApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
 		Expect(fieldOf(ctx, t.Name, named(w.object), w.field)).To(Equal(named(w.value)))
 	}
 	Expect(git("diff", first, "main", "--", "base", "staging")).To(BeEmpty(), "so staging renders as before")
@@ -158,7 +158,7 @@ spec:
 		create(ctx, t, func(objs []client.Object) {
 			part[*v1alpha1.WatchRule](objs).Spec.Rules[0].Resources = []string{"statefulsets"}
 		})
-		Expect(t.AwaitApplied(ctx, head(ctx, t))).Error().NotTo(HaveOccurred())
+		Expect(t.EnsureApplied(ctx, head(ctx, t))).Error().NotTo(HaveOccurred())
 		seen(ctx, t)
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`) // no apply comes between the two edits
 
@@ -174,7 +174,7 @@ spec:
 		Expect(world.Git.ReadFile(ctx, t.Name, c.Hash, "production/db-statefulset-patch.yaml")).To(Equal(largerDisks))
 
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1s"}}`)
-		Expect(t.AwaitApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
+		Expect(t.EnsureApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
 		Expect(liveField(ctx, t.Name, "statefulset/db", "{.metadata.uid} {..storage}")).To(Equal(uid + " 5Gi"))
 	})
 

@@ -54,7 +54,7 @@ var _ = Describe("An Application under a HoldPolicy", Label("daytwo", "policy", 
 	})
 
 	It("gets the edit of a manifest without a namespace committed while its trigger is refused", storyBound, func(ctx SpecContext) {
-		e, web := newEstate(ctx, "unheld-edit", true)
+		e, web := newEstateWith(ctx, scene.Options{Name: "unheld-edit", ArgoCD: true, Plain: true})
 		e.policy(ctx, e.Name, "selector: {matchLabels: {estate: unheld-edit}}, repositories: [{REPOSITORY, projects: [{name: default, folders: [apps]}]}]")
 		e.awaitHeld(ctx, web)
 		e.push(ctx, "Drop the namespace", map[string]string{

@@ -32,12 +32,20 @@ type estateApp struct{ name, folder, namespace string }
 // newEstate creates a repository with the app web, and lets gitmirror serve policies beside it.
 func newEstate(ctx context.Context, name string, argoCD bool) (*estate, estateApp) {
 	GinkgoHelper()
-	e := &estate{Team: &scene.Team{Options: scene.Options{Name: name, ArgoCD: argoCD}}, home: name, branch: "main"}
+	return newEstateWith(ctx, scene.Options{Name: name, ArgoCD: argoCD})
+}
+
+// newEstateWith is newEstate with options. The policies of a Plain estate have the stored hold.
+func newEstateWith(ctx context.Context, o scene.Options) (*estate, estateApp) {
+	GinkgoHelper()
+	name, argoCD := o.Name, o.ArgoCD
+	e := &estate{Team: &scene.Team{Options: o}, home: name, branch: "main"}
 	if argoCD {
 		e.home = cluster.ArgoCDNamespace
 	}
 	web := e.app(ctx, "web")
-	e.Team = team(ctx, scene.Options{Name: name, Path: "cluster", Files: e.filesOf(web, "info"), ArgoCD: argoCD, NoHold: true})
+	o.Path, o.Files, o.NoHold = "cluster", e.filesOf(web, "info"), true
+	e.Team = team(ctx, o)
 	Expect(world.AllowHoldPolicies(ctx, e.home)).To(Succeed())
 	e.secret(ctx, name+"-push", cluster.GitHoldfast)
 	if !argoCD {
@@ -53,7 +61,11 @@ func newEstate(ctx context.Context, name string, argoCD bool) (*estate, estateAp
 		by(ctx, e.Team, "gitrepository", `{"spec":{"interval":"1h"}}`)
 	}, NodeTimeout(time.Minute))
 	if argoCD {
-		Eventually(application{web.name}.field, followBound).WithArguments(ctx, "{.status.sync.status}").Should(Equal("OutOfSync"))
+		want := "Synced"
+		if e.Plain {
+			want = "OutOfSync"
+		}
+		Eventually(application{web.name}.field, followBound).WithArguments(ctx, "{.status.sync.status}").Should(Equal(want))
 	} else {
 		Eventually(fieldOf, followBound).WithArguments(ctx, e.home, "kustomization/"+web.name, "{.status.lastAppliedRevision}").ShouldNot(BeEmpty())
 	}
@@ -97,7 +109,7 @@ spec: {interval: 1s, url: %q, ref: {branch: %s}, secretRef: {name: read}}
 func (app estateApp) file() string     { return "cluster/" + app.name + ".yaml" }
 func (app estateApp) settings() string { return app.folder + "/settings.yaml" }
 
-// manifestOf returns the applier of an app. An Application leaves its syncs to Holdfast.
+// manifestOf returns the applier of an app. The Application of a Plain estate leaves its syncs to Holdfast.
 func (e *estate) manifestOf(app estateApp) string {
 	if !e.ArgoCD {
 		return fmt.Sprintf(`apiVersion: kustomize.toolkit.fluxcd.io/v1
@@ -113,8 +125,8 @@ spec:
   project: default
   source: {repoURL: %q, path: %s, targetRevision: %s}
   destination: {server: "https://kubernetes.default.svc", namespace: %s}
-  syncPolicy: {automated: {enabled: false, prune: true}}
-`, app.name, e.Name, world.Git.URL(e.Name), app.folder, e.branch, app.namespace)
+  syncPolicy: {automated: {enabled: %t, prune: true}}
+`, app.name, e.Name, world.Git.URL(e.Name), app.folder, e.branch, app.namespace, !e.Plain)
 }
 
 // filesOf returns the applier of an app and its folder.
@@ -208,6 +220,9 @@ func (e *estate) kept(ctx context.Context, text string) []string {
 func (e *estate) policy(ctx context.Context, name, spec string) {
 	GinkgoHelper()
 	spec = strings.ReplaceAll(spec, "REPOSITORY", fmt.Sprintf("url: %q, secretRef: {name: %s-push}", world.Git.URL(e.Name), e.Name))
+	if !e.Plain {
+		spec = "hold: Local, firstPush: Immediate, " + spec
+	}
 	Expect(world.Apply(ctx, fmt.Sprintf(`---
 {apiVersion: holdfast.dev/v1alpha1, kind: HoldPolicy, metadata: {name: %s, namespace: %s, labels: {estate: %s}}, spec: {%s}}`,
 		name, e.home, e.Name, spec))).To(Succeed())

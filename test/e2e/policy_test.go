@@ -241,9 +241,7 @@ var _ = Describe("A HoldPolicy, with Argo CD,", Label("daytwo", "policy", "argoc
 			Expect(e.kept(ctx, guest.name)).To(BeEmpty())
 			kubectl(ctx, cluster.Admin, "-n", e.home, "delete", "application", guest.name, "--ignore-not-found")
 			guest.folder = try.folder
-			// Without a parent, automated sync that is off would be a reason of its own to leave the Application out.
-			ofGuests := strings.NewReplacer("project: default", "project: guests", "enabled: false", "enabled: true")
-			Expect(world.Apply(ctx, ofGuests.Replace(e.manifestOf(guest)))).To(Succeed())
+			Expect(world.Apply(ctx, strings.Replace(e.manifestOf(guest), "project: default", "project: guests", 1))).To(Succeed())
 			application{guest.name}.refresh(ctx)
 			e.awaitSaid(ctx, guest, try.want)
 		}

@@ -55,7 +55,6 @@ var passesOfPolicies = regexp.MustCompile(`(?m)^controller_runtime_reconcile_tim
 func heldChain(ctx context.Context, name string) *scene.Fleet {
 	GinkgoHelper()
 	f := newFleet(ctx, name, 3, 2)
-	f.Prompt = true
 	Expect(world.Apply(ctx, scene.HolderAsControllerIn(f.Children[0]))).To(Succeed())
 	short := &metav1.Duration{Duration: 500 * time.Millisecond}
 	settings := v1alpha1.TriggerSpec{QuietPeriod: short, OnEdit: v1alpha1.OnEditRunIfNeeded, DriftCorrection: v1alpha1.DriftCorrectionEnabled}
@@ -68,7 +67,7 @@ func heldChain(ctx context.Context, name string) *scene.Fleet {
 var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
 	// A slow correction reports its progress in a fourth write, so no other story may keep kustomize-controller busy.
 	It("has its drift corrected with three writes of the trigger", Label("alone"), storyBound, func(ctx SpecContext) {
-		t := team(ctx, scene.Options{Name: "quiet-drift", Drift: v1alpha1.DriftCorrectionEnabled, Editors: &v1alpha1.Editors{}})
+		t := team(ctx, scene.Options{Name: "quiet-drift", Editors: &v1alpha1.Editors{}})
 		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "warn"))).NotTo(BeNil())
 		by(ctx, t, "kustomization", `{"spec":{"interval":"2s"}}`)
 		Eventually(writesOfCorrections(ctx, t), time.Minute).Should(Receive(Equal(3)), "the request, the record and the verdict")

@@ -94,20 +94,18 @@ var _ = Describe("An edit of an object of a remote base", Label("bases", "ownwor
 	published := func(ctx context.Context, name string) (upstream, scene.Options) {
 		u := upstream{host, name}
 		u.publish(ctx)
-		return u, scene.Options{Name: name, Files: u.overlay(), Gentle: true, Prompt: true}
+		return u, scene.Options{Name: name, Files: u.overlay()}
 	}
 
 	It("becomes a patch in the overlay, outlives an upgrade of the base, and is undone", Label("soak"), releaseBound, func(ctx SpecContext) {
 		u, options := published(ctx, "remote-flux")
 		t := heldWithoutRun(ctx, options)
-		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
 		editsRemoteBase(ctx, t, u)
 	})
 
 	It("is refused if the base has moved since the apply, and a restart takes the base's new field for no edit", Label("soak"), releaseBound, func(ctx SpecContext) {
 		u, options := published(ctx, "remote-moved")
 		t := heldWithoutRun(ctx, options)
-		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
 		tip := head(ctx, t)
 		u.release(ctx, "v1", "web:1.0\n          workingDir: /srv")
 		restartGitmirrorWith(ctx, pullingFlags)

@@ -144,7 +144,7 @@ var _ = Describe("With two gitmirrors and their default flags,", Ordered, Contin
 	})
 
 	It("the standby passes a push notice on, and only the leader warns", storyBound, func(ctx SpecContext) {
-		t := heardTeam(ctx, scene.Options{Name: "standby", Prompt: true})
+		t := heardTeam(ctx, scene.Options{Name: "standby"})
 		Expect(t.TakeNotices(ctx)).To(Succeed())
 		standby := gitmirrors.Other(leaderOf(ctx, gitmirrors))
 		Eventually(t.Webhook(standby.NoticesURL()).Send, time.Minute, time.Second).WithArguments(ctx).Should(Succeed())
@@ -176,7 +176,7 @@ var _ = Describe("With two gitmirrors and their default flags,", Ordered, Contin
 		Expect(leaderOf(ctx, gitmirrors).Pod).NotTo(Equal(old.Pod))
 		Expect(t.AwaitCommit(ctx, before, cluster.Alice)).NotTo(BeZero())
 		tip := committedBy(ctx, t, cluster.Bob, "patch", "configmap/settings", "-p", `{"data":{"level":"trace"}}`)
-		Expect(t.AwaitApplied(ctx, tip)).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, tip)).NotTo(BeNil())
 		requests, err := t.Witness(ctx, v1alpha1.GroupVersion.WithKind("FluxTrigger"), "web", "status", "request", "id")
 		Expect(err).NotTo(HaveOccurred())
 

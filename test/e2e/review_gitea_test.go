@@ -85,7 +85,6 @@ func (h *reviewHost) team(ctx context.Context, o scene.Options) protectedTeam {
 // adopted creates a held team with the settings of holdfast adopt, and with a webhook.
 func (h *reviewHost) adopted(ctx context.Context, o scene.Options, changes ...func([]client.Object)) protectedTeam {
 	GinkgoHelper()
-	o.Gentle, o.Prompt = true, true
 	t := h.team(ctx, o)
 	if o.Helm && !o.ArgoCD {
 		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())
@@ -174,7 +173,7 @@ func (t protectedTeam) awaitRequestOf(ctx context.Context, branch string) (reque
 func (t protectedTeam) propose(ctx context.Context, user, command string) giteaRequest {
 	GinkgoHelper()
 	branch := t.edit(ctx, user, command)
-	if t.Gentle {
+	if !t.Plain {
 		return t.awaitRequestOf(ctx, branch)
 	}
 	return t.awaitOpen(ctx)

@@ -15,7 +15,6 @@ import (
 
 // keepsSingleFields is the story of one Deployment whose fields leave their review one by one.
 func keepsSingleFields(ctx context.Context, o scene.Options) {
-	o.Gentle, o.Prompt = true, true
 	t := newReviewTeam(ctx, o)
 	t.hold(ctx)
 	replicasWere := t.watchReplicas(ctx)
@@ -57,6 +56,6 @@ var _ = Describe("The fields of an Application's object in review", Label("revie
 	BeforeAll(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
 
 	It("stay or go one by one", reviewBound, func(ctx SpecContext) {
-		keepsSingleFields(ctx, scene.Options{Name: "review-fields-argo", ArgoCD: true, Drift: v1alpha1.DriftCorrectionEnabled})
+		keepsSingleFields(ctx, scene.Options{Name: "review-fields-argo", ArgoCD: true})
 	})
 })

@@ -38,7 +38,7 @@ var _ = Describe("A review branch that gitmirror has not made", Label("review", 
 		storedKey := func() string { return fieldOf(ctx, home.Name, "secret/holdfast-journal", `{.data.proof\.json}`) }
 		stop()
 		startOnNewDisk()
-		t := newReviewTeam(ctx, scene.Options{Name: "review-proof"})
+		t := newReviewTeam(ctx, scene.Options{Name: "review-proof", Plain: true})
 		t.hold(ctx)
 		replicasWere := t.watchReplicas(ctx)
 		branch := t.edit(ctx, cluster.Alice, scaleWebTo+"5")

@@ -38,7 +38,7 @@ type reviewTeam struct {
 // newReviewTeam creates a team that is not held yet. At the end of the story, it checks what the applier has applied.
 func newReviewTeam(ctx context.Context, o scene.Options) reviewTeam {
 	GinkgoHelper()
-	o.NoHold = true
+	o.NoHold, o.Hold = true, v1alpha1.HoldLocal
 	t := reviewTeam{Team: team(ctx, o), clone: GinkgoT().TempDir()}
 	t.git(ctx, "clone", filepath.Join(world.Git.Dir(), t.Name+".git"), ".")
 
@@ -58,7 +58,7 @@ func newReviewTeam(ctx context.Context, o scene.Options) reviewTeam {
 }
 
 // hold creates the objects of Holdfast, with pull requests. In a pod, the holder has the rights of kustomize-controller. Here it
-// gets only those that a mark needs, unless the team is Gentle. Such a team also gets one request for each fix.
+// has them too, and each fix gets a request of its own. A Plain team has one request for all, and a holder that may only write marks.
 func (t reviewTeam) hold(ctx context.Context, changes ...func([]client.Object)) {
 	GinkgoHelper()
 	Expect(world.Apply(ctx, fmt.Sprintf(`---
@@ -68,9 +68,8 @@ func (t reviewTeam) hold(ctx context.Context, changes ...func([]client.Object)) 
 {apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: marks, namespace: %[1]s},
   roleRef: {kind: Role, name: marks}, subjects: [{kind: User, name: %[2]q}]}`, t.Name, cluster.HolderUser))).To(Succeed())
 	settings := &v1alpha1.GitTargetPullRequest{GracePeriod: &metav1.Duration{Duration: reviewGrace}}
-	if t.Gentle {
+	if !t.Plain {
 		settings.Grouping = v1alpha1.GroupingPerFix
-		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
 	}
 	create(ctx, t.Team, func(objects []client.Object) {
 		part[*v1alpha1.GitTarget](objects).Spec.PullRequest = settings

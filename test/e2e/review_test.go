@@ -28,7 +28,7 @@ const (
 var _ = Describe("An edit for a protected branch of a plain Git server", Label("review", "flux"), func() {
 	It("stays live on a review branch until a person merges it with git", Label("first"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
-		t := newReviewTeam(ctx, scene.Options{Name: "review-plain"})
+		t := newReviewTeam(ctx, scene.Options{Name: "review-plain", Plain: true})
 		const protectMain = "#!/bin/sh\n[ -z \"$REMOTE_USER\" ] || ! grep -q ' refs/heads/main$'\n" // Bob pushes without HTTP
 		Expect(world.Git.SetHook(t.Name, protectMain)).To(Succeed())
 		t.hold(ctx)
@@ -53,7 +53,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 	BeforeAll(host.start, NodeTimeout(3*time.Minute))
 
 	It("names its authors, and settles their edits by a merge, a squash and a rebase", reviewBound, func(ctx SpecContext) {
-		t := host.team(ctx, scene.Options{Name: "review-merge"})
+		t := host.team(ctx, scene.Options{Name: "review-merge", Plain: true})
 		Expect(t.call(ctx, http.MethodPost, "/labels", `{"name":"live","color":"#00aabb"}`, nil)).To(Succeed())
 		t.hold(ctx, func(objects []client.Object) {
 			wanted := part[*v1alpha1.GitTarget](objects).Spec.PullRequest
@@ -117,7 +117,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 	It("without KeepFields lets pushes to other objects go on, and holds back a push to its own", Label("soak"), reviewBound, func(ctx SpecContext) {
 		files := scene.Web("review-push")
 		files["later/later.yaml"] = coreObject("ConfigMap", "later", "data: {level: info}")
-		t := host.team(ctx, scene.Options{Name: "review-push", Files: files})
+		t := host.team(ctx, scene.Options{Name: "review-push", Plain: true, Files: files})
 		Expect(world.Apply(ctx, fmt.Sprintf(`---
 {apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: %[1]s-later, namespace: %[2]s},
   spec: {interval: 1h, prune: false, path: later, targetNamespace: %[1]s, dependsOn: [{name: %[1]s}],
@@ -154,7 +154,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 	})
 
 	It("is planned anew after a conflict, but not over a person's commit, and ends with its branch", Label("soak"), reviewBound, func(ctx SpecContext) {
-		t := host.team(ctx, scene.Options{Name: "review-conflict"})
+		t := host.team(ctx, scene.Options{Name: "review-conflict", Plain: true})
 		t.hold(ctx)
 		replicasWere := t.watchReplicas(ctx)
 		request := t.propose(ctx, cluster.Alice, scaleWebTo+"5")
@@ -183,7 +183,7 @@ var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, Co
 	})
 
 	It("is no drift, ends when its edits are taken back, and makes a hand-back ask", Label("soak"), reviewBound, func(ctx SpecContext) {
-		t := host.team(ctx, scene.Options{Name: "review-undo"})
+		t := host.team(ctx, scene.Options{Name: "review-undo", Plain: true})
 		by(ctx, t.Team, "kustomization", `{"spec":{"interval":"3s"}}`)
 		t.hold(ctx)
 		replicasWere := t.watchReplicas(ctx)
@@ -226,8 +226,10 @@ var _ = Describe("A pull request for an Application", Label("review", "argocd"),
 	BeforeAll(host.start, NodeTimeout(3*time.Minute))
 
 	It("without KeepFields holds back selfHeal and pushes until the merge, and a close takes its edit back", reviewBound, func(ctx SpecContext) {
-		t := host.team(ctx, scene.Options{Name: "review-argo", ArgoCD: true, Drift: v1alpha1.DriftCorrectionEnabled})
-		t.hold(ctx)
+		t := host.team(ctx, scene.Options{Name: "review-argo", Plain: true, ArgoCD: true})
+		t.hold(ctx, func(objects []client.Object) {
+			part[*v1alpha1.ArgoCDTrigger](objects).Spec.DriftCorrection = v1alpha1.DriftCorrectionEnabled
+		})
 		replicasWere := t.watchReplicas(ctx)
 		request := t.propose(ctx, cluster.Alice, scaleWebTo+"5")
 		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"maxWait":"2s"}}`)
@@ -260,7 +262,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 
 	It("outlives a failing API, and only a clear close takes it back", Label("soak"), reviewBound, func(ctx SpecContext) {
 		proxy := host.startProxy()
-		t := host.team(ctx, scene.Options{Name: "review-close"})
+		t := host.team(ctx, scene.Options{Name: "review-close", Plain: true})
 		t.hold(ctx, proxy.configure)
 		replicasWere := t.watchReplicas(ctx)
 
@@ -298,7 +300,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 	})
 
 	It("outlives a kill of gitmirror and its disk, and a close meanwhile counts", Label("soak"), reviewBound, func(ctx SpecContext) {
-		t := host.team(ctx, scene.Options{Name: "review-crash"})
+		t := host.team(ctx, scene.Options{Name: "review-crash", Plain: true})
 		t.hold(ctx)
 		replicasWere := t.watchReplicas(ctx)
 		request := t.propose(ctx, cluster.Alice, scaleWebTo+"5")
@@ -329,7 +331,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 	// A cold build of helm-controller is most of the time limit.
 	It("of a Helm release without KeepFields is undone by an upgrade, and comes back with the merge", Label("helm", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
 		runHelmController(ctx)
-		t := host.team(ctx, scene.Options{Name: "review-helm", Helm: true, Files: releaseOfRepository(scene.Values)})
+		t := host.team(ctx, scene.Options{Name: "review-helm", Plain: true, Helm: true, Files: releaseOfRepository(scene.Values)})
 		Expect(world.AllowHandOver(ctx, t.Name)).To(Succeed())
 		Expect(t.AwaitInstalled(ctx)).To(Succeed())
 		t.hold(ctx)
@@ -353,7 +355,7 @@ var _ = Describe("An edit in review", Label("review", "flux", "alone"), Ordered,
 
 	It("of a Helm release comes back with the merge, if an upgrade was quicker than the injector", Label("helm"), NodeTimeout(30*time.Minute), func(ctx SpecContext) {
 		runHelmController(ctx)
-		t := host.team(ctx, scene.Options{Name: "review-reset", Helm: true, Gentle: true, Files: releaseOfRepository(scene.Values)})
+		t := host.team(ctx, scene.Options{Name: "review-reset", Helm: true, Files: releaseOfRepository(scene.Values)})
 		Expect(t.AwaitInstalled(ctx)).To(Succeed())
 		t.hold(ctx)
 

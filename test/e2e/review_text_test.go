@@ -20,7 +20,7 @@ var _ = Describe("The text of a pull request", Label("review", "flux"), Ordered,
 
 	It("follows the templates, and keeps each reason and author over a restart and a squash", Label("soak"), reviewBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
-		t := host.team(ctx, scene.Options{Name: "review-text"})
+		t := host.team(ctx, scene.Options{Name: "review-text", Plain: true})
 		t.hold(ctx, func(objects []client.Object) {
 			spec := &part[*v1alpha1.GitTarget](objects).Spec
 			spec.PullRequest.TitleTemplate, spec.PullRequest.ClusterName = "[{cluster}] {subject}", "prod"
@@ -54,7 +54,7 @@ var _ = Describe("The text of a pull request", Label("review", "flux"), Ordered,
 	})
 
 	It("says that a push waits for its deletion, as status and why do", reviewBound, func(ctx SpecContext) {
-		t := host.team(ctx, scene.Options{Name: "review-awaited"})
+		t := host.team(ctx, scene.Options{Name: "review-awaited", Plain: true})
 		t.hold(ctx)
 		request := t.propose(ctx, cluster.Alice, "delete configmap/settings")
 		Expect(request.Body).To(ContainSubstring("A deletion in review"))

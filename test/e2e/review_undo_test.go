@@ -11,7 +11,7 @@ import (
 
 var _ = Describe("An undo with pull requests", Label("review", "undo", "flux"), func() {
 	It("takes only the newest edit, and proposes the revert of a merged one", reviewBound, func(ctx SpecContext) {
-		t := newReviewTeam(ctx, scene.Options{Name: "review-newest", Gentle: true})
+		t := newReviewTeam(ctx, scene.Options{Name: "review-newest"})
 		t.hold(ctx)
 		replicasWere := t.watchReplicas(ctx)
 

@@ -183,7 +183,7 @@ var _ = Describe("Three fixes in review outlive ten releases of their Deployment
 		It("with selfHeal", weekBound, func(ctx SpecContext) {
 			const name = "week-argo"
 			files := weekFiles(scene.Web(name)["apps/web.yaml"])
-			host.adopted(ctx, scene.Options{Name: name, Files: files, ArgoCD: true, Drift: v1alpha1.DriftCorrectionEnabled}).playWeek(ctx)
+			host.adopted(ctx, scene.Options{Name: name, Files: files, ArgoCD: true}).playWeek(ctx)
 		})
 	})
 

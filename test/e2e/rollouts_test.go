@@ -58,7 +58,7 @@ var _ = Describe("A Rollout of Argo Rollouts", Label("argocd", "rollouts"), func
 		kubectl(ctx, cluster.Admin, "wait", "--for=condition=Established", "crd/rollouts.argoproj.io")
 		files := scene.Web("rollouts")
 		files[file] = rolloutManifest
-		t := team(ctx, scene.Options{Name: "rollouts", ArgoCD: true, Gentle: true, NoHold: true, Files: files})
+		t := team(ctx, scene.Options{Name: "rollouts", ArgoCD: true, NoHold: true, Files: files})
 		kubectl(ctx, cluster.Admin, "-n", t.Name, "create", "rolebinding", "rollouts", "--clusterrole=cluster-admin",
 			"--user="+cluster.GitmirrorUser, "--user="+cluster.Alice)
 		create(ctx, t, func(objects []client.Object) {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -102,7 +103,7 @@ var _ = Describe("A chain of dependsOn that is slower than a round", Label("flux
 		AddReportEntry("without Holdfast", alone)
 
 		held := newSlowChain(ctx, "slow-held")
-		held.Prompt = true
+		held.Options.Hold = v1alpha1.HoldStored
 		holdQuickly(ctx, held.Fleet, held.Children...)
 		took := held.deployLast(ctx)
 		AddReportEntry("held", took)

@@ -85,7 +85,7 @@ var _ = Describe("A user who saves", Label("save"), func() {
 		asked(ctx, t, cluster.Alice, "meanwhile", "message: Meanwhile, catchUp: AfterPush")
 		of := result(ctx, t, "meanwhile", v1alpha1.ReasonCommitted)
 		thaw()
-		_, err := t.AwaitApplied(ctx, of.Commit)
+		_, err := t.EnsureApplied(ctx, of.Commit)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"))
 	})

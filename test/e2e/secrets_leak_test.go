@@ -120,7 +120,6 @@ func (s *sopsSite) leakStories() {
 		host.start(ctx)
 		passwords, found := passwordBook{}, evidence{}
 		o := s.withLogin(ctx, "sops-review", loginManifest(passwords.next("of the first commit"), "", ""))
-		o.Gentle, o.Prompt = true, true
 		review := host.team(ctx, o)
 		t := sopsTeam{review.Team}
 		Expect(t.AllowSecrets(ctx, t.Name)).To(Succeed())

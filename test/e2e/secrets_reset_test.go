@@ -57,7 +57,6 @@ func saysWhatResetsASecret(ctx context.Context, o scene.Options, applier string)
 	o.Files["apps/login.yaml"] = plainLogin("first")
 	t := team(ctx, o)
 	Expect(t.AwaitHeld(ctx)).To(Succeed())
-	Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
 	warnOfSecretsIn(ctx, t)
 	applied := func(files map[string]string) {
 		GinkgoHelper()
@@ -90,7 +89,7 @@ func saysWhatResetsASecret(ctx context.Context, o scene.Options, applier string)
 // The label helm makes sure that the world has the command helm, which renders the policy.
 var _ = Describe("A person who changes a Secret that is not mirrored", Label("secrets", "helm"), func() {
 	It("hears from kubectl, from why and from an Event that Flux resets it", storyBound, func(ctx SpecContext) {
-		t := saysWhatResetsASecret(ctx, scene.Options{Name: "reset-flux", Gentle: true}, "Kustomization flux-system/reset-flux")
+		t := saysWhatResetsASecret(ctx, scene.Options{Name: "reset-flux"}, "Kustomization flux-system/reset-flux")
 
 		By("the warning names other sources")
 		const fluxLabels = "labels: {kustomize.toolkit.fluxcd.io/name: web, kustomize.toolkit.fluxcd.io/namespace: apps}"
@@ -130,7 +129,7 @@ var _ = Describe("A person who changes a Secret that is not mirrored", Label("se
 	})
 
 	It("hears from an Event that a parent without a hold has reset it", Label("alone"), storyBound, func(ctx SpecContext) {
-		o := scene.Options{Name: "reset-shared", Gentle: true, Files: scene.Web("reset-shared")}
+		o := scene.Options{Name: "reset-shared", Files: scene.Web("reset-shared")}
 		o.Files["shared/login.yaml"] = plainLogin("first")
 		t := team(ctx, o)
 		Expect(t.AwaitHeld(ctx)).To(Succeed())

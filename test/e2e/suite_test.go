@@ -86,6 +86,9 @@ func team(ctx context.Context, o scene.Options) *scene.Team {
 	}
 	t, err := scene.New(ctx, world, o)
 	Expect(err).NotTo(HaveOccurred())
+	if !o.Plain { // the settings of the quick start need the rights that a holder has in the controller's pod
+		Expect(world.Apply(ctx, scene.HolderAsControllerIn(t.Name))).To(Succeed())
+	}
 	DeferCleanup(func(ctx SpecContext) {
 		web := metav1.ObjectMeta{Namespace: t.Name, Name: "web"}
 		Expect(client.IgnoreNotFound(t.Client.Delete(ctx, &v1alpha1.WatchRule{ObjectMeta: web}))).To(Succeed())
@@ -115,16 +118,17 @@ func deleteApplier(ctx context.Context, t *scene.Team) {
 }
 
 // settledTeam creates a team, and waits until its newest commit is applied and its Kustomization is held. A long quiet
-// period begins only then.
+// period begins only then, and pushes wait for it too.
 func settledTeam(ctx context.Context, o scene.Options) *scene.Team {
 	GinkgoHelper()
 	quiet := o.Quiet
 	o.Quiet = 0
 	t := team(ctx, o)
-	_, err := t.AwaitApplied(ctx, head(ctx, t))
+	_, err := t.EnsureApplied(ctx, head(ctx, t))
 	Expect(err).NotTo(HaveOccurred())
 	if quiet != 0 {
-		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "fluxtrigger", "web", "--type=merge", "-p", fmt.Sprintf(`{"spec":{"quietPeriod":%q}}`, quiet))
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "fluxtrigger", "web", "--type=merge", "-p",
+			fmt.Sprintf(`{"spec":{"quietPeriod":%q,"pushDelay":null,"firstPush":null,"deadline":null}}`, quiet))
 	}
 	if quiet == time.Hour { // the story decides when the source fetches, so another consumer prevents prefetches
 		Expect(world.Apply(ctx, fmt.Sprintf(`---

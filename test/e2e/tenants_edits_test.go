@@ -20,7 +20,7 @@ func editSteps() {
 		editAsRed(ctx, t, "configmap/settings", `{"metadata":{"annotations":{"`+substituteMark+`":"disabled"}},"data":{"level":"${PASSWORD}"}}`)
 		c, err := t.AwaitCommit(ctx, before, red.Editor)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(t.AwaitApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
+		Expect(t.EnsureApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
 
 		By("by opting in to variables again")
 		editAsRed(ctx, t, "configmap/settings", `{"metadata":{"annotations":{"`+substituteMark+`":null}}}`)

@@ -60,7 +60,7 @@ func secretSteps() {
 		scaled, err := folder.AwaitCommit(ctx, before, red.Editor)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(scaled.Files).NotTo(ContainElement("apps/token.yaml"))
-		Expect(folder.AwaitApplied(ctx, scaled.Hash)).Error().NotTo(HaveOccurred())
+		Expect(folder.EnsureApplied(ctx, scaled.Hash)).Error().NotTo(HaveOccurred())
 
 		kubectl(ctx, red.Editor, "-n", folder.Name, "set", "env", "deployment/web", "TOKEN="+token)
 		awaitEventLine(ctx, folder, `TOKEN.* is encrypted by SOPS in apps/token.yaml`)

@@ -129,6 +129,6 @@ func holdFolder(ctx context.Context, folder *scene.Team) {
 	case folder.ArgoCD: // its hold begins without a sync
 		Expect(folder.AwaitHeld(ctx)).To(Succeed())
 	default:
-		Expect(folder.AwaitApplied(ctx, head(ctx, folder))).Error().NotTo(HaveOccurred())
+		Expect(folder.EnsureApplied(ctx, head(ctx, folder))).Error().NotTo(HaveOccurred())
 	}
 }

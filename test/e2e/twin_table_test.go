@@ -150,19 +150,18 @@ var twinRows = []twinRow{
 		flux: `{"spec":{"interval":"1h"}}`, until: "web:2.0  hooks"},
 }
 
-// twinTable runs the rows on one pair of twins, and at the same time on a third team with the settings of holdfast adopt.
+// twinTable runs the rows under both holds: on a pair of twins with a plain trigger, and on a third team with the settings of the quick start.
 func twinTable(o scene.Options, patch string) {
 	var w twins
 	var held, prompt, alone witnessed
 	BeforeAll(func(ctx SpecContext) {
+		o.Plain = true
 		w = newTwinsOf(ctx, o, twinFiles, patch)
-		third := newTwin(ctx, scene.Options{Name: o.Name, ArgoCD: o.ArgoCD, Quiet: 2 * scene.PushDelay, Prompt: true}, "-prompt", twinFiles, patch)
+		third := newTwin(ctx, scene.Options{Name: o.Name, ArgoCD: o.ArgoCD, Quiet: 2 * scene.PushDelay}, "-prompt", twinFiles, patch)
 		holdTwin(ctx, third)
-		for _, t := range []*scene.Team{w.held, third} {
-			trigger, err := t.AnyTrigger(ctx)
-			Expect(err).NotTo(HaveOccurred())
-			patched(ctx, t.Name, v1alpha1.KindOf(trigger), "web", `{"spec":{"driftCorrection":"Enabled"}}`)
-		}
+		trigger, err := w.held.AnyTrigger(ctx)
+		Expect(err).NotTo(HaveOccurred())
+		patched(ctx, w.held.Name, v1alpha1.KindOf(trigger), "web", `{"spec":{"driftCorrection":"Enabled"}}`)
 		held, prompt, alone = watchTwin(ctx, w.held), watchTwin(ctx, third), watchTwin(ctx, w.alone)
 	}, NodeTimeout(3*time.Minute))
 	for _, row := range twinRows {
@@ -229,7 +228,7 @@ var _ = Describe("The commit of a live edit", Label("argocd"), func() {
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "label", "deployment/web", "tier=front")
 		c, err := t.AwaitCommit(ctx, first, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(t.AwaitApplied(ctx, c.Hash)).To(HaveField("Objects", ConsistOf(HaveField("Name", "web"))))
+		Expect(t.EnsureApplied(ctx, c.Hash)).To(HaveField("Objects", ConsistOf(HaveField("Name", "web"))))
 		Expect(t.state(ctx)).To(Equal(before))
 
 		Expect(t.AwaitApplied(ctx, push(ctx, t.Team, "Revert", map[string]string{"apps/web.yaml": files["apps/web.yaml"]}))).NotTo(BeNil())

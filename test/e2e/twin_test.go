@@ -36,7 +36,7 @@ func newTwinsOf(ctx context.Context, o scene.Options, files func(namespace strin
 func newTwin(ctx context.Context, o scene.Options, suffix string, files func(namespace string) map[string]string, patch string) *scene.Team {
 	GinkgoHelper()
 	name := o.Name + suffix
-	t := team(ctx, scene.Options{Name: name, ArgoCD: o.ArgoCD, Quiet: o.Quiet, Prompt: o.Prompt, NoHold: true, Files: files(name)})
+	t := team(ctx, scene.Options{Name: name, ArgoCD: o.ArgoCD, Quiet: o.Quiet, Plain: o.Plain, NoHold: true, Files: files(name)})
 	if o.ArgoCD {
 		application{t.Name}.patch(ctx, "%s", patch)
 	} else {
@@ -116,7 +116,7 @@ var _ = Describe("A held Kustomization, like its twin,", Label("twin"), func() {
 		kubectl(ctx, cluster.Alice, "-n", w.held.Name, "scale", "deployment/web", "--replicas=3")
 		c, err := w.held.AwaitCommit(ctx, commit, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(w.held.AwaitApplied(ctx, c.Hash)).To(HaveField("AppliedRevision", "refs/heads/main@sha1:"+c.Hash))
+		Expect(w.held.EnsureApplied(ctx, c.Hash)).To(HaveField("AppliedRevision", "refs/heads/main@sha1:"+c.Hash))
 	})
 })
 

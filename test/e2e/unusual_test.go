@@ -52,7 +52,7 @@ var _ = Describe("Unusual requests:", Label("meant"), func() {
 		Expect(t.Client.Create(ctx, role)).To(Succeed())
 		Eventually(func() string { return history(ctx, t, "main") + eventLines(ctx, t) }, "1m", "200ms").Should(ContainSubstring("Role " + name))
 		committedBy(ctx, t, cluster.Alice, "create", "configmap", "kustomization")
-		Expect(t.AwaitApplied(ctx, committedBy(ctx, t, cluster.Bob, "create", "configmap", "cloudbuild"))).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, committedBy(ctx, t, cluster.Bob, "create", "configmap", "cloudbuild"))).NotTo(BeNil())
 		for _, object := range []string{"kustomization", "cloudbuild"} {
 			Expect(live(ctx, t, object).Labels).To(HaveKey("kustomize.toolkit.fluxcd.io/name"), "Flux has applied it")
 		}

@@ -49,7 +49,7 @@ func teamWithPassword(ctx context.Context, o scene.Options) *scene.Team {
 	Expect(t.Furnish(ctx)).To(Succeed())
 	kubectl(ctx, cluster.Admin, "-n", t.Name, "wait", "gittarget/web", "--for=condition=Ready", "--timeout=60s")
 	if !o.NoApply {
-		Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 	}
 	DeferCleanup(func(ctx SpecContext) {
 		Expect(history(ctx, t, "main") + eventLines(ctx, t) + world.LogTail(cluster.Gitmirror)).NotTo(ContainSubstring(databasePassword))
@@ -71,7 +71,7 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 		renameGreeting(ctx, t)
 		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(t.AwaitApplied(ctx, c.Hash)).NotTo(BeNil())
+		Expect(t.EnsureApplied(ctx, c.Hash)).NotTo(BeNil())
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.template.spec.containers[0].env}")).
 			To(MatchJSON(`[{"name":"DB_PASSWORD","value":"` + databasePassword + `"}]`))
 
@@ -103,7 +103,7 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 		Expect(err).NotTo(HaveOccurred())
 
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1s"}}`)
-		Expect(t.AwaitApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
+		Expect(t.EnsureApplied(ctx, c.Hash)).Error().NotTo(HaveOccurred())
 		Expect(liveField(ctx, t.Name, "deployment/web", "{.metadata.uid} {..image} {..env[0].value}")).
 			To(Equal(uid + " registry.example/web:2.0 " + databasePassword))
 	})

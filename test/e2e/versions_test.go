@@ -23,7 +23,7 @@ func mirrorToo(ctx context.Context, t *scene.Team, group, resource string) {
 		rule := part[*v1alpha1.WatchRule](objs)
 		rule.Spec.Rules = append(rule.Spec.Rules, v1alpha1.ResourceRule{APIGroups: []string{group}, Resources: []string{resource}})
 	})
-	Expect(t.AwaitApplied(ctx, head(ctx, t))).NotTo(BeNil())
+	Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 }
 
 // serveDials has the cluster serve a custom resource in some of the versions v1beta1 and v1.
@@ -71,7 +71,7 @@ spec:
 		edit := func(field string) {
 			GinkgoHelper()
 			commit := committedBy(ctx, t, cluster.Alice, "patch", "dials.v1.versions.example/d", "--type=merge", "-p", `{"spec":{"`+field+`":2}}`)
-			Expect(t.AwaitApplied(ctx, commit)).NotTo(BeNil())
+			Expect(t.EnsureApplied(ctx, commit)).NotTo(BeNil())
 		}
 		edit("size")
 

@@ -103,9 +103,9 @@ func anyChosenHas(label string) bool {
 	return slices.ContainsFunc(chosen, func(story SpecReport) bool { return slices.Contains(story.Labels(), label) })
 }
 
-// startWorld starts a world that outlives the context of a node.
+// startWorld starts a world with local holds, which outlives the context of a node.
 func startWorld(ctx context.Context, o cluster.Options) (*cluster.World, error) {
-	o.Out = GinkgoWriter
+	o.Out, o.LocalHolds = GinkgoWriter, true
 	if *demoPrograms {
 		o = o.ForDemo()
 	}

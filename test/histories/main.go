@@ -56,7 +56,7 @@ func run(ctx context.Context, args []string, authors string, comeback cluster.Co
 	if authors == "audit" && slices.ContainsFunc(histories, func(h history.History) bool { return h.Layout == history.Secret }) {
 		return errors.New("the layout secret needs AUTHORS=admission, because an audit event does not prove who has changed a Secret")
 	}
-	world, err := cluster.Start(ctx, cluster.Options{WithoutAudit: authors != "audit", FluxLocalHold: true, Args: scene.RemoteBasesAllowed})
+	world, err := cluster.Start(ctx, cluster.Options{WithoutAudit: authors != "audit", LocalHolds: true, Args: scene.RemoteBasesAllowed})
 	if err != nil {
 		return err
 	}

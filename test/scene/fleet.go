@@ -61,27 +61,16 @@ func Levels(level string, children ...string) map[string]string {
 	return files
 }
 
-// Hold holds the children, with one GitProvider for all. If f.Prompt is set, the triggers also get the settings that it names.
-// The triggers of Kustomizations ask for the hold in f.Options.Hold.
-func (f *Fleet) Hold(ctx context.Context, trigger v1alpha1.TriggerSpec, commit v1alpha1.GitTargetCommit, children ...string) error {
+// Hold holds the children, with one GitProvider for all. Their triggers have these timers, and the settings of f.Options.
+func (f *Fleet) Hold(ctx context.Context, timers v1alpha1.TriggerSpec, commit v1alpha1.GitTargetCommit, children ...string) error {
 	objects := f.Holdfast()[:3]
-	var onPush v1alpha1.OnPush
-	if f.Prompt {
-		trigger.PushDelay, onPush = &metav1.Duration{Duration: PushDelay}, v1alpha1.OnPushRunIfTouched
-		trigger.FirstPush = v1alpha1.FirstPushImmediate
-		trigger.HistoryLimit = HistoryLimit
-	}
 	for _, child := range children {
 		name := metav1.ObjectMeta{Namespace: f.Name, Name: child}
-		var own v1alpha1.Trigger = &v1alpha1.FluxTrigger{ObjectMeta: name, Spec: v1alpha1.FluxTriggerSpec{
-			TriggerSpec: trigger, KustomizationRef: v1alpha1.NamespacedReference(f.In(child)), OnPush: onPush, Hold: f.Options.Hold,
-		}}
+		applier := v1alpha1.NamespacedReference(f.In(child))
 		if f.ArgoCD {
-			own = &v1alpha1.ArgoCDTrigger{ObjectMeta: name, Spec: v1alpha1.ArgoCDTriggerSpec{
-				TriggerSpec: trigger, AutomatedSync: v1alpha1.AutomatedSyncTurnOff,
-				ApplicationRef: v1alpha1.NamespacedReference{Namespace: cluster.ArgoCDNamespace, Name: child},
-			}}
+			applier.Namespace = cluster.ArgoCDNamespace
 		}
+		own := f.trigger(name, applier, timers)
 		objects = append(objects,
 			&v1alpha1.GitTarget{ObjectMeta: name, Spec: v1alpha1.GitTargetSpec{
 				GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: "apps/" + child, Commit: commit,

@@ -4,7 +4,11 @@ import (
 	"context"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 
@@ -23,6 +27,28 @@ func (t *Team) AwaitNoRun(ctx context.Context, commit string) error {
 		asked := request.NoRun || selfHeal
 		return asked && answer.ID == request.ID && answer.Outcome == v1alpha1.OutcomeCurrent, Say(trigger), nil
 	})
+}
+
+// EnsureApplied is AwaitApplied for a commit that may need no run, such as that of an edit. It then asks for one, as holdfast apply does.
+func (t *Team) EnsureApplied(ctx context.Context, commit string) (*v1alpha1.Operation, error) {
+	var trigger v1alpha1.Trigger
+	err := t.Await(ctx, "commit "+commit+" is applied, or needs no run", func(ctx context.Context) (bool, string, error) {
+		var err error
+		if trigger, err = t.AnyTrigger(ctx); err != nil {
+			return false, "", err
+		}
+		return apply.Settled(*trigger.Reported(), commit), Say(trigger), nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if op := trigger.Reported().Operation; op == nil || op.Commit != commit {
+		request := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.RequestedAtAnnotation, commit)
+		if err := t.Client.Patch(ctx, trigger, client.RawPatch(types.MergePatchType, request)); err != nil {
+			return nil, err
+		}
+	}
+	return t.AwaitApplied(ctx, commit)
 }
 
 // HolderAsControllerIn is HolderAsController for one namespace.

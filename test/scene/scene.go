@@ -20,40 +20,33 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 )
 
-// PushDelay is the pushDelay of a trigger that holdfast adopt creates.
-const PushDelay = time.Second
-
-// HistoryLimit is the historyLimit of such a trigger.
-const HistoryLimit = 5
-
-// Options configure a team.
+// Options configure a team. Unless it is Plain, its trigger and GitTarget have the settings that README's quick start gives an app.
 type Options struct {
-	Name    string                   // name of the namespace, of the repository and of Flux's objects
-	Files   map[string]string        // first content of the repository; nil: Web(Name)
-	Path    string                   // folder of the manifests; "": apps
-	Quiet   time.Duration            // quietPeriod of the trigger
-	Idle    time.Duration            // idleTimeout of the target
-	NoHold  bool                     // create no objects of Holdfast
-	NoApply bool                     // the GitTarget names no trigger
-	Labels  map[string]string        // of the Kustomization
-	ArgoCD  bool                     // an Application of Argo CD applies the repository, and no Kustomization of Flux
-	Editors *v1alpha1.Editors        // of the target
-	Drift   v1alpha1.DriftCorrection // of the trigger
-	Suspend v1alpha1.OnSuspend       // what flux suspend does, by the trigger's onSuspend
-	Prompt  bool                     // the trigger has pushDelay, firstPush, onPush and historyLimit as holdfast adopt sets them
-	Gentle  bool                     // the trigger has onEdit, onTakeBack and pendingEdits as holdfast adopt sets them, and the target its side effects
-	Wait    bool                     // the Kustomization waits up to five minutes for its objects; see PlayPods
-	Helm    bool                     // the target writes values, and mirrors Services and Ingresses too
-	Spoke   *Spoke                   // nil: the team's objects are in the cluster of Holdfast
+	Name    string            // name of the namespace, of the repository and of Flux's objects
+	Files   map[string]string // first content of the repository; nil: Web(Name)
+	Path    string            // folder of the manifests; "": apps
+	Quiet   time.Duration     // quietPeriod of the trigger
+	Idle    time.Duration     // idleTimeout of the target
+	NoHold  bool              // create no objects of Holdfast
+	NoApply bool              // the GitTarget names no trigger
+	Labels  map[string]string // of the Kustomization
+	ArgoCD  bool              // an Application of Argo CD applies the repository, and no Kustomization of Flux
+	Editors *v1alpha1.Editors // of the target
+	Wait    bool              // the Kustomization waits up to five minutes for its objects; see PlayPods
+	Helm    bool              // the target writes values, and mirrors Services and Ingresses too
+	Spoke   *Spoke            // nil: the team's objects are in the cluster of Holdfast
 
 	// SOPS has encrypted some of the Files, and Flux gets its key. nil: Flux decrypts nothing.
 	SOPS *cluster.SOPS
 
-	// Hold is spec.hold of the trigger. "": the hold is stored. Local needs a world with FluxLocalHold for a Kustomization, and
-	// gitmirror's flag --local-hold for an Application.
+	// Plain leaves the trigger and the GitTarget at the defaults of their kinds, as if they were written by hand. The hold is then
+	// stored, and each commit is applied after the quiet period.
+	Plain bool
+
+	// Hold is spec.hold of the trigger. "": Local, unless the team is Plain. In a world without LocalHolds, each hold is stored.
 	Hold v1alpha1.HoldType
 
-	// Deadline is that of the trigger. 0: it has none.
+	// Deadline is that of a trigger that is not Plain. 0: the one of holdfast adopt.
 	Deadline time.Duration
 
 	// Sources is the field source or sources of the Application, in which "GIT," stands for the team's repository and branch.
@@ -194,33 +187,14 @@ func (t *Team) Holdfast() []client.Object {
 	in := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: t.Name, Name: name} }
 	target := &v1alpha1.GitTarget{ObjectMeta: in("web"), Spec: v1alpha1.GitTargetSpec{
 		GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: t.Path, Editors: t.Editors,
-		Helm:   v1alpha1.GitTargetHelm{WriteValues: t.Helm, AllowNearSideEffects: t.Helm && t.Gentle},
+		Helm:   v1alpha1.GitTargetHelm{WriteValues: t.Helm, AllowNearSideEffects: t.Helm && !t.Plain},
 		Commit: v1alpha1.GitTargetCommit{IdleTimeout: &metav1.Duration{Duration: t.Idle}},
 	}}
-	common := v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{Duration: t.Quiet}, DriftCorrection: t.Drift}
-	var onPush v1alpha1.OnPush
-	if t.Prompt {
-		common.PushDelay, onPush = &metav1.Duration{Duration: PushDelay}, v1alpha1.OnPushRunIfTouched
-		common.FirstPush = v1alpha1.FirstPushImmediate
-		common.HistoryLimit = HistoryLimit
-	}
-	if t.Deadline != 0 {
-		common.Deadline = &metav1.Duration{Duration: t.Deadline}
-	}
-	if t.Gentle {
-		common.OnEdit = v1alpha1.OnEditRunIfNeeded
-		common.OnTakeBack = v1alpha1.OnTakeBackRemove
-		common.PendingEdits = v1alpha1.PendingEditsKeepFields
-	}
-	var trigger v1alpha1.Trigger = &v1alpha1.FluxTrigger{ObjectMeta: in("web"), Spec: v1alpha1.FluxTriggerSpec{
-		TriggerSpec: common, KustomizationRef: v1alpha1.NamespacedReference(t.FluxName()), OnPush: onPush, OnSuspend: t.Suspend, Hold: t.Hold,
-	}}
+	applier := v1alpha1.NamespacedReference(t.FluxName())
 	if t.ArgoCD {
-		trigger = &v1alpha1.ArgoCDTrigger{ObjectMeta: in("web"), Spec: v1alpha1.ArgoCDTriggerSpec{
-			TriggerSpec: common, ApplicationRef: v1alpha1.NamespacedReference{Namespace: cluster.ArgoCDNamespace, Name: t.Name}, AutomatedSync: v1alpha1.AutomatedSyncTurnOff,
-			Hold: t.Hold,
-		}}
+		applier = v1alpha1.NamespacedReference{Namespace: cluster.ArgoCDNamespace, Name: t.Name}
 	}
+	trigger := t.trigger(in("web"), applier, v1alpha1.TriggerSpec{QuietPeriod: &metav1.Duration{Duration: t.Quiet}})
 	if t.Spoke != nil {
 		target.Spec.KubeProviderRef.Name = t.Spoke.Provider
 		if t.Spoke.HasApplier {
