@@ -43,6 +43,7 @@ var _ = Describe("The chart", Label("install", "ownworld", "soak"), Ordered, fun
 		cmd := exec.CommandContext(ctx, "sh", "-eu", "-c", run[block])
 		cmd.Dir = empty.Checkout()
 		cmd.Env = []string{"PATH=" + filepath.Dir(empty.KubectlPath()) + ":" + os.Getenv("PATH"), "HOME=" + empty.Dir, "KUBECONFIG=" + empty.Kubeconfig(cluster.Admin)}
+		cmd.Env = append(cmd.Env, "REVISION=0") // for Helm, that is the previous one
 		out, err := cmd.CombinedOutput()
 		GinkgoWriter.Printf("%s\n%s\n", run[block], out)
 		Expect(err).NotTo(HaveOccurred(), string(out))

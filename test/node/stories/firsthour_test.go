@@ -237,4 +237,8 @@ func (f *firstHour) heldStories() {
 			f.upgradeFromPrevious(ctx, f.registry)
 			f.switchHolds(ctx)
 		})
+
+	It("the guide's way back leads from a local hold to "+previousRelease, Label("upgrade", "soak"), releaseBound, func(ctx SpecContext) {
+		f.rollBack(ctx, f.registry)
+	})
 }

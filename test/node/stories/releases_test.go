@@ -174,13 +174,12 @@ cd "$1"; sha256sum -c checksums.txt; tar -xzf holdfast_*_linux_*.tar.gz`)
 
 		By("and has the chart in it")
 		nothingWaits(ctx)
-		for _, command := range []string{"holdfast", "installed/holdfast"} {
-			run := outsideCheckout() + filepath.Join(dir, command)
-			shell(ctx, run+" uninstall --yes")
-			Expect(holderOf(controllerPod(ctx))).To(BeNil())
-			shell(ctx, run+" install --yes --image "+chartImage())
-			Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", chartImage()))
-		}
+		shell(ctx, outsideCheckout()+filepath.Join(dir, "holdfast")+" uninstall --yes")
+		Expect(holderOf(controllerPod(ctx))).To(BeNil())
+		shell(ctx, outsideCheckout()+filepath.Join(dir, "installed/holdfast")+" install --yes --image "+chartImage())
+		Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", chartImage()))
+
+		quickStartFromDist(ctx, dir)
 	})
 
 	It("daa70cb loses nothing by holdfast install, and its values still work", releaseBound, func(ctx SpecContext) {

@@ -2,6 +2,7 @@ package stories
 
 import (
 	"context"
+	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -28,6 +29,39 @@ func (f *fleet) switchHolds(ctx context.Context) {
 	By("and back")
 	f.switchesTo(ctx, v1alpha1.HoldStored, toStored, "stored")
 	healthy(ctx)
+}
+
+// rollBack follows the guide from a local hold to the previous release, which must then commit an edit and apply a push.
+// It begins where switchHolds has ended.
+func (f *fleet) rollBack(ctx context.Context, registry string) {
+	GinkgoHelper()
+	commands, run := typedIn("operate/upgrade.md"), blocks("operate/upgrade.md")
+	toLocal, toStored, removeProxy := commands[2], commands[3], commands[4]
+	restartFlux, rollBack := run[1], run[3]
+	f.switchesTo(ctx, v1alpha1.HoldLocal, toLocal, "local-again")
+
+	By("the steps before a rollback")
+	f.switchesTo(ctx, v1alpha1.HoldStored, toStored, "stored-again")
+	f.switchesTo(ctx, v1alpha1.HoldStored, removeProxy, "without-proxy")
+
+	By("the rollback to the first revision")
+	shell(ctx, "REVISION=1\n"+rollBack)
+	older := liveField(ctx, cluster.HoldfastNamespace, gitmirrorSet, "{.spec.template.spec.containers[0].image}")
+	Expect(older).To(And(Not(HavePrefix(registry)), Not(Equal(chartImage()))))
+	eventuallyField(ctx, cluster.HoldfastNamespace, "pods", "{.items[*].spec.containers[*].image}").Should(WithTransform(strings.Fields, HaveEach(older)))
+	eventuallyField(ctx, cluster.HoldfastNamespace, gitmirrorSet, "{.status.availableReplicas}").Should(Equal("2"))
+	shell(ctx, restartFlux)
+	Expect(holderOf(controllerPod(ctx))).To(HaveField("Image", older))
+	Expect(inject.HasProxy(controllerPod(ctx))).To(BeFalse())
+
+	By("the older release applies a push, and commits an edit under its author")
+	commit := f.pushLevel(ctx, "rolled-back")
+	fetch(ctx)
+	appliesCommit(ctx, "team-a", commit)
+	restsUnder(ctx, v1alpha1.HoldStored, "team-a")
+	Expect(world.Kubectl(ctx, cluster.Bob, "-n", "search", "annotate", "configmap/settings", "ticket=9")).Error().NotTo(HaveOccurred())
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/search", "{.status.committed[0].author}").Should(Equal(cluster.Bob))
+	eventuallyField(ctx, cluster.FluxNamespace, "holdpolicy/all", "{.status.summary}").Should(Equal("4 held, 1 left out"))
 }
 
 // switchesTo runs a command after which all apps must have a hold. Flux must not run for team-a until the push of a level.
