@@ -18,7 +18,7 @@ import (
 // kustomize-controller. Here it gets only those that a mark needs.
 func withRejectedScale(ctx context.Context, name string) *scene.Team {
 	GinkgoHelper()
-	t := settledTeam(ctx, scene.Options{Name: name})
+	t := settledTeam(ctx, scene.Options{Name: name, Plain: true})
 	Expect(world.Apply(ctx, fmt.Sprintf(`---
 {apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: marks, namespace: %[1]s},
   rules: [{apiGroups: [apps], resources: [deployments], verbs: [get, patch]}]}
@@ -49,6 +49,9 @@ func expiredToken(ctx context.Context, t *scene.Team, fetch func(commit string))
 	token := func(password string) {
 		patched(ctx, t.Name, "secret", "git", fmt.Sprintf(`{"stringData":{"password":%q}}`, password))
 	}
+	trigger, err := t.AnyTrigger(ctx)
+	Expect(err).NotTo(HaveOccurred())
+	patched(ctx, t.Name, v1alpha1.KindOf(trigger), "web", `{"spec":{"deadline":null}}`) // oncall_token_test.go has the stories with one
 	before := liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")
 	token("expired")
 	hotFix := pushLevel(ctx, t, "debug")

@@ -269,13 +269,13 @@ var _ = Describe("A pause", Label("oncall"), func() {
 	}
 
 	It("of a FluxTrigger ends by itself", Label("flux"), storyBound, func(ctx SpecContext) {
-		t := settledTeam(ctx, scene.Options{Name: "pause-timed"})
+		t := settledTeam(ctx, scene.Options{Name: "pause-timed", Hold: v1alpha1.HoldStored})
 		endsByItself(ctx, t, world.HolderStatusURL(), func() string { return kustomization(ctx, t).Annotations[v1alpha1.NoteAnnotation] })
 	})
 
 	It("of an ArgoCDTrigger ends by itself", Label("argocd"), NodeTimeout(30*time.Minute), func(ctx SpecContext) { // a cold build is most of it
 		runArgoCD(ctx)
-		t, a := heldApplication(ctx, scene.Options{Name: "pause-argo"})
+		t, a := heldApplication(ctx, scene.Options{Name: "pause-argo", Hold: v1alpha1.HoldStored})
 		endsByItself(ctx, t, world.ArgoCDHolderURL(), func() string { return a.field(ctx, `{.metadata.annotations.holdfast\.dev/note}`) })
 	})
 })
