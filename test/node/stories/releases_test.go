@@ -39,8 +39,11 @@ func importRelease(ctx context.Context, commit, authority string) string {
 		prerequisite.Skip(GinkgoT(), "the upgrade from "+commit, "this checkout lacks the commit; run git fetch --unshallow")
 	}
 	dir := GinkgoT().TempDir()
-	develop(ctx, dir, `git archive `+commit+` | tar -x -C "$1"
-cd "$1/hack/image"
+	develop(ctx, dir, `git archive `+commit+` | tar -x -C "$1"`)
+	if commit == previousRelease { // CI builds this one, and has no time to compile client-go again for another golang.org/x/sys
+		develop(ctx, dir, `cp go.mod go.sum "$1"; cp hack/image/go.mod hack/image/go.sum "$1/hack/image"`)
+	}
+	develop(ctx, dir, `cd "$1/hack/image"
 sed -i 's/"GOFLAGS="[^,]*, //' product/build.go
 go run . -root "$1/image"`)
 	root := filepath.Join(dir, "image")
