@@ -131,7 +131,7 @@ func blocksEachAction(ctx context.Context, name string, argo bool) {
 	t.blocks(ctx, "safety.prune blocks the Delete of PersistentVolumeClaim", map[string]string{"apps/frozen.yaml": frozen("a"), "apps/data.yaml": ""})
 
 	By("a request by annotation is blocked too")
-	kubectl(ctx, cluster.Admin, "-n", name, "annotate", "fluxtriggers,argocdtriggers", "--all", v1alpha1.RequestedAtAnnotation+"=now")
+	kubectl(ctx, cluster.Admin, "-n", name, "annotate", "fluxtriggers,argocdtriggers", "--all", "--overwrite", v1alpha1.RequestedAtAnnotation+"=now")
 	Eventually(ctx, func() string {
 		return fieldOf(ctx, name, "fluxtriggers,argocdtriggers", "{..lastHandledManual.message}")
 	}).WithTimeout(30 * time.Second).Should(ContainSubstring("safety.prune"))

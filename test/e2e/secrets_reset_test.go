@@ -57,6 +57,9 @@ func saysWhatResetsASecret(ctx context.Context, o scene.Options, applier string)
 	o.Files["apps/login.yaml"] = plainLogin("first")
 	t := team(ctx, o)
 	Expect(t.AwaitHeld(ctx)).To(Succeed())
+	if t.ArgoCD { // selfHeal would reset the Secret before the push
+		application{t.Name}.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"selfHeal":false}}}}`)
+	}
 	warnOfSecretsIn(ctx, t)
 	applied := func(files map[string]string) {
 		GinkgoHelper()
