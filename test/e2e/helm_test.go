@@ -41,7 +41,7 @@ func releaseOfRepository(lines string) map[string]string {
 // releasedTeam creates a team that writes values, and waits until its release is installed and mirrored.
 func releasedTeam(ctx context.Context, o scene.Options) *scene.Team {
 	GinkgoHelper()
-	o.Helm = true
+	o.Helm, o.OnEdit = true, v1alpha1.OnEditRun
 	t := settledTeam(ctx, o)
 	Expect(t.AwaitInstalled(ctx)).To(Succeed())
 	seen(ctx, t)

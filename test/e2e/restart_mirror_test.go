@@ -13,7 +13,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -244,16 +244,16 @@ var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 	}, Entry(nil, storyBound, int64(1)), Entry(nil, storyBound, int64(2)), Entry(nil, storyBound, int64(3)))
 })
 
-// caughtUp waits until the newest commit is applied.
+// caughtUp waits until gitmirror has dealt with the newest commit, and has that applied.
 func caughtUp(ctx context.Context, t *scene.Team) {
 	GinkgoHelper()
-	Expect(t.Await(ctx, "the newest commit is applied", func(ctx context.Context) (bool, string, error) {
+	Expect(t.Await(ctx, "the newest commit is applied, or needs no run", func(ctx context.Context) (bool, string, error) {
 		f, err := t.Trigger(ctx)
-		if err != nil || f.Status.Operation == nil {
+		if err != nil {
 			return false, "", err
 		}
 		tip, err := world.Git.Head(ctx, t.Name, "main")
-		op := f.Status.Operation
-		return op.Phase == v1alpha1.OperationSucceeded && op.Commit == tip, fmt.Sprint(op.Phase, op.Commit, tip), err
+		return apply.Settled(*f.Reported(), tip), scene.Say(f), err
 	})).To(Succeed())
+	Expect(t.EnsureApplied(ctx, head(ctx, t))).Error().NotTo(HaveOccurred())
 }

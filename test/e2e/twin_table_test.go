@@ -217,7 +217,7 @@ var _ = Describe("The commit of a live edit", Label("argocd"), func() {
 	It("runs no hook, leaves other objects and ignored fields alone, and can be reverted", Label("alone"), storyBound, func(ctx SpecContext) {
 		runDefaultGitmirror(ctx)
 		files := twinFiles("argo-partial")
-		t := watchTwin(ctx, team(ctx, scene.Options{Name: "argo-partial", ArgoCD: true, NoHold: true, Files: files}))
+		t := watchTwin(ctx, team(ctx, scene.Options{Name: "argo-partial", OnEdit: v1alpha1.OnEditRun, ArgoCD: true, NoHold: true, Files: files}))
 		a := application{t.Name}
 		a.patch(ctx, `{"spec":{"ignoreDifferences":[{"group":"apps","kind":"Deployment","jsonPointers":["/spec/replicas"]}]}}`)
 		Expect(t.Furnish(ctx)).To(Succeed())
@@ -228,7 +228,7 @@ var _ = Describe("The commit of a live edit", Label("argocd"), func() {
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "label", "deployment/web", "tier=front")
 		c, err := t.AwaitCommit(ctx, first, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(t.EnsureApplied(ctx, c.Hash)).To(HaveField("Objects", ConsistOf(HaveField("Name", "web"))))
+		Expect(t.AwaitApplied(ctx, c.Hash)).To(HaveField("Objects", ConsistOf(HaveField("Name", "web"))))
 		Expect(t.state(ctx)).To(Equal(before))
 
 		Expect(t.AwaitApplied(ctx, push(ctx, t.Team, "Revert", map[string]string{"apps/web.yaml": files["apps/web.yaml"]}))).NotTo(BeNil())

@@ -46,6 +46,9 @@ type Options struct {
 	// Hold is spec.hold of the trigger. "": Local, unless the team is Plain. In a world without LocalHolds, each hold is stored.
 	Hold v1alpha1.HoldType
 
+	// OnEdit is that of a trigger that is not Plain. "": RunIfNeeded, as in the quick start. Run is for a story about the apply of an edit.
+	OnEdit v1alpha1.OnEdit
+
 	// Deadline is that of a trigger that is not Plain. 0: the one of holdfast adopt.
 	Deadline time.Duration
 

@@ -26,7 +26,7 @@ func (o Options) commonSettings(timers v1alpha1.TriggerSpec) v1alpha1.TriggerSpe
 	spec.Deadline = &metav1.Duration{Duration: cmp.Or(o.Deadline, deadline)}
 	spec.HistoryLimit = HistoryLimit
 	spec.DriftCorrection = v1alpha1.DriftCorrectionEnabled
-	spec.OnEdit = v1alpha1.OnEditRunIfNeeded
+	spec.OnEdit = cmp.Or(o.OnEdit, v1alpha1.OnEditRunIfNeeded)
 	spec.OnTakeBack = v1alpha1.OnTakeBackRemove
 	spec.PendingEdits = v1alpha1.PendingEditsKeepFields
 	return spec
