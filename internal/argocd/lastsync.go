@@ -1,8 +1,11 @@
 package argocd
 
 import (
+	"encoding/json"
 	"reflect"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime"
 )
 
 // AllRevisions returns the revision that the sync names for each source.
@@ -31,6 +34,27 @@ func (a *Application) SyncedOtherRevision() bool {
 // SyncedOtherSource reports whether the newest sync had another source than the spec has now, such as another targetRevision or
 // other parameters. It takes the parameters from the last comparison, because Argo CD writes both in the same form.
 func (a *Application) SyncedOtherSource() bool {
+	return a.syncedOtherSource(func(synced, compared *runtime.RawExtension) bool { return reflect.DeepEqual(synced, compared) })
+}
+
+// SyncedOtherSourceBesideValues is SyncedOtherSource, except that other inline values of Helm do not count.
+func (a *Application) SyncedOtherSourceBesideValues() bool {
+	return a.syncedOtherSource(func(synced, compared *runtime.RawExtension) bool {
+		return reflect.DeepEqual(withoutValues(synced), withoutValues(compared))
+	})
+}
+
+// withoutValues returns a source of the status without its inline values. It returns nil for none, or for one that cannot be read.
+func withoutValues(raw *runtime.RawExtension) *Source {
+	var source Source
+	if raw == nil || json.Unmarshal(raw.Raw, &source) != nil {
+		return nil
+	}
+	source, _ = source.SplitValues()
+	return &source
+}
+
+func (a *Application) syncedOtherSource(isSame func(synced, compared *runtime.RawExtension) bool) bool {
 	state, compared := a.Status.OperationState, a.Status.Sync.ComparedTo
 	if state == nil || state.Operation.Sync == nil {
 		return false
@@ -41,7 +65,7 @@ func (a *Application) SyncedOtherSource() bool {
 	}
 	sync := state.Operation.Sync
 	if len(sync.Sources) > 0 {
-		return !reflect.DeepEqual(sync.Sources, compared.Sources)
+		return !slices.EqualFunc(sync.Sources, compared.Sources, func(x, y runtime.RawExtension) bool { return isSame(&x, &y) })
 	}
-	return sync.Source != nil && !reflect.DeepEqual(sync.Source, compared.Source)
+	return sync.Source != nil && !isSame(sync.Source, compared.Source)
 }

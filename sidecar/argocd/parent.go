@@ -127,9 +127,14 @@ func valuesDigest(a *argocd.Application) string {
 	return gate.Digest(values...)
 }
 
+// hasParentsValues reports whether the inline values of the Application are the ones from its parent.
+func (s State) hasParentsValues(a *argocd.Application) bool {
+	return s.Parent != nil && s.Parent.ValuesDigest == valuesDigest(a)
+}
+
 // withoutParentsValues returns the Application without its inline values, if those are the ones from its parent.
 func (s State) withoutParentsValues(a *argocd.Application) *argocd.Application {
-	if s.Parent == nil || s.Parent.ValuesDigest != valuesDigest(a) {
+	if !s.hasParentsValues(a) {
 		return a
 	}
 	spec, _ := a.Spec.SplitValues()

@@ -84,3 +84,30 @@ func TestWhichValuesOfAChildAreAChangedSpec(t *testing.T) {
 		}
 	}
 }
+
+func TestUnderALocalHoldTheValuesOfAParentAreNoOtherSource(t *testing.T) {
+	// Automated sync writes its source into the operation.
+	synced := func(s *Seen) {
+		source, _ := json.Marshal(s.Application.Spec.Source)
+		bobSyncs("1.0.0", argocd.Succeeded, "source: "+string(source))(s)
+	}
+	local := func(s *Seen) {
+		s.KubeProvider.Status = v1alpha1.KubeProviderStatus{ObservedGeneration: 1, LocalHold: true}
+		s.Trigger.Spec.Hold, s.WebhookAnswers = v1alpha1.HoldLocal, true
+	}
+	compared := branchIsAt("1.0.0")
+	renamed := merges("spec: {source: {helm: {releaseName: shop}}}")
+	for _, row := range []struct {
+		rule    string
+		changes []change
+		due     v1alpha1.ApplyReason
+	}{
+		{"the values of an edit start no sync", []change{compared, step, step, hasValues("a: 2"), compared, parentFinds(other, argocd.Synced)}, ""},
+		{"another parameter from before the hold is synced", []change{renamed, compared, step, step}, v1alpha1.ApplySpecChanged},
+	} {
+		st := Decide(child(append([]change{local, automates(nil), synced}, row.changes...)...)).Status
+		if !st.Hold.IsLocal() || st.Operation != nil || st.Due != row.due {
+			t.Errorf("%s: %q is due under the hold %+v, after the operation %+v", row.rule, st.Due, st.Hold, st.Operation)
+		}
+	}
+}

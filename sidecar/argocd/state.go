@@ -222,9 +222,12 @@ func (s *State) observeHold(a *argocd.Application) {
 	if s.dropsSyncs() && a.Automates() {
 		to.Rest, to.Halted = v1alpha1.ReasonHeldLocally, "under a local hold"
 	}
-	if last := s.Last(); last != nil {
+	switch last := s.Last(); {
+	case last != nil:
 		to.OffTarget = last.OffTarget
-	} else {
+	case s.hasParentsValues(a):
+		to.OffTarget = isLocal && a.SyncedOtherSourceBesideValues()
+	default:
 		to.OffTarget = isLocal && a.SyncedOtherSource()
 	}
 }
