@@ -244,7 +244,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 	}, Entry(nil, storyBound, int64(1)), Entry(nil, storyBound, int64(2)), Entry(nil, storyBound, int64(3)))
 })
 
-// caughtUp waits until gitmirror has dealt with the newest commit, and has that applied.
+// caughtUp waits until gitmirror has dealt with the newest commit, and then applies the branch, with each edit that was on its way.
 func caughtUp(ctx context.Context, t *scene.Team) {
 	GinkgoHelper()
 	Expect(t.Await(ctx, "the newest commit is applied, or needs no run", func(ctx context.Context) (bool, string, error) {
@@ -255,5 +255,6 @@ func caughtUp(ctx context.Context, t *scene.Team) {
 		tip, err := world.Git.Head(ctx, t.Name, "main")
 		return apply.Settled(*f.Reported(), tip), scene.Say(f), err
 	})).To(Succeed())
-	Expect(t.EnsureApplied(ctx, head(ctx, t))).Error().NotTo(HaveOccurred())
+	said := holdfast(ctx, cluster.Admin, "apply", t.Name+"/web")
+	Expect(said.code).To(BeZero(), said.out+said.errs)
 }
