@@ -59,8 +59,8 @@ func (f *fleet) rollBack(ctx context.Context, registry string) {
 	fetch(ctx)
 	appliesCommit(ctx, "team-a", commit)
 	restsUnder(ctx, v1alpha1.HoldStored, "team-a")
-	Expect(world.Kubectl(ctx, cluster.Bob, "-n", "search", "annotate", "configmap/settings", "ticket=9")).Error().NotTo(HaveOccurred())
-	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/search", "{.status.committed[0].author}").Should(Equal(cluster.Bob))
+	Expect(world.Kubectl(ctx, cluster.Alice, "-n", "shop", "scale", "deployment/web", "--replicas=2")).Error().NotTo(HaveOccurred())
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", "{.status.committed[0].author}").Should(Equal(cluster.Alice))
 	eventuallyField(ctx, cluster.FluxNamespace, "holdpolicy/all", "{.status.summary}").Should(Equal("4 held, 1 left out"))
 }
 
