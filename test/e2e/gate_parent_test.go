@@ -144,6 +144,7 @@ var _ = Describe("A commit that switches its own gate off", Label("gate", "alone
 			t.keepsClaim(ctx)
 
 			By("a release ends the fence, also without a gate")
+			t.Hold = v1alpha1.HoldStored // a local hold takes the automated sync that is off for a pause
 			Expect(t.Furnish(ctx)).To(Succeed())
 			Expect(t.AwaitHeld(ctx)).To(Succeed())
 			Expect(holdfast(ctx, cluster.Admin, "release", t.Name+"/web").code).To(BeZero())

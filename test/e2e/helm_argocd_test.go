@@ -82,7 +82,7 @@ var _ = Describe("An edit of an object that Argo CD makes of a chart", Label("he
 		Expect(holdfast(ctx, cluster.Admin, "why", "-n", t.Name, "configmap/web").out).To(And(ContainSubstring(ownValues), ContainSubstring("values: logLevel")))
 		takenBack(ctx, t, cluster.Alice, "configmap/web")
 		Expect(filesAtTip(ctx, t)).To(Equal(files))
-		Expect(liveField(ctx, t.Name, "deployment/web", checksumOfPods)).To(Equal(checksum))
+		awaitExactly(ctx, t, "deployment/web", checksumOfPods, checksum) // undo restores the ConfigMap, and a sync its checksum
 		Expect(liveField(ctx, t.Name, "configmap/web-migration", "{.metadata.uid}")).To(Equal(hook))
 
 		By("git revert of a variable")
