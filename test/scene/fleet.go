@@ -71,6 +71,9 @@ func (f *Fleet) Hold(ctx context.Context, timers v1alpha1.TriggerSpec, commit v1
 			applier.Namespace = cluster.ArgoCDNamespace
 		}
 		own := f.trigger(name, applier, timers)
+		if flux, isFlux := own.(*v1alpha1.FluxTrigger); isFlux {
+			flux.Spec.OnSuspend = "" // the bench creates its children suspended, and means no pause by that
+		}
 		objects = append(objects,
 			&v1alpha1.GitTarget{ObjectMeta: name, Spec: v1alpha1.GitTargetSpec{
 				GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", Path: "apps/" + child, Commit: commit,
