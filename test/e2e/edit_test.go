@@ -106,7 +106,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(err).NotTo(HaveOccurred())
 
 		bad := push(ctx, t, "Update the image", map[string]string{"apps/web.yaml": strings.Replace(web, "web:1.0", "web:bad", 1)})
-		kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "fluxtrigger", "web", v1alpha1.RequestedAtAnnotation+"=now")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "--overwrite", "fluxtrigger", "web", v1alpha1.RequestedAtAnnotation+"=now")
 		_, err = t.AwaitApplied(ctx, bad)
 		Expect(err).NotTo(HaveOccurred())
 		kubectl(ctx, cluster.Alice, "-n", t.Name, "set", "image", "deployment/web", "web=registry.example/web:1.0")

@@ -99,7 +99,7 @@ var _ = Describe("The value of a Helm edit", Label("helm", "future"), func() {
 		awaitExactly(ctx, t, "helmreleases/web", "{.status.lastHandledReconcileAt} {.status.history[0].version}", "now 1")
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"))
 
-		kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "fluxtrigger/web", "holdfast.dev/requestedAt=now")
+		kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "--overwrite", "fluxtrigger/web", "holdfast.dev/requestedAt=now")
 		Expect(t.AwaitDeployed(ctx, commit)).To(Succeed())
 		Expect(fieldOf(ctx, t.Name, "helmreleases/web", "{.status.history[0].version}")).To(Equal("2"))
 

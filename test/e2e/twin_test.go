@@ -85,7 +85,7 @@ func (w twins) applied(ctx context.Context, commit string) string {
 // syncNow asks for a sync of the held Application, as a user does.
 func (w twins) syncNow(ctx context.Context) {
 	GinkgoHelper()
-	kubectl(ctx, cluster.Admin, "-n", w.held.Name, "annotate", "argocdtrigger/web", v1alpha1.RequestedAtAnnotation+"=now")
+	kubectl(ctx, cluster.Admin, "-n", w.held.Name, "annotate", "--overwrite", "argocdtrigger/web", v1alpha1.RequestedAtAnnotation+"=now")
 }
 
 func withLevel(level string) func(string) map[string]string {
