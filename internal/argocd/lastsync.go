@@ -37,7 +37,8 @@ func (a *Application) SyncedOtherSource() bool {
 	return a.syncedOtherSource(func(synced, compared *runtime.RawExtension) bool { return reflect.DeepEqual(synced, compared) })
 }
 
-// SyncedOtherSourceBesideValues is SyncedOtherSource, except that other inline values of Helm do not count.
+// SyncedOtherSourceBesideValues reports whether the newest sync had another source than the spec has now, apart from helm.values and
+// helm.valuesObject. Another releaseName counts, for example, and another replicaCount in helm.values does not.
 func (a *Application) SyncedOtherSourceBesideValues() bool {
 	return a.syncedOtherSource(func(synced, compared *runtime.RawExtension) bool {
 		return reflect.DeepEqual(withoutValues(synced), withoutValues(compared))

@@ -30,7 +30,7 @@ var _ = Describe("An edit through the API", Label("mirror"), func() {
 		Expect(err).NotTo(HaveOccurred())
 		Expect(content).To(Equal(strings.Replace(scene.Web(t.Name)["apps/web.yaml"], "replicas: 1 #", "replicas: 3 #", 1)))
 
-		By("and is applied by an operation, with the Kustomization suspended again")
+		By("and an apply of that commit succeeds, after which the Kustomization is held again")
 		_, err = t.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 	})

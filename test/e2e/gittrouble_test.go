@@ -51,7 +51,7 @@ func expiredToken(ctx context.Context, t *scene.Team, fetch func(commit string))
 	}
 	trigger, err := t.AnyTrigger(ctx)
 	Expect(err).NotTo(HaveOccurred())
-	patched(ctx, t.Name, v1alpha1.KindOf(trigger), "web", `{"spec":{"deadline":null}}`) // oncall_token_test.go has the stories with one
+	patched(ctx, t.Name, v1alpha1.KindOf(trigger), "web", `{"spec":{"deadline":null}}`) // with a deadline, pushes would go on beside the edit
 	before := liveField(ctx, t.Name, "deployment/web", "{.spec.replicas}")
 	token("expired")
 	hotFix := pushLevel(ctx, t, "debug")

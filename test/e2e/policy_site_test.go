@@ -35,7 +35,7 @@ func newEstate(ctx context.Context, name string, argoCD bool) (*estate, estateAp
 	return newEstateWith(ctx, scene.Options{Name: name, ArgoCD: argoCD})
 }
 
-// newEstateWith is newEstate with options. The policies of a Plain estate have the stored hold.
+// newEstateWith creates a repository with the app web, for a team with these options. The policies of a Plain estate have the stored hold.
 func newEstateWith(ctx context.Context, o scene.Options) (*estate, estateApp) {
 	GinkgoHelper()
 	name, argoCD := o.Name, o.ArgoCD

@@ -29,7 +29,8 @@ func (t *Team) AwaitNoRun(ctx context.Context, commit string) error {
 	})
 }
 
-// EnsureApplied is AwaitApplied for a commit that may need no run, such as that of an edit. It then asks for one, as holdfast apply does.
+// EnsureApplied waits until an operation has applied the commit and the app is held again, and returns that operation. If the commit
+// needs no run, as that of an edit, it asks for one as holdfast apply does. So it cannot show that a push is applied by itself.
 func (t *Team) EnsureApplied(ctx context.Context, commit string) (*v1alpha1.Operation, error) {
 	var trigger v1alpha1.Trigger
 	err := t.Await(ctx, "commit "+commit+" is applied, or needs no run", func(ctx context.Context) (bool, string, error) {
