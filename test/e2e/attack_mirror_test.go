@@ -224,6 +224,7 @@ var _ = Describe("Edits", Label("mirror"), func() {
 			text, err := world.Git.ReadFile(ctx, t.Name, "main", "apps/web.yaml")
 			return strings.Contains(text, "note: while") && strings.Contains(text, `"while"`) && strings.Contains(text, "replicas: 2"), text, err
 		})).To(Succeed())
+		awaitExactly(ctx, t, "deployment/web", "{.spec.replicas}", "2")
 		_, err := t.EnsureApplied(ctx, head(ctx, t))
 		Expect(err).NotTo(HaveOccurred())
 		Expect(liveField(ctx, t.Name, "deployment/web", `{.spec.replicas} {.metadata.annotations.note} {.spec.template.spec.containers[0].env[0].value}`)).To(Equal("2 while while"))

@@ -38,7 +38,7 @@ func takeBackBehindGate(ctx context.Context, name string, argo bool) {
 	spec := d.field(ctx, "deployment/web", "{.spec}")
 	expectRestored := func(summary string) {
 		GinkgoHelper()
-		op, err := t.EnsureApplied(ctx, head(ctx, t.Team))
+		op, err := t.AwaitApplied(ctx, head(ctx, t.Team))
 		Expect(err).NotTo(HaveOccurred())
 		Expect(op.Plan.Verdict).To(Equal(v1alpha1.PlanAllowed))
 		Expect(op.Plan.Summary).To(Equal(summary))

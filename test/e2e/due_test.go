@@ -75,7 +75,7 @@ var _ = Describe("No apply undoes a live edit", Label("flux"), func() {
 		foreign := pushLevel(ctx, shop, "debug")
 		edit, err := shop.AwaitCommit(ctx, foreign, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		_, err = shop.EnsureApplied(ctx, edit.Hash)
+		_, err = shop.AwaitApplied(ctx, edit.Hash)
 		Expect(err).NotTo(HaveOccurred())
 		for _, op := range trigger(ctx, shop).Status.History {
 			Expect(op.Commit).NotTo(Equal(foreign), "it was applied over the edit")

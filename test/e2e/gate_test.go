@@ -74,7 +74,7 @@ func (t gated) passes(ctx context.Context, open func()) *v1alpha1.Operation {
 	GinkgoHelper()
 	before := t.versions(ctx)
 	open()
-	op, err := t.EnsureApplied(ctx, head(ctx, t.Team))
+	op, err := t.AwaitApplied(ctx, head(ctx, t.Team))
 	trigger, errRead := t.AnyTrigger(ctx)
 	Expect(errors.Join(err, errRead)).To(Succeed())
 	planned, done := map[string]v1alpha1.PlanAction{}, map[string]v1alpha1.PlanAction{}

@@ -112,7 +112,7 @@ kubectl create clusterrolebinding gate-owners --clusterrole=gate-owners --servic
 				"apps/keys.yaml": coreObject("ConfigMap", "keys, annotations: {argocd.argoproj.io/sync-options: 'Force=true,Replace=true'}", "")})
 			before := fieldOf(ctx, t.Name, "configmap/keys", "{.metadata.uid}")
 			kubectl(ctx, cluster.Admin, "-n", t.Name, "patch", "gitopssource/web", "--type=merge", "-p", "spec: {safety: {protectedResources: null}}")
-			Expect(t.EnsureApplied(ctx, head(ctx, t.Team))).To(HaveField("Plan.Summary", "1 Replace, 1 Update"))
+			Expect(t.AwaitApplied(ctx, head(ctx, t.Team))).To(HaveField("Plan.Summary", "1 Replace, 1 Update"))
 			Expect(fieldOf(ctx, t.Name, "configmap/keys", "{.metadata.uid}")).NotTo(Equal(before))
 		})
 	})

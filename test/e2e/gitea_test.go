@@ -84,13 +84,7 @@ func (h hosted) hold(ctx context.Context, url string, data map[string]string) {
 	h.provider(ctx, "repo", url, data)
 	Expect(h.Furnish(ctx)).To(Succeed())
 	tip, _ := h.tip(ctx)
-	h.applies(ctx, tip)
-}
-
-func (h hosted) applies(ctx context.Context, commit string) {
-	GinkgoHelper()
-	_, err := h.EnsureApplied(ctx, commit)
-	Expect(err).NotTo(HaveOccurred())
+	Expect(h.EnsureApplied(ctx, tip)).NotTo(BeNil())
 }
 
 func (h hosted) tip(ctx context.Context) (commit, author string) {
@@ -111,7 +105,7 @@ func (h hosted) mirrorsAnEdit(ctx context.Context) {
 	editLevel(ctx, cluster.Alice, h.Name, "debug")
 	Eventually(func() string { _, author := h.tip(ctx); return author }, time.Minute, 300*time.Millisecond).Should(Equal(cluster.Alice))
 	tip, _ := h.tip(ctx)
-	h.applies(ctx, tip)
+	Expect(h.EnsureApplied(ctx, tip)).NotTo(BeNil())
 	Expect(level(ctx, h.Team)).To(Equal("debug"))
 }
 
@@ -142,11 +136,11 @@ var _ = Describe("A repository on Gitea", Ordered, ContinueOnFailure, Label("git
 		By("what a Receiver of Flux does")
 		commit := h.addConfigMap(ctx, "seen-by-flux")
 		fetched(ctx, h.Team, commit)
-		h.applies(ctx, commit)
+		Expect(h.AwaitApplied(ctx, commit)).NotTo(BeNil())
 
 		By("a webhook")
 		h.call(ctx, http.MethodPost, "/hooks", fmt.Sprintf(`{"type":"gitea","active":true,"events":["push"],"config":{"url":%q,"content_type":"json","secret":"of the hook"}}`, notices+h.Name+"/repo"), nil)
-		h.applies(ctx, h.addConfigMap(ctx, "told-by-gitea"))
+		Expect(h.AwaitApplied(ctx, h.addConfigMap(ctx, "told-by-gitea"))).NotTo(BeNil())
 		Expect(fieldOf(ctx, h.Name, "configmap/told-by-gitea", "{.metadata.name}")).To(Equal("told-by-gitea"))
 
 		By("a protected branch")

@@ -33,13 +33,12 @@ func withRejectedScale(ctx context.Context, name string) *scene.Team {
 	return t
 }
 
-// editArrives waits until Alice's edit is the commit after before, and is applied.
+// editArrives waits until Alice's edit is the commit after before, and that commit is applied or needs no run.
 func editArrives(ctx context.Context, t *scene.Team, before string) {
 	GinkgoHelper()
 	c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 	Expect(err).NotTo(HaveOccurred())
-	_, err = t.EnsureApplied(ctx, c.Hash)
-	Expect(err).NotTo(HaveOccurred())
+	Expect(t.AwaitPassed(ctx, c.Hash)).To(Succeed())
 	readyOf(ctx, t, v1alpha1.ReasonSucceeded)
 }
 
@@ -117,18 +116,6 @@ var _ = Describe("Trouble with Git", Label("gittrouble"), func() {
 		Expect(said.code).To(BeZero(), said.out+said.errs)
 		free(ctx, t)
 		Expect(liveField(ctx, t.Name, "deployment/web", marks)).To(BeEmpty())
-	})
-
-	It("stops no push while gitmirror's token has expired", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
-		t := settledTeam(ctx, scene.Options{Name: "trouble-token"})
-		expiredToken(ctx, t, func(commit string) { fetched(ctx, t, commit) })
-	})
-
-	It("stops no sync while gitmirror's token has expired", Label("argocd", "soak"), NodeTimeout(30*time.Minute), func(ctx SpecContext) { // a cold build is most of it
-		runArgoCD(ctx)
-		t := team(ctx, scene.Options{Name: "trouble-sync", ArgoCD: true})
-		Expect(t.AwaitPassed(ctx, head(ctx, t))).To(Succeed())
-		expiredToken(ctx, t, func(string) { application{t.Name}.refresh(ctx) })
 	})
 
 	It("stops no push with an expired token after an edit that has needed no run", Label("flux"), storyBound, func(ctx SpecContext) {

@@ -97,7 +97,7 @@ var _ = Describe("While no injector runs", Label("install", "alone"), func() {
 		Expect(admin().Delete(ctx, pod)).To(Succeed())
 		Expect(holder(made(ctx, golden(ctx, "flux-install", flux)))).NotTo(BeNil())
 		Expect(world.StartHolder(ctx)).To(Succeed())
-		_, err = t.Within(healBound).EnsureApplied(ctx, head(ctx, t))
+		_, err = t.Within(healBound).AwaitApplied(ctx, head(ctx, t))
 		Expect(err).NotTo(HaveOccurred())
 	})
 })

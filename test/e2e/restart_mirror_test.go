@@ -147,9 +147,9 @@ var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 		kubectl(ctx, cluster.Bob, "-n", t.Name, "scale", "deployment/web", "--replicas=4")
 		Expect(world.StartHolder(ctx)).To(Succeed())
 		startGitmirror(ctx, t)
-		_, err := t.AwaitCommit(ctx, pushed, cluster.Bob)
+		c, err := t.AwaitCommit(ctx, pushed, cluster.Bob)
 		Expect(err).NotTo(HaveOccurred())
-		caughtUp(ctx, t)
+		Expect(t.AwaitApplied(ctx, c.Hash)).NotTo(BeNil())
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("4"))
 	})
 

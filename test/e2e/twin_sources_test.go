@@ -120,6 +120,6 @@ var _ = Describe("An Application with several sources", Label("argocd", "helm"),
 		Expect(holdfast(ctx, cluster.Admin, "approve", t.Name+"/web", "--digest", second).code).To(BeZero())
 		awaitStamp(ctx, t.Team, "1.2.0-red")
 		Expect(t.versions(ctx)).NotTo(HaveKey("ServiceAccount/old"))
-		Expect(t.EnsureApplied(ctx, head(ctx, t.Team))).To(HaveField("Charts", v1alpha1.ChartVersions{{Name: "shop", Version: "1.2.0"}}))
+		Expect(t.AwaitApplied(ctx, head(ctx, t.Team))).To(HaveField("Charts", v1alpha1.ChartVersions{{Name: "shop", Version: "1.2.0"}}))
 	})
 })
