@@ -95,7 +95,7 @@ cluster: ## Start the real control plane and Flux alone, print KUBECONFIG and th
 	@$(GO) -C test run ./cluster/cmd/cluster
 
 first-tier  := test-unit test-first
-second-tier := test-support test-workflows test-race test-page test-world test-others test-histories
+second-tier := test-support test-workflows test-page test-world test-others test-histories
 
 .PHONY: test
 test: ## The unit tests of the product, and a story for each main capability, on the programs of the demo
@@ -103,9 +103,10 @@ test: ## The unit tests of the product, and a story for each main capability, on
 
 .PHONY: test-all
 test-all: ## Also the chart, the simulator, the other stories, Argo CD, a real node, a browser and the race detector; it names what this machine cannot run
-	@hack/test.sh $(first-tier) $(second-tier)
+	@hack/test.sh $(first-tier) $(second-tier) test-race
 
-# What CI runs after test: the checks of the source, and what test-all adds.
+# What .ci/run runs after test: the checks of the source, and what test-all adds. The race detector compiles each library
+# once more, so it is a job of its own in the workflow.
 .PHONY: test-rest
 test-rest:
 	@hack/test.sh verify-source lint $(second-tier)

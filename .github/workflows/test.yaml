@@ -29,6 +29,21 @@ jobs:
       - name: Run all tests and checks
         run: sudo env "PATH=$PATH" .ci/run # the stories on a real node need root
 
+  race:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # it compares with the last release
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache: false
+      - run: make test-race
+
   vulncheck:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
