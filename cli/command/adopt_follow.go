@@ -18,7 +18,7 @@ import (
 // printDrafts says what each policy will take from now on, without another question.
 func printDrafts(out io.Writer, drafts []*adopt.Draft) {
 	for _, d := range drafts {
-		p := d.Policy()
+		p := d.HoldPolicy
 		line := func(name, text string) { printLine(out, fmt.Sprintf("  %-10s %s", name+":", text)) }
 		printLine(out, "HoldPolicy "+p.Namespace+"/"+p.Name)
 		verb := "holds"
@@ -73,9 +73,9 @@ func exportDrafts(cmd *cobra.Command, adopter adopt.Adopter, drafts []*adopt.Dra
 		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "---\n%s", manifest); err != nil {
 			return err
 		}
-		for _, r := range d.Policy().Spec.Repositories {
+		for _, r := range d.HoldPolicy.Spec.Repositories {
 			if r.SecretRef != nil {
-				printLine(cmd.ErrOrStderr(), "The policy needs the credential for "+r.URL+" in the Secret "+d.Policy().Namespace+"/"+r.SecretRef.Name+".")
+				printLine(cmd.ErrOrStderr(), "The policy needs the credential for "+r.URL+" in the Secret "+d.HoldPolicy.Namespace+"/"+r.SecretRef.Name+".")
 			}
 		}
 	}

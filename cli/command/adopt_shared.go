@@ -15,7 +15,7 @@ import (
 func findSharedFolders(ctx context.Context, adopter adopt.Adopter, planned []*adopt.Adoption, listed gitstore.Hosts) {
 	byBranch := map[remoteBranch][]*adopt.Adoption{}
 	for _, a := range planned {
-		branch := remoteBranch{a.Source().URL, a.Source().Branch}
+		branch := remoteBranch{a.App().Source.URL, a.App().Source.Branch}
 		byBranch[branch] = append(byBranch[branch], a)
 	}
 	for _, adoptions := range byBranch {
@@ -46,7 +46,7 @@ func describeSharers(a *adopt.Adoption) (lines []string) {
 
 // findSharedIn does that for the adoptions of one branch.
 func findSharedIn(ctx context.Context, adopter adopt.Adopter, adoptions []*adopt.Adoption, listed gitstore.Hosts, dir string) error {
-	commit, err := adopter.Fetch(ctx, adoptions[0], dir)
+	commit, err := adoptions[0].App().Fetch(ctx, adopter.Client, dir)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func findSharedIn(ctx context.Context, adopter adopt.Adopter, adoptions []*adopt
 	if err != nil {
 		return err
 	}
-	files := check.Of(ctx, commit, adoptions[0].Source().URL)
+	files := check.Of(ctx, commit, adoptions[0].App().Source.URL)
 	fetching, cancel := context.WithTimeout(ctx, searchBasesWithin)
 	defer cancel()
 	withListed := withBases(fetching, renderer, listed, "", dir)

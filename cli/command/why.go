@@ -130,7 +130,7 @@ func (q *inquiry) run(ctx context.Context, c *cluster) (_ why.Answer, err error)
 		return q.fromStatus(ctx, mapping)
 	}
 	question := q.question(mapping)
-	if question.IsSecret() {
+	if question.Object.IsSecret() {
 		return q.aboutSecret(ctx, question)
 	}
 	live := &unstructured.Unstructured{}

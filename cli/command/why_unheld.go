@@ -4,13 +4,12 @@ import (
 	"context"
 	"strings"
 
-	authenticationv1 "k8s.io/api/authentication/v1"
-
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
 	"github.com/holdfast-gitops/holdfast/cli/connect"
 	"github.com/holdfast-gitops/holdfast/cli/why"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/internal/access"
 )
 
 // unheld answers for an object whose applier has no GitTarget that the caller can see. It reports false if the applier is held
@@ -37,7 +36,6 @@ func (q *inquiry) unheld(ctx context.Context, question why.Question, seesAll boo
 // isPerson reports whether the caller is known to be no service account. holdfast adopt lets only listed service accounts read a
 // GitTarget, so their missing right shows nothing.
 func (q *inquiry) isPerson(ctx context.Context) bool {
-	var review authenticationv1.SelfSubjectReview
-	err := q.client.Create(ctx, &review)
-	return err == nil && !strings.HasPrefix(review.Status.UserInfo.Username, "system:serviceaccount:")
+	user, err := access.Username(ctx, q.client)
+	return err == nil && !strings.HasPrefix(user, "system:serviceaccount:")
 }

@@ -43,13 +43,10 @@ type Mirror struct {
 	Events  []corev1.Event       // about GitTargets of its namespace
 }
 
-// IsSecret reports whether the question is about a Secret. Live then has only its metadata.
-func (q Question) IsSecret() bool { return q.Object.Group == "" && q.Object.Kind == "Secret" }
-
 // Explain answers a question from the GitTargets whose WatchRules cover the object's namespace. If some of them know the
 // object, it leaves the others out. Otherwise it gives each reason once.
 func Explain(q Question, mirrors []Mirror) Answer {
-	if q.IsSecret() {
+	if q.Object.IsSecret() {
 		return q.explainSecret(mirrors)
 	}
 	var all []Finding
@@ -98,7 +95,7 @@ func FromStatus(q Question, mirrors ...Mirror) Answer {
 	for _, m := range mirrors {
 		f := q.reportedBy(m)
 		switch {
-		case q.IsSecret() && !q.isInSecretsOf(m):
+		case q.Object.IsSecret() && !q.isInSecretsOf(m):
 			f.State, f.Reason = NotMirrored, Code(capture.SecretNotMirrored).because("spec.secrets of the GitTarget does not have its namespace")
 		case f.State != "":
 		case f.known():

@@ -30,9 +30,6 @@ type Draft struct {
 	Adoptions []*Adoption
 }
 
-// Policy returns the policy as it would be written.
-func (d *Draft) Policy() *v1alpha1.HoldPolicy { return d.HoldPolicy }
-
 // Draft returns a policy for each namespace in which gitmirror may serve one, and what would become of each applier. It changes nothing.
 func (r Adopter) Draft(ctx context.Context, appliers []Applier, selector labels.Selector) (drafts []*Draft, all []*Adoption, _ error) {
 	barred, err := r.barredNamespaces(ctx, appliers)

@@ -17,16 +17,8 @@ const (
 	fetchWithin   = time.Minute
 )
 
-// Source returns the repository and the branch that the applier reads.
-func (a *Adoption) Source() binding.Source { return a.applier.Source }
-
 // Fetch brings the commit that an applier would apply into dir. It uses the applier's own credential and URL, so the user's credential
 // goes nowhere before the user has agreed.
-func (r Adopter) Fetch(ctx context.Context, a *Adoption, dir string) (*gitstore.Tree, error) {
-	return a.applier.Fetch(ctx, r.Client, dir)
-}
-
-// Fetch is Adopter.Fetch for an applier that is not adopted.
 func (a Applier) Fetch(ctx context.Context, c client.Client, dir string) (*gitstore.Tree, error) {
 	data, err := CredentialOf(ctx, c, a)
 	if err != nil && !errors.Is(err, errNoOwnCredential) {

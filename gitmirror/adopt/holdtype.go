@@ -151,7 +151,7 @@ func (a *Adoption) reportedHold() *v1alpha1.HoldStatus {
 	return a.oldTrigger.Reported().Hold
 }
 
-// extendTrigger gives an existing trigger the choices of the adoption that may change later.
+// extendTrigger gives a new or an existing trigger the choices of the adoption that may change later.
 func (a *Adoption) extendTrigger(t v1alpha1.Trigger) {
 	if a.SelfManaged != "" {
 		*selfManagedOf(t) = v1alpha1.SelfManagedAllow

@@ -55,22 +55,16 @@ func (a *Adoption) trigger() v1alpha1.Trigger {
 		common.FirstPush = a.firstPush
 	}
 	ref := a.applier.NamespacedReference
-	var selfManaged v1alpha1.SelfManaged
-	if a.SelfManaged != "" {
-		selfManaged = v1alpha1.SelfManagedAllow
-	}
+	var t v1alpha1.Trigger
 	if a.applier.Kind == Application {
-		return &v1alpha1.ArgoCDTrigger{ObjectMeta: Marked(a.Namespace, a.Name),
-			Spec: v1alpha1.ArgoCDTriggerSpec{
-				TriggerSpec: common, ApplicationRef: ref, ParentRef: a.Parent, AutomatedSync: v1alpha1.AutomatedSyncTurnOff, SelfManaged: selfManaged,
-				Hold: a.Hold,
-			}}
+		t = &v1alpha1.ArgoCDTrigger{ObjectMeta: Marked(a.Namespace, a.Name),
+			Spec: v1alpha1.ArgoCDTriggerSpec{TriggerSpec: common, ApplicationRef: ref, ParentRef: a.Parent, AutomatedSync: v1alpha1.AutomatedSyncTurnOff}}
+	} else {
+		t = &v1alpha1.FluxTrigger{ObjectMeta: Marked(a.Namespace, a.Name),
+			Spec: v1alpha1.FluxTriggerSpec{TriggerSpec: common, KustomizationRef: ref, OnPush: v1alpha1.OnPushRunIfTouched, OnSuspend: v1alpha1.OnSuspendPause}}
 	}
-	return &v1alpha1.FluxTrigger{ObjectMeta: Marked(a.Namespace, a.Name),
-		Spec: v1alpha1.FluxTriggerSpec{
-			TriggerSpec: common, KustomizationRef: ref, OnPush: cmp.Or(a.onPush, v1alpha1.OnPushRunIfTouched), OnSuspend: v1alpha1.OnSuspendPause,
-			SelfManaged: selfManaged, Hold: a.Hold,
-		}}
+	a.extendTrigger(t)
+	return t
 }
 
 func (a *Adoption) target(o Options) *v1alpha1.GitTarget {

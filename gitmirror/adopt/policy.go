@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/adopt/leftout"
@@ -65,9 +66,7 @@ func (f followed) has(t v1alpha1.GitTarget) bool {
 
 // mirrors reports whether the applier's WatchRules name a resource already.
 func (f followed) mirrors(s remedy.Scope) bool {
-	return slices.ContainsFunc(f.rules, func(rule v1alpha1.WatchRule) bool {
-		return binding.Covers(&rule, s.Namespace) && binding.NamesResource(rule.Spec.Rules, s.Group, s.Resource)
-	})
+	return binding.Mirrors(f.rules, schema.GroupResource{Group: s.Group, Resource: s.Resource}, s.Namespace)
 }
 
 // options returns the choices of the policy as the planner takes them.

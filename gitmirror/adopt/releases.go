@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	cliobject "github.com/fluxcd/cli-utils/pkg/object"
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -68,8 +67,8 @@ func kindsOfRelease(release *unstructured.Unstructured) (all []AppliedKind) {
 func objectsOfRelease(release *unstructured.Unstructured) (all []v1alpha1.ObjectReference) {
 	entries, _, _ := unstructured.NestedFieldNoCopy(release.Object, "status", "inventory", "entries")
 	for _, entry := range object.MapsOf(entries) {
-		if id, err := cliobject.ParseObjMetadata(fmt.Sprint(entry["id"])); err == nil {
-			all = append(all, v1alpha1.ObjectReference{Group: id.GroupKind.Group, Kind: id.GroupKind.Kind, Namespace: id.Namespace, Name: id.Name})
+		if applied, ok := ownership.InventoryEntry(fmt.Sprint(entry["id"]), ""); ok {
+			all = append(all, applied.ObjectReference)
 		}
 	}
 	return all

@@ -149,9 +149,7 @@ func (r *HoldPolicyReconciler) tellOpenRequests(ctx context.Context, t *v1alpha1
 	}
 	note := status.Message("the HoldPolicy has deleted this GitTarget, and Holdfast no longer follows %s. Merge or close it yourself",
 		strings.Join(requests, ", "))
-	if err := tell(ctx, r.Client, r.Chat, notice{id: rand.Text(), kind: "GitTarget", about: t, reason: v1alpha1.ReasonEditsNotPushed, note: note}); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "an Event could not be written", "reason", v1alpha1.ReasonEditsNotPushed, "note", note)
-	}
+	tellOrLog(ctx, r.Client, r.Chat, notice{id: rand.Text(), kind: "GitTarget", about: t, reason: v1alpha1.ReasonEditsNotPushed, note: note})
 }
 
 // ownKindsCached reads Holdfast's kinds from the cache, and all others from the API server. gitmirror may not watch those everywhere.

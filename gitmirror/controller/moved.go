@@ -105,9 +105,7 @@ func (r *GitTargetReconciler) reportAbandoned(ctx context.Context, t *v1alpha1.G
 	cause := cmp.Or(binding.Withdrawal(t), fmt.Sprintf(
 		"gitmirror has stopped mirroring this GitTarget while its edits waited for Flux or Argo CD to apply folder %s of branch %s again", t.Spec.Path, t.Spec.Branch))
 	note := status.Message("%s. %s. Make these changes in Git, or the next apply undoes them", cause, strings.Join(parts, ". "))
-	if err := tell(ctx, r.Client, r.Chat, notice{id: rand.Text(), kind: "GitTarget", about: t, reason: v1alpha1.ReasonEditsNotPushed, note: note}); err != nil {
-		log.Error(err, "an Event could not be written", "reason", v1alpha1.ReasonEditsNotPushed, "note", note)
-	}
+	tellOrLog(ctx, r.Client, r.Chat, notice{id: rand.Text(), kind: "GitTarget", about: t, reason: v1alpha1.ReasonEditsNotPushed, note: note})
 }
 
 // lostEdit is an edit as an Event names it.

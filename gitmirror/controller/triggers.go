@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/access"
 )
 
 // triggers returns the triggers of every kind. The caller must not change them.
@@ -23,8 +24,5 @@ func triggers(ctx context.Context, c client.Reader, only ...client.ListOption) (
 
 // triggerOf returns the trigger that a GitTarget in namespace names, or nil if it does not exist.
 func triggerOf(ctx context.Context, c client.Reader, namespace string, ref v1alpha1.ApplyTriggerReference) (v1alpha1.Trigger, error) {
-	if ref.Kind == v1alpha1.KindOf(&v1alpha1.ArgoCDTrigger{}) {
-		return get[v1alpha1.Trigger](ctx, c, namespace, ref.Name, &v1alpha1.ArgoCDTrigger{})
-	}
-	return get[v1alpha1.Trigger](ctx, c, namespace, ref.Name, &v1alpha1.FluxTrigger{})
+	return get(ctx, c, namespace, ref.Name, access.TriggerOfKind(ref.Kind))
 }

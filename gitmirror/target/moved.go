@@ -101,7 +101,7 @@ func withoutOverwritten(older, newer writeback.Intent) (rest writeback.Intent, r
 	for _, change := range older.Changes {
 		if object.ChangedPaths(newer.Changes).Overlaps(change.Path) {
 			value, exists := object.Lookup(newer.Whole, change.Path)
-			if !exists || replacesAll(newer.Changes, change.Path) {
+			if !exists || object.ChangedPaths(newer.Changes).Contains(change.Path) {
 				continue
 			}
 			change.Value = value // the newer edit has changed only a part of it
@@ -109,16 +109,6 @@ func withoutOverwritten(older, newer writeback.Intent) (rest writeback.Intent, r
 		rest.Changes = append(rest.Changes, change)
 	}
 	return rest, len(rest.Changes) > 0 || len(older.Changes) == 0
-}
-
-// replacesAll reports whether one of the changes sets a field, or a parent of it.
-func replacesAll(changes []object.Change, field object.Path) bool {
-	for _, change := range changes {
-		if len(change.Path) <= len(field) && change.Path.Overlaps(field) {
-			return true
-		}
-	}
-	return false
 }
 
 // PassedOn says that a successor has an edit now.

@@ -2,9 +2,6 @@ package argocd
 
 // The names on which the holder, the injector and the chart agree for a local hold.
 const (
-	// HoldWebhook is the webhook that drops automated syncs.
-	HoldWebhook = "hold.holdfast.dev"
-
 	// HoldProbeAnnotation is what the holder adds to an Application in a dry run. A working webhook removes it.
 	HoldProbeAnnotation = "holdfast.dev/hold-probe"
 

@@ -45,12 +45,6 @@ func current(kubeconfig []byte) (*clientcmdapi.Config, error) {
 	return c, nil
 }
 
-// Server returns the address of the API server in a kubeconfig, whatever its credential is.
-func Server(kubeconfig []byte) (string, error) {
-	endpoint, _, err := Parts(kubeconfig)
-	return endpoint.Server, err
-}
-
 // Parts returns the cluster and the user of a kubeconfig's current context, whatever its credential is.
 func Parts(kubeconfig []byte) (endpoint clientcmdapi.Cluster, user clientcmdapi.AuthInfo, _ error) {
 	c, err := current(kubeconfig)

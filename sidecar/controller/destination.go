@@ -50,7 +50,8 @@ func serverOf(ctx context.Context, live client.Reader, k *kustomizev1.Kustomizat
 		if err != nil {
 			return "", err
 		}
-		return remote.Server(kubeconfig)
+		endpoint, _, err := remote.Parts(kubeconfig)
+		return endpoint.Server, err
 	}
 	var settings corev1.ConfigMap
 	if err := live.Get(ctx, client.ObjectKey{Namespace: k.Namespace, Name: ref.Name}, &settings); err != nil {

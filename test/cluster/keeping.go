@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 )
 
@@ -45,7 +44,7 @@ func (w *World) startKeeping(ctx context.Context) error {
 		return err
 	}
 	configuration, err := w.webhookConfiguration(keep.Webhook, fmt.Sprintf("https://localhost:%d", ports[0]), "pause.holdfast.dev", "migration.holdfast.dev",
-		"git-suspend.holdfast.dev", argocd.HoldWebhook)
+		"git-suspend.holdfast.dev", "hold.holdfast.dev")
 	if err != nil {
 		return err
 	}
