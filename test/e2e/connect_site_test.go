@@ -49,7 +49,9 @@ func startProduction(ctx context.Context, home string, gitmirrorArgs ...string) 
 func startArgoCDWithProduction(ctx context.Context) hubAndSpoke {
 	GinkgoHelper()
 	startArgoCDWorld(ctx)
-	s := startProduction(ctx, cluster.ArgoCDNamespace, "--local-hold", "--argocd-server-account=argocd/argocd-server")
+	withLease, err := world.PrepareLease(ctx)
+	Expect(err).NotTo(HaveOccurred())
+	s := startProduction(ctx, cluster.ArgoCDNamespace, append(withLease, "--local-hold", "--argocd-server-account=argocd/argocd-server")...)
 	Expect(s.spoke.Apply(ctx, argoCDManager)).To(Succeed())
 	s.addToArgoCD(ctx, fmt.Sprintf(`"bearerToken":%q`, s.argoCDToken(ctx)))
 	return s

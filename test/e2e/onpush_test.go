@@ -49,14 +49,22 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		Expect(t.AwaitApplied(ctx, revert)).NotTo(BeNil())
 		Expect(level(ctx, t)).To(Equal("debug"))
 
-		By("a force push back to the applied commit, within the quiet period of an edit")
-		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`)
-		editLevel(ctx, cluster.Alice, t.Name, "warn")
-		Expect(t.AwaitCommit(ctx, revert, cluster.Alice)).Error().NotTo(HaveOccurred())
-		answers(ctx, t, cluster.Alice, "why cm/settings", "Mirrored .* Update "+head(ctx, t)[:10])
-		shellIn(ctx, filepath.Join(world.Git.Dir(), t.Name+".git"), "git update-ref refs/heads/main "+revert)
-		Eventually(level, time.Minute, 300*time.Millisecond).WithArguments(ctx, t).Should(Equal("debug"))
-		Expect(head(ctx, t)).To(Equal(revert))
+		losesEditToForcePush := func(edited string) {
+			GinkgoHelper()
+			editLevel(ctx, cluster.Alice, t.Name, edited)
+			Expect(t.AwaitCommit(ctx, revert, cluster.Alice)).Error().NotTo(HaveOccurred())
+			answers(ctx, t, cluster.Alice, "why cm/settings", "Mirrored .* Update "+head(ctx, t)[:10])
+			shellIn(ctx, filepath.Join(world.Git.Dir(), t.Name+".git"), "git update-ref refs/heads/main "+revert)
+			Eventually(level, time.Minute, 300*time.Millisecond).WithArguments(ctx, t).Should(Equal("debug"))
+			Expect(head(ctx, t)).To(Equal(revert))
+		}
+
+		By("a force push back to the applied commit, after an edit that has needed no run")
+		losesEditToForcePush("error")
+
+		By("the same within the quiet period of an edit that waits for its run")
+		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1h","onEdit":"Run"}}`)
+		losesEditToForcePush("warn")
 	})
 
 	It("is fetched by Flux as soon as the host announces it", Label("soak"), storyBound, func(ctx SpecContext) {
