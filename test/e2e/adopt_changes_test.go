@@ -75,23 +75,44 @@ var _ = Describe("Hot-fixes from before holdfast adopt", Label("badday", "adopt"
 		h.bothHave(ctx, "secret/login", "{.data.password}", newPassword)
 	})
 
-	It("are committed before the push that their suspended Kustomization has missed", Label("flux", "soak"), badDayBound, func(ctx SpecContext) {
-		t := team(ctx, scene.Options{Name: "fixed-suspended", NoHold: true})
-		forget(cluster.FluxNamespace, t.Name)
-		name := "kustomization/" + t.Name
-		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "patch", name, "--field-manager=flux", "--type=merge", "-p", `{"spec":{"suspend":true}}`)
-		badEdit(ctx, t, "scale deployment/web --replicas=3")
-		replicas, err := t.Witness(ctx, appsv1.SchemeGroupVersion.WithKind("Deployment"), "web", "spec", "replicas")
-		Expect(err).NotTo(HaveOccurred())
-		push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
+	Context("of a Kustomization that is suspended and has missed a push", Label("flux", "soak"), func() {
+		// suspendedWithHotFix returns the team, and a witness of its replicas.
+		suspendedWithHotFix := func(ctx context.Context, name string) (*scene.Team, *scene.Witness) {
+			GinkgoHelper()
+			t := team(ctx, scene.Options{Name: name, NoHold: true})
+			forget(cluster.FluxNamespace, t.Name)
+			fluxOn(ctx, t, cluster.Admin, "suspend")
+			badEdit(ctx, t, "scale deployment/web --replicas=3")
+			replicas, err := t.Witness(ctx, appsv1.SchemeGroupVersion.WithKind("Deployment"), "web", "spec", "replicas")
+			Expect(err).NotTo(HaveOccurred())
+			push(ctx, t, "Log more", map[string]string{"apps/settings.yaml": scene.Settings(t.Name, "debug")})
+			return t, replicas
+		}
 
-		Expect(adopt(ctx, "--yes", name).out).To(ContainSubstring(name + " --existing-changes=commit"))
-		Expect(adopt(ctx, name, "--existing-changes=commit").errs).To(ContainSubstring("add --yes"))
-		said := adopt(ctx, "--yes", name, "--existing-changes=commit")
-		Expect(said.code).To(BeZero(), said.out+said.errs)
-		awaitExactly(ctx, t, "configmap/settings", "{.data.level}", "debug")
-		Expect(filesAtTip(ctx, t)["apps/web.yaml"]).To(ContainSubstring("replicas: 3"))
-		Expect(replicas.Values()).To(HaveExactElements("3"))
+		It("are committed, and outlive flux resume", badDayBound, func(ctx SpecContext) {
+			t, replicas := suspendedWithHotFix(ctx, "fixed-suspended")
+			said := adopt(ctx, "--yes", "kustomization/"+t.Name, "--existing-changes=commit")
+			Expect(said.code).To(BeZero(), said.out+said.errs)
+			Expect(said.out).To(ContainSubstring("flux resume kustomization " + t.Name))
+			Eventually(filesAtTip, time.Minute).WithArguments(ctx, t).Should(HaveKeyWithValue("apps/web.yaml", ContainSubstring("replicas: 3")))
+			Expect(level(ctx, t)).To(Equal("info"))
+
+			fluxOn(ctx, t, cluster.Admin, "resume")
+			awaitExactly(ctx, t, "configmap/settings", "{.data.level}", "debug")
+			Expect(replicas.Values()).To(HaveExactElements("3"))
+		})
+
+		It("are committed before a stored hold applies the push", badDayBound, func(ctx SpecContext) {
+			t, replicas := suspendedWithHotFix(ctx, "fixed-stored")
+			name := "kustomization/" + t.Name
+			Expect(adopt(ctx, "--hold=stored", "--yes", name).out).To(ContainSubstring(name + " --existing-changes=commit"))
+			Expect(adopt(ctx, "--hold=stored", name, "--existing-changes=commit").errs).To(ContainSubstring("add --yes"))
+			said := adopt(ctx, "--hold=stored", "--yes", name, "--existing-changes=commit")
+			Expect(said.code).To(BeZero(), said.out+said.errs)
+			awaitExactly(ctx, t, "configmap/settings", "{.data.level}", "debug")
+			Expect(filesAtTip(ctx, t)["apps/web.yaml"]).To(ContainSubstring("replicas: 3"))
+			Expect(replicas.Values()).To(HaveExactElements("3"))
+		})
 	})
 
 	Context("with Argo CD", Label("argocd", "soak"), func() {

@@ -207,6 +207,7 @@ var _ = Describe("A team's Alert about its Kustomization", Ordered, ContinueOnFa
 		undo := head(ctx, t)
 		Expect(isInGuide(slack.next(ctx))).To(Equal(fmt.Sprintf(
 			"good: bob@example.org changed Deployment shop/web (spec.replicas) in commit %.7s. It undoes commit %.7s. %s", undo, saved, commitPage(t, undo))))
+		Expect(t.AwaitApplied(ctx, undo)).NotTo(BeNil()) // the run could undo the next story's edit
 	})
 
 	It("gets a reason as text, without a mention or a link", storyBound, func(ctx SpecContext) {

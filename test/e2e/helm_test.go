@@ -249,7 +249,7 @@ configMapGenerator:
 
 	It("of a port is taken back by undo, and by git revert with the hand-over; a refused one has a remedy", Label("soak"), releaseBound, func(ctx SpecContext) {
 		files := releaseOfRepository(scene.Values)
-		t := releasedTeam(ctx, scene.Options{Name: "helm-port", Files: files})
+		t := releasedTeam(ctx, scene.Options{Name: "helm-port", Files: files, Plain: true})
 		const (
 			port   = `patch service/web --type=json -p [{"op":"replace","path":"/spec/ports/0/port","value":%d}]`
 			remedy = "flux reconcile helmrelease web -n helm-port --force"
@@ -283,8 +283,8 @@ configMapGenerator:
 		awaitExactly(ctx, t, "service/web", "{.spec.ports[*].port}", "80")
 	})
 
-	It("comes back at once if drift detection undoes it, and outlives a kill of gitmirror", Label("soak"), releaseBound, func(ctx SpecContext) {
-		t := releasedTeam(ctx, scene.Options{Name: "helm-drift", Idle: time.Hour, Quiet: 10 * time.Minute,
+	It("that is not kept comes back at once if drift detection undoes it, and outlives a kill of gitmirror", Label("soak"), releaseBound, func(ctx SpecContext) {
+		t := releasedTeam(ctx, scene.Options{Name: "helm-drift", Plain: true, Idle: time.Hour, Quiet: 10 * time.Minute,
 			Files: releaseOfRepository("  driftDetection: {mode: enabled}\n" + scene.Values)})
 		before := head(ctx, t)
 		badEdit(ctx, t, "scale deployment/web --replicas=3")
