@@ -236,6 +236,7 @@ var _ = Describe("A team's Alert about its Kustomization", Ordered, ContinueOnFa
 		Expect(slack.next(ctx)).To(HaveSuffix(inCommit(t, commit)))
 
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1s"}}`)
+		Expect(t.EnsureApplied(ctx, commit)).NotTo(BeNil())
 		Expect(isInGuide(slack.next(ctx))).To(Equal(
 			"good: the refused edit of ConfigMap shop/login by alice@example.org is gone from the cluster, unless somebody has made it in Git too"))
 	})
