@@ -114,6 +114,11 @@ func overview(fluxTriggers, argoCDTriggers, targets []columns) []overviewRow {
 	return rows
 }
 
+// heldBetweenApplies are the reasons of a hold that is neither paused nor applying.
+var heldBetweenApplies = []v1alpha1.Reason{v1alpha1.ReasonHeldLocally, v1alpha1.ReasonSuspended, v1alpha1.ReasonAutomatedSyncOff}
+
+const commitWaits = "the branch has a newer commit, which is not applied yet. After an edit, it waits for the quiet period; holdfast apply skips that wait"
+
 func triggerRow(kind, applier string, t columns) overviewRow {
 	row := overviewRow{
 		Kind: kind, Namespace: t.name.Namespace, Name: t.name.Name, Applier: applier + "/" + cell[string](t, "Applier"),
@@ -131,6 +136,8 @@ func triggerRow(kind, applier string, t columns) overviewRow {
 	case cell[string](t, "Ready") != string(metav1.ConditionTrue), own.Reason == v1alpha1.ReasonReleased,
 		own.Reason == v1alpha1.ReasonNotReferenced, own.Reason == v1alpha1.ReasonGitmirrorAbsent:
 		row.Problems = []overviewProblem{own}
+	case cell[string](t, "Behind") != "" && slices.Contains(heldBetweenApplies, row.HeldReason):
+		row.Notes = []string{commitWaits}
 	}
 	return row
 }

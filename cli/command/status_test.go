@@ -36,6 +36,8 @@ func TestTheOverviewJoinsATriggerWithItsGitTargets(t *testing.T) {
 		{"edits add up", held(), nil, append(target("Waiting", 2.0), target("Waiting", 1.0, "Refused", 4.0)...), "web Kustomization/k True 0123456789 3 4 - -"},
 		{"a ready trigger shows that its GitTarget cannot fetch", held(), nil, target("Reason", "FetchFailed", "Message", "down"), "web Kustomization/k True 0123456789 0 0 - GitTarget fleet: FetchFailed shop/web FetchFailed: down"},
 		{"a ready trigger shows that gitmirror is absent", held("Reason", "GitmirrorAbsent", "Message", "away"), nil, nil, "web Kustomization/k True 0123456789 - - - GitmirrorAbsent shop/web GitmirrorAbsent: away"},
+		{"a commit that waits is named", held("Held", "HeldLocally", "Behind", "7s"), nil, nil, "web Kustomization/k True 0123456789 - - - - shop/web " + commitWaits},
+		{"a commit that is being applied does not wait", held("Held", "Applying", "Behind", "7s"), nil, nil, "web Kustomization/k True (applying) 0123456789 - - - -"},
 		{"a review is no problem", held(), nil, target("Reason", "InReview", "Message", "u7"), "web Kustomization/k True 0123456789 0 (in review) 0 - - shop/web InReview: u7"},
 		{"a problem is named once", held("Ready", "False", "Reason", "ApplyBlocked", "Message", "no", "Plan", "Blocked"), nil, target("Reason", "ApplyBlocked"), "web Kustomization/k True 0123456789 0 0 Blocked ApplyBlocked shop/web ApplyBlocked: no"},
 		{"without a holder the hold is unknown", held("Holder", "False"), nil, nil, "web Kustomization/k Unknown 0123456789 - - - HolderMissing shop/web HolderMissing: no holder is running beside Flux or Argo CD to start its applies; run holdfast doctor"},
