@@ -22,6 +22,9 @@ import (
 // releaseBound is for a story that compiles the programs of another commit.
 const releaseBound = SpecTimeout(20 * time.Minute)
 
+// distBound is for the story that also runs make dist. That compiles each library once more, with the flags for users.
+const distBound = SpecTimeout(40 * time.Minute)
+
 // develop runs a script in the checkout, with the tools and caches of the developer. $1 is dir.
 func develop(ctx context.Context, dir, script string) {
 	GinkgoHelper()
@@ -155,7 +158,7 @@ func releaseStories() {
 		upgradeFrom(ctx, "fda7712", helmUpgrade("charts/holdfast")...)
 	})
 
-	It("753dd30 loses nothing, and the files of make dist work", Label("dist"), releaseBound, func(ctx SpecContext) {
+	It("753dd30 loses nothing, and the files of make dist work", Label("dist"), distBound, func(ctx SpecContext) {
 		installRelease(ctx, "753dd30", "")
 		dir := GinkgoT().TempDir()
 		develop(ctx, dir, `make dist DIST="$1" PLATFORMS=linux/`+runtime.GOARCH+`
