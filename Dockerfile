@@ -12,7 +12,7 @@ RUN go -C hack/image run . -root=/image -arch="${TARGETARCH}" -version="${VERSIO
 
 FROM scratch
 LABEL org.opencontainers.image.title="holdfast"
-LABEL org.opencontainers.image.description="Edits made in a cluster reach Git under their author, and Flux applies one known commit at a time"
+LABEL org.opencontainers.image.description="Edits made in a cluster reach Git under their author, and Flux or Argo CD applies one known commit at a time"
 LABEL org.opencontainers.image.source="https://github.com/holdfast-gitops/holdfast"
 LABEL org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /image/ /

@@ -53,7 +53,7 @@ test-module-units = $$($(GO) -C test list ./... | grep -v -e '/test/cluster$$' -
 
 .PHONY: help
 help: ## Print this help
-	@echo 'Holdfast: edits made in a cluster reach Git under their author, and Flux applies one known commit at a time.'
+	@echo 'Holdfast: edits made in a cluster reach Git under their author, and Flux or Argo CD applies one known commit at a time.'
 	@echo
 	@sed -n 's/^\([a-z][a-z0-9-]*\):.*## \(.*\)$$/\1\t\2/p' $(firstword $(MAKEFILE_LIST)) | \
 	  while IFS="$$(printf '\t')" read -r name text; do printf '  make %-14s %s\n' "$$name" "$$text"; done

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: holdfast
-description: Edits made in a cluster reach Git under their author, and Flux applies one known commit at a time.
+description: Edits made in a cluster reach Git under their author, and Flux or Argo CD applies one known commit at a time.
 type: application
 version: 0.6.0
 appVersion: v0.6.0

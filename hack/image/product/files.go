@@ -15,7 +15,7 @@ const user = "65532:65532"
 // labels are what the image says about itself to people who meet it in a registry.
 var labels = map[string]string{
 	"org.opencontainers.image.title":       "holdfast",
-	"org.opencontainers.image.description": "Edits made in a cluster reach Git under their author, and Flux applies one known commit at a time",
+	"org.opencontainers.image.description": "Edits made in a cluster reach Git under their author, and Flux or Argo CD applies one known commit at a time",
 	"org.opencontainers.image.source":      "https://github.com/holdfast-gitops/holdfast",
 	"org.opencontainers.image.licenses":    "Apache-2.0",
 }
