@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -31,7 +32,9 @@ var _ = Describe("Argo CD deploys to production:", Ordered, ContinueOnFailure, L
 		return fieldOf(ctx, "argocd", "applications", "{range .items[*]}{.metadata.name} {.operation}{.status.operationState.startedAt}, {end}")
 	}
 
-	It("two commands hold its apps, and change no ApplicationSet", NodeTimeout(storyBound), func(ctx SpecContext) {
+	isHeld := false
+	holdApps := func(ctx SpecContext) {
+		isHeld = true
 		Expect(s.page(ctx, cluster.Admin, adoptFleet)).To(ContainSubstring("holdfast connect CONTEXT"))
 		Expect(s.page(ctx, cluster.Admin, "! holdfast connect spoke")).To(And(ContainSubstring(`knows it as "production"`), ContainSubstring("nothing was changed")))
 		Expect(s.page(ctx, cluster.Admin, "holdfast connect spoke --yes")).To(ContainSubstring("production reaches gitmirror"))
@@ -44,7 +47,15 @@ var _ = Describe("Argo CD deploys to production:", Ordered, ContinueOnFailure, L
 
 		By("short waits, so that a wrong sync comes while a story still looks")
 		s.page(ctx, cluster.Admin, `kubectl -n argocd patch $(kubectl -n argocd get argocdtriggers -o name) --type=merge -p 'spec: {quietPeriod: 1s}'`)
-	})
+	}
+	It("two commands hold its apps, and change no ApplicationSet", NodeTimeout(storyBound), holdApps)
+
+	// make soak runs only the stories with its label, and so not the first one.
+	BeforeEach(func(ctx SpecContext) {
+		if !isHeld && slices.Contains(CurrentSpecReport().Labels(), "soak") {
+			holdApps(ctx)
+		}
+	}, NodeTimeout(storyBound))
 
 	for _, app := range []struct{ name, what, file string }{{"web", "overlay", productionOverlay}, {"api", "values file", "apps/api/values-production.yaml"}} {
 		It("an edit changes one line of its "+app.what+" and starts no sync, and a revert removes what it added", storyBound, func(ctx SpecContext) {
