@@ -128,7 +128,7 @@ kubectl -n argocd create rolebinding reader --role=reader --user=reader`)
 		Eventually(s.field, time.Minute).WithArguments(ctx, "shop", "configmap/flat", "{.data.level}").Should(Equal("info"))
 	})
 
-	It("the advised values file need not exist", Label("soak"), storyBound, func(ctx SpecContext) {
+	It("the advised values file need not exist", Label("soak"), NodeTimeout(storyBound), func(ctx SpecContext) {
 		Expect(world.Git.Commit(ctx, fleetRepository, "main", bob, "Add a chart", map[string]string{
 			"apps/db/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n", "apps/db/values.yaml": "level: info\n",
 			"apps/db/templates/settings.yaml": levelManifest("db", "{{ .Values.level }}"),

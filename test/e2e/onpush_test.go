@@ -45,6 +45,7 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		Expect(t.AwaitCommit(ctx, applied, cluster.Alice)).Error().NotTo(HaveOccurred())
 		revert := pushLevel(ctx, t, "debug")
 		Consistently(level, 3*scene.PushDelay, 300*time.Millisecond).WithArguments(ctx, t).Should(Equal("trace"))
+		by(ctx, t, "gitrepository", stamp) // in place of its interval
 		status := func() string { return holdfast(ctx, cluster.Admin, "status", "-n", t.Name).out }
 		Eventually(status, time.Minute, time.Second).Should(ContainSubstring("a newer commit"))
 		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"quietPeriod":"1s"}}`)
