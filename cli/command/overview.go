@@ -117,7 +117,8 @@ func overview(fluxTriggers, argoCDTriggers, targets []columns) []overviewRow {
 // heldBetweenApplies are the reasons of a hold that is neither paused nor applying.
 var heldBetweenApplies = []v1alpha1.Reason{v1alpha1.ReasonHeldLocally, v1alpha1.ReasonSuspended, v1alpha1.ReasonAutomatedSyncOff}
 
-const commitWaits = "the branch has a newer commit, which is not applied yet. After an edit, it waits for the quiet period; holdfast apply skips that wait"
+const commitWaits = "the branch has a newer commit, which is not applied yet. If the app was just edited, that commit waits for the quiet period. " +
+	"To deploy it now, run holdfast apply"
 
 func triggerRow(kind, applier string, t columns) overviewRow {
 	row := overviewRow{
