@@ -70,14 +70,15 @@ var _ = Describe("A Rollout of Argo Rollouts", Label("argocd", "rollouts"), func
 			kubectl(ctx, cluster.Alice, "-n", t.Name, "patch", rollout, "--field-manager=kubectl-argo-rollouts", "--type="+kind, "-p", body)
 		}
 
-		By("alice restarts, pauses, promotes, pauses again and sets an image, while the Git host rejects commits")
+		// The image comes first. Without an edit that waits, self-heal would answer the pause, and its sync could meet the new image.
+		By("alice sets an image, restarts, pauses, promotes and pauses again, while the Git host rejects commits")
 		Expect(world.Git.SetHook(t.Name, gitserver.RefusePushes("the branch is frozen"))).To(Succeed())
 		DeferCleanup(world.Git.SetHook, t.Name, "")
+		patch("json", `[{"op":"replace","path":"/spec/template/spec/containers/0/image","value":"shop:2"}]`)
+		Expect(t.AwaitTargetPushFailed(ctx)).Error().NotTo(HaveOccurred())
 		for _, field := range []string{`"restartAt":"2030-01-02T12:00:00Z"`, `"paused":true`, `"paused":false`, `"paused":true`} {
 			patch("merge", `{"spec":{`+field+`}}`)
 		}
-		patch("json", `[{"op":"replace","path":"/spec/template/spec/containers/0/image","value":"shop:2"}]`)
-		Expect(t.AwaitTargetPushFailed(ctx)).Error().NotTo(HaveOccurred())
 		Eventually(liveField, time.Minute, time.Second).WithArguments(ctx, t.Name, rollout, keptLabelPath).ShouldNot(BeEmpty())
 
 		By("a push to the other container leaves her image, and applies the value of paused that Git has")
