@@ -117,6 +117,7 @@ type Decision struct {
 //	gitmirror could not fetch the tip, and the run could undo edits            nothing
 //	an operation is in flight                                                  nothing
 //	a request waits, and nothing has changed for the applier since             nothing
+//	a request waits that has replaced another, and takes a newer commit        nothing
 //	an edit is to be taken back, and none is in hand                           ask; for a refusal, once in a quiet period
 //	a commit of edits needs no run                                             say so
 //	the tip is applied, and nothing else is due                                nothing
@@ -145,7 +146,7 @@ func Decide(s Seen) Decision {
 	if s.Operation.InFlight() {
 		return Decision{} // its result decides what is still to be applied
 	}
-	if s.unanswered() && (s.asked() || !s.Memory.touchedAt.After(s.Memory.askedAt)) {
+	if s.unanswered() && (s.asked() || !s.Memory.touchedAt.After(s.Memory.askedAt) || s.awaitsFetch()) {
 		return Decision{}
 	}
 	if !s.Branch.Busy && s.owesTakeBack() {
@@ -195,6 +196,10 @@ func (s Seen) takeBack() (Decision, bool) {
 	}
 	return Decision{TakeBack: true}, true
 }
+
+// awaitsFetch reports whether the request that waits must stay although the branch has moved again. Each request waits for a
+// fetch of its own, so pushes that come faster than Flux fetches would otherwise replace each one before its run.
+func (s Seen) awaitsFetch() bool { return s.Memory.askedAgain && s.Request.OrNewer && !s.ArgoCD }
 
 // keepsEdits reports whether edits are in hand or in review, and a run of the tip would undo none of them.
 func (s Seen) keepsEdits() bool { return s.Protection != nil && s.Protection.Obstacle == "" }

@@ -26,6 +26,7 @@ type Memory struct {
 	askedAt      time.Time // of the newest request
 	askedID      string    // of that request
 	askedLate    bool      // that request came after MaxWait, or was a Repair
+	askedAgain   bool      // that request replaced one without an answer
 	appliedAt    time.Time // of the newest request that an operation has applied
 	pushingSince time.Time // since when a late apply waits for a push; zero if none does
 
@@ -146,7 +147,7 @@ func (m Memory) Did(s Seen, d Decision) Memory {
 	case d.Ask != nil:
 		next, _ := s.nextTry()
 		m.covered, m.askedAt = covered{s.Branch.ForeignMoves, s.Branch.TakeBack.At}, s.Now
-		m.askedID = d.Ask.ID
+		m.askedID, m.askedAgain = d.Ask.ID, s.unanswered()
 		m.askedLate = s.late(next) >= 0 && d.Ask.Reason != v1alpha1.ApplyDrift
 	}
 	return m

@@ -1,6 +1,8 @@
 package apply
 
 import (
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -154,6 +156,39 @@ func TestARequestThatWasTakenBackCountsIfItWasApplied(t *testing.T) {
 		answered := v1alpha1.TriggerStatus{LastHandledRequest: &v1alpha1.HandledRequest{ID: s.NewID, Outcome: outcome}}
 		if got := memory.Saw(answered, tip, nil, noon.Add(time.Second)).AppliedSince(noon); got != want {
 			t.Errorf("after the answer %s, it counts as applied: %t", outcome, got)
+		}
+	}
+}
+
+func TestSteadyPushesReplaceARequestOnlyOnce(t *testing.T) {
+	for _, row := range []struct {
+		says            string
+		orNewer, argoCD bool
+		wantRequests    int
+	}{
+		{"the request takes a newer commit", true, false, 2},
+		{"the request is valid only for its commit", false, false, 4},
+		{"an Application syncs the commit that is requested", true, true, 4},
+	} {
+		s, requests := due(rested), 0
+		s.ArgoCD = row.argoCD
+		for push := range 4 {
+			s.NewID, s.Branch.Tip = "push-"+strconv.Itoa(push), strings.Repeat(strconv.Itoa(push+2), len(tip))
+			s.Memory.touchedAt = s.Now.Add(time.Second)
+			s.Now = s.Memory.touchedAt.Add(s.QuietPeriod)
+			decision := Decide(s)
+			s.Memory = s.Memory.Did(s, decision)
+			if decision.Ask != nil {
+				s.Request, requests = decision.Ask, requests+1
+				s.Request.OrNewer = row.orNewer
+			}
+		}
+		if requests != row.wantRequests {
+			t.Errorf("%s: four pushes without an answer gave %d requests, want %d", row.says, requests, row.wantRequests)
+		}
+		s.Handled = &v1alpha1.HandledRequest{ID: s.Request.ID, Outcome: v1alpha1.OutcomeSucceeded}
+		if next := Decide(s).Ask; !s.asked() && (next == nil || next.Commit != s.Branch.Tip) {
+			t.Errorf("%s: after the answer, the next request is %+v, want one for the tip", row.says, next)
 		}
 	}
 }

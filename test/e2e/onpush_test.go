@@ -3,6 +3,7 @@ package e2e
 import (
 	"maps"
 	"path/filepath"
+	"strconv"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -33,6 +34,22 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		Eventually(levelIn, healBound, 300*time.Millisecond).WithArguments(ctx, f.Children[2]).Should(Equal("trace"))
 		Expect(f.Revisions(ctx)).To(HaveKeyWithValue(f.Children[3], want[f.Children[3]]))
 		Expect(warnings(ctx, f.Name)).To(BeEmpty())
+	})
+
+	It("goes live while a bot pushes to the same folder faster than Flux fetches", Label("soak"), storyBound, func(ctx SpecContext) {
+		t := settledTeam(ctx, scene.Options{Name: "outrun"})
+		Expect(world.Git.SlowDown(t.Name, cluster.GitFlux)).To(Succeed())
+		pushes, live := 0, map[string]bool{}
+		Eventually(func() map[string]bool {
+			pushes++
+			pushLevel(ctx, t, "level-"+strconv.Itoa(pushes))
+			live[level(ctx, t)] = true
+			return live
+		}, 90*time.Second, scene.PushDelay+200*time.Millisecond).Should(HaveLen(3), "the first level, and two that were pushed")
+
+		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "last"))).Error().NotTo(HaveOccurred())
+		Expect(level(ctx, t)).To(Equal("last"))
+		Expect(warnings(ctx, t.Name)).To(BeEmpty())
 	})
 
 	It("waits for the quiet period only after an edit, and takes back an edit that it reverts or drops", Label("soak"), storyBound, func(ctx SpecContext) {

@@ -158,6 +158,13 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this user may only read", http.StatusForbidden)
 		return
 	}
+	if _, err := os.Stat(filepath.Join(s.dir, name, slowMark+user)); err == nil {
+		select {
+		case <-time.After(SlowAnswer):
+		case <-r.Context().Done():
+			return
+		}
+	}
 	if err := knowLength(r); err != nil {
 		http.Error(w, err.Error(), http.StatusRequestEntityTooLarge)
 		return
@@ -180,6 +187,17 @@ const readOnlyMark = "read-only-"
 // DenyPush lets a user only read a repository, as a deploy key does.
 func (s *Server) DenyPush(name, user string) error {
 	return os.WriteFile(filepath.Join(s.path(name), readOnlyMark+user), nil, 0o600)
+}
+
+// SlowAnswer is how long each request of a user waits after SlowDown. A fetch makes two or three requests.
+const SlowAnswer = 2 * time.Second
+
+// slowMark and a user's name make a file in a repository, which says that the user gets slow answers.
+const slowMark = "slow-"
+
+// SlowDown makes a user's fetches of a repository take seconds, as the clone of a large one does.
+func (s *Server) SlowDown(name, user string) error {
+	return os.WriteFile(filepath.Join(s.path(name), slowMark+user), nil, 0o600)
 }
 
 // AddUser admits a user with a chosen password, such as one that an encrypted file has.
