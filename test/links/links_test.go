@@ -15,6 +15,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+// published is where GitHub shows the checkout. The chart's README links there, because people also read it in the packaged chart.
+const published = "https://github.com/holdfast-gitops/holdfast/blob/main/"
+
 var (
 	codeBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
 	codeSpan  = regexp.MustCompile("`[^`]*`")
@@ -39,6 +42,8 @@ func targets(file, text string) []string {
 		switch to := match[1]; {
 		case strings.HasPrefix(to, "#"):
 			all = append(all, file+to)
+		case strings.HasPrefix(to, published):
+			all = append(all, strings.TrimPrefix(to, published))
 		case !strings.Contains(to, "://"):
 			all = append(all, path.Join(path.Dir(file), to))
 		}
@@ -95,9 +100,13 @@ func TestAMissingPageOrAnchorIsFound(t *testing.T) {
 	tree := fstest.MapFS{
 		"README.md": {Data: []byte("[a](docs/a.md#1-run-it) [b](docs/b.md) [c](docs/a.md#comment) [d](https://example.org/x) `[e](e.md)` [f](docs)")},
 		"docs/a.md": {Data: []byte("## 1. Run `it`\n```sh\n# comment\n```\n[up](../README.md) [here](#1-run-it) [gone](#gone)")},
+		"docs/e.md": {Data: []byte("[a](" + published + "docs/a.md) [f](" + published + "docs/f.md)")},
 		"main.go":   {Data: []byte(`"see docs/a.md, or docs/c.md"`)},
 	}
-	want := []string{"README.md names docs/b.md", "README.md names docs/a.md#comment", "docs/a.md names docs/a.md#gone", "main.go names docs/c.md"}
+	want := []string{
+		"README.md names docs/b.md", "README.md names docs/a.md#comment", "docs/a.md names docs/a.md#gone", "docs/e.md names docs/f.md",
+		"main.go names docs/c.md",
+	}
 	if diff := cmp.Diff(want, broken(t, tree)); diff != "" {
 		t.Error(diff)
 	}
