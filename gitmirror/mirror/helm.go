@@ -9,19 +9,26 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/capture"
+	"github.com/holdfast-gitops/holdfast/gitmirror/branch"
 	"github.com/holdfast-gitops/holdfast/gitmirror/helm"
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// releases returns the releases of the target's cluster, as the folder has them at the tip.
+// releases returns the releases of the target's cluster, as the folder has them with all pushed edits. After a push to a review
+// branch, it waits until that branch is read again.
 func (r *running) releases(ctx context.Context, t *setup) (helm.Releases, error) {
 	all := helm.Releases{Charts: r.mirror.opts.Charts, Cluster: r.cluster, Team: r.name.Namespace}
-	if err := await(ctx, func() bool { return r.branchState().TipKnown }); err != nil {
+	var snap branch.Snapshot
+	err := await(ctx, func() bool {
+		snap = r.branchState()
+		return snap.TipKnown && !snap.Outdated
+	})
+	if err != nil {
 		return all, err
 	}
-	folder, err := r.commits(t).Render(r.branchState().Head())
+	folder, err := r.commits(t).Render(snap.Head())
 	all.Folder, all.Own, all.Added = folder, r.ownFolder(t), r.addedValues(t)
 	return all, err
 }

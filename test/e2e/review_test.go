@@ -48,6 +48,25 @@ var _ = Describe("An edit for a protected branch of a plain Git server", Label("
 	})
 })
 
+var _ = Describe("A Helm value of an Application in review", Label("review", "argocd", "helm", "soak"), func() {
+	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
+
+	It("can be edited again while gitmirror still reads the review branch back", storyBound, func(ctx SpecContext) {
+		const values = "apps/values.yaml"
+		files := scene.Chart("charts/shop/")
+		delete(files, "charts/shop/templates/service.yaml") // no controller makes its Ingress healthy
+		files[values] = nightValues
+		t := newReviewTeam(ctx, scene.Options{Name: "review-twice", ArgoCD: true, Helm: true, Files: files, Sources: fmt.Sprintf(chartBesideApps, "")})
+		t.hold(ctx)
+		Expect(world.Git.SlowDown(t.Name, cluster.GitHoldfast)).To(Succeed())
+		t.edit(ctx, cluster.Alice, "set image deployment/web web=registry.example/web:2.0")
+		branch := t.edit(ctx, cluster.Bob, "set image deployment/web web=registry.example/web:3.0")
+		Expect(t.authors(ctx, branch)).To(HaveExactElements(cluster.Alice, cluster.Bob))
+		Expect(t.file(ctx, branch, values)).To(ContainSubstring("3.0"))
+		Expect(warnings(ctx, t.Name)).To(BeEmpty())
+	})
+})
+
 var _ = Describe("A pull request on Gitea", Label("review", "flux"), Ordered, ContinueOnFailure, func() {
 	var host reviewHost
 	BeforeAll(host.start, NodeTimeout(3*time.Minute))
