@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -47,6 +48,15 @@ spec:
 func (t *Team) Application(ctx context.Context) (*argocd.Application, error) {
 	a := &argocd.Application{}
 	return a, t.appliers.Get(ctx, types.NamespacedName{Namespace: cluster.ArgoCDNamespace, Name: t.Name}, a)
+}
+
+// refreshApplication makes Argo CD compare the team's Application again.
+func (t *Team) refreshApplication(ctx context.Context) error {
+	a, err := t.Application(ctx)
+	if err != nil {
+		return err
+	}
+	return t.appliers.Patch(ctx, a, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"argocd.argoproj.io/refresh":"normal"}}}`)))
 }
 
 // applied returns the revision that Flux or Argo CD has applied last, and what it says.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -108,6 +109,9 @@ func New(ctx context.Context, w *cluster.World, o Options) (*Team, error) {
 	}
 	if err := t.Await(ctx, "the first commit is applied", func(ctx context.Context) (bool, string, error) {
 		revision, says, err := t.applied(ctx)
+		if o.ArgoCD && strings.Contains(says, "authentication required") { // Argo CD has seen the Application before the Secret
+			err = t.refreshApplication(ctx)
+		}
 		return revision != "", says, err
 	}); err != nil {
 		return nil, err
