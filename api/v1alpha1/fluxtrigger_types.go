@@ -96,6 +96,7 @@ const (
 // +kubebuilder:printcolumn:name="Applied",type=string,priority=1,JSONPath=`.status.atRest.commit`
 // +kubebuilder:printcolumn:name="Plan",type=string,priority=1,JSONPath=`.status.gate.plan.verdict`
 // +kubebuilder:printcolumn:name="RepairPending",type=boolean,priority=1,JSONPath=`.status.repairPending`
+// +kubebuilder:printcolumn:name="Next",type=string,priority=1,JSONPath=`.status.prefetch`
 // +kubebuilder:printcolumn:name="Pause",type=string,priority=1,JSONPath=`.status.pause`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`

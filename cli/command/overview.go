@@ -117,8 +117,14 @@ func overview(fluxTriggers, argoCDTriggers, targets []columns) []overviewRow {
 // heldBetweenApplies are the reasons of a hold that is neither paused nor applying.
 var heldBetweenApplies = []v1alpha1.Reason{v1alpha1.ReasonHeldLocally, v1alpha1.ReasonSuspended, v1alpha1.ReasonAutomatedSyncOff}
 
-const commitWaits = "the branch has a newer commit, which is not applied yet. If the app was just edited, that commit waits for the quiet period. " +
-	"To deploy it now, run holdfast apply"
+// commitWaits returns the note for a commit that is not applied yet. commit is empty if only the holder has reported it.
+func commitWaits(commit string) string {
+	if commit != "" {
+		commit = fmt.Sprintf(" %.10s", commit)
+	}
+	return fmt.Sprintf("the branch has a newer commit%s, which is not applied yet. If the app was just edited, that commit waits for the quiet period. "+
+		"To deploy it now, run holdfast apply", commit)
+}
 
 func triggerRow(kind, applier string, t columns) overviewRow {
 	row := overviewRow{
@@ -127,7 +133,7 @@ func triggerRow(kind, applier string, t columns) overviewRow {
 		AppliedCommit: cell[string](t, "Applied"), Plan: v1alpha1.PlanVerdict(cell[string](t, "Plan")),
 		Pause: cell[string](t, "Pause"),
 	}
-	switch own := readyOf(t); {
+	switch own, next := readyOf(t), cell[string](t, "Next"); {
 	case row.Held == "" || cell[string](t, "Holder") == string(metav1.ConditionFalse): // the other conditions are out of date
 		row.Held, row.HeldReason = metav1.ConditionUnknown, v1alpha1.ReasonHolderMissing
 		row.Problems = []overviewProblem{{Reason: v1alpha1.ReasonHolderMissing, Message: "no holder is running beside Flux or Argo CD to start its applies; run holdfast doctor"}}
@@ -137,8 +143,8 @@ func triggerRow(kind, applier string, t columns) overviewRow {
 	case cell[string](t, "Ready") != string(metav1.ConditionTrue), own.Reason == v1alpha1.ReasonReleased,
 		own.Reason == v1alpha1.ReasonNotReferenced, own.Reason == v1alpha1.ReasonGitmirrorAbsent:
 		row.Problems = []overviewProblem{own}
-	case cell[string](t, "Behind") != "" && slices.Contains(heldBetweenApplies, row.HeldReason):
-		row.Notes = []string{commitWaits}
+	case (next != "" || cell[string](t, "Behind") != "") && slices.Contains(heldBetweenApplies, row.HeldReason):
+		row.Notes = []string{commitWaits(next)}
 	}
 	return row
 }

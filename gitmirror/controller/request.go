@@ -171,8 +171,11 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 // prefetch returns status.prefetch and status.noticedAt, which tell the holder of a push before its run is due.
 func (r *RequestReconciler) prefetch(seen observed, timing apply.Seen, decision apply.Decision) (commit string, noticedAt *metav1.Time) {
 	source := cmp.Or(seen.trigger.Reported().Source, &v1alpha1.TriggerSource{})
-	if source.Prefetch {
+	switch {
+	case source.Prefetch:
 		commit, noticedAt = apply.Prefetch(timing, decision), r.Notices.newest(seen.trigger)
+	case timing.ArgoCD: // for holdfast status: Argo CD caches the branch, so its holder cannot tell a push from an earlier edit's commit
+		commit = apply.Prefetch(timing, decision)
 	}
 	if source.HandsOver && apply.WaitsBehindRun(timing, seen.targets.commits.Same) { // the holder may end a health check for it
 		commit = seen.branch.Tip

@@ -20,7 +20,7 @@ func TestKubectlPrintsWhatAPersonLooksFor(t *testing.T) {
 		{"GitTarget", "-n team-a", []string{"NAME BRANCH PATH PUSHED READY REASON AGE", "printed main apps c0ffee Unknown Progressing"}},
 		{"WatchRule", "-n team-a", []string{"NAME TARGET READY REASON AGE", "printed fleet False GitTargetNotFound"}},
 		{"FluxTrigger", "-n team-a", []string{"NAME HELD OPERATION COMMIT BEHIND READY AGE", "printed Suspended Failed c0ffee <invalid> False"}},
-		{"FluxTrigger", "-n team-a -o wide", []string{"NAME HELD OPERATION COMMIT BEHIND READY REASON APPLIER HOLDING HOLDER APPLIED PLAN REPAIRPENDING PAUSE MESSAGE AGE", "printed Suspended Failed c0ffee <invalid> False ApplyFailed app True Blocked paused"}},
+		{"FluxTrigger", "-n team-a -o wide", []string{"NAME HELD OPERATION COMMIT BEHIND READY REASON APPLIER HOLDING HOLDER APPLIED PLAN REPAIRPENDING NEXT PAUSE MESSAGE AGE", "printed Suspended Failed c0ffee <invalid> False ApplyFailed app True Blocked paused"}},
 		{"GitTarget", "-n team-a -o wide", []string{"NAME BRANCH PATH PUSHED READY REASON TRIGGER-KIND TRIGGER WAITING REFUSED TEMPORARY UNEDITABLE UNCHECKED MODE CLUSTER MESSAGE AGE", "printed main apps c0ffee Unknown Progressing FluxTrigger app 2 1 1 3 4 default"}},
 		{"ArgoCDTrigger", "-n team-a", []string{"NAME HELD SYNC COMMIT BEHIND READY AGE", "printed Suspended Failed c0ffee <invalid> False"}},
 	} {

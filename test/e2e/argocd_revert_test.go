@@ -37,3 +37,22 @@ var _ = Describe("An Application without drift correction", Label("argocd"), fun
 		}
 	})
 })
+
+var _ = Describe("A push to an Application that was just edited", Label("argocd", "soak"), func() {
+	BeforeEach(runArgoCD, NodeTimeout(30*time.Minute)) // a cold build is most of it
+
+	It("is shown by holdfast status while it waits for the quiet period", storyBound, func(ctx SpecContext) {
+		t, _ := heldApplication(ctx, scene.Options{Name: "argo-waits"})
+		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"quietPeriod":"1h"}}`)
+		applied := head(ctx, t)
+		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
+		Expect(t.AwaitCommit(ctx, applied, cluster.Alice)).Error().NotTo(HaveOccurred())
+		pushed := pushLevel(ctx, t, "debug")
+		status := func() string { return holdfast(ctx, cluster.Admin, "status", "-n", t.Name).out }
+		Eventually(status, time.Minute, time.Second).Should(ContainSubstring("a newer commit " + pushed[:10]))
+
+		patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"quietPeriod":"1s"}}`)
+		Expect(t.AwaitApplied(ctx, pushed)).Error().NotTo(HaveOccurred())
+		Eventually(status, time.Minute, time.Second).ShouldNot(ContainSubstring("a newer commit"))
+	})
+})

@@ -60,6 +60,10 @@ spec:
       name: RepairPending
       priority: 1
       type: boolean
+    - jsonPath: .status.prefetch
+      name: Next
+      priority: 1
+      type: string
     - jsonPath: .status.pause
       name: Pause
       priority: 1
