@@ -123,7 +123,7 @@ func commitWaits(commit string) string {
 		commit = fmt.Sprintf(" %.10s", commit)
 	}
 	return fmt.Sprintf("the branch has a newer commit%s, which is not applied yet. If the app was just edited, that commit waits for the quiet period. "+
-		"To deploy it now, run holdfast apply", commit)
+		"To deploy it now, run holdfast apply NAMESPACE/NAME", commit)
 }
 
 func triggerRow(kind, applier string, t columns) overviewRow {
