@@ -91,12 +91,15 @@ var _ = Describe("A Kustomization with an ExternalArtifact", Label("copies", "al
 
 		takenBack(ctx, t, cluster.Alice, "deployment/web")
 		awaitExactly(ctx, t, "deployment/web", image, "registry.example/web:1.1 2")
-		Expect(world.Git.ReadFile(ctx, t.Name, head(ctx, t), "apps/prod/kustomization.yaml")).To(ContainSubstring("count: 2\n"))
+		undone := head(ctx, t)
+		Expect(world.Git.ReadFile(ctx, t.Name, undone, "apps/prod/kustomization.yaml")).To(ContainSubstring("count: 2\n"))
+		// An undo is followed by a run. If the next edit came first, that run would apply the edit's copy, and race with the hand-back.
+		awaitExactly(ctx, t, "fluxtrigger/copies-apps", "{.status.operation.phase} {.status.operation.commit}", "Succeeded "+undone)
 
 		By("a hand-back gives Flux a copy with the last edit")
 		last := committedBadEdit(ctx, t, "scale deployment/web --replicas=3")
 		Expect(holdfast(ctx, cluster.Admin, "release", t.Name+"/copies-apps").code).To(BeZero())
 		awaitExactly(ctx, t, "kustomization/copies-apps", "{.status.lastAppliedOriginRevision}", "main@sha1:"+last)
-		Expect(fieldOf(ctx, t.Name, "kustomization/copies-apps", "{.status.history[*].totalReconciliations}")).To(Equal("1 1 1"), "no older copy was applied again")
+		Expect(fieldOf(ctx, t.Name, "kustomization/copies-apps", "{.status.history[*].totalReconciliations}")).To(Equal("1 1 1 1"), "no older copy was applied again")
 	})
 })
