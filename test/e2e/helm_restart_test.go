@@ -28,12 +28,11 @@ var _ = Describe("An edit that waits for its chart", Label("helm", "alone", "soa
 		Expect(world.StartGitmirror(ctx, append([]string{"--artifact-hosts=charts.invalid"}, quick...)...)).To(Succeed())
 		t := releasedTeam(ctx, scene.Options{Name: "helm-restart", Files: releaseOfRepository(scene.Values)})
 		badEdit(ctx, t, "set env deployment/web SALE=on")
-		edited := time.Now()
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonChartUnavailable, "web")).To(ContainSubstring("helm.artifactHosts"))
 		awaitExactly(ctx, t, "gittarget/web", "{.status.waiting[*].state}", string(v1alpha1.EditFindingValues))
 
 		By("the Kustomization runs, in a later second than the edit")
-		Eventually(time.Now).WithTimeout(time.Minute).Should(BeTemporally(">", edited.Add(time.Second)))
+		awaitNextSecond()
 		pushed, err := world.Git.Commit(ctx, t.Name, "main", gitserver.Author{Name: "Bob", Email: cluster.Bob}, "Add a ConfigMap",
 			map[string]string{"apps/more.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: more}}\n"})
 		Expect(err).NotTo(HaveOccurred())

@@ -149,6 +149,7 @@ var _ = Describe("A person who changes a Secret that is not mirrored", Label("se
   spec: {interval: 1h, path: ./shared, prune: false, targetNamespace: %[2]s, sourceRef: {kind: GitRepository, name: %[2]s}}}`,
 			cluster.FluxNamespace, t.Name))).To(Succeed())
 		kubectl(ctx, cluster.Admin, "-n", cluster.FluxNamespace, "wait", "kustomization/reset-parent", "--for=condition=Ready", "--timeout=60s")
+		awaitNextSecond() // the holder knows the next apply by its later time in the managed fields
 
 		badEdit(ctx, t, setPassword("login", "second"))
 		committedBadEdit(ctx, t, "scale deployment/web --replicas=3")

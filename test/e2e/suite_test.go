@@ -138,6 +138,13 @@ func settledTeam(ctx context.Context, o scene.Options) *scene.Team {
 	return t
 }
 
+// awaitNextSecond returns once the clock shows another second. Kubernetes keeps times in whole seconds, so two steps of a story can
+// have the same time on a fast machine. Call it between steps whose order the product reads from such times.
+func awaitNextSecond() {
+	GinkgoHelper()
+	Eventually(time.Now, time.Minute).Should(BeTemporally(">=", time.Now().Truncate(time.Second).Add(time.Second)))
+}
+
 // head is the hash of the branch's tip.
 func head(ctx context.Context, t *scene.Team) string {
 	GinkgoHelper()
