@@ -102,7 +102,8 @@ var _ = Describe("A real Prometheus", Label("monitoring", "alone"), func() {
 
 		By("two edits are applied, so that each counter has a first value and a later one")
 		for _, value := range []string{"debug", "trace"} {
-			Expect(t.AwaitPassed(ctx, t.edit(ctx, `patch configmap settings -p {"data":{"level":"`+value+`"}}`))).To(Succeed())
+			Expect(t.EnsureApplied(ctx, t.edit(ctx, `patch configmap settings -p {"data":{"level":"`+value+`"}}`))).Error().NotTo(HaveOccurred())
+			values(fmt.Sprint("timestamp(up) * 1000 > ", time.Now().UnixMilli())).Should(HaveLen(2), "both programs have been scraped since")
 		}
 
 		By("the gate blocks a deletion, and an edit of that object is refused")
