@@ -133,6 +133,7 @@ func TestTheTokenOfTheHolderStaysOutOfTheStatus(t *testing.T) {
 		{"a run of the holder leaves the field as it is", `holdfast-view:{"token":"t1"}`, 200, []string{withoutToken, noted}},
 		{"a run for a user writes that user's value", `holdfast-view:{"token":"t1","request":"by-alice"}`, 200, []string{withAlice, noted}},
 		{"without a run, no generation is observed", `holdfast-view:{"token":"t1","idle":true}`, 200, []string{noted}},
+		{"a token that the holder has replaced needs no write", `holdfast-view:{"token":"t0"}`, 200, []string{withoutToken}},
 		{"a status that is refused is not reported as handled", `holdfast-view:{"token":"t1"}`, 403, []string{withoutToken}},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -144,10 +145,15 @@ func TestTheTokenOfTheHolderStaysOutOfTheStatus(t *testing.T) {
 					t.Errorf("the credential is %q", credential)
 				}
 				w.WriteHeader(row.code)
+				fmt.Fprint(w, held)
 			}
 			patch := fmt.Sprintf(`{"status":{"lastHandledReconcileAt":%q,"observedGeneration":2}}`, row.handled)
-			if answer := send(t, record, http.MethodPatch, one+"/status", patch); answer.StatusCode != row.code || !slices.Equal(got, row.want) {
+			answer := send(t, record, http.MethodPatch, one+"/status", patch)
+			if answer.StatusCode != row.code || !slices.Equal(got, row.want) {
 				t.Errorf("%s after\n%q, want\n%q", answer.Status, got, row.want)
+			}
+			if body, _ := io.ReadAll(answer.Body); string(body) != held {
+				t.Errorf("the controller gets %q", body)
 			}
 		})
 	}

@@ -3,10 +3,12 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/internal/view"
@@ -36,9 +38,31 @@ func patchStatus(apiServer http.RoundTripper, request *http.Request, body []byte
 		if err != nil || answer.StatusCode != http.StatusOK {
 			return answer, err
 		}
-		answer.Body.Close()
+		stored, err := peekMetadata(answer)
+		if err != nil {
+			return nil, err
+		}
+		if receipt.IsOutdated(stored) {
+			return answer, nil
+		}
 	}
 	return apiServer.RoundTrip(annotateHandled(request, receipt.Token))
+}
+
+// peekMetadata returns the metadata of the object in an answer, whose body can then be read again. The metadata is empty if the answer
+// is not plain JSON, for example because it is compressed.
+func peekMetadata(answer *http.Response) (*metav1.PartialObjectMetadata, error) {
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if err != nil {
+		return nil, fmt.Errorf("read the answer to a write of the status: %w", err)
+	}
+	answer.Body = io.NopCloser(bytes.NewReader(body))
+	var object metav1.PartialObjectMetadata
+	if json.Unmarshal(body, &object) != nil {
+		object = metav1.PartialObjectMetadata{}
+	}
+	return &object, nil
 }
 
 func findReceipt(body []byte) (patch statusPatch, receipt view.Receipt, found bool) {

@@ -35,6 +35,13 @@ func ParseReceipt(handled string) (Receipt, bool) {
 	return receipt, true
 }
 
+// IsOutdated reports whether the holder has given the Kustomization a newer token. The holder then waits only for that one, so the
+// Receipt needs no write. That is the usual end of a run, because the holder closes the view as soon as the run has started.
+func (r Receipt) IsOutdated(k metav1.Object) bool {
+	v, found := Of(k)
+	return found && v.Token != r.Token
+}
+
 // Shown is what kustomize-controller sees in place of the stored values.
 type Shown struct {
 	// Suspended is true if the controller sees spec.suspend, whatever is stored. It also sees no source then, so a new revision

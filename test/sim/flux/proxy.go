@@ -54,7 +54,7 @@ func shownObject(o *apiserver.Object) *kustomizev1.Kustomization {
 	return Shown(apiserver.As[kustomizev1.Kustomization](o))
 }
 
-// statusWithReceipt is the proxy's two writes for a status that has a token of the holder. It can be killed between them.
+// statusWithReceipt is the proxy's writes for a status that has a token of the holder. It can be killed between them.
 func (p *patcher) statusWithReceipt(after *kustomizev1.Kustomization, receipt view.Receipt) error {
 	after.Status.LastHandledReconcileAt = p.before.Status.LastHandledReconcileAt
 	if receipt.Request != "" {
@@ -63,6 +63,9 @@ func (p *patcher) statusWithReceipt(after *kustomizev1.Kustomization, receipt vi
 	if !receipt.Idle {
 		if err := p.run.Client.Status().Patch(context.Background(), after, client.MergeFrom(p.before), manager); err != nil {
 			return err
+		}
+		if receipt.IsOutdated(after) { // the answer has the stored metadata
+			return nil
 		}
 		p.run.pause("has the proxy note its token", turn.When{})
 	}
