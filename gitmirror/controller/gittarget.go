@@ -29,6 +29,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/mirror"
 	core "github.com/holdfast-gitops/holdfast/gitmirror/target"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/report"
 )
 
 // rereadAfter is when a GitTarget tries again to read its applier, or the resources of the cluster.
@@ -86,6 +87,7 @@ type GitTargetReconciler struct {
 	rules resolvedRules
 
 	lastSeen sync.Map // see remember
+	written  report.OwnWrites
 }
 
 // +kubebuilder:rbac:groups=holdfast.dev,resources=gittargets,verbs=get;list;watch
@@ -102,7 +104,11 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 		return ctrl.Result{}, err
 	}
 	if apierrors.IsNotFound(err) || !t.DeletionTimestamp.IsZero() {
+		r.written.Forget(req.NamespacedName)
 		return ctrl.Result{}, r.stopMirroring(ctx, req.NamespacedName)
+	}
+	if wait := r.written.AwaitCache(req.NamespacedName, t.ResourceVersion, time.Now()); wait > 0 {
+		return ctrl.Result{RequeueAfter: wait}, nil
 	}
 	if err := r.stopIfReplaced(ctx, req.NamespacedName, t.UID); err != nil {
 		return ctrl.Result{}, err
@@ -190,7 +196,7 @@ func (r *GitTargetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (
 	news := followTarget(t.Status, next, seen.Report)
 	next.Announced = news.announced
 	r.remember(req.NamespacedName, seen, next)
-	result, err := again(writeStatus(ctx, r.Client, "GitTarget", &t, t.Status, next))
+	result, err := again(writeNotedStatus(ctx, r.Client, &r.written, "GitTarget", &t, t.Status, next))
 	if err == nil && result.IsZero() {
 		news.announce(ctx, r.Client, r.Chat, "GitTarget", &t)
 		result.RequeueAfter = retry.RequeueAfter

@@ -23,6 +23,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 	"github.com/holdfast-gitops/holdfast/gitmirror/conditions"
+	"github.com/holdfast-gitops/holdfast/internal/report"
 )
 
 // RequestReconciler writes a request on each trigger of one kind that has a commit to apply, and the condition
@@ -48,6 +49,8 @@ type RequestReconciler struct {
 
 	mu     sync.Mutex
 	memory map[types.NamespacedName]*remembered
+
+	written report.OwnWrites
 }
 
 // requestWorkers is how many triggers are reconciled at once. A request must be taken back quickly, also during a round.
@@ -107,6 +110,9 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	if wait := r.written.AwaitCache(req.NamespacedName, t.GetResourceVersion(), time.Now()); wait > 0 {
+		return ctrl.Result{RequeueAfter: wait}, nil
+	}
 	st := t.Reported()
 	if !t.GetDeletionTimestamp().IsZero() && st.ClearanceRequest == nil {
 		return ctrl.Result{}, nil
@@ -146,7 +152,7 @@ func (r *RequestReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ct
 		next.Request = orders.Request
 	}
 	next.Prefetch, next.NoticedAt = r.prefetch(seen, timing, decision)
-	res, err := again(writeStatus(ctx, r.Client, v1alpha1.KindOf(t), t, requestedOf(t), next))
+	res, err := again(writeNotedStatus(ctx, r.Client, &r.written, v1alpha1.KindOf(t), t, requestedOf(t), next))
 	if err != nil || !res.IsZero() {
 		return res, err
 	}
@@ -239,6 +245,7 @@ func (r *RequestReconciler) forget(trigger types.NamespacedName) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.memory, trigger)
+	r.written.Forget(trigger)
 }
 
 // SetupWithManager registers the reconciler. moved wakes the triggers that wait for a GitTarget, when its branch has

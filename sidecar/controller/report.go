@@ -17,7 +17,7 @@ import (
 // because the next pass finds them again: a verdict, and a resume that was taken back (see ResumedBy).
 func (r *Reconciler) report(ctx context.Context, s seen, a hold.Action) error {
 	if a.Guarded && (a.Verb == hold.Resume || a.Verb == hold.Suspend) {
-		r.memory.written.replacedApplier(s, r.Now())
+		r.memory.written.appliers.Replaced(client.ObjectKeyFromObject(s.trigger()), s.applierVersion(), r.Now())
 	}
 	if a.Unwritten != nil {
 		r.memory.keepUnwritten(s.trigger(), a.Unwritten)
@@ -58,7 +58,7 @@ func (r *Reconciler) write(ctx context.Context, t v1alpha1.Trigger, a hold.Actio
 		return err
 	}
 	if !equality.Semantic.DeepEqual(now, next) {
-		r.memory.written.replacedTrigger(t, r.Now())
+		r.memory.written.triggers.Replaced(client.ObjectKeyFromObject(t), t.GetResourceVersion(), r.Now())
 	}
 	r.memory.follow(t, next.Operation)
 	return nil
