@@ -104,7 +104,7 @@ func TestTargetSaysWhatStopsIt(t *testing.T) {
 			s.Pending, s.StuckSince = 1, s.Now
 			s.Proposal = &pullrequest.State{Open: []pullrequest.Request{{}, {Conflict: pullrequest.ErrConflict}}}
 		}), v1alpha1.ReasonPullRequestFailed, stalled, "conflicts"},
-		{"edits that wait a moment leave it ready", working(func(s *TargetSeen) { s.Pending = 1 }),
+		{"edits that wait a moment leave it ready", working(func(s *TargetSeen) { s.Pending, s.SlowPush = 1, true }),
 			v1alpha1.ReasonSucceeded, "", "mirrored"},
 		{"while it is suspended it stays ready, and the message counts the edits that wait", working(func(s *TargetSeen) {
 			s.Target.Spec.Suspend, s.Pending, s.PushErr = true, 3, "hook says no"

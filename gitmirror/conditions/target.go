@@ -270,7 +270,7 @@ func pushFault(s TargetSeen) Fault {
 		return Fault{Reason: v1alpha1.ReasonChartUnavailable, Message: s.ChartErr}
 	case !conflict.None():
 		return conflict
-	case s.Pending > 0:
+	case s.SlowPush:
 		return Fault{Reason: v1alpha1.ReasonProgressing, Passing: true, Message: "edits are being collected or pushed"}
 	}
 	return Fault{}

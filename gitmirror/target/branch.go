@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
@@ -59,6 +60,11 @@ func (e BranchReported) fold(s *State) {
 	if p := e.Branch.Proposal; p != s.notedRequests { // each snapshot has its own
 		s.notedRequests = p
 		s.Ledger.NotePullRequests(p, e.Branch.Outdated, s.now)
+	}
+	if e.Branch.Pending == 0 {
+		s.sampled.pushingSince, s.sampled.pushIsSlow = time.Time{}, false
+	} else {
+		s.sampled.pushingSince = cmp.Or(s.sampled.pushingSince, s.now)
 	}
 	if len(e.Outcomes) > 0 {
 		s.Ledger.Prune(s.now, s.spec.Applier.Name != "")

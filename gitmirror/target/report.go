@@ -56,10 +56,15 @@ const (
 	readReleasesEvery    = 10 * time.Second // after that time
 )
 
+// slowPush is how long a push may take without a status write. Most end sooner, and their commit needs a write anyway.
+const slowPush = time.Second
+
 // samples are taken at ticks, so that a stream of edits does not cause a status write for each of them.
 type samples struct {
 	waiting        []v1alpha1.WaitingEdit
 	count          int32
+	pushingSince   time.Time // since when edits wait to be pushed; zero if none does
+	pushIsSlow     bool
 	refused        bool      // the last Report had refused or temporary edits
 	appliedAt      time.Time // when Spec.Applied last changed
 	releasesReadAt time.Time
@@ -74,8 +79,9 @@ func (Ticked) fold(s *State) {
 		s.beginValuesSearch()
 	}
 	waiting, count := s.Ledger.Waiting()
-	s.out.News = count != s.sampled.count || !slices.Equal(waiting, s.sampled.waiting) || s.staysAreDue()
-	s.sampled.waiting, s.sampled.count = waiting, count
+	pushIsSlow := !s.sampled.pushingSince.IsZero() && s.now.Sub(s.sampled.pushingSince) >= slowPush
+	s.out.News = count != s.sampled.count || !slices.Equal(waiting, s.sampled.waiting) || pushIsSlow != s.sampled.pushIsSlow || s.staysAreDue()
+	s.sampled.waiting, s.sampled.count, s.sampled.pushIsSlow = waiting, count, pushIsSlow
 	if s.now.Sub(s.sampled.appliedAt) <= readReleasesOftenFor || s.now.Sub(s.sampled.releasesReadAt) >= readReleasesEvery {
 		s.Ledger.Prune(s.now, s.spec.Applier.Name != "")
 		s.sampled.releasesReadAt, s.out.Upgrading = s.now, s.Ledger.Upgrading()
@@ -91,6 +97,7 @@ type Report struct {
 	Blind    bool   // gitmirror may miss edits at this moment
 	Unlisted bool   // the hold began without a run, and no comparison has listed the changes from before it
 	Unserved bool   // the cluster does not serve a resource in its version
+	SlowPush bool   // edits have waited for their push for more than a moment
 	PushErr  string // why the repository does not accept the edits
 	FetchErr string // why the branch cannot be fetched, if no edit waits
 	PathErr  string // why the folder cannot be edited
@@ -133,6 +140,7 @@ func (s *State) Report(now time.Time, w World) Report {
 	}
 	r.Resuming, r.Bookmarks = s.Resuming(), s.bookmarks(now)
 	r.Unlisted, r.RewoundAt = s.existingIsUnlisted(), s.rewoundAt
+	r.SlowPush = s.sampled.pushIsSlow
 	r.PushErr, r.FetchErr = w.Branch.errors(now)
 	if err := cmp.Or(w.Branch.FolderErr, s.folder.unfit, s.comparison.err); err != nil {
 		r.PathErr = err.Error()
