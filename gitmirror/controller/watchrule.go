@@ -7,15 +7,19 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -190,9 +194,25 @@ func (r *WatchRuleReconciler) SetupWithManager(mgr ctrl.Manager) error {
 			_ = c.List(ctx, &all, client.UnsafeDisableDeepCopy) // it fails only while the cache stops
 			return namesOf(all.Items, func(*v1alpha1.WatchRule) bool { return true })
 		}), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Watches(&v1alpha1.GitTarget{}, mapTo(mgr.GetClient(), func(ctx context.Context, c client.Client, obj client.Object) []types.NamespacedName {
-			rules, _ := rulesOf(ctx, c, obj) // it fails only while the cache stops
-			return namesOf(rules, func(*v1alpha1.WatchRule) bool { return true })
-		})).
+		Watches(&v1alpha1.GitTarget{}, wakeRules(mgr.GetClient()), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Complete(r)
+}
+
+// rulesFollowWithin is how long a WatchRule may outlast its GitTarget without a status that says so. Usually both are deleted together.
+const rulesFollowWithin = 5 * time.Second
+
+// wakeRules returns the handler that wakes the WatchRules of a GitTarget.
+func wakeRules(c client.Client) handler.Funcs {
+	type queue = workqueue.TypedRateLimitingInterface[ctrl.Request]
+	wake := func(ctx context.Context, target client.Object, q queue, after time.Duration) {
+		rules, _ := rulesOf(ctx, c, target) // it fails only while the cache stops
+		for i := range rules {
+			q.AddAfter(ctrl.Request{NamespacedName: client.ObjectKeyFromObject(&rules[i])}, after)
+		}
+	}
+	return handler.Funcs{
+		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) { wake(ctx, e.Object, q, 0) },
+		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) { wake(ctx, e.ObjectNew, q, 0) },
+		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) { wake(ctx, e.Object, q, rulesFollowWithin) },
+	}
 }
