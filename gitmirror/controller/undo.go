@@ -44,7 +44,7 @@ type undoing struct {
 	plan    *v1alpha1.UndoPlan // nil until the branch worker has it
 	since   time.Time          // when the branch worker got it
 
-	proposed bool // as in takeback.Undo
+	proposed bool // the branch loses the edit only by the merge of a pull request
 	byRun    bool // its creator gets no old values, so it is planned as without a key
 }
 
