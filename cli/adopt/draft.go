@@ -293,8 +293,5 @@ func (d *Draft) Accept(answers v1alpha1.HoldPolicySpec) {
 	}
 }
 
-// Manifest returns the policy as YAML.
-func (d *Draft) Manifest() ([]byte, error) { return policy.ManifestOf(d.HoldPolicy) }
-
 // stayOfNewPolicy is spec.refusedEditsStay of a policy that holdfast adopt creates. With it, a fix of Friday evening lasts until Monday.
 const stayOfNewPolicy = 72 * time.Hour

@@ -12,6 +12,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/cli/adopt"
+	"github.com/holdfast-gitops/holdfast/internal/policy"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
 )
@@ -88,7 +89,7 @@ func followAll(ctx context.Context, writer adopt.Writer, drafts []*adopt.Draft) 
 func exportDrafts(cmd *cobra.Command, adopter adopt.Adopter, drafts []*adopt.Draft) error {
 	for _, d := range drafts {
 		d.Accept(adopter.Spec)
-		manifest, err := d.Manifest()
+		manifest, err := policy.ManifestOf(d.HoldPolicy)
 		if err != nil {
 			return err
 		}
