@@ -112,7 +112,7 @@ type Applier struct {
 	Applier Name `json:"applier"`
 
 	// State is Held, Applying, Suspending, Releasing, NotHeld or Unknown.
-	State State `json:"state"`
+	State appstate.State `json:"state"`
 
 	// Sentence describes the state to a person. Its wording may change.
 	Sentence string `json:"sentence"`

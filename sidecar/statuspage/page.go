@@ -20,7 +20,7 @@ var pages = template.Must(template.New("").Funcs(template.FuncMap{
 	"badge":   badge,
 	"because": because,
 	"group":   group,
-	"label":   func(s State) string { return labels[s] },
+	"label":   func(s appstate.State) string { return labels[s] },
 	"linked":  linkedSentence,
 	"purpose": purposeOfRequest,
 	"short":   short,
@@ -30,7 +30,7 @@ var pages = template.Must(template.New("").Funcs(template.FuncMap{
 }).ParseFS(assets, "assets/*.html"))
 
 // labels are the names of states on the page.
-var labels = map[State]string{
+var labels = map[appstate.State]string{
 	appstate.Held: "Held", appstate.Applying: "Applying", appstate.Suspending: "Suspending", appstate.Releasing: "Handing back",
 	appstate.NotHeld: "Not held", appstate.Unknown: "Unknown", stateWatched: "Watched", statePaused: "Paused", stateManual: "Manual sync",
 }

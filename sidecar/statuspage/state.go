@@ -2,9 +2,6 @@ package statuspage
 
 import "github.com/holdfast-gitops/holdfast/internal/status/appstate"
 
-// State is the state of an applier in one word.
-type State = appstate.State
-
 // add counts a.
 func (c *Counts) add(a Applier) {
 	switch a.State {
@@ -30,12 +27,12 @@ func (a Applier) isPaused() bool { return a.app.Pause == appstate.Paused }
 
 // These states are only on the page. In the document, such an applier is Held.
 const (
-	statePaused State = "Paused"
-	stateManual State = "Manual"
+	statePaused appstate.State = "Paused"
+	stateManual appstate.State = "Manual"
 )
 
 // badge returns the state that the page shows for a.
-func badge(a Applier) State {
+func badge(a Applier) appstate.State {
 	switch {
 	case a.State != appstate.Held:
 		return a.State

@@ -12,7 +12,7 @@ import (
 )
 
 // stateWatched means that a GitTarget only watches the applier. The document has no such entry, because it lists triggers.
-const stateWatched State = "Watched"
+const stateWatched appstate.State = "Watched"
 
 // watchedAppliers returns an entry for each GitTarget that only watches, sorted. The GitTarget takes the place of the trigger.
 func watchedAppliers(targets []v1alpha1.GitTarget) []Applier {
