@@ -34,7 +34,6 @@ type Patch struct {
 	Index     int    // of the document in the file or the entry
 	OfApplier bool   // no kustomization has it
 	Target    *types.Selector
-	JSON      bool // it is a list of operations
 	Sealed    bool // SOPS has encrypted its file
 	Text      []byte
 
@@ -54,7 +53,6 @@ func parsePatches(file []byte) (patches []Patch, err error) {
 		if doc, err := yamledit.Decode(text); err == nil {
 			p.about, p.deletes = object.IdentityOf(doc), doc["$patch"] == "delete"
 		} else if operations, notList := yamledit.DecodeList(text); notList == nil {
-			p.JSON = true
 			p.renames = slices.ContainsFunc(object.MapsOf(operations), func(op map[string]any) bool {
 				return op["op"] != "test" && identifying.MatchString(fmt.Sprint(op["path"]))
 			})
