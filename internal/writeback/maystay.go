@@ -7,6 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/postbuild"
+	"github.com/holdfast-gitops/holdfast/internal/render/retag"
 )
 
 // placeless are the codes of a refusal which say that Git has no place for an edit, and nothing against the edit itself.
@@ -45,5 +46,5 @@ func (v *Values) areForbidden() bool { return v != nil && v.Refusal != nil && v.
 // isImageOfFile reports whether a field that an Application's settings replace is an image that a file in Git gives to those.
 // Argo CD Image Updater writes such a file.
 func (p *plan) isImageOfFile(field object.Path) bool {
-	return p.now.ImagesInSourceFile && len(field) > 0 && field[len(field)-1].Key == "image"
+	return p.now.ImagesInSourceFile && retag.IsImage(field)
 }
