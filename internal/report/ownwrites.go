@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 )
 
-// cacheCatchesUp is how long a program waits for its own write to arrive in its cache. A write that has changed nothing never arrives.
-const cacheCatchesUp = time.Second
+// CacheCatchesUp is how long a program waits for its own write to arrive in its cache. A write that has changed nothing never arrives.
+const CacheCatchesUp = time.Second
 
 // OwnWrites remembers which version of each object this process has replaced. A reconcile that finds that version in the cache would
 // repeat the write, and get a conflict. That costs the API server as much as a write that succeeds. The zero value is ready for use.
@@ -44,7 +44,7 @@ func (w *OwnWrites) AwaitCache(name types.NamespacedName, cached string, now tim
 	if err != nil || order > 0 {
 		return 0
 	}
-	return max(old.at.Add(cacheCatchesUp).Sub(now), 0)
+	return max(old.at.Add(CacheCatchesUp).Sub(now), 0)
 }
 
 // Forget is for an object that is deleted.

@@ -21,6 +21,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
+	"github.com/holdfast-gitops/holdfast/internal/report"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
@@ -488,12 +489,12 @@ func TestACacheThatLagsStartsNoSecondOperation(t *testing.T) {
 	if w := s.pass(); len(w) != 0 || s.live != 0 {
 		t.Errorf("%d live reads and the writes %v, although the cache may still catch up", s.live, w)
 	}
-	s.now = s.now.Add(cacheCatchesUp)
+	s.now = s.now.Add(report.CacheCatchesUp)
 	s.pass()
 	if op := s.trigger().Status.Operation; op == nil || op.Phase != v1alpha1.OperationSucceeded {
 		t.Fatalf("operation %+v", op)
 	}
-	s.now = s.now.Add(cacheCatchesUp)
+	s.now = s.now.Add(report.CacheCatchesUp)
 	if w := s.pass(); len(w) != 0 {
 		t.Errorf("wrote %v, based on the old cache", w)
 	}
