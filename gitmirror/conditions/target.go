@@ -81,6 +81,9 @@ func Target(s TargetSeen) v1alpha1.GitTargetStatus {
 		Conditions:         l.ready(worst(validated, unless(pushed.Passing || s.Target.Spec.Suspend, pushed), trigger, edits, streams), s.mirrored()),
 	}
 	st = s.WithRecords(st)
+	if s.Trigger != nil && s.Trigger.Reported().Operation.InFlight() {
+		keepChecksums(st.Refused, s.Target.Status.Refused)
+	}
 	notice := cmp.Or(s.Secrets.notice(s), refused) // a missing key is the cause of refusals
 	if notice.None() && st.PullRequest != nil {
 		notice = Fault{Reason: v1alpha1.ReasonInReview, Message: status.AllInReview(st.OpenPullRequests())}
@@ -125,6 +128,18 @@ func newest(refused []v1alpha1.RefusedEdit) []v1alpha1.RefusedEdit {
 		first[i].At = metav1.NewTime(edit.At.Truncate(time.Second))
 	}
 	return first
+}
+
+// keepChecksums gives the edits that stay their stored checksums. A run changes their objects one after the other, and would cause a
+// status write for each. Its end causes one for all. After a crash in between, the next gitmirror knows these edits by their digests.
+func keepChecksums(next, stored []v1alpha1.RefusedEdit) {
+	for i, edit := range next {
+		for _, before := range stored {
+			if edit.StaysUntil != nil && before.Object == edit.Object && before.At.Equal(&edit.At) {
+				next[i].Checksum = before.Checksum
+			}
+		}
+	}
 }
 
 // refusedFault counts the refused edits and names the newest.
