@@ -81,7 +81,8 @@ type overviewRow struct {
 	Watches bool                   `json:"watches,omitempty"`
 	Watched []v1alpha1.WatchedEdit `json:"watched,omitempty"`
 
-	isLeftOut bool // the applier has no trigger, and is more than a parent of other apps
+	applierNamespace string // empty if only the columns of the trigger were read
+	isLeftOut        bool   // the applier has no trigger, and is more than a parent of other apps
 
 	// Only addLeftOut sets these two.
 	hasPolicy bool      // a HoldPolicy keeps the WatchRules of the row
@@ -117,7 +118,7 @@ func (r *overviewRow) addTrigger(t v1alpha1.Trigger, app appstate.App) {
 	if app.State == appstate.Unknown {
 		held = &metav1.Condition{Status: metav1.ConditionUnknown, Reason: string(v1alpha1.ReasonHolderMissing)}
 	}
-	r.Applier = t.Applier().Kind + "/" + t.Applier().Name
+	r.Applier, r.applierNamespace = t.Applier().Kind+"/"+t.Applier().Name, t.Applier().Namespace
 	r.Held, r.HeldReason = held.Status, v1alpha1.Reason(held.Reason)
 	r.Pause, r.ManualSync = st.Pause, app.Pause == appstate.ManualSync
 	if st.AtRest != nil {
@@ -151,7 +152,7 @@ func (r *overviewRow) addTarget(t *v1alpha1.GitTarget, now time.Time) {
 	r.Cluster = cmp.Or(binding.MirroredCluster(t).OtherName(), r.Cluster)
 	r.Watches, r.Watched = t.Watches(), st.Watched
 	if ref := t.Spec.ApplierRef; ref != nil && r.Watches {
-		r.Applier = ref.Kind + "/" + ref.Name
+		r.Applier, r.applierNamespace = ref.Kind+"/"+ref.Name, ref.Namespace
 	}
 	r.Waiting += int(st.WaitingCount)
 	r.Refused += int(st.RefusedCount)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
@@ -64,5 +65,29 @@ func TestStatusShowsWhatOnlyTheWholeObjectsHave(t *testing.T) {
 		if got := strings.Join(strings.Fields(out.String()), " "); !strings.HasSuffix(got, row.want) {
 			t.Errorf("%s: %s", row.rule, got)
 		}
+	}
+}
+
+func TestTheCommandThatAddsAnEditorNamesTheNamespaceOfTheApp(t *testing.T) {
+	scheme := runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
+		t.Fatal(err)
+	}
+	const agent = "system:serviceaccount:ai:agent"
+	name := metav1.ObjectMeta{Namespace: "shop", Name: "web"}
+	trigger := &v1alpha1.FluxTrigger{ObjectMeta: name}
+	trigger.Spec.KustomizationRef = v1alpha1.NamespacedReference{Namespace: "flux-system", Name: "app"}
+	target := &v1alpha1.GitTarget{ObjectMeta: name, Spec: v1alpha1.GitTargetSpec{Editors: &v1alpha1.Editors{}}}
+	target.Status.Missed = []v1alpha1.MissedEdit{{Cause: v1alpha1.MissedNotAnEditor, Author: agent, At: metav1.Now()}}
+
+	apps := appsIn(printed("web", "Applier", "app", "Holding", "True"), nil,
+		printed("web", "Trigger-Kind", "FluxTrigger", "Trigger", "web", "Non-Editor", agent))
+	if err := readDetails(t.Context(), fake.NewClientBuilder().WithScheme(scheme).WithObjects(trigger, target).Build(), apps, ""); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	printNonEditors(&out, overview(apps, time.Now()))
+	if want := "holdfast adopt -n flux-system kustomization/app --editor ai/agent"; !strings.Contains(out.String(), want) {
+		t.Errorf("got %q, want %q in it", out.String(), want)
 	}
 }

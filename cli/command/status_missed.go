@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -46,7 +47,8 @@ func nonEditorsOf(t *v1alpha1.GitTarget, applier v1alpha1.ApplierReference, now 
 // applier returns the Kustomization or Application of a row. Its name is empty if the row has none.
 func (r overviewRow) applier() v1alpha1.ApplierReference {
 	kind, name, _ := strings.Cut(r.Applier, "/")
-	return v1alpha1.ApplierReference{Kind: kind, NamespacedReference: v1alpha1.NamespacedReference{Namespace: r.Namespace, Name: name}}
+	namespace := cmp.Or(r.applierNamespace, r.Namespace)
+	return v1alpha1.ApplierReference{Kind: kind, NamespacedReference: v1alpha1.NamespacedReference{Namespace: namespace, Name: name}}
 }
 
 // printNonEditors prints those service accounts below the table.
