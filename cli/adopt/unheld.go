@@ -132,7 +132,7 @@ func explainUnheld(ctx context.Context, c client.Client, namespace string, refs 
 
 // whyUnheld prefers what a policy reports, because plans are made without its choices.
 func whyUnheld(ref v1alpha1.ApplierReference, policies []v1alpha1.HoldPolicy, plans []*policy.Adoption, handBacks []corev1.ConfigMap) remedy.Problem {
-	cause := &leftout.Cause{Code: leftout.NotAdopted, Lines: []string{app.CommandToAdopt(ref)}}
+	cause := &leftout.Cause{Code: leftout.NotAdopted, Lines: []string{status.AdoptCommand(ref)}}
 	for _, record := range handBacks {
 		if binding.HandsBack(&record, ref) {
 			cause.Code = leftout.HandedBack

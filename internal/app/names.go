@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
-
-	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
 // Home returns the namespace of the applier's trigger and GitTarget, unless the user names another.
@@ -48,9 +46,4 @@ func (a Applier) ProjectOfFolder() string {
 		return cmp.Or(a.parentProject, DefaultProject)
 	}
 	return a.ProjectName()
-}
-
-// CommandToAdopt returns the command that adopts one app.
-func CommandToAdopt(app v1alpha1.ApplierReference) string {
-	return "holdfast adopt -n " + app.Namespace + " " + strings.ToLower(app.Kind) + "/" + app.Name
 }

@@ -39,7 +39,7 @@ func RenameContainers(doc map[string]any, changes []Change) {
 	}
 }
 
-// HasRenamed reports whether doc has the container that c adds, without the defaults, as after renameContainers.
+// HasRenamed reports whether doc has the container that c adds, without the defaults, as after RenameContainers.
 func HasRenamed(doc map[string]any, c Change) bool {
 	written, present := Lookup(doc, c.Path)
 	_, made := madeFrom(c.Value, written)

@@ -11,6 +11,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/app/leftout"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/repourl"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Credential says how a new GitProvider may push. At most one of Secret, Data and Copy is set.
@@ -134,7 +135,7 @@ func (p *planner) beyondCredential(a *Adoption) *leftout.Cause {
 	ref := a.App.ApplierReference
 	return &leftout.Cause{
 		Code: leftout.BeyondCredential, App: ref, Namespace: p.credentialNamespace, Repository: a.Repository,
-		Lines: []string{app.CommandToAdopt(ref) + " --username USER --password-file FILE"},
+		Lines: []string{status.AdoptCommand(ref) + " --username USER --password-file FILE"},
 	}
 }
 

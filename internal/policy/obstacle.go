@@ -36,7 +36,7 @@ func (in Input) holdObstacle(a *Adoption) *leftout.Cause {
 	case applier.Suspended && in.needsStoredHold(a) && !in.endsSuspension():
 		return &leftout.Cause{Code: leftout.Suspended, Lines: []string{status.CommitExisting(applier.ApplierReference)}}
 	case applier.Manual && !in.Named && a.OldTrigger == nil && a.Hold != v1alpha1.HoldLocal:
-		return &leftout.Cause{Code: leftout.OnlyUsersSync, Lines: []string{app.CommandToAdopt(applier.ApplierReference)}}
+		return &leftout.Cause{Code: leftout.OnlyUsersSync, Lines: []string{status.AdoptCommand(applier.ApplierReference)}}
 	}
 	return nil
 }

@@ -38,7 +38,8 @@ func (p *Puller) Checkout(ctx context.Context, chart render.GitChart, access Acc
 		return nil, err
 	}
 	var files map[string][]byte
-	return files, json.Unmarshal(packed, &files)
+	err = json.Unmarshal(packed, &files)
+	return files, err
 }
 
 // keptOrCheckedOut returns the files of a chart in JSON, which the cache keeps as it keeps an archive.
