@@ -241,8 +241,9 @@ func (f *firstHour) heldStories() {
 			f.switchHolds(ctx)
 		})
 
-	It("the guide removes the proxy and adds it again, and its way back leads to "+previousRelease, Label("upgrade", "soak"), releaseBound, func(ctx SpecContext) {
-		f.removeAndAddProxy(ctx)
-		f.rollBack(ctx, f.registry)
-	})
+	It("the guide removes the proxy and adds it again, and its way back leads to "+previousRelease+" while an edit stays",
+		Label("upgrade", "soak"), releaseBound, func(ctx SpecContext) {
+			f.removeAndAddProxy(ctx)
+			f.rollBack(ctx, f.registry)
+		})
 }

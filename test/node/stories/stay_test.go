@@ -38,23 +38,29 @@ func restartEachPart(ctx context.Context) {
 	Expect(holderOf(fluxWorkload.podAfter(ctx, old))).NotTo(BeNil())
 }
 
+// stayOfShop is the jsonpath of the author and the end of each refused edit.
+const stayOfShop = "{.status.refused[*].author} {.status.refused[*].staysUntil}"
+
+// fixGracePeriod has Alice set the grace period of shop's Deployment to 7, and waits until that edit stays.
+func fixGracePeriod(ctx context.Context) {
+	GinkgoHelper()
+	const patch = `{"spec":{"template":{"spec":{"terminationGracePeriodSeconds":7}}}}`
+	Expect(world.Kubectl(ctx, cluster.Alice, "-n", "shop", "patch", "deployment/web", "-p", patch)).Error().NotTo(HaveOccurred())
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", stayOfShop).Should(MatchRegexp(cluster.Alice + ` \d`))
+}
+
 // fixStays changes a field of shop's Deployment that no value sets. That fix must outlast two releases, with a restart between them.
 // It must not hide the next chart's value.
 func (f *fleet) fixStays(ctx context.Context) {
 	GinkgoHelper()
-	const (
-		patch = `{"spec":{"template":{"spec":{"terminationGracePeriodSeconds":7}}}}`
-		stay  = "{.status.refused[*].author} {.status.refused[*].staysUntil}"
-	)
-	Expect(world.Kubectl(ctx, cluster.Alice, "-n", "shop", "patch", "deployment/web", "-p", patch)).Error().NotTo(HaveOccurred())
-	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", stay).Should(MatchRegexp(cluster.Alice + ` \d`))
-	stated := liveField(ctx, cluster.FluxNamespace, "gittarget/shop", stay)
+	fixGracePeriod(ctx)
+	stated := liveField(ctx, cluster.FluxNamespace, "gittarget/shop", stayOfShop)
 	Expect(f.releaseShop(ctx, "second")).To(Equal("7"))
 
 	By("a restart of each part neither ends the fix nor renews its time")
 	restartEachPart(ctx)
 	Expect(f.releaseShop(ctx, "third")).To(Equal("7"))
-	Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/shop", stay)).To(Equal(stated))
+	Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/shop", stayOfShop)).To(Equal(stated))
 
 	By("a chart with another value for that field ends it")
 	f.pushFiles(ctx, map[string]string{

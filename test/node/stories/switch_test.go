@@ -46,10 +46,20 @@ func (f *fleet) removeAndAddProxy(ctx context.Context) {
 }
 
 // rollBack follows the guide to the previous release, which must then commit an edit and apply a push. The apps keep their local hold.
+// An edit stays at that time. The previous release cannot keep it, and must stop no deploy for it.
 func (f *fleet) rollBack(ctx context.Context, registry string) {
 	GinkgoHelper()
 	run := blocks("operate/upgrade.md")
 	restartFlux, rollBack := run[1], run[3]
+
+	const keptLabel = `{.metadata.labels.holdfast\.dev/kept}`
+
+	By("a refused edit stays")
+	shell(ctx, outsideCheckout()+"holdfast adopt --all --follow --yes --refused-edits-stay 72h")
+	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", "{.spec.refusedEditsStay}").ShouldNot(BeEmpty())
+	ofChart := liveField(ctx, "shop", "deployment/web", gracePeriod)
+	fixGracePeriod(ctx)
+	eventuallyField(ctx, "shop", "deployment/web", keptLabel).ShouldNot(BeEmpty())
 
 	By("the rollback to the first revision")
 	shell(ctx, "REVISION=1\n"+rollBack)
@@ -69,6 +79,12 @@ func (f *fleet) rollBack(ctx context.Context, registry string) {
 	Expect(world.Kubectl(ctx, cluster.Alice, "-n", "shop", "scale", "deployment/web", "--replicas=2")).Error().NotTo(HaveOccurred())
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", "{.status.committed[0].author}").Should(Equal(cluster.Alice))
 	eventuallyField(ctx, cluster.FluxNamespace, "holdpolicy/all", "{.status.summary}").Should(Equal("4 held, 1 left out"))
+
+	By("it still names the refused edit, whose label is gone, and the next release undoes that edit")
+	Expect(liveField(ctx, "shop", "deployment/web", gracePeriod)).To(Equal("7"))
+	Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/shop", "{.status.refused[*].author}")).To(Equal(cluster.Alice))
+	eventuallyField(ctx, "shop", "deployment/web", keptLabel).Should(BeEmpty())
+	Expect(f.releaseShop(ctx, "rolled-back")).To(Equal(ofChart))
 }
 
 // switchesTo runs a command after which all apps must have a hold. Flux must not run for team-a until the push of a level.
