@@ -148,6 +148,7 @@ func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.Namespa
 	s, err := f.see(ctx, r, trigger, live)
 	if err == nil {
 		s.BehindFor = r.memory.behind.elapsed(trigger, flux.NewlyBehind(s), s.Now)
+		s.GoneFor = r.memory.gone.elapsed(trigger, flux.NewlyGone(s), s.Now)
 		err = f.join(ctx, r, trigger, &s)
 	}
 	if err == nil && live {

@@ -12,6 +12,10 @@ import (
 // passesWithin is how long a step may take without a status write. The record's time lacks up to a second.
 const passesWithin = 2500 * time.Millisecond
 
+// queuedWithin is passesWithin for a routine run that waits for a worker of kustomize-controller. After a push to many, most runs do,
+// and their writes would slow the API server down when it is busiest.
+const queuedWithin = 10 * time.Second
+
 // behindWithin is how long behindSince and due drift may wait for another write. Until then, gitmirror usually asks for an apply, or
 // says that a commit does not touch the Kustomization.
 const behindWithin = 5 * time.Second
@@ -19,7 +23,7 @@ const behindWithin = 5 * time.Second
 // WithoutPassing returns an action of Decide without its status, if that only names a step that usually ends at once. The
 // effect stays. If the step lasts, a later pass writes the status.
 func WithoutPassing(seen Seen, act hold.Action) hold.Action {
-	if act.Status == nil || act.Event != nil || !differsOnlyInProgress(seen.Trigger.Status, *act.Status) {
+	if act.Status == nil || act.Event != nil {
 		return act
 	}
 	began, within := stepOf(seen, act)
@@ -55,7 +59,12 @@ func WithUnwritten(seen Seen, op *v1alpha1.Operation) Seen {
 // correction of drift prunes nothing.
 func stepOf(seen Seen, act hold.Action) (began time.Time, within time.Duration) {
 	s, op := Observe(seen), act.Status.Operation
-	if s.Leaving() {
+	switch {
+	case s.Leaving():
+		return began, 0
+	case NewlyGone(seen) && act.Verb == hold.Wait: // the trigger usually follows at once
+		return seen.Now.Add(-seen.GoneFor), passesWithin
+	case !differsOnlyInProgress(seen.Trigger.Status, *act.Status):
 		return began, 0
 	}
 	if !s.InFlight() {
@@ -76,6 +85,8 @@ func stepOf(seen Seen, act hold.Action) (began time.Time, within time.Duration) 
 		return op.StartedAt.Time, passesWithin
 	case !resumes, op.FreezeToken != "", op.Origin == v1alpha1.OriginDeletion:
 		return began, 0
+	case s.isRoutine(*op):
+		return op.RequestedAt.Time, queuedWithin
 	case seen.Controller.CachesSources:
 		return op.RequestedAt.Time, cacheTime + passesWithin
 	}
@@ -112,6 +123,11 @@ func (s State) onlyDrifts(next v1alpha1.TriggerStatus) bool {
 // NewlyBehind reports whether the source has a commit that is not applied, and the status does not say so.
 func NewlyBehind(seen Seen) bool {
 	return seen.Trigger != nil && seen.Trigger.Status.BehindSince == nil && Observe(seen).Behind(&seen.Trigger.Status)
+}
+
+// NewlyGone reports whether a Kustomization at rest was deleted, and the status does not say so.
+func NewlyGone(seen Seen) bool {
+	return seen.Trigger != nil && seen.Kustomization == nil && seen.Trigger.Status.AtRest != nil && !seen.Trigger.Status.Operation.InFlight()
 }
 
 // onlyFallsBehind reports whether next only adds behindSince and the deadline's clock. A gate needs behindSince at once, to keep an earlier policy.

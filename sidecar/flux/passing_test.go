@@ -52,7 +52,9 @@ func TestAStepIsWrittenOnlyIfItLasts(t *testing.T) {
 	caches := func(s *Seen) { s.Controller.CachesSources = true }
 	noRequest := func(s *Seen) { s.Trigger.Status.Request = nil }
 	otherHolder := func(s *Seen) { s.Trigger.Status.Holder, s.Controller.Heartbeat = "old", "new" }
-	forPush := all(recorded, takesNewer, resumedWith(t1), progressing(8))
+	deleted := func(s *Seen) { s.Kustomization, s.GitRepository = nil, nil }
+	queued := all(recorded, takesNewer, resumedWith(t1))
+	forPush := all(queued, progressing(8))
 	started := all(forPush, op(func(o *v1alpha1.Operation) { o.Reason = v1alpha1.ApplyDrift }))
 	settling := all(started, unwritten, suspended(t2))
 	atRest := all(held, succeeded, correctsDrift, reported)
@@ -65,6 +67,8 @@ func TestAStepIsWrittenOnlyIfItLasts(t *testing.T) {
 		{"a resume", seen(recorded), hold.Resume, passesWithin},
 		{"a run that has not started", seen(recorded, resumedWith(t1), later(time.Second)), hold.Wait, passesWithin - time.Second},
 		{"a run that does not start", seen(recorded, resumedWith(t1), later(passesWithin)), hold.Wait, 0},
+		{"a run for a push that waits for a worker", seen(queued, later(passesWithin)), hold.Wait, queuedWithin - passesWithin},
+		{"a run for a push that gets no worker", seen(queued, later(queuedWithin)), hold.Wait, 0},
 		{"a resume that has waited for the controller's cache", seen(recorded, caches, later(cacheTime)), hold.Resume, passesWithin},
 		{"a resume of a record from the future", seen(recorded, later(-time.Second)), hold.Resume, 0},
 		{"a resume by another holder", seen(recorded, otherHolder), hold.Resume, 0},
@@ -78,6 +82,8 @@ func TestAStepIsWrittenOnlyIfItLasts(t *testing.T) {
 		{"the verdict on a correction of drift", seen(settling, handled(t2), ran), hold.Wait, 0},
 		{"drift that has just become due", seen(atRest, atDriftAt), hold.Wait, behindWithin},
 		{"drift for which gitmirror does not ask", seen(atRest, atDriftAt, later(behindWithin)), hold.Wait, 0},
+		{"a Kustomization that was just deleted", seen(atRest, deleted), hold.Wait, passesWithin},
+		{"a trigger that outlasts its Kustomization", seen(atRest, deleted, func(s *Seen) { s.GoneFor = passesWithin }), hold.Wait, 0},
 		{"a record", seen(held, reported, request("r1", c1), inLine), hold.Wait, 0},
 		{"a fetch", seen(held, reported, request("r1", c2), inLine), hold.Fetch, passesWithin},
 		{"a fetch for a request that has waited", seen(held, reported, request("r1", c2), inLine, later(passesWithin)), hold.Fetch, 0},

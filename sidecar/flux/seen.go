@@ -75,6 +75,9 @@ type Seen struct {
 	// BehindFor is how long this process has seen that NewlyBehind is true.
 	BehindFor time.Duration
 
+	// GoneFor is how long this process has seen that NewlyGone is true.
+	GoneFor time.Duration
+
 	// GitmirrorAbsent reports whether no gitmirror renews its Lease.
 	GitmirrorAbsent bool
 
