@@ -374,7 +374,7 @@ type Operation struct {
 	// RequestedAt is when the operation was recorded, UTC.
 	RequestedAt metav1.Time `json:"requestedAt"`
 
-	// StartedAt is when the Kustomization was resumed, UTC. It can be about two seconds late.
+	// StartedAt is when the Kustomization was resumed, UTC. It can be up to ten seconds late.
 	// +optional
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 

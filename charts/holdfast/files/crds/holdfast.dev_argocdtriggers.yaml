@@ -1653,7 +1653,7 @@ spec:
                       type: string
                     startedAt:
                       description: StartedAt is when the Kustomization was resumed,
-                        UTC. It can be about two seconds late.
+                        UTC. It can be up to ten seconds late.
                       format: date-time
                       type: string
                     suspendToken:
@@ -3000,7 +3000,7 @@ spec:
                     type: string
                   startedAt:
                     description: StartedAt is when the Kustomization was resumed,
-                      UTC. It can be about two seconds late.
+                      UTC. It can be up to ten seconds late.
                     format: date-time
                     type: string
                   suspendToken:
