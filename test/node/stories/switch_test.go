@@ -80,11 +80,11 @@ func (f *fleet) rollBack(ctx context.Context, registry string) {
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", "{.status.committed[0].author}").Should(Equal(cluster.Alice))
 	eventuallyField(ctx, cluster.FluxNamespace, "holdpolicy/all", "{.status.summary}").Should(Equal("4 held, 1 left out"))
 
-	By("it still names the refused edit, whose label is gone, and the next release undoes that edit")
+	By("it still names the refused edit, and the next release undoes that edit and leaves no label")
 	Expect(liveField(ctx, "shop", "deployment/web", gracePeriod)).To(Equal("7"))
 	Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/shop", "{.status.refused[*].author}")).To(Equal(cluster.Alice))
-	eventuallyField(ctx, "shop", "deployment/web", keptLabel).Should(BeEmpty())
 	Expect(f.releaseShop(ctx, "rolled-back")).To(Equal(ofChart))
+	eventuallyField(ctx, "shop", "deployment/web", keptLabel).Should(BeEmpty())
 }
 
 // switchesTo runs a command after which all apps must have a hold. Flux must not run for team-a until the push of a level.
