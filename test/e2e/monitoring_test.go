@@ -18,6 +18,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/program/prerequisite"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
 // promSample is one series in the answer to an instant query.
@@ -131,6 +132,15 @@ var _ = Describe("A real Prometheus", Label("monitoring", "alone"), func() {
 		}
 		values("ALERTS", "alertname=HoldfastEditsWaiting", target).Should(one)
 		values("ALERTS", "alertname=HoldfastBlocked", trigger).Should(one)
+
+		By("a refused edit of another team stays for an hour")
+		staying := team(ctx, scene.Options{Name: "monitored-stay", RefusedEditsStay: time.Hour, Files: map[string]string{
+			"apps/kustomization.yaml": "commonAnnotations: {tier: standard}\nresources: [settings.yaml]\n",
+			"apps/settings.yaml":      scene.Settings("monitored-stay", "info"),
+		}})
+		seen(ctx, staying)
+		kubectl(ctx, cluster.Alice, "-n", staying.Name, "annotate", "--overwrite", "configmap/settings", "tier=hot")
+		values("ALERTS", "alertname=HoldfastStayEndsSoon", "target=monitored-stay/web", "object=ConfigMap monitored-stay/settings").Should(one)
 
 		By("each metric that an alert names exists; promtool tests the alert that takes half an hour")
 		text, err := os.ReadFile(rules)
