@@ -130,8 +130,8 @@ func newest(refused []v1alpha1.RefusedEdit) []v1alpha1.RefusedEdit {
 	return first
 }
 
-// keepChecksums gives the edits that stay their stored checksums. A run changes their objects one after the other, and would cause a
-// status write for each. Its end causes one for all. After a crash in between, the next gitmirror knows these edits by their digests.
+// keepChecksums copies the stored checksum into each refused edit that stays. Otherwise a run that changes 20 such objects could cause
+// 20 status writes. The new checksums are written when the run ends. After a crash, the next gitmirror knows these edits by their digests.
 func keepChecksums(next, stored []v1alpha1.RefusedEdit) {
 	for i, edit := range next {
 		for _, before := range stored {

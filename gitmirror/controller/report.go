@@ -16,8 +16,8 @@ func writeStatus[T any](ctx context.Context, c client.Client, kind string, obj c
 	return report.Status(ctx, c, v1alpha1.MirrorFieldManager, kind, obj, now, next)
 }
 
-// writeNotedStatus is writeStatus for a kind that events wake faster than a write arrives in the cache. It notes the write in own, so
-// that the next reconcile can wait for it.
+// writeNotedStatus replaces gitmirror's part of obj's status, and notes that write in own. The next reconcile can then wait until the
+// cache has it. Example: a commit wakes a GitTarget just after a write, and a second write from the old cache would get a conflict.
 func writeNotedStatus[T any](ctx context.Context, c client.Client, own *report.OwnWrites, kind string, obj client.Object, now, next T) error {
 	err := writeStatus(ctx, c, kind, obj, now, next)
 	if err == nil && !equality.Semantic.DeepEqual(now, next) {

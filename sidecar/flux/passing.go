@@ -12,8 +12,8 @@ import (
 // passesWithin is how long a step may take without a status write. The record's time lacks up to a second.
 const passesWithin = 2500 * time.Millisecond
 
-// queuedWithin is passesWithin for a routine run that waits for a worker of kustomize-controller. After a push to many, most runs do,
-// and their writes would slow the API server down when it is busiest.
+// queuedWithin is how long a run for a push or for drift may wait for a worker of kustomize-controller without a status write. After a
+// push to many Kustomizations, most runs wait, and their writes would slow the API server down when it is busiest.
 const queuedWithin = 10 * time.Second
 
 // behindWithin is how long behindSince and due drift may wait for another write. Until then, gitmirror usually asks for an apply, or
