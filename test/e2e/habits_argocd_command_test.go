@@ -103,6 +103,8 @@ var argoCommandHabits = []argoHabit{
 	}},
 	{name: "cli-stop", what: "argocd app terminate-op ends a sync until the next push", shape: argoShape{syncPolicy: "{automated: {}, retry: {limit: 0}}"}, steps: argoSteps{
 		keeps("info", pushingFiles(map[string]string{habitFolder + "/job.yaml": endlessHook, habitSettings: levelManifest("settings", "bad")}),
+			// Until Argo CD waits only for the Job, it writes the state of the sync, and may write over the termination.
+			awaiting("{.status.operationState.message}", "waiting for completion of hook batch/Job/migrate"),
 			showing("job/migrate", "{.metadata.name}", "migrate"), failing("app sync $NAME"), typing("app terminate-op $NAME")),
 		gives("good", pushingFiles(map[string]string{habitFolder + "/job.yaml": "", habitSettings: levelManifest("settings", "good")})),
 	}},
