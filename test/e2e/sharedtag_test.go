@@ -207,7 +207,8 @@ var _ = Describe("A tag that several workloads share", Label("sharedtag"), func(
 
 			t.edit(ctx, cluster.Alice, "set image deployment/web deployment/worker app=registry.example/shop:fix")
 			awaitExactly(ctx, a.Team, "gittarget/web", "{.status.waitingCount}", "")
-			awaitExactly(ctx, a.Team, "fluxtrigger/web", "{.status.keep.objects[*].name}", "web worker")
+			Eventually(ctx, fieldOf).WithArguments(a.Name, "fluxtrigger/web", "{.status.keep.objects[*].name}").WithTimeout(time.Minute).
+				Should(BeElementOf("web worker", "worker web"), "the list is in the order of the uids")
 			keptSite{a.Team}.awaitLabel(ctx)
 			a.correctDrift(ctx)
 			for _, name := range []string{"deployment/web", "deployment/worker"} {

@@ -129,11 +129,15 @@ func (s staySite) newChart(ctx context.Context, version string, files map[string
 	}
 }
 
-// awaitFix waits until the Deployment has a tag and a timeout.
+// awaitFix waits until the Deployment has a tag and a timeout, and until helm-controller is done. It ends each upgrade with a correction
+// of drift, which would undo the story's next edit before that can stay.
 func (s staySite) awaitFix(ctx context.Context, tag string, timeout int) {
 	GinkgoHelper()
 	Eventually(ctx, fieldOf).WithArguments(s.Name, "deployment/web", fixState).WithTimeout(healBound).WithPolling(200*time.Millisecond).
 		Should(Equal(fmt.Sprintf("registry.example/web:%s %d", tag, timeout)), func() string { return eventLines(ctx, s.Team) })
+	if !s.ArgoCD {
+		awaitExactly(ctx, s.Team, "helmreleases/web", `{.status.conditions[?(@.type=="Reconciling")].status}`, "")
+	}
 }
 
 // correctsDrift has the applier do what a pipeline's flux reconcile or argocd app sync does, and waits for the end.
