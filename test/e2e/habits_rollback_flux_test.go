@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"time"
@@ -81,11 +82,20 @@ func fluxRollbacks(columns []fluxRollbackColumn) bool {
 	return true
 }
 
+// rollBackRelease runs helm rollback for the release web, as Alice. Helm 4 must take the fields from helm-controller. It refuses the
+// flag for that if the release was made without server-side apply, as Flux 2.7 does.
+func rollBackRelease(ctx context.Context, namespace string, args ...string) (string, error) {
+	if !cluster.HasOldestVersions() {
+		args = append(args, "--force-conflicts")
+	}
+	return world.Helm(ctx, cluster.Alice, append([]string{"rollback", "web", "--namespace", namespace}, args...)...)
+}
+
 // helmRollback is the usual runbook. Without the suspend, helm-controller would upgrade the release again at its next interval.
 var helmRollback = wayBack[*fluxApp]{
 	name: "helm", what: "helm rollback", author: cluster.Alice,
 	goBack: []fluxAction{onCall.adopting(), suspendRelease, func(a *fluxApp) {
-		out, err := world.Helm(a.ctx, cluster.Alice, "rollback", "web", "--namespace", a.name, "--force-conflicts")
+		out, err := rollBackRelease(a.ctx, a.name)
 		a.note("%s: helm rollback\n%s", a.name, out)
 		a.Expect(err).NotTo(HaveOccurred())
 	}},

@@ -88,7 +88,7 @@ func warnsOfHelmRollback(ctx SpecContext) {
 	Expect(t.AwaitAdmission(ctx)).To(Succeed())
 
 	Expect(world.Flux(ctx, cluster.Admin, "-n", t.Name, "suspend", "helmrelease", "web")).Error().NotTo(HaveOccurred())
-	said, err := world.Helm(ctx, cluster.Alice, "-n", t.Name, "rollback", "web", "1", "--no-hooks", "--force-conflicts")
+	said, err := rollBackRelease(ctx, t.Name, "1", "--no-hooks")
 	Expect(err).NotTo(HaveOccurred())
 	Expect(said).To(ContainSubstring("Holdfast takes this rollback for an edit, and commits the old values of HelmRelease rolled-back/web"))
 	Eventually(ctx, filesAtTip).WithArguments(t).WithTimeout(time.Minute).Should(HaveKeyWithValue(releaseFile, ContainSubstring(`"1.0"`)))
