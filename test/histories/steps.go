@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/test/cluster"
@@ -107,7 +108,7 @@ func (t *team) do(ctx context.Context, step history.Step, number int) error {
 	case history.Merge, history.Close:
 		err = t.endReview(ctx, step.Action, number)
 	case history.Undo:
-		deed.Changes = t.undo(ctx, step.User, live)
+		deed.Changes, deed.OnlyLive = t.undo(ctx, step.User, live)
 	default:
 		edit := editOf(step.Action, number)
 		object := t.reference(live, edit.Object)
@@ -134,7 +135,7 @@ func (t *team) cameOrWent(ctx context.Context, before history.State, name string
 }
 
 // undo takes back an edit of the object that was edited last.
-func (t *team) undo(ctx context.Context, user string, live history.State) []history.Change {
+func (t *team) undo(ctx context.Context, user string, live history.State) (_ []history.Change, onlyLive bool) {
 	for _, deed := range slices.Backward(t.record.Deeds) {
 		if deed.Client == "" {
 			continue
@@ -142,10 +143,11 @@ func (t *team) undo(ctx context.Context, user string, live history.State) []hist
 		name := deed.Changes[0].Object
 		object := t.reference(live, name)
 		// The command may refuse, or give up while its request goes on. The checks judge what it leaves.
-		_ = t.holdfast(ctx, username(user), "undo", object.GetKind()+"/"+object.GetName(), "-n", t.Name, "--yes", "--timeout="+t.undoTimeout(ctx).String())
-		return []history.Change{{Object: name, Field: history.Existence}}
+		err := t.holdfast(ctx, username(user), "undo", object.GetKind()+"/"+object.GetName(), "-n", t.Name, "--yes", "--timeout="+t.undoTimeout(ctx).String())
+		onlyLive = err != nil && strings.Contains(err.Error(), "the cluster has the old values, and Git may lack them")
+		return []history.Change{{Object: name, Field: history.Existence}}, onlyLive
 	}
-	return nil
+	return nil, false
 }
 
 // undoTimeout is short if the run of an undo may have to wait.

@@ -133,7 +133,8 @@ func (r Record) checkEdits() []Violation {
 	return found
 }
 
-// checkCommits wants an edit for each change on the branch, and an undo for each commit that says it is one.
+// checkCommits wants an edit for each change on the branch, and an undo for each commit that says it is one. If an undo fails after
+// its command has written the old values, those are an edit of its user.
 func (r Record) checkCommits() []Violation {
 	var found []Violation
 	unused := slices.Clone(r.Deeds)
@@ -142,10 +143,12 @@ func (r Record) checkCommits() []Violation {
 			continue
 		}
 		for _, change := range commit.Changes {
-			undoes := func(d Deed) bool { return d.Action == Undo && d.User == commit.Author && d.touches(change) }
+			undoes := func(d Deed) bool {
+				return d.Action == Undo && d.User == commit.Author && d.touches(change) && (commit.Undoes || d.OnlyLive)
+			}
 			edit := slices.IndexFunc(unused, func(d Deed) bool { return d.makes(change) })
 			switch {
-			case commit.Undoes && slices.ContainsFunc(r.Deeds, undoes):
+			case slices.ContainsFunc(r.Deeds, undoes):
 			case edit >= 0:
 				unused = slices.Delete(unused, edit, edit+1)
 			default:

@@ -15,7 +15,7 @@ func web(replicas string) Fields { return Fields{Existence: Present, "replicas":
 // cleanRecord has an edit by alice that is committed and applied.
 func cleanRecord() *Record {
 	return &Record{
-		Deeds:         []Deed{{Step{Scale, "alice", Kubectl}, 10, []Change{scaled}, nil}},
+		Deeds:         []Deed{{Step{Scale, "alice", Kubectl}, 10, []Change{scaled}, nil, false}},
 		Commits:       []Commit{{Author: "alice", OnBranch: true, Changes: []Change{scaled}}},
 		Sightings:     []Sighting{{11, "web", web("2")}},
 		Tip:           State{"web": web("2")},
@@ -34,7 +34,7 @@ func extraStays(r *Record) { r.Live["extra"] = Fields{Existence: Present} }
 // scalesAgain repeats the edit after its commit.
 func scalesAgain(r *Record) {
 	r.Commits[0].Hash = "first"
-	r.Deeds = append(r.Deeds, Deed{r.Deeds[0].Step, 15, []Change{scaled}, r.Commits})
+	r.Deeds = append(r.Deeds, Deed{r.Deeds[0].Step, 15, []Change{scaled}, r.Commits, false})
 	r.Sightings = append(r.Sightings, Sighting{16, "web", web("2")})
 }
 
@@ -50,13 +50,14 @@ func event(version Version, reason, object string) plant {
 
 func deed(after Version, action Action, user string, change Change) plant {
 	return func(r *Record) {
-		r.Deeds = append(r.Deeds, Deed{Step{Action: action, User: user}, after, []Change{change}, nil})
+		r.Deeds = append(r.Deeds, Deed{Step{Action: action, User: user}, after, []Change{change}, nil, false})
 	}
 }
 
 func TestEachCheckFindsItsPlantedFault(t *testing.T) {
 	reset := Change{"web", "replicas", "1"}
 	undo := deed(15, Undo, "bob", Change{Object: "web", Field: Existence})
+	onlyLive := func(r *Record) { r.Deeds[len(r.Deeds)-1].OnlyLive = true }
 	for _, row := range []struct {
 		name   string
 		plants []plant
@@ -86,6 +87,9 @@ func TestEachCheckFindsItsPlantedFault(t *testing.T) {
 		{"an edit is committed twice", []plant{commit("alice", false, scaled)}, Unmeant},
 		{"an undo is committed", []plant{undo, commit("bob", true, reset)}, ""},
 		{"an undo has another author", []plant{undo, commit("alice", true, reset)}, Unmeant},
+		{"an undo is committed as an edit", []plant{undo, commit("bob", false, reset)}, Unmeant},
+		{"its command has said that Git may lack it", []plant{undo, onlyLive, commit("bob", false, reset)}, ""},
+		{"that edit has another author", []plant{undo, onlyLive, commit("alice", false, reset)}, Unmeant},
 		{"an edit is undone for a moment", []plant{resetAt20}, Undone},
 		{"an Event says so", []plant{resetAt20, event(21, "EditOvertaken", "web")}, ""},
 		{"the refusal of another edit does not", []plant{resetAt20, event(21, "EditRefused", "web")}, Undone},
