@@ -144,7 +144,9 @@ func (r Record) checkCommits() []Violation {
 		}
 		for _, change := range commit.Changes {
 			undoes := func(d Deed) bool {
-				return d.Action == Undo && d.User == commit.Author && d.touches(change) && (commit.Undoes || d.OnlyLive)
+				isOwnUndo := d.Action == Undo && d.User == commit.Author && d.touches(change)
+				mayBeItsCommit := commit.Undoes || d.OnlyLive
+				return isOwnUndo && mayBeItsCommit
 			}
 			edit := slices.IndexFunc(unused, func(d Deed) bool { return d.makes(change) })
 			switch {

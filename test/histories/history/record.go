@@ -12,7 +12,8 @@ type Deed struct {
 	// Changes has the one change of an edit, or those of a push or a revert. For an undo, it has the Existence of the object.
 	Changes []Change
 	Older   []Commit // that were known before the step
-	// OnlyLive is true for an undo whose command has written the old values, and has then said that Git may lack them.
+	// OnlyLive reports whether holdfast undo has restored the old values in the cluster, and has then failed. gitmirror commits those
+	// values as an ordinary edit. Example: a colleague pushes to the same file during the undo.
 	OnlyLive bool
 }
 
