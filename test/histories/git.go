@@ -119,23 +119,14 @@ func (t *team) revert(ctx context.Context) ([]history.Change, error) {
 	return nil, nil
 }
 
-// commits returns all that Holdfast has ever pushed, also to branches that are gone.
+// commits returns all that Holdfast has ever pushed, also to branches that are gone. A rejected push does not count.
 func (t *team) commits(ctx context.Context) ([]history.Commit, error) {
 	onBranch, err := gitIn(ctx, t.origin(), "rev-list", "main")
 	if err != nil {
 		return nil, err
 	}
-	objects, err := gitIn(ctx, t.origin(), "cat-file", "--batch-all-objects", "--batch-check=%(objecttype) %(objectname)")
-	if err != nil {
-		return nil, err
-	}
-	args := []string{"log", "--reverse", "--topo-order", "--min-parents=1", "--no-merges", "--format=%H %P <%ce> <%ae> %(trailers:key=Holdfast-Undoes,separator=)"}
-	for line := range strings.Lines(objects) {
-		if hash, ok := strings.CutPrefix(strings.TrimSpace(line), "commit "); ok {
-			args = append(args, hash)
-		}
-	}
-	log, err := gitIn(ctx, t.origin(), args...)
+	const format = "--format=%H %P <%ce> <%ae> %(trailers:key=Holdfast-Undoes,separator=)"
+	log, err := logOfAllBranches(ctx, t.origin(), "--reverse", "--topo-order", "--min-parents=1", "--no-merges", format)
 	if err != nil {
 		return nil, err
 	}

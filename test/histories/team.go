@@ -74,6 +74,9 @@ func (s *site) newTeam(ctx context.Context, h history.History) (*team, error) {
 			return nil, err
 		}
 	}
+	if err := recordTips(t.origin()); err != nil {
+		return nil, err
+	}
 	if _, err := gitIn(ctx, s.world.Dir, "clone", "--shared", t.origin(), t.clone()); err != nil {
 		return nil, err
 	}
