@@ -19,6 +19,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/gate"
+	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 )
 
@@ -199,13 +200,29 @@ func (c cluster) contents(ctx context.Context, o *unstructured.Unstructured) ([]
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &a); err != nil || !cascades {
 			return nil, err
 		}
-		var refs []v1alpha1.ObjectReference
-		for _, r := range a.Status.Resources {
-			refs = append(refs, v1alpha1.ObjectReference(r.Resource))
-		}
-		return c.deleted(ctx, refs, a.Spec.Destination.InCluster(), func(live *unstructured.Unstructured) bool { return !argocd.HasOption(live, "Delete=false") })
+		return c.ofApplication(ctx, &a)
 	}
 	return nil, nil
+}
+
+// ofApplication returns the objects that an Application deletes when it goes.
+func (c cluster) ofApplication(ctx context.Context, a *argocd.Application) ([]gate.Dependent, error) {
+	var refs []v1alpha1.ObjectReference
+	for _, r := range a.Status.Resources {
+		refs = append(refs, v1alpha1.ObjectReference(r.Resource))
+	}
+	to := a.Spec.Destination
+	deletes := func(live *unstructured.Unstructured) bool { return !argocd.HasOption(live, "Delete=false") }
+	all, err := c.deleted(ctx, refs, to.InCluster(), deletes)
+	if err != nil || to.InCluster() || to.Name == "" {
+		return all, err
+	}
+	// A Secret of Argo CD can give any name to this cluster. So an object here counts too, unless another Application tracks it.
+	here, err := c.deleted(ctx, refs, true, func(live *unstructured.Unstructured) bool {
+		tracker := string(tracking.Of(live).Application)
+		return deletes(live) && (tracker == "" || tracker == a.InstanceName())
+	})
+	return append(all, here...), err
 }
 
 // prunable returns the objects that a Kustomization deletes if they leave Git.
