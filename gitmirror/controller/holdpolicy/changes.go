@@ -115,14 +115,17 @@ func concerns(o metav1.Object, p *v1alpha1.HoldPolicy) bool {
 	return policy.Reaches(p, app.Applier{ApplierReference: app.Reference(app.Kustomization, o.GetNamespace(), "")})
 }
 
-// namespacesOf returns the namespaces whose policies may take or name a Kustomization or an Application. It returns nil for any
-// other object.
-func namespacesOf(o any) []string {
-	switch o := o.(type) {
+// namespacesToWake returns the namespaces whose policies the change of an object concerns; "" stands for all. old is nil for a new
+// object. watched is the namespace of the watch that has seen the change.
+func namespacesToWake(old, next any, watched string) []string {
+	switch o := next.(type) {
 	case *kustomizev1.Kustomization:
+		if before, existed := old.(*kustomizev1.Kustomization); !existed || before.Spec.SourceRef != o.Spec.SourceRef {
+			return []string{metav1.NamespaceAll} // any policy may list the repository that it reads now
+		}
 		return slices.Compact([]string{o.Namespace, cmp.Or(o.Spec.SourceRef.Namespace, o.Namespace)})
 	case *argocd.Application:
 		return slices.Compact([]string{o.Namespace, cmp.Or(o.Status.ControllerNamespace, o.Namespace)})
 	}
-	return nil
+	return []string{watched}
 }

@@ -1,8 +1,10 @@
 package holdpolicy
 
 import (
+	"slices"
 	"testing"
 
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
@@ -57,5 +59,26 @@ func TestAPolicyLooksAgainOnlyForWhatNoWatchReports(t *testing.T) {
 	}
 	if !awaitsUnwatched(&v1alpha1.HoldPolicyStatus{}) {
 		t.Error("a policy without apps does not look again, although Flux may not be installed yet")
+	}
+}
+
+func TestAKustomizationWithANewSourceWakesEachPolicy(t *testing.T) {
+	reading := func(source string) *kustomizev1.Kustomization {
+		k := &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}}
+		k.Spec.SourceRef.Name = source
+		return k
+	}
+	for _, row := range []struct {
+		rule string
+		old  any
+		want []string
+	}{
+		{"it is new", nil, []string{metav1.NamespaceAll}},
+		{"it has read another source", reading("other"), []string{metav1.NamespaceAll}},
+		{"something else has changed", reading("own"), []string{"shop"}},
+	} {
+		if got := namespacesToWake(row.old, reading("own"), metav1.NamespaceAll); !slices.Equal(got, row.want) {
+			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
+		}
 	}
 }

@@ -132,20 +132,20 @@ func (w *policyInputs) watch(ctx context.Context, namespace string) error {
 
 // wakeOnChange wakes the policies of a namespace if an object comes, goes, or can change their plans.
 func wakeOnChange(ctx context.Context, changed controller.Wakes, namespace string) toolscache.ResourceEventHandler {
-	wake := func(o any) {
-		concerned := namespacesOf(o) // one watch has the apps of all namespaces
-		if concerned == nil {
-			concerned = []string{namespace}
-		}
-		for _, name := range concerned {
+	wake := func(old, next any) {
+		for _, name := range namespacesToWake(old, next, namespace) {
 			changed.Wake(ctx, types.NamespacedName{Namespace: name})
 		}
 	}
-	return toolscache.ResourceEventHandlerFuncs{AddFunc: wake, DeleteFunc: wake, UpdateFunc: func(old, next any) {
-		if changesPlan(old, next) {
-			wake(next)
-		}
-	}}
+	return toolscache.ResourceEventHandlerFuncs{
+		AddFunc:    func(o any) { wake(nil, o) },
+		DeleteFunc: func(o any) { wake(o, o) },
+		UpdateFunc: func(old, next any) {
+			if changesPlan(old, next) {
+				wake(old, next)
+			}
+		},
+	}
 }
 
 // trimInput keeps of roles and HelmReleases only what shows a change, because a cluster can have thousands.
