@@ -196,16 +196,17 @@ func readWhole[T client.Object](ctx context.Context, reach client.Client, resour
 	return nil
 }
 
-// triggerHasDetails reports whether the outline of a trigger is not enough. It lacks the message of the condition Held, the mark of a
-// manual sync, and the namespace of the applier, without which no entry of a policy fits. The command that adds an editor needs that
-// namespace too.
+// triggerHasDetails reports whether the outline of a trigger is not enough. It lacks the operations, the message of the condition Held,
+// the mark of a manual sync, and the namespace of the applier, without which no entry of a policy fits. The command that adds an editor
+// needs that namespace too.
 func triggerHasDetails(seen appstate.Seen) bool {
 	if slices.ContainsFunc(seen.Targets, func(t *v1alpha1.GitTarget) bool { return len(t.Status.Missed) > 0 }) {
 		return true
 	}
 	app := appstate.Of(seen)
 	_, isArgoCD := seen.Trigger.(*v1alpha1.ArgoCDTrigger)
-	if app.Wait == appstate.Blocked || isArgoCD && app.Pause == appstate.Paused {
+	hasFailed := slices.ContainsFunc(app.Problems, func(p appstate.Problem) bool { return p.Reason == v1alpha1.ReasonApplyFailed })
+	if hasFailed || app.Wait == appstate.Blocked || isArgoCD && app.Pause == appstate.Paused {
 		return true
 	}
 	name := seen.Trigger.Applier().Name

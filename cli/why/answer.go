@@ -4,24 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-)
-
-// State says in one word where the newest edit of an object is.
-type State string
-
-// Values of State.
-const (
-	Mirrored    State = "Mirrored"    // no edit of the object is known to be missing in Git
-	Waiting     State = "Waiting"     // an edit is on its way to Git
-	InReview    State = "InReview"    // an edit is live, and waits for the merge of a pull request
-	NotMerged   State = "NotMerged"   // the pull request of the newest edit was closed, or merged without it
-	Refused     State = "Refused"     // an edit cannot be written to Git
-	Reset       State = "Reset"       // Git never got the newest edit, and the cluster has lost it
-	Temporary   State = "Temporary"   // an edit is live, and is not meant for Git
-	Dropped     State = "Dropped"     // the branch has lost an edit, as by a force push
-	Watched     State = "Watched"     // the GitTarget only says what would become of edits
-	NotMirrored State = "NotMirrored" // edits of the object do not reach Git
-	Unknown     State = "Unknown"     // the status does not say
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // Answer is what is known about one object.
@@ -34,7 +17,7 @@ type Answer struct {
 
 // Finding is what one GitTarget does with an object. If no GitTarget mirrors it, only State and Reason are set.
 type Finding struct {
-	State State `json:"state"`
+	State editstate.State `json:"state"`
 
 	// Reason is nil if the state is Mirrored.
 	Reason *Reason `json:"reason,omitempty"`

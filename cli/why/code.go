@@ -1,6 +1,10 @@
 package why
 
 import (
+	"cmp"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/capture"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -14,28 +18,28 @@ type Code string
 
 // Codes that only this package gives.
 const (
-	NamespaceNotWatched Code = "NamespaceNotWatched" // no WatchRule covers the namespace
-	NotHeld             Code = "NotHeld"             // no trigger holds the applier of the object
-	KindNotWatched      Code = "KindNotWatched"      // WatchRules cover the namespace, and none names the resource
-	WatchRuleNotReady   Code = "WatchRuleNotReady"   // a WatchRule names the resource, and gitmirror refuses the rule
-	GitTargetNotReady   Code = "GitTargetNotReady"   // the GitTarget mirrors nothing, or cannot reach Git
-	OnlyWatched         Code = "OnlyWatched"         // the GitTarget is in the mode Watch
-	BeforeTheHold       Code = "BeforeTheHold"       // people have changed the object before the hold, and no choice has committed that
-	GitmirrorAbsent     Code = "GitmirrorAbsent"     // no gitmirror works, so the status is out of date
-	Collecting          Code = "Collecting"          // the search for values, the commit window or the push is under way
-	PushBlocked         Code = "PushBlocked"         // edits wait until a user removes an obstacle
-	EditsNotPushed      Code = "EditsNotPushed"      // an apply has not skipped an edit that waits
-	EditDropped         Code = "EditDropped"         // the branch has lost the commit of an edit, and its content
-	PullRequestOpen     Code = "PullRequestOpen"     // only a review branch has the edit
-	PullRequestClosed   Code = "PullRequestClosed"   // the request was closed or merged without the edit, or its branch was deleted
-	WaitingForReview    Code = "WaitingForReview"    // the applier of the object waits for a pull request
-	EditSuperseded      Code = "EditSuperseded"      // a later push has set a field that was in review
-	IgnoredField        Code = "IgnoredField"        // the Application does not compare some fields with Git
-	NotFound            Code = "NotFound"            // neither the cluster nor a status has the object
-	NotVisible          Code = "NotVisible"          // a WatchRule that the caller may not read may cover the object
-	NotReported         Code = "NotReported"         // the status does not name the object yet
-	ListCut             Code = "ListCut"             // a list of the status is full, and may lack the object
-	UpgradeFailed       Code = "UpgradeFailed"       // the newest upgrade of the object's HelmRelease has failed
+	NamespaceNotWatched Code = "NamespaceNotWatched"       // no WatchRule covers the namespace
+	NotHeld             Code = "NotHeld"                   // no trigger holds the applier of the object
+	KindNotWatched      Code = "KindNotWatched"            // WatchRules cover the namespace, and none names the resource
+	WatchRuleNotReady   Code = "WatchRuleNotReady"         // a WatchRule names the resource, and gitmirror refuses the rule
+	GitTargetNotReady   Code = editstate.GitTargetNotReady // the GitTarget mirrors nothing, or cannot reach Git
+	OnlyWatched         Code = "OnlyWatched"               // the GitTarget is in the mode Watch
+	BeforeTheHold       Code = editstate.BeforeTheHold     // people have changed the object before the hold, and no choice has committed that
+	GitmirrorAbsent     Code = "GitmirrorAbsent"           // no gitmirror works, so the status is out of date
+	Collecting          Code = editstate.Collecting        // the search for values, the commit window or the push is under way
+	PushBlocked         Code = editstate.PushBlocked       // edits wait until a user removes an obstacle
+	EditsNotPushed      Code = "EditsNotPushed"            // an apply has not skipped an edit that waits
+	EditDropped         Code = "EditDropped"               // the branch has lost the commit of an edit, and its content
+	PullRequestOpen     Code = "PullRequestOpen"           // only a review branch has the edit
+	PullRequestClosed   Code = "PullRequestClosed"         // the request was closed or merged without the edit, or its branch was deleted
+	WaitingForReview    Code = "WaitingForReview"          // the applier of the object waits for a pull request
+	EditSuperseded      Code = "EditSuperseded"            // a later push has set a field that was in review
+	IgnoredField        Code = "IgnoredField"              // the Application does not compare some fields with Git
+	NotFound            Code = "NotFound"                  // neither the cluster nor a status has the object
+	NotVisible          Code = "NotVisible"                // a WatchRule that the caller may not read may cover the object
+	NotReported         Code = editstate.NotReported       // the status does not name the object yet
+	ListCut             Code = editstate.ListCut           // a list of the status is full, and may lack the object
+	UpgradeFailed       Code = "UpgradeFailed"             // the newest upgrade of the object's HelmRelease has failed
 )
 
 // remedies says for each code what the user can do.
@@ -45,7 +49,7 @@ var remedies = map[Code]string{
 	KindNotWatched:      "make this change in Git, or add its kind to a WatchRule and let gitmirror list and watch it",
 	WatchRuleNotReady:   "correct the WatchRule as its message says",
 	GitTargetNotReady:   "correct what the message names; holdfast doctor checks the installation",
-	GitmirrorAbsent:     "this answer lacks the edits since gitmirror stopped; holdfast doctor checks the installation",
+	GitmirrorAbsent:     editstate.WithoutGitmirror,
 	BeforeTheHold:       "run holdfast adopt for its app, with --existing-changes=commit or discard",
 	OnlyWatched:         editstate.For(v1alpha1.EditWatched).Remedy,
 	Collecting:          editstate.For(v1alpha1.EditWaiting).Remedy,
@@ -113,6 +117,16 @@ type Reason struct {
 
 func (c Code) because(message string) *Reason {
 	return &Reason{Code: c, Message: message, Remedy: remedies[c]}
+}
+
+// reasonFor returns a cause as it is printed.
+func reasonFor(c editstate.Cause) *Reason {
+	return &Reason{Code: Code(c.Code), Message: c.Message, Remedy: cmp.Or(c.Remedy, remedies[Code(c.Code)])}
+}
+
+// causing returns a reason as the cause of a state. author and since belong to the edit.
+func (r Reason) causing(state editstate.State, author string, since *metav1.Time) *editstate.Cause {
+	return &editstate.Cause{State: state, Code: string(r.Code), Message: r.Message, Remedy: r.Remedy, Author: author, Since: since}
 }
 
 // inState returns a reason in the words of a state.

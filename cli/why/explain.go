@@ -1,7 +1,6 @@
 package why
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,11 +13,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/capture"
-	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/status"
-	"github.com/holdfast-gitops/holdfast/internal/status/presence"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // Question names an object.
@@ -64,7 +62,7 @@ func Explain(q Question, mirrors []Mirror) Answer {
 		}
 		f := q.reportedBy(m)
 		if refused := refusedRule(rules); refused != nil {
-			f.State, f.Reason = NotMirrored, refused
+			f.State, f.Reason = editstate.NotMirrored, refused
 		} else if f.State == "" {
 			f.State, f.Reason = q.judgeLive(m, f)
 		}
@@ -101,14 +99,14 @@ func FromStatus(q Question, mirrors ...Mirror) Answer {
 		f := q.reportedBy(m)
 		switch {
 		case q.Object.IsSecret() && !q.isInSecretsOf(m):
-			f.State, f.Reason = NotMirrored, Code(capture.SecretNotMirrored).because("spec.secrets of the GitTarget does not have its namespace")
+			f.State, f.Reason = editstate.NotMirrored, Code(capture.SecretNotMirrored).because("spec.secrets of the GitTarget does not have its namespace")
 		case f.State != "":
 		case q.unreadableFor(m) != nil:
-			f.State, f.Reason = NotMirrored, q.unreadableFor(m)
+			f.State, f.Reason = editstate.NotMirrored, q.unreadableFor(m)
 		case f.known():
-			f.State = Mirrored
+			f.State = editstate.Mirrored
 		default:
-			f.State, f.Reason = Unknown, NotReported.because("the status of the GitTarget does not name it")
+			f.State, f.Reason = editstate.Unknown, NotReported.because("the status of the GitTarget does not name it")
 		}
 		q.addWatched(m.Target, &f)
 		f.Undo = q.undoCommand(m, f)
@@ -138,15 +136,15 @@ func (f Finding) code() Code {
 }
 
 // unwatched returns the state of an object that no known WatchRule names.
-func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
+func (q Question) unwatched(mirrors []Mirror) (editstate.State, *Reason) {
 	resource := schema.GroupResource{Group: q.Object.Group, Resource: q.Resource}
 	switch {
 	case q.Live == nil:
-		return Unknown, NotFound.because("the cluster does not have it")
+		return editstate.Unknown, NotFound.because("the cluster does not have it")
 	case q.unreadableFor(mirrors...) != nil:
-		return NotMirrored, q.unreadableFor(mirrors...)
+		return editstate.NotMirrored, q.unreadableFor(mirrors...)
 	case q.Partial && !slices.ContainsFunc(mirrors, func(m Mirror) bool { return capture.NamesApplier(q.Live, m.applier()) }):
-		return Unknown, NotVisible.because(fmt.Sprintf("no WatchRule that you may read names %s, and one in another namespace may", resource))
+		return editstate.Unknown, NotVisible.because(fmt.Sprintf("no WatchRule that you may read names %s, and one in another namespace may", resource))
 	case len(mirrors) > 0:
 		rule := mirrors[0].Rules[0]
 		for _, other := range mirrors[0].Rules {
@@ -156,13 +154,13 @@ func (q Question) unwatched(mirrors []Mirror) (State, *Reason) {
 		}
 		reason := KindNotWatched.because(fmt.Sprintf("no WatchRule names %s; WatchRule %s/%s mirrors other resources", resource, rule.Namespace, rule.Name))
 		reason.Remedy = q.howToMirrorKind()
-		return NotMirrored, reason
+		return editstate.NotMirrored, reason
 	case q.Object.Namespace == "":
 		reason := NamespaceNotWatched.because(`it has no namespace, and no GitTarget has a WatchRule with sourceNamespace "*"`)
 		reason.Remedy = q.howToMirrorKind()
-		return NotMirrored, reason
+		return editstate.NotMirrored, reason
 	}
-	return NotMirrored, NamespaceNotWatched.because("no GitTarget has a WatchRule for the namespace " + q.Object.Namespace)
+	return editstate.NotMirrored, NamespaceNotWatched.because("no GitTarget has a WatchRule for the namespace " + q.Object.Namespace)
 }
 
 func (q Question) scope() remedy.Scope {
@@ -202,7 +200,7 @@ func refusedRule(rules []v1alpha1.WatchRule) (reason *Reason) {
 
 // reportedBy returns what the status of a GitTarget says about the object. The state is empty if it names no obstacle.
 func (q Question) reportedBy(m Mirror) Finding {
-	t, name := m.Target, object.Referred(q.Object).String()
+	t := m.Target
 	f := Finding{
 		GitTarget: t.Namespace + "/" + t.Name, Branch: t.Spec.Branch, File: q.fileIn(t.Status.Files),
 		Cluster: binding.MirroredCluster(t).OtherName(), Edits: q.editsIn(m), Events: q.eventsIn(m),
@@ -217,119 +215,71 @@ func (q Question) reportedBy(m Mirror) Finding {
 	}
 	f.noteTrouble()
 	q.addTrigger(m.Trigger, &f)
-	lost := lostEdit(f.History)
 	request := q.requestIn(t, f.Edits)
 	showClosed(f.History, request)
-	authors, reviewedSince := q.inReview(request, f.Edits)
 	f.Notes = append(f.Notes, q.reviewNotes(m, request, f.Edits)...)
 	if ref := t.Spec.ApplyTriggerRef; ref != nil {
 		f.Trigger = ref.Name
 	}
-	stopped := fault(t, v1alpha1.ConditionValidated, v1alpha1.ConditionStreamsRunning)
-	blocked := fault(t, v1alpha1.ConditionPushed)
-	refused := slices.IndexFunc(t.Status.Refused, func(r v1alpha1.RefusedEdit) bool { return r.Object == name })
-	waiting := slices.IndexFunc(t.Status.Waiting, func(w v1alpha1.WaitingEdit) bool { return w.Object == q.Object })
-	f.Events = slices.DeleteFunc(f.Events, func(e Event) bool {
-		over := waiting < 0 || blocked == "" || e.At.Before(&t.Status.Waiting[waiting].Since)
-		return e.Reason == v1alpha1.ReasonPushFailed && over
-	})
-	existing, missed := q.changedBeforeHold(m), t.Status.MissedEditOf(q.Object)
-	var waits *Reason
-	if waiting >= 0 {
-		waits = Collecting.inState(cmp.Or(t.Status.Waiting[waiting].State, v1alpha1.EditWaiting))
-		if obstacle := fault(t, v1alpha1.ConditionPushed, v1alpha1.ConditionValidated); obstacle != "" {
-			waits = PushBlocked.because(obstacle)
-		} else if request != nil && request.Message != "" {
-			f.Notes = append(f.Notes, *PullRequestOpen.because(status.InReview(*request)))
-		}
-	}
-	switch {
-	case refused >= 0:
-		f.showRefusal(q.editsOf(t).Refusal(t.Status.Refused[refused]))
-		if waits != nil {
-			f.Notes = append(f.Notes, *waits)
-		}
-	case waiting >= 0:
-		w := t.Status.Waiting[waiting]
-		f.State, f.Reason, f.Author, f.Since = Waiting, waits, w.Author, &w.Since
-		hasDocument := f.File != "" || len(f.History) > 0 // an apply leaves a new object alone
-		if note := appliedOver(m.Trigger, w); note != nil && hasDocument && f.HelmRelease == "" {
-			f.Notes = append(f.Notes, *note)
-		}
-	case len(t.Status.Conditions) == 0:
-		f.State, f.Reason = NotMirrored, GitTargetNotReady.because("gitmirror has not seen this GitTarget")
-	case stopped != "":
-		f.State, f.Reason = NotMirrored, GitTargetNotReady.because(stopped)
-	case slices.Contains(t.Status.Withheld, name):
-		f.State, f.Reason = NotMirrored, withheld.because("it gets no file, because it had a value that may come from a Secret")
-	case reviewedSince != nil:
-		f.State, f.Reason, f.Author, f.Since = InReview, openReason(request), strings.Join(authors, ", "), reviewedSince
-		f.Reason.Message += status.UndoneInReview(t.Status).Of(q.Object).Remark()
-		if blocked != "" {
-			f.Notes = append(f.Notes, *PushBlocked.because(blocked))
-		}
-	case missed != nil:
-		f.State, f.Reason = explainMissed(missed, m)
-		f.Author, f.Since = missed.Author, &missed.At
-	case lost != nil:
-		f.State, f.Reason, f.Author, f.Since = State(lost.State), lostReason(lost), lost.Author, &lost.At
-	case existing != nil:
-		f.State, f.Reason, existing = NotMirrored, existing, nil
-	default:
-		if blocked != "" {
-			f.Notes = append(f.Notes, *PushBlocked.because(blocked))
-		}
-		if cut := unlisted(t); cut != nil {
-			f.State, f.Reason = Unknown, cut
-		}
-	}
-	if existing != nil {
-		f.Notes = append(f.Notes, *existing)
-	}
-	f.addTemporary(t.Status.TemporaryEditOf(q.Object), q.editsOf(t).Commands)
-	if f.State == "" && m.Trigger != nil && presence.Absence(m.Trigger.Reported()) != nil {
-		f.State, f.Reason = Unknown, NotReported.because("gitmirror does not run, so Git may lack the newest edit")
-		f.Reason.Remedy = remedies[GitmirrorAbsent]
-	}
+	f.showState(q.editsOf(t).Object(q.Object, q.knownOf(m, f, request)))
+	q.addWaitNotes(m, request, &f)
 	f.dropEndedRefusals()
 	f.Events = f.Events[:min(len(f.Events), maxEvents)]
 	return f
 }
 
-// unlisted returns a reason if the status lacks some objects whose edits are not in Git, or nil.
-func unlisted(t *v1alpha1.GitTarget) *Reason {
-	st := &t.Status
-	switch {
-	case int(st.RefusedCount) > len(st.Refused), len(st.Refused) >= v1alpha1.MaxRefusedEdits: // gitmirror forgets further refusals
-		return ListCut.because(fmt.Sprintf("Git may lack an edit of it, because the status lists only the newest %d refused edits", len(st.Refused)))
-	case st.MoreWaiting > 0 && len(st.Waiting) >= v1alpha1.MaxWaitingEdits:
-		return ListCut.because(fmt.Sprintf("Git may lack an edit of it, because the status lists only %d of the objects whose edits wait", len(st.Waiting)))
-	case st.MoreWaiting > 0:
-		return NotReported.because(fmt.Sprintf("the edits of %d objects are on their way to Git, and the status does not name them yet", st.MoreWaiting))
+// knownOf returns what the commits and the missed edits say about the object. request is the one with its edits, or nil.
+func (q Question) knownOf(m Mirror, f Finding, request *v1alpha1.PullRequest) editstate.Known {
+	known := editstate.Known{Trigger: m.Trigger}
+	if authors, since := q.inReview(request, f.Edits); since != nil {
+		known.InReview = openReason(request).causing(editstate.InReview, strings.Join(authors, ", "), since)
+		known.InReview.Message += status.UndoneInReview(m.Target.Status).Of(q.Object).Remark()
 	}
-	return nil
+	if missed := m.Target.Status.MissedEditOf(q.Object); missed != nil {
+		state, reason := explainMissed(missed, m)
+		known.Missed = reason.causing(state, missed.Author, &missed.At)
+	}
+	if lost := lostEdit(f.History); lost != nil {
+		known.Lost = lostReason(lost).causing(editstate.State(lost.State), lost.Author, &lost.At)
+	}
+	if len(f.History) > 0 {
+		known.ChangedAt = &f.History[0].At
+	}
+	return known
 }
 
-// changedBeforeHold returns nil unless Git lacks changes of the object from before the hold.
-func (q Question) changedBeforeHold(m Mirror) *Reason {
-	listed := cmp.Or(m.Target.Status.Existing, &v1alpha1.ExistingObjects{}).Objects
-	i := slices.IndexFunc(listed, func(o v1alpha1.EditedObject) bool { return o.ObjectReference == q.Object })
+// showState adds the result of editstate.Seen.Object to a finding.
+func (f *Finding) showState(decisive editstate.Cause, notes []editstate.Cause) {
+	if decisive.State != "" {
+		f.State, f.Reason, f.Author, f.Since = decisive.State, reasonFor(decisive), decisive.Author, decisive.Since
+	}
+	if decisive.Refusal != nil {
+		f.showRefusal(*decisive.Refusal)
+	}
+	for _, note := range notes {
+		f.Notes = append(f.Notes, *reasonFor(note))
+	}
+}
+
+// addWaitNotes says what delays the present or the next edit of the object, and drops the Events about earlier delays.
+func (q Question) addWaitNotes(m Mirror, request *v1alpha1.PullRequest, f *Finding) {
+	waiting, blocked := m.Target.Status.Waiting, editstate.In(m.Target).Fault(v1alpha1.ConditionPushed)
+	i := slices.IndexFunc(waiting, func(w v1alpha1.WaitingEdit) bool { return w.Object == q.Object })
+	f.Events = slices.DeleteFunc(f.Events, func(e Event) bool {
+		over := i < 0 || blocked == "" || e.At.Before(&waiting[i].Since)
+		return e.Reason == v1alpha1.ReasonPushFailed && over
+	})
 	if i < 0 {
-		return nil
+		if blocked != "" && f.State != editstate.Refused && f.State != editstate.NotMirrored {
+			f.Notes = append(f.Notes, *PushBlocked.because(blocked))
+		}
+		return
 	}
-	fields := object.PathsOf(listed[i].Fields).Names()
-	reason := BeforeTheHold.because(fmt.Sprintf("%s was changed before the hold; Git lacks that, and the next apply resets it", cmp.Or(strings.Join(fields, ", "), "it")))
-	if m.Trigger != nil {
-		reason.Remedy = "to commit it, run: " + status.CommitExisting(m.Trigger.Applier())
+	if blocked == "" && request != nil && request.Message != "" {
+		f.Notes = append(f.Notes, *PullRequestOpen.because(status.InReview(*request)))
 	}
-	return reason
-}
-
-// fault returns the message and the reason of the first of these conditions that needs a user, or "".
-func fault(t *v1alpha1.GitTarget, conditions ...v1alpha1.ConditionType) string {
-	c := status.Fault(t.Status.Conditions, conditions...)
-	if c == nil {
-		return ""
+	hasDocument := f.File != "" || len(f.History) > 0 // an apply leaves a new object alone
+	if note := appliedOver(m.Trigger, waiting[i]); note != nil && f.State == editstate.Waiting && hasDocument && f.HelmRelease == "" {
+		f.Notes = append(f.Notes, *note)
 	}
-	return c.Message + " (" + c.Reason + ")"
 }

@@ -286,7 +286,7 @@ func TestEachCodeHasARemedyAndARowInTheDocumentation(t *testing.T) {
 	sources := read("cli/why/code.go") + read("internal/writeback/refusal.go") + read("internal/render/problem.go") + read("internal/capture/skip.go")
 	noCause := map[Code]bool{"Unchanged": true, "OnlyCause": true, "PlacedByApplier": true, "WrittenByApplier": true} // there was no edit
 	page, count := read("docs/troubleshoot/missing-edits.md"), 0
-	for _, found := range regexp.MustCompile(`(?:Code|Skip) += "(\w+)"`).FindAllStringSubmatch(sources, -1) {
+	for _, found := range regexp.MustCompile(`(?:Code|Skip) += (?:"|editstate\.)(\w+)`).FindAllStringSubmatch(sources, -1) {
 		if code := Code(found[1]); !noCause[code] {
 			if count++; remedies[code] == "" || !regexp.MustCompile(`(?m)^\| (\w+, )*`+found[1]+`[ ,]`).MatchString(page) {
 				t.Errorf("%s lacks a remedy, or a row in docs/troubleshoot/missing-edits.md", code)

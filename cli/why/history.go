@@ -110,11 +110,11 @@ func (f *Finding) noteTrouble() {
 // endsInLiveEdit reports whether the newest change of the object is a live edit: pushed to the branch, on its way, or refused.
 // Like holdfast undo, it skips each undo and the edit that it took back, and the pushes of other fields.
 func (f Finding) endsInLiveEdit() bool {
-	if f.State == Refused {
+	if f.State == editstate.Refused {
 		return !f.hasEditAfterRefusal()
 	}
-	if f.State != Mirrored {
-		return f.State == Waiting || f.State == InReview
+	if f.State != editstate.Mirrored {
+		return f.State == editstate.Waiting || f.State == editstate.InReview
 	}
 	var pushes []Change
 	for _, c := range f.History {

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // entry is an edit or a change of the ConfigMap web, at a second of one minute.
@@ -148,7 +149,7 @@ func TestAnObstacleBeginsWithItsCause(t *testing.T) {
 func TestAnEditThatWaitsForItsValuesSaysSo(t *testing.T) {
 	m := mirror(t, "waiting: [{object: "+web+", state: FindingValues}]")
 	f := FromStatus(question(t, deleted), m).Findings[0]
-	if f.State != Waiting || f.Reason.Code != Collecting || !strings.Contains(f.Reason.Message, "searches the chart") {
+	if f.State != editstate.Waiting || f.Reason.Code != Collecting || !strings.Contains(f.Reason.Message, "searches the chart") {
 		t.Errorf("%s: %+v", f.State, f.Reason)
 	}
 }

@@ -12,10 +12,9 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
-
-const withheld = Code(writeback.Withheld)
 
 // skipped says what each reason of package capture means for a live object.
 var skipped = map[capture.Skip]string{
@@ -48,50 +47,50 @@ func (q Question) Patience(now time.Time) (wait time.Duration) {
 }
 
 // judgeLive returns the state of an object against which the GitTarget's status names no obstacle.
-func (q Question) judgeLive(m Mirror, f Finding) (State, *Reason) {
+func (q Question) judgeLive(m Mirror, f Finding) (editstate.State, *Reason) {
 	st := m.Target.Status
 	filesCut := int(st.FileCount) > len(st.Files)
 	switch {
 	case q.Live == nil && f.known():
-		return Mirrored, nil
+		return editstate.Mirrored, nil
 	case q.Live == nil:
-		return Unknown, NotFound.because("the cluster does not have it, and the GitTarget does not name it")
+		return editstate.Unknown, NotFound.because("the cluster does not have it, and the GitTarget does not name it")
 	case capture.IsGrant(q.Live):
-		return NotMirrored, &Reason{Code: Code(capture.Derived), Message: "it lets gitmirror read a resource, so it belongs to Holdfast's install and needs no file"}
+		return editstate.NotMirrored, &Reason{Code: Code(capture.Derived), Message: "it lets gitmirror read a resource, so it belongs to Holdfast's install and needs no file"}
 	}
 	seen := capture.Seen{Resource: q.Resource, Old: q.Live, New: q.Live, Home: m.Target.Namespace, Applier: m.applier()}
 	if _, skip := capture.Consider(seen); skip != capture.Unchanged { // no change of it would be an edit
-		return NotMirrored, Code(skip).because(skipped[skip])
+		return editstate.NotMirrored, Code(skip).because(skipped[skip])
 	}
 	if f.File != "" || len(f.History) > 0 && f.History[0].Action != v1alpha1.EditDelete {
-		return Mirrored, nil
+		return editstate.Mirrored, nil
 	}
 	needsCreator := m.Target.Spec.ApplyTriggerRef != nil || m.Target.Watches()
 	switch skip := whyNoFile(seen, m.Target); {
 	case f.HelmRelease != "":
-		return Unknown, NotReported.because("its edits become values if the folder has its HelmRelease, which the status does not name")
+		return editstate.Unknown, NotReported.because("its edits become values if the folder has its HelmRelease, which the status does not name")
 	case skip == capture.AppliedElsewhere, q.valuesFiles(m, f) != "": // of the objects in the GitTarget's own namespace, only those of Helm
-		return NotMirrored, Code(render.Chart).because("Helm makes it, so it has no document")
+		return editstate.NotMirrored, Code(render.Chart).because("Helm makes it, so it has no document")
 	case filesCut && capture.NamesApplier(q.Live, m.applier()): // the app has applied it, and the status lists each edit that Git lacks
-		return Mirrored, nil
+		return editstate.Mirrored, nil
 	case filesCut && skip != capture.Derived && skip != capture.OneOff:
-		return Unknown, ListCut.because(fmt.Sprintf("the status names the files of only %d of %d objects", len(st.Files), st.FileCount))
+		return editstate.Unknown, ListCut.because(fmt.Sprintf("the status names the files of only %d of %d objects", len(st.Files), st.FileCount))
 	case skip == capture.PlacedByApplier && st.FileCount == 0:
-		return Unknown, NotReported.because(fmt.Sprintf("gitmirror has not listed the files of the folder %s yet, or that has none", m.Target.Spec.Path))
+		return editstate.Unknown, NotReported.because(fmt.Sprintf("gitmirror has not listed the files of the folder %s yet, or that has none", m.Target.Spec.Path))
 	case skip == capture.PlacedByApplier:
-		return NotMirrored, Code(writeback.NoDocument).because(fmt.Sprintf("Flux or Argo CD has applied it, and the folder %s has no document of it", m.Target.Spec.Path))
+		return editstate.NotMirrored, Code(writeback.NoDocument).because(fmt.Sprintf("Flux or Argo CD has applied it, and the folder %s has no document of it", m.Target.Spec.Path))
 	case skip != "" && (skip != capture.EditorUnproven || !needsCreator):
-		return NotMirrored, Code(skip).because(skipped[skip])
+		return editstate.NotMirrored, Code(skip).because(skipped[skip])
 	case q.outlivedFile(f.History):
-		return NotMirrored, &Reason{
+		return editstate.NotMirrored, &Reason{
 			Code:    Code(writeback.NoDocument),
 			Message: fmt.Sprintf("commit %.10s has removed it from Git, and Flux or Argo CD has never applied it, so no apply deletes it", f.History[0].Commit),
 			Remedy:  "delete it with kubectl, or add it to Git again",
 		}
 	case needsCreator && (st.FileCount > 0 || st.Commit != ""): // gitmirror has read the folder
-		return NotMirrored, q.strayReason(m.Target)
+		return editstate.NotMirrored, q.strayReason(m.Target)
 	}
-	return Unknown, NotReported.because("it has no file yet, and gitmirror reports no edit of it")
+	return editstate.Unknown, NotReported.because("it has no file yet, and gitmirror reports no edit of it")
 }
 
 // outlivedFile reports whether the newest change is a push that has removed the live object from Git, and not an earlier
@@ -116,7 +115,9 @@ func whyNoFile(seen capture.Seen, t *v1alpha1.GitTarget) capture.Skip {
 }
 
 // hasEdit reports whether the GitTarget lists an edit of the object.
-func (f Finding) hasEdit() bool { return len(f.Edits) > 0 || f.State == Refused || f.State == Waiting }
+func (f Finding) hasEdit() bool {
+	return len(f.Edits) > 0 || f.State == editstate.Refused || f.State == editstate.Waiting
+}
 
 // leftOutWrites names the writes to the live object that are no edits. If the object has a known edit, kubectl's field managers prove
 // nothing, because people use them too.

@@ -12,25 +12,25 @@ import (
 )
 
 // explainMissed returns the state of an object whose newest edit Git will not get.
-func explainMissed(edit *v1alpha1.MissedEdit, m Mirror) (State, *Reason) {
+func explainMissed(edit *v1alpha1.MissedEdit, m Mirror) (editstate.State, *Reason) {
 	account := capture.AccountOf(edit.Author)
 	switch {
 	case edit.Cause == v1alpha1.MissedReset:
-		return Reset, &Reason{Code: Code(edit.Code), Message: editstate.Reset.Meaning, Remedy: editstate.Reset.Remedy}
+		return editstate.WasReset, &Reason{Code: Code(edit.Code), Message: editstate.Reset.Meaning, Remedy: editstate.Reset.Remedy}
 	case edit.Cause == v1alpha1.MissedEditorUnproven:
-		return NotMirrored, &Reason{
+		return editstate.NotMirrored, &Reason{
 			Code:    Code(capture.EditorUnproven),
 			Message: "this edit is not committed, because its author is not known, and its field manager may be that of a program",
 			Remedy:  "make the change in Git",
 		}
 	case account == "":
-		return NotMirrored, &Reason{
+		return editstate.NotMirrored, &Reason{
 			Code:    Code(capture.NotAnEditor),
 			Message: "this edit is not committed, because spec.editors.excludedUsers of the GitTarget has its author",
 			Remedy:  "make the change in Git",
 		}
 	}
-	return NotMirrored, &Reason{
+	return editstate.NotMirrored, &Reason{
 		Code:    Code(capture.NotAnEditor),
 		Message: fmt.Sprintf("this edit is not committed, because service account %s is no editor", account),
 		Remedy:  "make the change in Git. To commit the later edits of that account, " + HowToAddEditor(m.Target, m.applier(), account),

@@ -75,7 +75,7 @@ func printFinding(out io.Writer, f Finding) {
 			line("Event", fmt.Sprintf("%s %s: %s", command.UTC(e.At), e.Reason, e.Message))
 		}
 	}
-	if len(f.Edits) == 0 && f.State == Mirrored {
+	if len(f.Edits) == 0 && f.State == editstate.Mirrored {
 		line("edits", "none among the newest of this GitTarget; git log has older ones")
 	}
 	line("kept", strings.Join(f.Kept, ", "))

@@ -20,11 +20,10 @@ type Stay struct {
 	Until  metav1.Time `json:"until"`
 }
 
-// showRefusal makes a refusal the state of a finding.
+// showRefusal adds the details of a refusal to a finding that has its reason.
 func (f *Finding) showRefusal(r editstate.Refusal) {
 	entry := r.Entry
-	f.State, f.Reason = Refused, Code(entry.Code).because(entry.Reason)
-	f.Author, f.Since, f.File = entry.Author, &entry.At, cmp.Or(f.File, entry.File)
+	f.File = cmp.Or(f.File, entry.File)
 	f.StaysUntil, f.StaysInPart, f.Dismissed = entry.StaysUntil, r.InPart, entry.Dismissed
 	f.Force, f.Next = r.Force, r.Next.String()
 	for _, edit := range r.Stays {
@@ -43,7 +42,7 @@ var ofRefusals = []v1alpha1.Reason{v1alpha1.ReasonEditRefused, v1alpha1.ReasonSt
 
 // dropEndedRefusals removes the Events about refusals, if the object has none and has not lost one.
 func (f *Finding) dropEndedRefusals() {
-	if f.State != Refused && f.State != Reset && f.State != NotMirrored {
+	if f.State != editstate.Refused && f.State != editstate.WasReset && f.State != editstate.NotMirrored {
 		f.Events = slices.DeleteFunc(f.Events, func(e Event) bool { return slices.Contains(ofRefusals, e.Reason) })
 	}
 }

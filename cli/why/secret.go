@@ -10,6 +10,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // explainSecret answers from the GitTargets that mirror the Secret. If none does, it says what sets the values.
@@ -25,7 +26,7 @@ func (q Question) explainSecret(mirrors []Mirror) Answer {
 		}
 	}
 	if len(all) == 0 {
-		all = []Finding{{State: NotMirrored, Reason: q.unmirroredSecret(mirrors)}}
+		all = []Finding{{State: editstate.NotMirrored, Reason: q.unmirroredSecret(mirrors)}}
 	}
 	return Answer{q.Object, preferKnown(all)}
 }
@@ -41,30 +42,30 @@ func (q Question) secretIn(m Mirror) (f Finding, mirrored bool) {
 	q.addWatched(m.Target, &f)
 	marksAreKnown := q.Live != nil && m.applier().Name != ""
 	hasMarks := marksAreKnown && capture.IsSecretOf(q.Live, m.applier())
-	obstacle := fault(m.Target, v1alpha1.ConditionSecretsMirrored)
+	obstacle := editstate.In(m.Target).Fault(v1alpha1.ConditionSecretsMirrored)
 	switch {
 	case !f.known() && (!hasMarks || obstacle == ""):
 		return f, false
 	case f.State != "":
 	case obstacle != "":
-		f.State, f.Reason = NotMirrored, GitTargetNotReady.because(obstacle)
+		f.State, f.Reason = editstate.NotMirrored, GitTargetNotReady.because(obstacle)
 	case marksAreKnown && q.wasReplacedIn(m):
-		f.State = Mirrored
+		f.State = editstate.Mirrored
 		f.Notes = append(f.Notes, Reason{
 			Message: fmt.Sprintf("it has lost the marks of %s, as by kubectl replace, and is still mirrored", m.applier()),
 			Remedy:  "the next apply restores the marks",
 		})
 	case marksAreKnown && !hasMarks:
-		f.State, f.Reason = NotMirrored, Code(capture.SecretNotMirrored).because(
+		f.State, f.Reason = editstate.NotMirrored, Code(capture.SecretNotMirrored).because(
 			fmt.Sprintf("it has an owner, or lacks the marks of %s, so Git does not get a live change", m.applier()))
 	case len(f.Edits) == 0:
-		f.State = Mirrored
+		f.State = editstate.Mirrored
 		f.Notes = append(f.Notes, Reason{
 			Message: "Git gets only the keys of data, and only if the file is a SOPS file that the age key opens",
 			Remedy:  "to ask before you change it, add --dry-run=server to the kubectl command",
 		})
 	default:
-		f.State = Mirrored
+		f.State = editstate.Mirrored
 	}
 	f.Undo = q.undoCommand(m, f)
 	return f, true

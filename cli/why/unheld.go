@@ -9,6 +9,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/capture"
 	"github.com/holdfast-gitops/holdfast/internal/object/tracking"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // PlacedBy returns the applier that the marks of the live object name. Its name is empty if there is none. The marks of Argo CD
@@ -54,7 +55,7 @@ func (q Question) LacksMirror(a Answer, mirrors []Mirror) bool {
 // Unheld answers for an object of an applier that no trigger holds. cause is why, with the remedy.
 func (q Question) Unheld(applier v1alpha1.ApplierReference, cause, remedy string) Answer {
 	reason := &Reason{Code: NotHeld, Message: fmt.Sprintf("%s applies it, and is not held: %s", applier, cause), Remedy: remedy}
-	return Answer{q.Object, []Finding{{State: NotMirrored, Reason: reason}}}
+	return Answer{q.Object, []Finding{{State: editstate.NotMirrored, Reason: reason}}}
 }
 
 // UnheldForEditor answers a user who may read neither the applier nor all GitTargets. holdfast adopt lets each editor of a namespace
@@ -62,7 +63,7 @@ func (q Question) Unheld(applier v1alpha1.ApplierReference, cause, remedy string
 func (q Question) UnheldForEditor() Answer {
 	reason := NotHeld.because(q.placerName() + " applies it, and no GitTarget that you may read is for it. " +
 		"So it is probably not held: Git does not get an edit, and the next apply undoes it")
-	return Answer{q.Object, []Finding{{State: NotMirrored, Reason: reason}}}
+	return Answer{q.Object, []Finding{{State: editstate.NotMirrored, Reason: reason}}}
 }
 
 // notHeld returns a note if a trigger does not hold its applier, or nil.

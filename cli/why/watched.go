@@ -5,6 +5,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/render"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
 // applier returns the applier of the GitTarget. It is empty if that is not known.
@@ -34,12 +35,12 @@ func (q Question) addWatched(t *v1alpha1.GitTarget, f *Finding) {
 		})
 	}
 	hasFault := slices.Contains([]Code{GitTargetNotReady, WatchRuleNotReady, PushBlocked}, f.code())
-	isWatched := f.State == Mirrored || f.State == Waiting || len(f.Watched) > 0
+	isWatched := f.State == editstate.Mirrored || f.State == editstate.Waiting || len(f.Watched) > 0
 	if !isWatched {
 		return
 	}
 	if hasFault {
 		f.Notes = append(f.Notes, *f.Reason)
 	}
-	f.State, f.Reason = Watched, OnlyWatched.inState(v1alpha1.EditWatched)
+	f.State, f.Reason = editstate.Watched, OnlyWatched.inState(v1alpha1.EditWatched)
 }

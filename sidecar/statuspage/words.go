@@ -32,15 +32,11 @@ func joinSentences(parts []string) string {
 func trouble(a Applier) string {
 	var parts []string
 	for _, p := range a.app.Problems {
-		switch last := lastFinished(a); {
+		switch {
 		case p.GitTarget != "", !p.NeedsUser:
 		case p.Reason == v1alpha1.ReasonGitmirrorAbsent: // it begins with the name of the program
 			parts = append(parts, p.Message)
-		case a.State == appstate.NotHeld, a.State == appstate.Unknown:
-		case p.Reason == v1alpha1.ReasonOperationUnresolved:
-			parts = append(parts, "An apply has not ended after five minutes; see the logs of its controller")
-		case p.Reason == v1alpha1.ReasonApplyFailed && last != nil:
-			parts = append(parts, "The apply of commit "+cmp.Or(short(last.Commit), "unknown")+" failed: "+last.Message)
+		case a.State == appstate.NotHeld:
 		default:
 			parts = append(parts, upper(p.Message))
 		}
@@ -98,7 +94,7 @@ func state(a Applier) string {
 		return "Not held: " + a.Held.Message
 	}
 	if a.HolderAvailable != nil && a.HolderAvailable.Status == metav1.ConditionFalse {
-		return "No holder is running to start the applies of this app. The last report was: " + cmp.Or(a.Held.Message, "none")
+		return "The last report was: " + cmp.Or(a.Held.Message, "none")
 	}
 	return "The holder has not reported yet whether this app is held"
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/status"
+	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 	"github.com/holdfast-gitops/holdfast/internal/text"
 )
 
@@ -17,10 +18,9 @@ type refusalEnd struct {
 	words  string
 }
 
-// After a restart, gitmirror does not know the values of a refused edit. So it cannot tell a reset from a push of the same values.
 var (
 	endUndone   = refusalEnd{v1alpha1.ReasonEditReset, "was taken back with holdfast undo"}
-	endReset    = refusalEnd{v1alpha1.ReasonEditReset, "is gone from the cluster, unless somebody has made it in Git too"}
+	endReset    = refusalEnd{v1alpha1.ReasonEditReset, editstate.IsGone}
 	endAccepted = refusalEnd{v1alpha1.ReasonEditsAccepted, "needs no action any more, because Git or a later edit has set its fields"}
 )
 

@@ -2,6 +2,7 @@ package appstate
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -49,6 +50,11 @@ func problemsOfTrigger(st *v1alpha1.TriggerStatus, state State) (all []Problem) 
 	case reason == v1alpha1.ReasonSuspending, reason == v1alpha1.ReasonReleasing,
 		reason == v1alpha1.ReasonReleased, reason == v1alpha1.ReasonNotReferenced:
 		return []Problem{problemIn(ready, false)}
+	case reason == v1alpha1.ReasonOperationUnresolved:
+		message := "an apply has not ended after five minutes, so read the logs of its controller: " + ready.Message
+		return []Problem{{Reason: reason, Message: message, NeedsUser: true}}
+	case reason == v1alpha1.ReasonApplyFailed:
+		return []Problem{{Reason: reason, Message: cmp.Or(lastFailure(st), ready.Message), NeedsUser: true}}
 	case ready.Status != metav1.ConditionTrue:
 		return []Problem{problemIn(ready, ready.Status == metav1.ConditionFalse)}
 	case failedForSuspendedSource(st):
@@ -56,6 +62,18 @@ func problemsOfTrigger(st *v1alpha1.TriggerStatus, state State) (all []Problem) 
 		return []Problem{{Reason: v1alpha1.ReasonApplyRequestFailed, Message: message, NeedsUser: true}}
 	}
 	return nil
+}
+
+// lastFailure describes the newest finished operation. It returns "" unless that has failed.
+func lastFailure(st *v1alpha1.TriggerStatus) string {
+	last := st.Operation
+	if (last == nil || !last.Phase.Final()) && len(st.History) > 0 {
+		last = &st.History[0]
+	}
+	if last == nil || last.Phase != v1alpha1.OperationFailed {
+		return ""
+	}
+	return fmt.Sprintf("the apply of commit %.9s failed: %s", cmp.Or(last.Commit, "unknown"), last.Message)
 }
 
 // failedForSuspendedSource reports whether an apply could not start while the source is suspended. The trigger stays Ready then.

@@ -18,10 +18,14 @@ var NotNeeded = Words{
 	"Git does not get the edit, because its author has dismissed it, it belongs to holdfast debug, or a rule of liveOnly matches", "",
 }
 
+// IsGone ends a sentence about a refused edit that the cluster has lost. After a restart, gitmirror does not know the values of a
+// refused edit. So it cannot tell a reset from a push of the same values.
+const IsGone = "is gone from the cluster, unless somebody has made it in Git too"
+
 // Reset describes a refused edit that an apply has undone.
 var Reset = Words{
 	v1alpha1.EditRefused, TakenBack, "Reset",
-	"this edit was refused, and is gone from the cluster, unless somebody has made it in Git too", "if you still need it, make the change in Git",
+	"this edit was refused, and " + IsGone, "if you still need it, make the change in Git",
 }
 
 // Refusal is the state of the refused edits of one object.
