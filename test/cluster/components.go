@@ -66,6 +66,11 @@ func (w *World) apiServer() component {
 		"--audit-webhook-mode=batch", "--audit-webhook-batch-max-wait=100ms",
 	}}
 	c.args = slices.DeleteFunc(c.args, func(arg string) bool { return w.options.WithoutAudit && strings.HasPrefix(arg, "--audit-") })
+	// The etcd of conda-forge is too old for the statistics of sizes. After three minutes without those, each list would count as the
+	// largest request, and a few lists of an administrator would keep all service accounts waiting until they lose their Leases.
+	if strings.Contains(w.bins[APIServer], "kubernetes-1.34") {
+		c.args = append(c.args, "--feature-gates=SizeBasedListCostEstimate=false")
+	}
 	return c
 }
 
