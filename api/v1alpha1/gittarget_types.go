@@ -334,6 +334,12 @@ type Protection struct {
 	// NoStays says why no refused edit stays live. Empty if an edit can stay.
 	// +optional
 	NoStays string `json:"noStays"`
+
+	// Overrides are the fields of the Kustomization or Application, such as spec.images, that a user has changed in the cluster.
+	// Git does not get such a change, and it can hide pushes.
+	// +listType=atomic
+	// +optional
+	Overrides []string `json:"overrides,omitempty"`
 }
 
 // RefusedEdit is a live object with an edit that could not be written to Git.

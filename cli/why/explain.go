@@ -69,6 +69,7 @@ func Explain(q Question, mirrors []Mirror) Answer {
 		q.addWatched(m.Target, &f)
 		f.Notes = append(f.Notes, q.leftOutWrites(m, f.hasEdit())...)
 		f.Undo = q.undoCommand(m, f)
+		q.addOverrides(m, &f)
 		if f.known() || !slices.ContainsFunc(all, func(o Finding) bool { return o.code() == f.code() }) {
 			all = append(all, f)
 		}
@@ -110,6 +111,7 @@ func FromStatus(q Question, mirrors ...Mirror) Answer {
 		}
 		q.addWatched(m.Target, &f)
 		f.Undo = q.undoCommand(m, f)
+		q.addOverrides(m, &f)
 		all = append(all, f)
 	}
 	return Answer{q.Object, preferKnown(all)}

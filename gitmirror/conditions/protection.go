@@ -10,7 +10,7 @@ import (
 
 // protection returns status.protection. faults are those that keep edits from their commits.
 func (s TargetSeen) protection(faults ...Fault) *v1alpha1.Protection {
-	var p v1alpha1.Protection
+	p := v1alpha1.Protection{Overrides: s.Overrides}
 	for _, f := range faults {
 		if !f.Passing {
 			p.NoCommits = cmp.Or(p.NoCommits, f.Reason)

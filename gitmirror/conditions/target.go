@@ -30,6 +30,7 @@ type TargetSeen struct {
 	Rules        int                    // WatchRules that name the target and are not refused
 	Rejection    string                 // why the applier would reject gitmirror's signature
 	Unwatchable  Fault                  // what is wrong with the applier that spec.applierRef names
+	Overrides    []string               // see v1alpha1.Protection
 	Secrets      SecretsSeen
 
 	core.Report // from the old status if the target does not run

@@ -35,6 +35,7 @@ type Target struct {
 	Fetcher    Fetcher           // of the applier; zero if it is not known
 	Reading    writeback.Reading // how the applier reads the folder's documents
 	InlineOnly bool              // the Kustomization takes no variable from a Secret or ConfigMap
+	Overrides  []string          // see v1alpha1.Protection
 	Closed     bool              // the applier applies nothing from other folders but what kustomizations and sources name
 
 	// Applications reads the cluster of the applier. It is nil unless that is an Application that may have a chart.

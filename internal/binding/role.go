@@ -23,6 +23,9 @@ const (
 	Unknown
 )
 
+// IsWorkload reports whether objects of a kind run pods.
+func IsWorkload(kind string) bool { return slices.Contains(workloadKinds, kind) }
+
 // The kinds are listed without their groups, because operators reuse these names for the same purposes.
 var (
 	workloadKinds = []string{"CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "HelmRelease", "Job", "Pod", "ReplicaSet", "Rollout", "StatefulSet"}

@@ -83,7 +83,7 @@ status:
   missed: [{object: {kind: ConfigMap, name: app}, cause: NotAnEditor, author: agent, at: "2030-01-02T03:04:05Z"}]
   debugging: [{user: alice, namespace: team-a, since: "2030-01-02T03:04:05.000006Z", until: "2030-01-02T04:04:05.000000Z",
     objects: [{group: apps, kind: Deployment, namespace: team-a, name: shell}]}]
-  protection: {noCommits: PushFailed, noStays: never}
+  protection: {noCommits: PushFailed, noStays: never, overrides: [spec.images]}
   refusedCount: 1
   refused: [{object: ConfigMap team-a/app, reason: "", code: Variable, file: apps/app.yaml, dismissed: true, at: "2030-01-02T03:04:05Z"}]
   uneditable: {count: 3, unchecked: 4,

@@ -48,7 +48,8 @@ type knownSpec[Spec any] struct {
 	readAt time.Time
 }
 
-// Get reads an object. Of a Kustomization, a GitRepository and an AppProject, it may read only the name and the spec.
+// Get reads an object. Of a Kustomization, a GitRepository and an AppProject, it may read only the name and the spec, and
+// the managed fields of the Kustomization.
 func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
 	read := func() error { return r.Reader.Get(ctx, key, into, opts...) }
 	uid, digest := r.reported()
@@ -67,7 +68,14 @@ func (r recentSpecs) Get(ctx context.Context, key client.ObjectKey, into client.
 		if digest != "" && !r.runsForLong() && status.IsTrue(r.trigger.Conditions, v1alpha1.ConditionHolderAvailable) {
 			maxAge = watchedSpecLasts
 		}
-		return recent(r.known, uid+digest, maxAge, r.now, &obj.Spec, read)
+		var part kustomizev1.Kustomization
+		err := recent(r.known, uid+digest, maxAge, r.now, &part, func() error {
+			err := read()
+			part.Spec, part.ManagedFields = obj.Spec, obj.ManagedFields
+			return err
+		})
+		obj.Spec, obj.ManagedFields = part.Spec, part.ManagedFields
+		return err
 	case *sourcev1.GitRepository:
 		return recent(r.known, r.cluster+"/"+key.String(), specLasts, r.now, &obj.Spec, read)
 	case *argocd.AppProject:

@@ -39,6 +39,7 @@ func readAs(ctx context.Context, c client.Reader, updaters imageUpdaters, t v1al
 		if err != nil || a == nil {
 			return err
 		}
+		target.Overrides = overridesInApplication(a)
 		if a.GitSource() == nil && controller.ParentRef(t) == nil {
 			return nil
 		}
@@ -63,6 +64,7 @@ func readAs(ctx context.Context, c client.Reader, updaters imageUpdaters, t v1al
 	if err != nil || k == nil {
 		return err
 	}
+	target.Overrides = overridesIn(k)
 	var source sourcev1.GitRepository
 	sourceName := types.NamespacedName(t.Reported().Source.GitRepository)
 	if err := c.Get(ctx, sourceName, &source); client.IgnoreNotFound(err) != nil {

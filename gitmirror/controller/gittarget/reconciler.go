@@ -109,6 +109,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	resources = append(resources, seen.Secrets.Resources()...)
+	if was := t.Status.Protection; was != nil && seen.Trigger != nil && seen.Trigger.Reported().Source != nil {
+		seen.Overrides = was.Overrides // in case the applier cannot be read now
+	}
 	var retry ctrl.Result
 	switch fault := conditions.Validate(seen); {
 	case fault.None() && (unresolved != nil || in == nil): // it stays as it is; it is woken when the cluster answers
@@ -127,6 +130,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 				retry.RequeueAfter = rewatchAfter
 				err = r.readUnheldApplier(ctx, seen, &target)
 			} else if err = r.readApplier(ctx, seen, &target); err == nil {
+				seen.Overrides = target.Overrides
 				seen.Rejection, err = r.rejection(ctx, seen)
 			}
 			if err != nil {
@@ -179,6 +183,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	next := conditions.Target(seen)
 	news := notify.FollowTarget(t.Status, next, seen.Report)
+	news.AddOverrides(&t, next)
 	next.Announced = news.Announced
 	r.remember(req.NamespacedName, seen, next)
 	result, err := controller.Again(controller.WriteNotedStatus(ctx, r.Client, &r.written, "GitTarget", &t, t.Status, next))

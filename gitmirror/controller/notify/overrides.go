@@ -1,10 +1,12 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -132,4 +134,17 @@ func overrideMessage(fields, differing []string, parent v1alpha1.ApplierReferenc
 		return fmt.Sprintf("the live change of %s is undone already, and Git did not get it. Make it in Git, because %s writes this Application", named(fields), parent)
 	}
 	return fmt.Sprintf("Git does not get the live change of %s. Make it in Git too, or it can hide pushes or be undone by %s", named(live), parent)
+}
+
+// AddOverrides adds the news of the overrides that the next status of a GitTarget names first. It leaves the Applications of a
+// HoldPolicy to Overrides, whose watch also sees a change that is undone at once.
+func (news *News) AddOverrides(t *v1alpha1.GitTarget, next v1alpha1.GitTargetStatus) {
+	ref, known := t.Spec.ApplyTriggerRef, cmp.Or(t.Status.Protection, &v1alpha1.Protection{}).Overrides
+	if next.Protection == nil || ref == nil || ref.Kind == v1alpha1.KindOf(&v1alpha1.ArgoCDTrigger{}) && t.Labels[v1alpha1.PolicyLabel] != "" {
+		return
+	}
+	if fields := slices.DeleteFunc(slices.Clone(next.Protection.Overrides), func(f string) bool { return slices.Contains(known, f) }); len(fields) > 0 {
+		note := fmt.Sprintf("Git does not get the live change of %s in this app. Make it in Git too, or it can hide pushes or be undone", strings.Join(fields, ", "))
+		news.changes = append(news.changes, problemChange{reason: v1alpha1.ReasonOverrideNotCommitted, note: note})
+	}
 }

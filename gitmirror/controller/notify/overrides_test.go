@@ -72,3 +72,26 @@ func TestOnlyAUsersToolMakesAnOverride(t *testing.T) {
 		}
 	}
 }
+
+func TestANewOverrideInTheStatusIsReportedOnce(t *testing.T) {
+	for _, row := range []struct {
+		rule, trigger, policy string
+		known                 []string
+		want                  int
+	}{
+		{"a Kustomization has one", "FluxTrigger", "all", nil, 1},
+		{"so has an Application without a policy", "ArgoCDTrigger", "", nil, 1},
+		{"the watch of a policy reports its Applications", "ArgoCDTrigger", "all", nil, 0},
+		{"the status has it already", "FluxTrigger", "", []string{"spec.images"}, 0},
+	} {
+		var target v1alpha1.GitTarget
+		target.Labels = map[string]string{v1alpha1.PolicyLabel: row.policy}
+		target.Spec.ApplyTriggerRef = &v1alpha1.ApplyTriggerReference{Kind: row.trigger}
+		target.Status.Protection = &v1alpha1.Protection{Overrides: row.known}
+		var news News
+		news.AddOverrides(&target, v1alpha1.GitTargetStatus{Protection: &v1alpha1.Protection{Overrides: []string{"spec.images"}}})
+		if len(news.changes) != row.want {
+			t.Errorf("%s: got %+v", row.rule, news.changes)
+		}
+	}
+}

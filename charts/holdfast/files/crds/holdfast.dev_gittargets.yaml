@@ -2182,6 +2182,14 @@ spec:
                     description: NoStays says why no refused edit stays live. Empty
                       if an edit can stay.
                     type: string
+                  overrides:
+                    description: |-
+                      Overrides are the fields of the Kustomization or Application, such as spec.images, that a user has changed in the cluster.
+                      Git does not get such a change, and it can hide pushes.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
               pullRequest:
                 description: PullRequest is the oldest open request with edits that
