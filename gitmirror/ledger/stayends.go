@@ -44,7 +44,7 @@ type StayNews struct {
 	Object object.Identity
 	Edit   v1alpha1.StayingEdit
 	Cause  StayCause
-	Why    string      // only with StayUnclaimable
+	Why    string      // with StayUnclaimable, and perhaps with StayRejected
 	Lost   object.Path // only with StayElementGone
 }
 
@@ -266,7 +266,7 @@ func (l *Ledger) causeOfLoss(r *Record, s *stay, values keep.Values, hasNewImage
 func (l *Ledger) explainLoss(news StayNews, live *unstructured.Unstructured) StayNews {
 	switch lost := lostElementOf(news.Edit, live); {
 	case keep.WasRejected(news.Edit, live):
-		news.Cause = StayRejected
+		news.Cause, news.Why = StayRejected, keep.Objection(live)
 	case l.terms.OverruledBy == v1alpha1.OverrulePin:
 		news.Cause = StayPinned
 	case l.terms.OverruledBy == v1alpha1.OverruleRollback:

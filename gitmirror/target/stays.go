@@ -135,7 +135,11 @@ func (t Spec) stayNotice(news ledger.StayNews) Notice {
 	case ledger.StayObjectGone:
 		return ended("has ended, because the object was deleted")
 	case ledger.StayRejected:
-		return ended("has ended, because the API server rejects the object with those fields, and accepts what Git has without them")
+		const rejected = "%s has ended, because the API server rejects the object with those fields, and accepts what Git has without them"
+		if news.Why == "" {
+			return notice(id, v1alpha1.ReasonStayEnded, rejected, edit)
+		}
+		return notice(id, v1alpha1.ReasonStayEnded, rejected+". Its answer is about %s", edit, fieldName(news.Why))
 	case ledger.StayElementGone:
 		return ended("has ended, because the object has no %s any more, as after a rename. %s", news.Lost, makeAgain)
 	case ledger.StayPinned:

@@ -25,7 +25,11 @@ type DryRun func(next map[string]any) error
 func (w Write) KeepIfAccepted(record v1alpha1.EditedObject, key *Key, dryRun DryRun) map[string]any {
 	kept := w.KeepThroughRemediation(record, key)
 	onlyGit := w.withoutLeftovers(object.PathsOf(record.Fields)).keepWithout(record.Staying, v1alpha1.EditedObject{InventoryObject: record.InventoryObject}, key)
-	if sameContent(kept, onlyGit) || !isRejection(dryRun(kept)) || dryRun(onlyGit) != nil {
+	if sameContent(kept, onlyGit) {
+		return kept
+	}
+	answer := dryRun(kept)
+	if !isRejection(answer) || dryRun(onlyGit) != nil {
 		return kept
 	}
 	blamed, isCertain := w.blamedFields(record, key, dryRun)
@@ -49,7 +53,7 @@ func (w Write) KeepIfAccepted(record v1alpha1.EditedObject, key *Key, dryRun Dry
 			return kept
 		}
 	}
-	return markRejected(w.keepWithout(ended, record, key), ended)
+	return markRejected(w.keepWithout(ended, record, key), ended, objectionIn(answer))
 }
 
 // blamedFields returns the fields on their way to Git without which the API server accepts a write, if no edit stays either. It tries
@@ -109,17 +113,23 @@ func idsOf(edits []v1alpha1.StayingEdit) (ids []string) {
 	return ids
 }
 
-func markRejected(result map[string]any, edits []v1alpha1.StayingEdit) map[string]any {
+func markRejected(result map[string]any, edits []v1alpha1.StayingEdit, objection string) map[string]any {
 	if annotationsOf(result) == nil {
 		object.MapOf(result["metadata"])["annotations"] = map[string]any{}
 	}
-	annotationsOf(result)[v1alpha1.RejectedAnnotation] = strings.Join(idsOf(edits), " ")
+	annotationsOf(result)[v1alpha1.RejectedAnnotation] = strings.TrimSpace(strings.Join(idsOf(edits), " ") + "\n" + objection)
 	return result
 }
 
 // WasRejected reports whether the injector has ended a staying edit of a live object, because the API server rejects it.
 func WasRejected(edit v1alpha1.StayingEdit, live *unstructured.Unstructured) bool {
-	return slices.Contains(strings.Fields(live.GetAnnotations()[v1alpha1.RejectedAnnotation]), edit.ID)
+	return namesEdit(live.GetAnnotations()[v1alpha1.RejectedAnnotation], edit)
+}
+
+// namesEdit reports whether a value of v1alpha1.RejectedAnnotation has the id of an edit.
+func namesEdit(annotation string, edit v1alpha1.StayingEdit) bool {
+	ids, _, _ := strings.Cut(annotation, "\n")
+	return slices.Contains(strings.Fields(ids), edit.ID)
 }
 
 // Rejection returns the sentence by which the message of a failed run names an object that fails with its kept fields, in a cluster

@@ -1,8 +1,6 @@
 package keep
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -20,7 +18,7 @@ func (w Write) Undoes(o v1alpha1.ObjectReference, edits []v1alpha1.StayingEdit, 
 	rejected, _ := annotationsOf(w.Written)[v1alpha1.RejectedAnnotation].(string)
 	record := v1alpha1.EditedObject{InventoryObject: v1alpha1.InventoryObject{ObjectReference: o}}
 	for _, edit := range edits {
-		if !slices.Contains(strings.Fields(rejected), edit.ID) {
+		if !namesEdit(rejected, edit) {
 			record.Staying = append(record.Staying, edit)
 		}
 	}
