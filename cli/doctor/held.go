@@ -48,10 +48,10 @@ func (g gatherer) readUnheld(ctx context.Context) error {
 	return err
 }
 
-// noteTrigger notes why a trigger does not hold its applier, or what a HoldPolicy reports although it does. The other problems of a
-// held app are no matter of the install, and holdfast status shows them.
+// noteTrigger notes why a trigger does not hold its applier, or what a HoldPolicy or a gate reports although it does. The other
+// problems of a held app are no matter of the install, and holdfast status shows them.
 func (f *Facts) noteTrigger(t v1alpha1.Trigger, policies []v1alpha1.HoldPolicy) {
-	app := appstate.Of(appstate.Seen{Trigger: t, Policies: policies})
+	app := appstate.Of(appstate.Seen{Trigger: t, Policies: policies, Gates: f.Sources})
 	switch {
 	case app.State == appstate.Unknown:
 		f.Unheld = append(f.Unheld, *remedy.Problemf("%s: no running holder says whether it is held", t.Applier()))
@@ -59,7 +59,7 @@ func (f *Facts) noteTrigger(t v1alpha1.Trigger, policies []v1alpha1.HoldPolicy) 
 		f.noteUnheld(t.Applier(), *remedy.Problemf("its %s says: %s", v1alpha1.KindOf(t), app.Problems[0].Message))
 	default:
 		for _, p := range app.Problems {
-			if p.Policy != "" {
+			if p.Policy != "" || p.Reason == v1alpha1.ReasonUnknownKind {
 				f.Unheld = append(f.Unheld, *remedy.Problemf("%s: %s", t.Applier(), p.Message))
 			}
 		}

@@ -62,3 +62,18 @@ func TestATriggerIsJudgedByTheStateOfItsApp(t *testing.T) {
 		}
 	}
 }
+
+func TestAMistypedProtectedKindIsNamed(t *testing.T) {
+	trigger := &v1alpha1.FluxTrigger{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}}
+	trigger.Status.Conditions = []metav1.Condition{{Type: "Held", Status: "True"}}
+	for named, want := range map[string]int{"web": 1, "another": 0} {
+		gate := v1alpha1.GitOpsSource{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "gate"}}
+		gate.Spec.ApplyTriggerRef = &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: named}
+		gate.Status.Conditions = []metav1.Condition{{Type: "Ready", Status: "False", Reason: "UnknownKind", Message: "PVC/* protects nothing"}}
+		facts := Facts{Sources: []v1alpha1.GitOpsSource{gate}}
+		facts.noteTrigger(trigger, nil)
+		if got := fmt.Sprint(facts.held().Problems); strings.Count(got, "GitOpsSource gate says: PVC/* protects nothing") != want {
+			t.Errorf("the gate of %s: got %s", named, got)
+		}
+	}
+}

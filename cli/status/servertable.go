@@ -158,18 +158,20 @@ func outlineCondition(t v1alpha1.ConditionType, status, reason, message string) 
 	return []metav1.Condition{{Type: string(t), Status: metav1.ConditionStatus(status), Reason: reason, Message: message}}
 }
 
-// readDetails adds the HoldPolicies to the apps, and replaces each outline that lacks something to show with the whole object. An
-// outline stays if that fails. namespace is where the caller may list policies, if not everywhere.
+// readDetails adds the HoldPolicies and the gates to the apps, and replaces each outline that lacks something to show with the whole
+// object. An outline stays if that fails. namespace is where the caller may list policies, if not everywhere.
 func readDetails(ctx context.Context, reach client.Client, apps []listedApp, namespace string) error {
 	var policies v1alpha1.HoldPolicyList
 	if reach.List(ctx, &policies) != nil && namespace != "" {
 		_ = reach.List(ctx, &policies, client.InNamespace(namespace)) // the caller needs no right to policies
 	}
+	var gates v1alpha1.GitOpsSourceList
+	_ = reach.List(ctx, &gates, client.InNamespace(namespace)) // nor to gates
 	var reading errgroup.Group
 	reading.SetLimit(listsAtOnce)
 	for i := range apps {
 		app := &apps[i]
-		app.Policies = policies.Items
+		app.Policies, app.Gates = policies.Items, gates.Items
 		if app.Trigger != nil && triggerHasDetails(app.Seen) {
 			reading.Go(func() error {
 				return readWhole(ctx, reach, access.ResourceOf(app.Trigger), &app.Trigger, access.TriggerOfKind(app.kind))

@@ -17,7 +17,8 @@ import (
 type Seen struct {
 	Trigger  v1alpha1.Trigger // nil if the app has only a GitTarget
 	Targets  []*v1alpha1.GitTarget
-	Policies []v1alpha1.HoldPolicy // may include those of other apps
+	Policies []v1alpha1.HoldPolicy   // may include those of other apps
+	Gates    []v1alpha1.GitOpsSource // may include those of other apps
 }
 
 // App is the state of an app.
@@ -88,6 +89,7 @@ func Of(seen Seen) App {
 	}
 	if seen.Trigger != nil {
 		app.addProblemOfPolicy(seen.Policies, seen.Trigger.Applier())
+		app.addProblemsOfGates(seen.Gates, seen.Trigger)
 	}
 	app.Protection = protectionOf(seen, app.State)
 	return app
