@@ -84,7 +84,7 @@ func TestAWriteThatGitWillNotGetHasAWarning(t *testing.T) {
 	for _, c := range []struct{ rule, user, object, value, want string }{
 		{"a good edit", "alice", "ConfigMap web", "2", ""},
 		{"a deletion that is meant for Git", "alice", "ConfigMap web", "",
-			"your deletion is not temporary, so Holdfast tries to commit it. To take it back, run: holdfast undo configmap/web -n shop"},
+			"your deletion is not temporary, so Holdfast tries to commit it, or the new object if you create it again. To take it back, run: holdfast undo configmap/web -n shop"},
 		{"a variable", "alice", "ConfigMap filled", "2", "Git does not get your edit, because it touches a variable (${…}) of Flux. The next apply can undo it"},
 		{"a write that changes nothing", "alice", "ConfigMap filled", "1", ""},
 		{"an excluded user", "robot", "ConfigMap web", "2", "Git does not get your edit, because Holdfast is set to leave out your user"},

@@ -48,10 +48,12 @@ func (t Target) adviseIfStopping(in writeback.Intent, old *unstructured.Unstruct
 	case t.TemporaryEdits && !t.Starts.TakenBackBy(in, now):
 		toKeep := "To keep it, run: " + t.Commands().MakePermanent(ref)
 		if in.Gone {
-			toKeep = "If you have renamed the object, or want it gone, run: " + t.Commands().MakePermanent(ref)
+			toKeep = "If you create it again, that counts as an edit; if you have renamed it, or want it gone, run: " + t.Commands().MakePermanent(ref)
 		}
 		temporary := notInGit(noun, "that is temporary: "+t.endOfStop(probe, aftermath, w)).then(toKeep)
 		return temporary.besideOtherFields(len(in.Changes) > len(probe.Changes), usual).as(stopping)
+	case usual.outcome == maybeKept && t.KeepingDeleted(in).Kept == "" && in.Gone:
+		return advice{outcome: stopping, news: "your deletion is not temporary, so Holdfast tries to commit it, or the new object if you create it again", next: takeBack}
 	case usual.outcome == maybeKept && t.KeepingDeleted(in).Kept == "":
 		return advice{outcome: stopping, news: "your " + noun + " is not temporary, so Holdfast tries to commit it", next: takeBack}
 	case usual.outcome == proposed:

@@ -33,7 +33,7 @@ func TestAnEditThatStopsAnObjectHasAWarning(t *testing.T) {
 	}{
 		{"a temporary scale", true, scale(0), inRequest, "Git does not get your scale to 0, because that is temporary: a later apply can undo it. To keep it, " + keep},
 		{"a temporary deletion may be a rename", true, writeback.Intent{Object: db, Gone: true}, committed,
-			"Git does not get your deletion, because that is temporary: a later apply can undo it. If you have renamed the object, or want it gone, " + keep},
+			"Git does not get your deletion, because that is temporary: a later apply can undo it. If you create it again, that counts as an edit; if you have renamed it, or want it gone, " + keep},
 		{"another scale has none", true, scale(1), committed, ""},
 		{"an object that no applier has placed has none", true, writeback.Intent{Object: db, Gone: true, Unapplied: true}, committed, ""},
 		{"a committed scale", false, scale(0), committed, "your scale to 0 is not temporary, so Holdfast tries to commit it. To take it back, " + undo},
