@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -103,15 +104,19 @@ func debuggingEnded(session v1alpha1.DebugSession) Notice {
 			undone = append(undone, id)
 		}
 	}
-	message := fmt.Sprintf("%s has stopped debugging in %s", session.User, session.Namespace)
+	var fates []string
+	if len(undone) > 0 {
+		fates = append(fates, "an apply undoes the edits of "+text.ListFirst(undone, named))
+	}
 	if len(created) > 0 {
-		message += ". These new objects have no file, and stay until a user deletes them: " + text.ListFirst(created, named)
+		fates = append(fates, "these new objects stay until you delete them: "+text.ListFirst(created, named))
 	}
 	if len(changed) > 0 {
-		message += ". Git lacks these objects, so their edits are not undone: " + text.ListFirst(changed, named)
+		fates = append(fates, "the edits of these objects stay, because Git lacks them: "+text.ListFirst(changed, named))
 	}
-	if len(undone) > 0 {
-		message += ". An apply undoes the edits of " + text.ListFirst(undone, named)
+	message := fmt.Sprintf("%s has stopped debugging in %s", session.User, session.Namespace)
+	if len(fates) > 0 {
+		message += ". Now " + strings.Join(fates, "; ")
 	}
 	return notice(object.Identity{}, v1alpha1.ReasonDebuggingEnded, "%s", message)
 }

@@ -22,7 +22,7 @@ func TestARefusalSaysThatNoApplyCanUndoAnImmutableField(t *testing.T) {
 	}{
 		{"an immutable field", "cannot set that field back, so applies fail until Git has the new value", changed("serviceName")},
 		{"another field", "the next apply undoes the edit)", changed("replicas")},
-		{"an object that may replace a deleted one", "If an immutable field differs, applies fail", writeback.Intent{Made: true}},
+		{"an object that may replace a deleted one", "if an immutable field differs, applies fail", writeback.Intent{Made: true}},
 	} {
 		var r ledger.Record
 		r.Intent = row.in

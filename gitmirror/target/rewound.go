@@ -36,7 +36,7 @@ func (s *State) withoutRewound(f Found, changes []object.Change) []object.Change
 	rest := slices.DeleteFunc(slices.Clone(changes), func(c object.Change) bool { return mark.covers(f, c) })
 	if len(rest) < len(changes) {
 		s.tell(notice(id, v1alpha1.ReasonClusterRewound, "%s differs from Git by changes that are older than gitmirror's last watch, as after a "+
-			"restore of etcd. They are not committed. Run holdfast apply, and make each edit again that Git lacks", id))
+			"restore of etcd, so they are not committed. Run holdfast apply, and make each edit again that Git lacks", id))
 	}
 	return rest
 }

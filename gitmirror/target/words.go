@@ -76,7 +76,7 @@ func (t Spec) editRefused(r ledger.Record, stays string) Notice {
 	case edit.AsEdit(false).OneWayField() != nil && !render.IsSecret(edit.Object):
 		outlook = "Kubernetes cannot set that field back, so applies fail until Git has the new value, or until you delete the object"
 	case edit.Made && !render.IsSecret(edit.Object):
-		outlook += ". If an immutable field differs, applies fail until Git has its value, or until you delete the object"
+		outlook += "; if an immutable field differs, applies fail until Git has its value, or until you delete the object"
 	case edit.Values != nil && changesServicePort(edit):
 		outlook = "the chart's old port may not fit beside the new one, and then each sync or upgrade fails; set the port back with kubectl"
 	case render.IsSecret(edit.Object) && !edit.Gone:

@@ -98,13 +98,13 @@ func holderMissing(pod *corev1.Pod, r inject.Result, now time.Time) *eventsv1.Ev
 	reason, advice := v1alpha1.ReasonHolderMissing, "To add one, run"
 	switch r.Skip {
 	case inject.SkipRefused:
-		reason, advice = v1alpha1.ReasonHolderRefused, fmt.Sprintf("The cluster has refused the pods with one: %s. Correct this, then run", r.Why)
+		reason, advice = v1alpha1.ReasonHolderRefused, fmt.Sprintf("The cluster has refused the pods with one: %s; correct this, then run", r.Why)
 	case inject.SkipFailed:
 		reason, advice = v1alpha1.ReasonHolderFailed, r.Why+" Correct the cause, then run"
 	case inject.SkipServiceAccount:
-		advice = fmt.Sprintf("The injector cannot add one: %s. Correct this, then run", r.Why)
+		advice = fmt.Sprintf("The injector cannot add one: %s; correct this, then run", r.Why)
 	}
-	message := fmt.Sprintf("The pod has no holder. An app with a local hold deploys as without Holdfast, and one with a stored hold gets no commit. "+
+	message := fmt.Sprintf("The pod has no holder, so an app with a local hold deploys as without Holdfast, and one with a stored hold gets no commit. "+
 		"%s: kubectl -n %s rollout restart %s --field-manager=holdfast-install", advice, pod.Namespace, workload(pod, r.Flavour))
 	return eventAbout(pod, reason, "", message, now).Object()
 }

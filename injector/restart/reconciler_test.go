@@ -33,7 +33,7 @@ func withoutHolder(change func(*corev1.Pod)) *corev1.Pod {
 }
 
 func TestMissingHoldersAreReported(t *testing.T) {
-	const held = "The pod has no holder. An app with a local hold deploys as without Holdfast, and one with a stored hold gets no commit. "
+	const held = "The pod has no holder, so an app with a local hold deploys as without Holdfast, and one with a stored hold gets no commit. "
 	for _, row := range []struct {
 		name   string
 		change func(*corev1.Pod)
@@ -52,15 +52,15 @@ func TestMissingHoldersAreReported(t *testing.T) {
 			"with what stands in the way of a holder",
 			func(p *corev1.Pod) { p.Spec.ServiceAccountName = "flux" },
 			[]string{held + "The injector cannot add one: it runs as ServiceAccount flux, and the injector's policy names only kustomize-controller, default; " +
-				"name it there too, which with the chart is flux.serviceAccount. Correct this, then run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install"},
+				"name it there too, which with the chart is flux.serviceAccount; correct this, then run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install"},
 		},
 		{
 			"with the words of the policy that has refused a holder",
 			func(p *corev1.Pod) {
 				p.Annotations = map[string]string{"holdfast.dev/holder-refused": "only images of Flux"}
 			},
-			[]string{held + "The cluster has refused the pods with one: only images of Flux. " +
-				"Correct this, then run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install"},
+			[]string{held + "The cluster has refused the pods with one: only images of Flux; " +
+				"correct this, then run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install"},
 		},
 		{
 			"with the cause of a fallback",

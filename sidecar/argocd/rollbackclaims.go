@@ -71,7 +71,7 @@ func (s State) warnOfHiddenRollback(by string) *hold.Event {
 		names = append(names, gate.Name(o.ObjectReference))
 	}
 	return hold.Warn(v1alpha1.ReasonSyncedElsewhere, "%s has rolled %s back with a sync option that may have left the edited fields of %s. "+
-		"The holder does not repeat a rollback past a gate, or after a minute. Run holdfast undo for each object, and roll back again",
+		"Holdfast does not repeat a rollback past a gate or after a minute, so run holdfast undo for each object, and roll back again",
 		by, s.Applier.Name, text.ListFirst(names, shownObjects))
 }
 

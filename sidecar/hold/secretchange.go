@@ -81,7 +81,7 @@ func (c SecretChange) KeysNotAmong(committed []v1alpha1.CommittedEdit, keys []st
 
 // WarnOfReset returns the Event for keys that an apply has reset.
 func (c SecretChange) WarnOfReset(applier v1alpha1.ApplierReference, keys []string) *Event {
-	return Warn(v1alpha1.ReasonSecretReset, "%s has reset %s to the values from Git. A person had changed these keys in the cluster at %s: %.300s. "+
+	return Warn(v1alpha1.ReasonSecretReset, "%s has reset %s to the values from Git, and so undone the change of these keys at %s: %.300s. "+
 		"If that was a new password, the old one may be back; change the Secret in Git",
 		applier, gate.Name(c.Secret), c.writtenAt.UTC().Format(time.RFC3339), strings.Join(keys, ", "))
 }

@@ -98,7 +98,7 @@ var _ = Describe("holdfast debug", Label("debug"), func() {
 		By("the time runs out during a pause, and gitmirror restarts again")
 		Expect(holdfast(ctx, cluster.Admin, "suspend", t.Name+"/web").code).To(BeZero())
 		debugs(ctx, t, "--for", "3s")
-		awaitEventLine(ctx, t, "DebuggingEnded: .*An apply undoes the edits of apps/Deployment")
+		awaitEventLine(ctx, t, "DebuggingEnded: .*an apply undoes the edits of apps/Deployment")
 		Expect(debugs(ctx, t, "--end")).To(And(ContainSubstring("are still live"), ContainSubstring("during a pause")))
 		restart()
 		Expect(debugs(ctx, t, "--end")).To(ContainSubstring("are still live"))

@@ -76,7 +76,7 @@ func (s *Secret) reportLeftOut(ctx context.Context, leftOut []entry) {
 			others = fmt.Sprintf(", nor for %d more", len(entries)-1)
 		}
 		s.opts.Warn(ctx, target, first.Object, fmt.Sprintf(
-			"the Secret %s has no room for an edit of %s by %s that waits for Git%s. %s. To keep all edits, set gitmirror.data.persistent=true in the chart",
+			"the Secret %s has no room for an edit of %s by %s that waits for Git%s. %s; to keep all edits, set gitmirror.data.persistent=true in the chart",
 			s.opts.Name, first.Object, first.Author, others, consequence))
 	}
 }

@@ -126,7 +126,7 @@ func (r *Reconciler) reportAbandoned(ctx context.Context, t *v1alpha1.GitTarget,
 	}
 	cause := cmp.Or(binding.Withdrawal(t), fmt.Sprintf(
 		"gitmirror has stopped mirroring this GitTarget while its edits waited for Flux or Argo CD to apply folder %s of branch %s again", t.Spec.Path, t.Spec.Branch))
-	note := status.Message("%s. %s. Make these changes in Git, or the next apply undoes them", cause, strings.Join(parts, ". "))
+	note := status.Message("%s: %s. Make these changes in Git, or the next apply undoes them", cause, strings.Join(parts, "; "))
 	notify.TellOrLog(ctx, r.Client, r.Chat, notify.Notice{ID: rand.Text(), Kind: "GitTarget", About: t, Reason: v1alpha1.ReasonEditsNotPushed, Note: note})
 }
 

@@ -42,9 +42,9 @@ func (r *ArgoChart) explain(err error) error {
 	case refusal.Code == search.Unusable:
 		problem = render.Chart.In(file, "%v. Its values are in %s", refusal, where)
 	case refusal.Code == search.Differs && len(refusal.Field) > 0:
-		problem = render.Chart.In(file, "the chart renders %s differently from the live object. If an earlier edit was refused, run holdfast undo and edit again. "+
-			"After a Rollback, first revert the release in Git. "+
-			"If the range of a dependency has moved, commit a Chart.lock first. If that field is random or its value is not in Git, change the values in %s",
+		problem = render.Chart.In(file, "the chart renders %s differently from the live object. "+
+			"Take back an earlier refused edit with holdfast undo, revert a rolled-back release in Git, or commit a Chart.lock if the range of a dependency has moved; "+
+			"if that field is random or its value is not in Git, change the values in %s",
 			refusal.Field, where)
 		problem.Unnamed = refusal.Unnamed
 	}
