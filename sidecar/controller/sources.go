@@ -20,7 +20,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/applier"
-	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
@@ -52,8 +51,6 @@ func (f *Flux) ReconcileSource(ctx context.Context, r *Reconciler, name types.Na
 	switch {
 	case plan.Thaw:
 		err = f.Applier.Thaw(ctx, target)
-	case plan.Confirm:
-		err = f.Applier.Freeze(ctx, target, plan.Freeze, flux.StillToken(plan.Freeze))
 	case plan.Freeze != "":
 		err = f.Applier.Freeze(ctx, target, plan.Freeze, "")
 	case plan.Prefetch:

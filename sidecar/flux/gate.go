@@ -25,13 +25,11 @@ func (s State) refresh() hold.Refresh {
 	return hold.Refresh{Verb: hold.Fetch, Running: fetches || s.copyLags()}
 }
 
-// StillToken returns the token of a round's freeze. Once source-controller has handled it, no fetch is under way.
-func StillToken(mark string) string { return "holdfast-still-" + mark }
-
-// isStill reports whether the artifact stays as it is.
+// isStill reports whether the artifact stays as it is. Once source-controller has observed the generation of a round's freeze, no
+// fetch is under way. A token could not show that, because a Receiver replaces it at each push.
 func (s State) isStill() bool {
 	g := s.Seen.GitRepository
-	return g != nil && g.Spec.Suspend && (ownership.Round(g) == "" || g.Status.LastHandledReconcileAt == StillToken(ownership.Round(g)))
+	return g != nil && g.Spec.Suspend && (ownership.Round(g) == "" || g.Status.ObservedGeneration == g.Generation)
 }
 
 // pinsCommit reports whether op must apply no other commit than its own.

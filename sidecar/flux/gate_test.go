@@ -14,7 +14,7 @@ import (
 
 // gated is a request for a verified commit that has that effect on a claim. A round has frozen the source.
 func gated(effect gate.Effect, edits ...edit) Seen {
-	return seen(held, behind, request("r1", c1), source(StillToken("mark"), StillToken("mark")), func(s *Seen) {
+	return seen(held, behind, request("r1", c1), func(s *Seen) {
 		g := s.GitRepository
 		g.Spec.Suspend, g.Annotations[v1alpha1.RoundAnnotation] = true, "mark"
 		g.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "holdfast", Operation: "Apply",
@@ -55,7 +55,8 @@ func TestWhatTheGateLetsBegin(t *testing.T) {
 		blocked string
 	}{
 		{"an Update", gated(gate.Changes), true, ""},
-		{"not before source-controller confirms the freeze", gated(gate.Changes, source(StillToken("mark"), "")), false, ""},
+		{"not before source-controller confirms the freeze", gated(gate.Changes, func(s *Seen) { s.GitRepository.Generation++ }), false, ""},
+		{"also if a Receiver has announced a push since", gated(gate.Changes, source("push", "push")), true, ""},
 		{"no Delete", gated(gate.Prunes), false, "Delete"},
 		{"an approved Delete, also at a later commit", gated(gate.Prunes, approved, claim("other", gate.Changes)), true, ""},
 		{"not with a further Delete", gated(gate.Prunes, approved, claim("other", gate.Prunes)), false, "Delete"},

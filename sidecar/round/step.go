@@ -24,7 +24,6 @@ const (
 // Plan is what to do with the source. At most one of Freeze, Thaw and Prefetch is set.
 type Plan struct {
 	Freeze   string // suspend the source, with this mark
-	Confirm  bool   // source-controller must confirm that Freeze
 	Thaw     bool
 	Prefetch bool // fetch ahead of the requests
 
@@ -205,7 +204,7 @@ func (l *Line) plan(s Seen, q queue) Plan {
 	case l.isOpen():
 		isFresh := s.Now.Sub(l.began) < Bound // the holder of another shard would end an older freeze at once
 		if isFresh && source.Freezable && !s.Serial && (q.needsOneCommit() || slices.ContainsFunc(gated, (*entry).isStarting)) {
-			l.mark, p.Freeze, p.Confirm = mark, mark, len(gated) > 0
+			l.mark, p.Freeze = mark, mark
 		}
 	case source.Prefetches && len(q.starting)+len(q.hopeful)+len(q.unfetched) == 0:
 		p.Prefetch = len(l.where(func(e *entry) bool { return e.wantsPrefetch(source.Commit) })) > 0

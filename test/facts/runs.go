@@ -240,7 +240,7 @@ var ofRuns = []Fact{
 			k.Status.LastAppliedRevision == before.Status.LastAppliedRevision && k.Status.LastAttemptedRevision == p.Revision, k, "HealthCheckFailed on the new revision")
 		return errors.Join(err, l.placed(ctx, p))
 	}},
-	{"a suspended source records the token, and keeps its artifact", func(ctx context.Context, l Look) error {
+	{"a suspended source records the token and the generation, and keeps its artifact", func(ctx context.Context, l Look) error {
 		g, err := l.Source(ctx)
 		if err != nil {
 			return err
@@ -255,7 +255,8 @@ var ofRuns = []Fact{
 			if err != nil {
 				return false, "", err
 			}
-			return g.Status.LastHandledReconcileAt == "F" && g.Status.Artifact.Revision == before, g.Status.LastHandledReconcileAt, nil
+			isRecorded := g.Status.LastHandledReconcileAt == "F" && g.Status.ObservedGeneration == g.Generation
+			return isRecorded && g.Status.Artifact.Revision == before, g.Status.LastHandledReconcileAt, nil
 		})
 	}},
 	{"a run that was cut off leaves Ready Unknown, and no suspended return heals that", func(ctx context.Context, l Look) error {

@@ -101,7 +101,7 @@ func (s *Source) goOn() {
 	}
 }
 
-// reconcile records the token on every return; a suspended source is not fetched (gitrepository_controller.go).
+// reconcile records the token on every return; a suspended source is observed, and not fetched (gitrepository_controller.go).
 func (s *Source) reconcile(key types.NamespacedName, pause turn.Pause) (time.Duration, error) {
 	g := &sourcev1.GitRepository{}
 	if err := s.Client.Get(context.Background(), key, g); err != nil {
@@ -110,7 +110,9 @@ func (s *Source) reconcile(key types.NamespacedName, pause turn.Pause) (time.Dur
 	before := g.DeepCopy()
 	var after time.Duration
 	var failed error
-	if !g.Spec.Suspend {
+	if g.Spec.Suspend {
+		g.Status.ObservedGeneration = g.Generation
+	} else {
 		pause("fetches", turn.When{})
 		if head := s.Repo.Head(); s.down {
 			failed = errors.New("failed to checkout and determine revision: unable to clone")
