@@ -54,13 +54,21 @@ func pushed(c v1alpha1.PushedChange) Change {
 // lostCodes has the states of an edit that are also a State of its object.
 var lostCodes = map[v1alpha1.EditState]Code{v1alpha1.EditNotMerged: PullRequestClosed, v1alpha1.EditDropped: EditDropped}
 
-// lostEdit returns the newest edit with a state of lostCodes, unless the object has changed in Git since the loss; or nil.
+// lostEdit returns the newest edit with a state of lostCodes, unless Git has got another edit of the object since the loss, or a push
+// of the same fields; or nil. After a push of other fields, the lost edit can still be live.
 func lostEdit(history []Change) *Change {
-	i := slices.IndexFunc(history, func(c Change) bool { return lostCodes[c.State] != "" })
-	if i < 0 || changedSinceLoss(history[i], history[:i]) {
-		return nil
+	for i, lost := range history {
+		if lostCodes[lost.State] == "" {
+			continue
+		}
+		newer := slices.DeleteFunc(slices.Clone(history[:i]), func(c Change) bool {
+			return lostCodes[c.State] != "" || c.Source == FromPush && !c.mayOverlap(lost)
+		})
+		if !changedSinceLoss(lost, newer) {
+			return &history[i]
+		}
 	}
-	return &history[i]
+	return nil
 }
 
 // changedSinceLoss reports whether one of the newer changes came after the force push, the close or the merge that has lost an edit.
