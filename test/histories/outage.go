@@ -43,7 +43,6 @@ func (t *team) expireToken(ctx context.Context) error {
 		}
 		return t.awaitGitAgain(ctx)
 	}
-	t.member.freeSlot() // the team mostly waits from now on
 	return setPassword("expired")
 }
 
